@@ -179,7 +179,8 @@ describe('commands with the address of a store', () => {
   it('never follow an announced loopback address, but read the entered store at the entered address', async () => {
     const { cluster, run, problems } = await open({ announcedHost: '127.0.0.1', stores: 3 })
     const led = [...cluster.regions.values()].find(({ leaderStoreId }) => leaderStoreId === 20_001)
-    expect(await run(`scan --region ${led?.id} --count`)).toMatchObject({ status: 0 })
+    // The count is incomplete, because the other replicas cannot be compared.
+    expect(await run(`scan --region ${led?.id} --count`)).toMatchObject({ status: 6, stdout: '75\n' })
     // The leader reaches the other stores, so their replicas are not called down.
     expect(await problems()).toEqual(['store-silent', 'stores-alone'])
     const rules = '--address 127.0.0.1:20002=10.0.0.102:20002 --address 127.0.0.1:20003=10.0.0.103:20003'

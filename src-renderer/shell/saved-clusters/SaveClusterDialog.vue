@@ -1,9 +1,11 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -12,6 +14,7 @@ import CheckField from '#renderer/ui/fields/CheckField.vue'
 import { formatList } from '#renderer/ui/format'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
 import { saveFile } from '#renderer/ui/save-file'
+import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import type { MissingParts } from '#tools/inspection/saved-cluster/save-cluster'
 
 const KEYS_PER_REGION = 100
@@ -24,6 +27,7 @@ const session = useSessionStore()
 const isOpen = ref(false)
 const hidesBoundaries = ref(false)
 const includesRows = ref(false)
+const comparesReplicas = ref(true)
 const isSaving = ref(false)
 
 provideCommands([
@@ -39,6 +43,7 @@ provideCommands([
     run: () => {
       // Reset the option each time, so that rows are never saved by mistake.
       includesRows.value = false
+      comparesReplicas.value = true
       isOpen.value = true
     },
   },
@@ -47,19 +52,20 @@ provideCommands([
 async function save(): Promise<void> {
   isSaving.value = true
   const isSaved = await runAction(t('savedCluster.save'), async () => {
-    const { fileName, bytes, missing } = await client.savedClusters.save.mutate({
+    const { fileName, bytes, missing, check } = await client.savedClusters.save.mutate({
       hideKeys: hidesBoundaries.value && !includesRows.value,
       keysPerRegion: includesRows.value ? KEYS_PER_REGION : 0,
+      ...(!comparesReplicas.value && { skipsComparison: true }),
     })
     saveFile(fileName, bytes)
-    const text = describeMissingParts(missing)
+    const text = describeMissingParts(missing, check)
     if (text !== '') notice.value = { kind: 'reason', title: t('savedCluster.incomplete'), text }
   })
   isSaving.value = false
   if (isSaved) isOpen.value = false
 }
 
-function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts): string {
+function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts, check: ReadCheck | undefined): string {
   const stores = formatList(storeIds.map(String), locale.value)
   return [
     ...(storeIds.length > 0
@@ -67,6 +73,7 @@ function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts):
       : []),
     ...(regionIds.length > 0 ? [t('savedCluster.missing.rows', regionIds.length)] : []),
     ...(sqlTables ? [t('savedCluster.missing.sqlTables')] : []),
+    ...(check?.notes ?? []).map((note) => translateText(t, note)),
   ].join(locale.value.startsWith('zh') ? '' : ' ')
 }
 </script>
@@ -86,6 +93,7 @@ function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts):
         :label="t('savedCluster.rows', KEYS_PER_REGION)"
         :hint="t('savedCluster.rowsHint')"
       />
+      <CompareReplicasField v-if="includesRows" v-model="comparesReplicas" />
     </div>
     <template #footer>
       <ActionButton @click="isOpen = false">{{ t('action.cancel') }}</ActionButton>

@@ -1,7 +1,6 @@
 import { encodeRange } from '#database/engine/mvcc/version-codec'
 import { transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { rangeContains, rangeCovers, type KeyRange } from '#database/model/key-range'
-import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { ClusterRole, StoreRegionState } from '#proto/dingodb/common_pb'
@@ -12,6 +11,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
 import type { RegionChangeRecord } from '#proto/dingodb/store_internal_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
+import { withDamagedBlock, type StoreData } from './damaged-block'
 import type { FakeDingoDB } from './fake-dingodb'
 import { indexCounts, indexReportOf, readyIndexesOf, triggerRebuild } from './fake-indexes'
 import { entriesOf, reportTimeOf } from './fake-load'
@@ -51,6 +51,8 @@ export class FakeStore extends FakeNode {
   changeRecords: RegionChangeRecord[] = []
   /** The resource that the store is short of, which makes the whole cluster refuse writes. */
   shortage: keyof typeof shortages | undefined
+  /** The key whose block in an SST file is damaged. */
+  damagedKey: Uint8Array | undefined
   readonly #cluster: FakeDingoDB
   /** The number of requested snapshots, by region id. */
   readonly #snapshots = new Map<number, number>()
@@ -102,9 +104,10 @@ export class FakeStore extends FakeNode {
   }
 
   /** Returns the engine from which the store reads a region. */
-  dataOf(context: Pick<Context, 'regionId'> | undefined): RawEngine {
+  dataOf(context: Pick<Context, 'regionId'> | undefined): StoreData {
     const isEmpty = this.replicaOf(Number(context?.regionId))?.emptyStoreIds?.includes(this.id) === true
-    return isEmpty ? this.#cluster.noData : this.#cluster.data
+    const data = isEmpty ? this.#cluster.noData : this.#cluster.data
+    return this.damagedKey === undefined ? data : withDamagedBlock(data, this.damagedKey)
   }
 
   /** braft compacts a log only up to its previous snapshot. */

@@ -5,6 +5,7 @@ import { procedure, router } from '../trpc'
 const saveInput = z.strictObject({
   keysPerRegion: z.int().min(0).max(MAX_KEYS_PER_REGION),
   hideKeys: z.boolean(),
+  skipsComparison: z.boolean().optional(),
 })
 
 /** The procedures that save the state of a cluster to a file. */

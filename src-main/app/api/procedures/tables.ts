@@ -110,9 +110,12 @@ export const keyspaceRouter = router({
         format: z.enum(rowFileFormats),
         extras: z.array(z.enum(extraColumns)).max(extraColumns.length).readonly().optional(),
         from: exportPosition.optional(),
+        skipsComparison: z.boolean().optional(),
       }),
     )
-    .query(({ ctx, input }) => ctx.keyspace.exportRows(input.tableId, input.format, input.from, input.extras)),
+    .query(({ ctx, input: { tableId, format, from, extras, skipsComparison }, signal }) =>
+      ctx.keyspace.exportRows(tableId, format, from, extras, { skipsComparison, signal }),
+    ),
   /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
   importRows: procedure
     .input(

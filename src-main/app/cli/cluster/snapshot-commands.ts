@@ -13,15 +13,18 @@ import { writeWhole } from '../../files/file-writer'
 import { exitStatus, printResult, type Command } from '../command'
 import { withClient } from '../connection'
 import { usageError, jsonOption, clusterOptions } from '../options'
+import { noCompareOption, readCheckJson, reportReadCheck } from '../rows/read-check'
 import { openSavedFile } from './saved-file'
 
 const saveCommand: Command = {
   details: `The file has nodes, regions, replicas, jobs, metrics and tables. Keys and values are left out, except the boundaries of
 regions, which are keys: --hide-keys replaces them by their order. Locks, secrets and accounts are never saved,
-nor the vectors and documents of DingoDB's index nodes and document nodes.`,
+nor the vectors and documents of DingoDB's index nodes and document nodes.
+If --keys reaches the end of a region in DingoDB, its replicas are compared as in "table export".`,
   options: [
     { name: 'hide-keys', help: 'replace the boundaries of regions by their order' },
     { name: 'keys', placeholder: 'N', help: 'also save the first N keys of each region, with their values' },
+    noCompareOption,
     ...clusterOptions.filter(({ name }) => name !== 'saved'),
   ],
   acceptsDash: true,
@@ -29,12 +32,13 @@ nor the vectors and documents of DingoDB's index nodes and document nodes.`,
     const [file = ''] = options.expectPositionals('FILE')
     if (file === '-' && options.flag('json')) throw usageError(text('commandErrors.dashWithJson'))
     const keysPerRegion = options.wholeNumber('keys', 1, MAX_KEYS_PER_REGION) ?? 0
-    const { bytes, missing, nodes } = await withClient(context, options, 'reads', async (client, { reader }) => {
+    const { bytes, missing, check, nodes } = await withClient(context, options, 'reads', async (client, { reader }) => {
       const nodeNames = reader.nodeNames
       const savedCluster = await saveCluster(client, context.env.clock, {
         name: file === '-' ? 'cluster' : basename(file, SAVED_CLUSTER_SUFFIX),
         keysPerRegion,
         hideKeys: options.flag('hide-keys'),
+        skipsComparison: options.flag('no-compare'),
         signal: context.signal,
         onProgress: (part) => context.output.progress(`Reading ${nodeNames.inText(part)}`),
       })
@@ -44,12 +48,13 @@ nor the vectors and documents of DingoDB's index nodes and document nodes.`,
     if (file === '-') {
       for (const line of missingLines) context.output.note(line)
       await context.output.write(bytes)
-      return exitStatus.ok
+      return reportReadCheck(check, context.output)
     }
     await writeWhole(await context.openWriter(file), [bytes])
-    return printResult(context, options, { file, bytes: bytes.length, missing }, () =>
+    await printResult(context, options, { file, bytes: bytes.length, missing, ...readCheckJson(check) }, () =>
       [`Saved to ${file}, ${bytes.length} bytes.`, ...missingLines].join('\n'),
     )
+    return reportReadCheck(check, context.output)
   },
 }
 

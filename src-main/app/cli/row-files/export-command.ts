@@ -7,6 +7,7 @@ import type { Command, CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { readByRegion } from '../rows/pairs-by-region'
+import { noCompareOption } from '../rows/read-check'
 import { findTable, type TableReader } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { refuseSqlFile } from './dialect-options'
@@ -20,7 +21,9 @@ export const exportCommand: Command = {
 vectors may include some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
 In CSV, NULL is an empty field, and the empty text is "".
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
-Vectors are exported as JSON lines.`,
+Vectors are exported as JSON lines.
+In DingoDB, the export fails if the counts of a region's replicas differ. If they cannot be compared, as during writes,
+FILE is saved, and the exit status is 6.`,
   options: [
     schemaOption,
     {
@@ -35,6 +38,7 @@ Vectors are exported as JSON lines.`,
       help: 'default: from the file extension, such as .jsonl, or else csv',
     },
     scalarsOption,
+    noCompareOption,
     ...clusterOptions,
   ],
   endsWithOutput: (options) => exportPath(options) === undefined,
@@ -80,7 +84,7 @@ async function exportTable(
   const readOptions = { snapshot, required: rangesOfTables([table]), signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
   const source = await createTableSource(client, table, format, scan, context.signal)
-  const status = await exportFile(reader, source, options, context)
+  const status = await exportFile(reader, { ...source, ranges }, options, context)
   for (const loss of source.losses()) context.output.note(loss)
   if (!options.flag('format') && !options.flag('json')) noteFormat(exportPath(options) ?? '', context)
   return status

@@ -1,8 +1,11 @@
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
+import type { KeyRange } from '#database/model/key-range'
+import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import { readTableRegions, sizeOfRegions } from '#tools/inspection/tables/tables'
-import { exitStatus, printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
+import { printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
+import { checkCommandRead, readCheckJson, reportReadCheck } from '../rows/read-check'
 import type { TableReader } from '../tables/find-table'
 import { showProgressBar } from './progress-bar'
 
@@ -10,6 +13,8 @@ import { showProgressBar } from './progress-bar'
 export interface ExportSource {
   readonly tableId: number
   readonly name: string
+  /** The key ranges that `read` covers. */
+  readonly ranges: readonly KeyRange[]
   /** Passes the text of each row to `addRow`, and any text before the first one to `addHead`. */
   read(addRow: (row: string) => Promise<void>, addHead: (head: string) => void): Promise<void>
 }
@@ -49,6 +54,7 @@ export async function exportFile(
   }
   let timer = context.clock.setTimer(FIRST_ESTIMATE_DELAY_MS, updateEstimate)
   const removeBar = showProgressBar(context, options, () => ({ rows: rowCount, done: rowCount, total }))
+  let check: ReadCheck | undefined
   try {
     await source.read(
       async (row) => {
@@ -59,6 +65,7 @@ export async function exportFile(
       (head) => (bufferedText = head),
     )
     await flush()
+    check = await checkCommandRead(reader.client(), source.ranges, options, context.signal)
     await file?.finish()
   } catch (thrown) {
     // A failure of this flush is ignored, so that the original error is reported.
@@ -70,9 +77,10 @@ export async function exportFile(
     timer.cancel()
     removeBar()
   }
-  if (path === undefined) return exitStatus.ok
-  const json = { table: source.name, rows: rowCount, file: path }
-  return printResult(context, options, json, () => `Saved ${pluralize(rowCount, 'row')} to ${printableLine(path)}.`)
+  if (path === undefined) return reportReadCheck(check, context.output)
+  const json = { table: source.name, rows: rowCount, file: path, ...readCheckJson(check) }
+  await printResult(context, options, json, () => `Saved ${pluralize(rowCount, 'row')} to ${printableLine(path)}.`)
+  return reportReadCheck(check, context.output)
 }
 
 /** Returns the number of rows that the stores have last reported, or undefined if they have not counted them. */

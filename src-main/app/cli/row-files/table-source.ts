@@ -29,7 +29,7 @@ export async function createTableSource(
   format: RowFileFormat,
   scan: TableScan,
   signal: AbortSignal,
-): Promise<ExportSource & { losses(): Iterable<string> }> {
+): Promise<Omit<ExportSource, 'ranges'> & { losses(): Iterable<string> }> {
   const fileTable = fileTableOf(table)
   const canExpire = canRowsExpire(client, table)
   const readsExpiry = canExpire && (await client.inspection.isSandbox({ signal }))

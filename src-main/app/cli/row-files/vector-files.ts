@@ -55,5 +55,6 @@ export async function exportVectors(
     for await (const row of reader.client().snapshot('copy').scanVectors(table, { signal: context.signal }))
       await addRow(`${vectorRowJson(row)}\n`)
   }
-  return exportFile(reader, { tableId: table.indexId, name: shortName(table), read }, options, context)
+  const ranges = table.partitions.map(({ range }) => range)
+  return exportFile(reader, { tableId: table.indexId, name: shortName(table), ranges, read }, options, context)
 }

@@ -1,7 +1,6 @@
 import { Budget } from '#base/budget'
-import { compareBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
+import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
 import type { ExpiringPair } from '#database/model/expiring-pair'
@@ -9,6 +8,7 @@ import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import { text } from '#locales/app/text'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
 import { LeaderCircuitBreaker, type RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
+import { splitByRegion } from '#tools/inspection/regions/split-by-region'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 
 interface ReadingOptions {
@@ -76,37 +76,6 @@ export async function readByRegion(
   if (missingRegionError !== undefined) throw missingRegionError
   if (failures.length === 0) await snapshot?.verify({ signal })
   return failures
-}
-
-interface RegionPart {
-  /** The id of the region, or undefined for keys that have no region. */
-  readonly regionId?: number
-  readonly leader?: string | undefined
-  readonly range: KeyRange
-}
-
-/** Splits the ranges at region boundaries. A gap between regions becomes a part without a `regionId`. */
-async function splitByRegion(
-  client: ClusterClient,
-  ranges: readonly KeyRange[],
-  options: OperationOptions,
-): Promise<readonly RegionPart[]> {
-  const parts: RegionPart[] = []
-  for (const requestedRange of ranges) {
-    const regions = await client.regions.scan(requestedRange, options)
-    regions.sort((left, right) => compareBytes(left.range.start, right.range.start))
-    let { start } = requestedRange
-    for (const { id: regionId, leader, range: regionRange } of regions) {
-      const range = intersectRanges({ start, end: requestedRange.end }, regionRange)
-      if (range === undefined) continue
-      if (compareBytes(start, range.start) < 0) parts.push({ range: { start, end: range.start } })
-      parts.push({ regionId, leader, range })
-      // Continue after this part, so that the rows of overlapping regions are not read twice.
-      start = range.end
-    }
-    if (compareBytes(start, requestedRange.end) < 0) parts.push({ range: { start, end: requestedRange.end } })
-  }
-  return parts
 }
 
 /** Creates the error for a result that lacks the rows of some regions. */

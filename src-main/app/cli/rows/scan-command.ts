@@ -7,6 +7,7 @@ import type { RegionRoute } from '#database/client/regions/region-route'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
 import { text } from '#locales/app/text'
+import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import { typedBoundary, typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
@@ -35,6 +36,7 @@ import {
   type UserKeyCodec,
 } from './byte-arguments'
 import { incompleteResultError, readByRegion } from './pairs-by-region'
+import { checkCommandRead, noCompareOption, printCount } from './read-check'
 import { listVectors } from './vector-rows'
 
 /** A key that sorts after every stored key, because stores accept none of this length. */
@@ -48,7 +50,9 @@ values above 120 bytes are shortened, and a backslash begins an escape:
 \\n, \\u{200b} for an invisible character, and \\x00ff for bytes that are not text.
 Rows of a table with columns are printed with their values, separated by tabs. START and END are then values of the first
 key column: "scan 100 200 --table SHOP.ORDERS --limit 20". --prefix is its value, or the beginning of a text.
-In a vector table, START and END are ids.`,
+In a vector table, START and END are ids.
+In DingoDB, --count fails if the counts of a region's replicas differ, and has exit status 6 if they cannot be compared.
+A list of rows is not checked in this way; to save a table, use "table export".`,
   options: [
     ...keyOptions,
     { name: 'prefix', placeholder: 'KEY', help: 'all keys that begin with this; replaces START and END' },
@@ -57,6 +61,7 @@ In a vector table, START and END are ids.`,
     { name: 'limit', placeholder: 'N', help: 'print at most this many pairs' },
     { name: 'keys', help: 'print keys without values' },
     { name: 'count', help: 'print only the number of pairs' },
+    noCompareOption,
     scalarsOption,
     ...clusterOptions,
   ],
@@ -64,6 +69,8 @@ In a vector table, START and END are ids.`,
   async run(options, context) {
     const { output, signal } = context
     options.refuseTogether('count', ['keys'])
+    if (options.flag('no-compare') && !options.flag('count'))
+      throw usageError(text('commandErrors.needsOption', { option: 'no-compare', other: 'count' }))
     options.refuseTogether('region', ['table', 'schema', 'prefix'])
     const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
     if (regionId !== undefined) options.expectPositionals()
@@ -107,6 +114,7 @@ In a vector table, START and END are ids.`,
         if (text !== '') await output.write(text)
       }
       let failures: readonly RegionFailure[]
+      let check: ReadCheck | undefined
       try {
         const onRegion = async (regionId: number) => {
           // Print the rows so far, because a store that does not answer takes ten seconds.
@@ -125,6 +133,9 @@ In a vector table, START and END are ids.`,
             : rangesOfTables([codec.table])
         const readOptions = { snapshot, required, limit, keysOnly, signal, onRegion, onIndexRegion }
         failures = await readByRegion(client, catalogue, ranges, readOptions, printPair)
+        // Missing rows cannot change a count that has reached its limit.
+        if (options.flag('count') && count < limit && failures.length === 0)
+          check = await checkCommandRead(client, ranges, options, signal, required)
         if (snapshot.doubtfulRows > 0) {
           const rows = pluralize(snapshot.doubtfulRows, 'row')
           output.note(
@@ -135,9 +146,9 @@ In a vector table, START and END are ids.`,
         // Print the rows that were read before an error, too.
         await flush()
       }
-      if (options.flag('count')) await output.write(options.flag('json') ? jsonLine({ count }) : `${count}\n`)
+      const status = options.flag('count') ? await printCount(count, check, options, output) : exitStatus.ok
       if (failures.length > 0) throw incompleteResultError(failures)
-      return exitStatus.ok
+      return status
     })
   },
 }

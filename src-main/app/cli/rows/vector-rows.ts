@@ -2,6 +2,7 @@
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient, VectorTable } from '#database/client/cluster-client'
+import { vectorRangesOf } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'
 import type { VectorRow } from '#database/model/vector-row'
 import { english, text } from '#locales/app/text'
@@ -15,6 +16,7 @@ import {
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { shortName } from '../tables/find-table'
+import { checkCommandRead, printCount } from './read-check'
 
 type VectorCommandArguments = readonly [
   client: ClusterClient,
@@ -101,8 +103,9 @@ export async function listVectors(
   )
   if (options.flag('count')) {
     const count = Math.min(limit, await client.vectors.count(table, { start, end, signal, isRequested: true }))
-    await output.write(options.flag('json') ? jsonLine({ count }) : `${count}\n`)
-    return exitStatus.ok
+    const ranges = vectorRangesOf(table, { start, end })
+    const check = count < limit ? await checkCommandRead(client, ranges, options, signal) : undefined
+    return printCount(count, check, options, output)
   }
   let outputBuffer = options.flag('json') ? '' : options.flag('keys') ? 'id\n' : 'id\tvector\tscalars\n'
   try {

@@ -75,7 +75,10 @@ export const vectorsPerCall = ({ index }: VectorTable): number =>
   Math.max(1, Math.min(1_024, Math.floor(MEBIBYTE / index.dimension)))
 
 /** Returns the key range of the ids within the bounds, for each partition that can have any. */
-function rangesOf({ partitions }: VectorTable, { start = 0n, end = VECTOR_ID_END }: VectorIdBounds): KeyRange[] {
+export function vectorRangesOf(
+  { partitions }: VectorTable,
+  { start = 0n, end = VECTOR_ID_END }: VectorIdBounds,
+): KeyRange[] {
   return partitions.flatMap((partition) => {
     const { range } = partition
     const partitionIdRange = vectorIdRangeOf(range)
@@ -122,7 +125,7 @@ export async function countVectors(
 ): Promise<number> {
   const deadline = core.deadline(options)
   let count = 0
-  await visitRegions(core, rangesOf(table, options), deadline, async ({ start, end }) => {
+  await visitRegions(core, vectorRangesOf(table, options), deadline, async ({ start, end }) => {
     const { response, route } = await core.caller.call(
       {
         method: IndexService.method.vectorCount,
@@ -174,7 +177,7 @@ export async function searchVectors(
   const deadline = core.deadline(options)
   // Results are keyed by id, because a region that was merged from two responds twice.
   const matchesById = new Map<bigint, VectorMatch>()
-  await visitRegions(core, rangesOf(table, {}), deadline, async ({ start: key }) => {
+  await visitRegions(core, vectorRangesOf(table, {}), deadline, async ({ start: key }) => {
     const { response, route } = await core.caller.call(
       {
         method: IndexService.method.vectorSearch,
@@ -204,7 +207,7 @@ export async function* scanVectors(
   let left = options.limit ?? Infinity
   const perRead = new AdaptivePageSize(vectorsPerCall(table))
   for (const partition of table.partitions) {
-    const [range] = rangesOf({ ...table, partitions: [partition] }, options)
+    const [range] = vectorRangesOf({ ...table, partitions: [partition] }, options)
     for (let key = range?.start; range && key && left > 0 && compareBytes(key, range.end) < 0;) {
       const firstId = vectorIdOf(key) > 0n ? vectorIdOf(key) : 1n
       const { end } = vectorIdRangeOf(range)

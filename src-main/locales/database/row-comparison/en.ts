@@ -56,6 +56,22 @@ export const en = {
     failed: 'Store {store} was not counted: {reason}',
     noNumbers: 'Its answer has no numbers.',
   },
+  read: {
+    option: 'Compare the replicas',
+    optionHint:
+      'DingoDB can leave out the rows of a damaged file without an error. To notice that, every replica counts its rows.',
+    differs: 'DingoDB may have left out rows. {findings}',
+    transfer: 'Run "region transfer {region} {store}", so that the replica with the most rows leads.',
+    advice:
+      'To accept the rows that the leaders have, try again without comparing the replicas (--no-compare). "region compare --rows" explains how to replace a replica.',
+    unchecked:
+      'Rows may be missing: not all replicas of region {region} were compared. {reason} | Rows may be missing: not all replicas of {count} regions were compared. Region {region}: {reason}',
+    regionsChanged:
+      'Rows may be missing: regions have changed since the read, so not all replicas were compared. Try again.',
+    failed: 'Rows may be missing: not all replicas were compared. {reason}',
+    single:
+      '{count} region has only one replica, so rows that a damaged file hides would go unnoticed. | {count} regions have only one replica, so rows that a damaged file hides would go unnoticed.',
+  },
   skipped: {
     noAnswer: '{store} was not compared, because it does not answer.',
     noSnapshot: '{store} was not compared, because it is catching up. Try again later.',

@@ -51,6 +51,18 @@ export const zhCN: Texts<typeof en> = {
     failed: 'Store {store} 未统计：{reason}',
     noNumbers: '它的应答中没有数量。',
   },
+  read: {
+    option: '对比各副本',
+    optionHint: '文件损坏时，DingoDB 可能漏掉其中的行而不报错。为了发现这种情况，每个副本都会统计自己的行。',
+    differs: 'DingoDB 可能漏掉了一些行。{findings}',
+    transfer: '请运行“region transfer {region} {store}”，让行数最多的副本成为 leader。',
+    advice:
+      '如果接受各 leader 现有的行，请关闭副本对比（--no-compare）后重试。“region compare --rows”会说明如何替换副本。',
+    unchecked: '可能缺少行：有 {count} 个 Region 的副本未全部对比。Region {region}：{reason}',
+    regionsChanged: '可能缺少行：读取之后 Region 发生了变化，因此副本未全部对比。请重试。',
+    failed: '可能缺少行：副本未全部对比。{reason}',
+    single: '有 {count} 个 Region 只有一个副本，因此无法发现因文件损坏而漏掉的行。',
+  },
   skipped: {
     noAnswer: '{store} 没有应答，因此未参与对比。',
     noSnapshot: '{store} 正在追赶日志，因此未参与对比。请稍后再试。',

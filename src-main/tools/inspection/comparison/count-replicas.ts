@@ -48,7 +48,8 @@ interface Sample extends ReplicaCount {
 /** Each round reads the whole region, so a large region gets only the rounds that {@link findLackingDuringWrites} needs. */
 const MIN_ROUNDS = 3
 const ROUND_PAUSE_MS = 250
-const SETTLE_TIMEOUT_MS = 10_000
+/** The default time for which a count is repeated during writes. */
+export const SETTLE_TIMEOUT_MS = 10_000
 const COUNT_TIMEOUT_MS = 60_000
 
 /**

@@ -13,6 +13,7 @@ import { equivalentRowKeys, cellsOfKey } from '#database/model/rows/possible-key
 import type { CodecVersion, RowFormat } from '#database/model/rows/row-columns'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
+import type { ReadCheckOptions } from '../comparison/check-read'
 import type { ExtraColumn } from '../row-files/common/extra-columns'
 import type { RowFileFormat } from '../row-files/common/file-table'
 import { parseVectorId } from '../row-files/common/parse-vectors'
@@ -180,9 +181,11 @@ export class ClusterKeyspaceViews {
     format: RowFileFormat,
     from: ExportPosition | undefined,
     extras?: readonly ExtraColumn[],
+    { skipsComparison = false, signal }: ReadCheckOptions = {},
   ): Promise<RowFilePart> {
     const table = await tableOf(tableId, this.#reader)
-    return exportRows(this.#getClient(), await this.#reader.catalogue(), table, format, from, extras)
+    const checkOptions = { skipsComparison: skipsComparison || this.#reader.isSaved, signal }
+    return exportRows(this.#getClient(), await this.#reader.catalogue(), table, format, from, extras, checkOptions)
   }
 
   /**

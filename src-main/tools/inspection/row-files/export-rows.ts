@@ -3,6 +3,7 @@ import { missingRegionError } from '#database/client/client-core'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { rangeContains } from '#database/model/key-range'
 import { isUnreadable } from '#database/model/rows/cells'
+import { checkRead, type ReadCheck, type ReadCheckOptions } from '../comparison/check-read'
 import { scanPairs } from '../keys/scan-pairs'
 import { expectDefinition, rangesOfTables, type Catalogue, type CatalogueTable } from '../tables/catalogue'
 import type { ExtraColumn } from './common/extra-columns'
@@ -36,6 +37,8 @@ export interface RowFilePart {
   readonly canExpire: boolean
   /** The `extras` with which the export must restart, because a row needs a column that the header lacks. */
   readonly restartWith?: readonly ExtraColumn[]
+  /** The comparison of DingoDB's replicas, which only the last part has. */
+  readonly check?: ReadCheck | undefined
   /** The start of the next part, or undefined at the end of the table. */
   readonly next: ExportPosition | undefined
 }
@@ -43,7 +46,7 @@ export interface RowFilePart {
 /**
  * Exports about 1 MiB of a table's rows, or the rest of a partition.
  * @param from the `next` of the previous part, or undefined for the beginning of the file
- * @throws the errors of `ClusterSnapshot`
+ * @throws the errors of `ClusterSnapshot` and {@link checkRead}
  */
 export async function exportRows(
   client: ClusterClient,
@@ -52,6 +55,7 @@ export async function exportRows(
   format: RowFileFormat,
   from: ExportPosition | undefined,
   extras: readonly ExtraColumn[] = [],
+  checkOptions: ReadCheckOptions = {},
 ): Promise<RowFilePart> {
   const fileTable = fileTableOf(table)
   const writer = createRowWriter(format, fileTable, extras)
@@ -66,7 +70,8 @@ export async function exportRows(
   expectDefinition(table)
   const endPartBefore = async (key: Uint8Array | undefined) => {
     await snapshot.verify()
-    return { ...part, next: key && { key, timestamp: snapshot.timestamp } }
+    const check = key === undefined ? await checkRead(client, partitions, checkOptions) : undefined
+    return { ...part, check, next: key && { key, timestamp: snapshot.timestamp } }
   }
   const required = rangesOfTables([table])
   for await (const pair of scanPairs(client, names, remainingRange, { snapshot, required, pageSize: PAGE_SIZE })) {

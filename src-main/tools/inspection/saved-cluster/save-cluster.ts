@@ -1,6 +1,6 @@
 import { create, toBinary } from '@bufbuild/protobuf'
 import { Budget, MEBIBYTE } from '#base/budget'
-import { keyAfter, type KeyValue } from '#base/bytes/bytes'
+import { compareBytes, keyAfter, type KeyValue } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
@@ -24,6 +24,7 @@ import {
   type SavedRange,
 } from '#proto/sandbox/saved_cluster_pb'
 import { ClusterReader, MAX_REGIONS_PER_RESPONSE } from '../cluster-reader'
+import { checkRead, type ReadCheck } from '../comparison/check-read'
 import { coordinatorListOf } from '../health/coordinator-list'
 import { COORDINATOR_GROUP_ID } from '../health/overview'
 import { readBackupState, SwitchReader } from '../health/read-switches'
@@ -52,6 +53,8 @@ export interface SaveOptions {
   readonly keysPerRegion: number
   /** Whether to replace the boundaries of regions by numbers that keep only their order. */
   readonly hideKeys: boolean
+  /** Whether to save the rows of DingoDB without comparing its replicas. */
+  readonly skipsComparison?: boolean | undefined
   /** The last hour of the cluster, which only the window records. */
   readonly lastHour?: LastHour | undefined
   readonly signal?: AbortSignal | undefined
@@ -63,6 +66,8 @@ export interface SaveOptions {
 export interface SavedFile {
   readonly bytes: Uint8Array
   readonly missing: MissingParts
+  /** The comparison of DingoDB's replicas, for the regions whose rows were read to the end. */
+  readonly check?: ReadCheck | undefined
 }
 
 /** The parts that are missing from the file, because nodes did not answer. */
@@ -99,7 +104,8 @@ const ACCOUNTS_SCHEMA = /(^|\/)MYSQL$/i
 /**
  * Reads the state of a cluster into a file, without keys, values and secrets. Continues if nodes do not answer.
  *
- * @throws SandboxError INVALID_ARGUMENT, CANCELLED; CLIENT_TOO_LARGE if the file could not be opened again; the errors of the client if the coordinators do not answer
+ * @throws SandboxError INVALID_ARGUMENT, CANCELLED; CLIENT_TOO_LARGE if the file could not be opened again; the errors of the client if the coordinators do not answer,
+ * and of {@link checkRead}
  */
 export async function saveCluster(sourceClient: ClusterClient, clock: Clock, options: SaveOptions): Promise<SavedFile> {
   const { name, keysPerRegion, hideKeys, signal, onProgress = () => undefined } = options
@@ -133,6 +139,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   for (const { pairs } of ranges) budget.take(pairs.length)
   const unreadRanges = catalogueRanges === undefined ? [SCHEMA_VERSIONS_RANGE, DEFINITIONS_RANGE].map(unreadRange) : []
   const unreadRegionIds: number[] = []
+  const wholeRanges: KeyRange[] = []
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader(() => sourceClient, clock).maps()
     const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && maySample(entry, names))
@@ -149,10 +156,14 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
       if (sample === undefined) {
         unreadRanges.push(unreadRange(range))
         unreadRegionIds.push(id)
-      } else ranges.push(sample)
+      } else {
+        ranges.push(sample)
+        if (compareBytes(sample.endKey, range.end) === 0) wholeRanges.push(range)
+      }
     })
     await snapshot.verify({ signal })
   }
+  const check = await checkRead(sourceClient, wholeRanges, options)
   const bytes = encodeSavedCluster(
     create(SavedClusterSchema, {
       savedAtMs: BigInt(Math.floor(savedAtMs)),
@@ -167,7 +178,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
     }),
   )
   const missingIds = { storeIds: silentStoreIds.sort(byNumber), regionIds: unreadRegionIds.sort(byNumber) }
-  return { bytes, missing: { ...missingIds, sqlTables: catalogueRanges === undefined } }
+  return { bytes, check, missing: { ...missingIds, sqlTables: catalogueRanges === undefined } }
 }
 
 const byNumber = (left: number, right: number) => left - right

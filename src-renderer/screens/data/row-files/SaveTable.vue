@@ -3,14 +3,17 @@ import { computed, onScopeDispose, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MEBIBYTE } from '#base/budget'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
+import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import { formatCount } from '#renderer/ui/format'
 import { saveBlob } from '#renderer/ui/save-file'
+import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import type { ExtraColumn } from '#tools/inspection/row-files/common/extra-columns'
 import { rowFileFormats, type RowFileFormat } from '#tools/inspection/row-files/common/file-table'
 import type { ExportPosition } from '#tools/inspection/row-files/export-rows'
@@ -30,6 +33,7 @@ const client = useApiClient()
 const expiryNote = useExpiryNote()
 const keyLineStore = useKeyLineStore()
 const format = ref<RowFileFormat>('csv')
+const comparesReplicas = ref(true)
 const formatOptions = computed(() => rowFileFormats.map((value) => ({ value, label: t(`data.files.format.${value}`) })))
 /** The number of rows read so far, or undefined before the export begins. */
 const rowCount = ref<number>()
@@ -58,9 +62,13 @@ let damaged = 0
 let exportedBytes = 0
 let canExpire = false
 let extras: readonly ExtraColumn[] | undefined
+let check: ReadCheck | undefined
+/** Cancels the request in flight, which may be counting all replicas. */
+let cancellation: AbortController | undefined
 
 function reset(): void {
   request.reset()
+  cancellation?.abort()
   rowCount.value = undefined
   fileParts = []
   next = undefined
@@ -82,8 +90,15 @@ async function save(): Promise<void> {
   do {
     let wasPartRead = false
     let restartWith: typeof extras
-    const input = { tableId: table.tableId, format: format.value, from: next, extras }
-    await request.load(client.keyspace.exportRows.query(input), (part) => {
+    const input = {
+      tableId: table.tableId,
+      format: format.value,
+      from: next,
+      extras,
+      skipsComparison: !comparesReplicas.value,
+    }
+    cancellation = new AbortController()
+    await request.load(client.keyspace.exportRows.query(input, { signal: cancellation.signal }), (part) => {
       const blob = new Blob([part.text])
       fileParts.push(blob)
       exportedBytes += blob.size
@@ -91,7 +106,7 @@ async function save(): Promise<void> {
       next = part.next
       skipped += part.skipped
       damaged += part.damaged
-      ;({ canExpire, restartWith } = part)
+      ;({ canExpire, restartWith, check } = part)
       wasPartRead = true
     })
     // The request has failed or was cancelled.
@@ -107,6 +122,7 @@ async function save(): Promise<void> {
     new Blob(fileParts, { type: `${rowFileMimeTypes[format.value]};charset=utf-8` }),
   )
   const problems = [
+    ...(check?.notes ?? []).map((note) => translateText(t, note)),
     ...(next === undefined ? [] : [t('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
     ...(skipped > 0 ? [t('data.files.skipped', { count: formatCount(skipped, locale.value) }, skipped)] : []),
     ...(damaged > 0 ? [t('data.files.damaged', { count: formatCount(damaged, locale.value) }, damaged)] : []),
@@ -134,6 +150,7 @@ function cancel(): void {
   >
     <template v-if="!isRunning" #form>
       <div><SegmentedControl v-model="format" :label="t('data.files.formatLabel')" :options="formatOptions" /></div>
+      <CompareReplicasField v-model="comparesReplicas" />
     </template>
     <template #status>
       <RowProgressBar v-if="isRunning" :progress :rows="rowsReadText" />

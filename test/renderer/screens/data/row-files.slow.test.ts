@@ -279,6 +279,15 @@ describe('all rows of a table', () => {
     expect(dialog()).toBeNull()
   })
 
+  it('are saved with a warning if not all replicas of DingoDB were compared', async () => {
+    const check = { outcome: 'incomplete', notes: [{ id: 'rowComparison.read.regionsChanged', parameters: {} }] }
+    api.answers.set('keyspace.exportRows', () => ({ text: 'rows', rows: 1, skipped: 0, damaged: 0, check }))
+    await run('data.saveAll')
+    await pressIn('Save')
+    expect(await saved.get('t1.csv')?.text()).toBe('rows')
+    expect(JSON.stringify(notice.value)).toContain('Rows may be missing')
+  })
+
   it('are read again from the start if the rest no longer fits the first parts', async () => {
     let attempts = 0
     api.answers.set('keyspace.exportRows', ({ from }: { from?: object }) => {

@@ -1,0 +1,174 @@
+import { setImmediate } from 'node:timers/promises'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { dingoError } from '#database/rpc/errors/dingo-error'
+import { english } from '#locales/app/text'
+import { RaftNodeState } from '#proto/dingodb/common_pb'
+import { Errno } from '#proto/dingodb/error_pb'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
+import { CommandLine } from '../app/cli/support'
+import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
+import { clusterToChange } from './cluster-to-change'
+
+const ROWS = 'key,value\r\na,1\r\nb,2\r\nx,3\r\ny,4\r\nz,5\r\n'
+const EXPORT = 'table export T --output t.csv'
+const COUNT = 'scan --table T --count'
+
+/** The table T has the rows a and b in region 90001, and x, y and z in region 70002. */
+async function setUp(namespace = 'r') {
+  const { clock, cluster, run: prepare } = await clusterToChange()
+  await prepare(`table create T --namespace ${namespace}`)
+  await prepare('table import T -', { input: ROWS })
+  await prepare('region split m --table T')
+  const region = cluster.region(70_002)
+  const followerId = region.storeIds.find((id) => id !== region.leaderStoreId)!
+  const line = new CommandLine()
+  line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
+  async function run(command: string) {
+    let hasEnded = false
+    const outcome = line.run(...command.split(' ')).finally(() => (hasEnded = true))
+    while (!(await clock.runUntil(() => hasEnded, { timeMs: 3_600_000 }))) await setImmediate()
+    return outcome
+  }
+  const client = cluster.client({ readOnly: true })
+  const reader = new ClusterReader(() => client, clock)
+  const keyspace = new ClusterKeyspaceViews(reader)
+  return {
+    cluster,
+    region,
+    followerId,
+    run,
+    file: () => new TextDecoder().decode(line.files.get('t.csv')),
+    countCalls: () => cluster.stores.flatMap(({ calls }) => calls).filter((call) => call.includes('Debug')).length,
+    exportInWindow: (skipsComparison = false) =>
+      clock.finish(keyspace.exportRows(region.tableId, 'csv', undefined, [], { skipsComparison })),
+    damage(storeId = region.leaderStoreId) {
+      cluster.store(storeId).damagedKey = Uint8Array.of(...region.range.start.subarray(0, -1), ...Buffer.from('y'))
+    },
+  }
+}
+
+describe.each(['r', 'x'])('a table of DingoDB in the namespace %s', (namespace) => {
+  it('is exported and counted if its replicas agree', async () => {
+    const { run, exportInWindow } = await setUp(namespace)
+    const { status, stdout } = await run(`${EXPORT} --json`)
+    expect([status, JSON.parse(stdout)]).toMatchObject([0, { rows: 5, replicas: 'equal' }])
+    expect(await run(COUNT)).toEqual({ status: 0, stdout: '5\n', stderr: '' })
+    expect(await exportInWindow()).toMatchObject({ rows: 5, check: { outcome: 'equal' } })
+  })
+
+  it('is neither exported nor counted if a damaged block ends the scan, and an older file stays', async () => {
+    const { run, damage, file, region, exportInWindow } = await setUp(namespace)
+    await run(EXPORT)
+    damage()
+    for (const command of [EXPORT, COUNT, `${COUNT} --limit 4`, 'scan --region 70002 --count']) {
+      const outcome = await run(command)
+      expect(outcome).toMatchObject({ status: 1, stdout: '' })
+      expect(outcome.stderr).toMatch(new RegExp(`region 70002.*Store ${region.leaderStoreId} lacks rows`, 's'))
+    }
+    expect(file()).toBe(ROWS)
+    expect(await run('table export T')).toMatchObject({ status: 1 })
+    await expect(exportInWindow()).rejects.toMatchObject({ code: 'CLIENT_INCOMPLETE_READ' })
+  })
+})
+
+describe('the comparison of replicas after a read from DingoDB', () => {
+  it('gives advice that leads to a whole export', async () => {
+    const { run, damage, file } = await setUp()
+    damage()
+    const [transfer = ''] = /region transfer \d+ \d+/.exec((await run(EXPORT)).stderr) ?? []
+    expect(await run(transfer)).toMatchObject({ status: 0 })
+    expect(await run(`${EXPORT} --no-compare`)).toMatchObject({ status: 0 })
+    expect(file()).toBe(ROWS)
+  })
+
+  it('fails for a follower, too, which may have led during the scan', async () => {
+    const { run, damage, followerId } = await setUp()
+    damage(followerId)
+    expect(await run(EXPORT)).toMatchObject({ status: 1 })
+  })
+
+  it('does not run with --no-compare, for a list of rows, or for a count that has reached its limit', async () => {
+    const { run, damage, countCalls, exportInWindow } = await setUp()
+    damage()
+    const callsBefore = countCalls()
+    expect(await run(`${EXPORT} --no-compare`)).toMatchObject({ status: 0, stdout: 'Saved 3 rows to t.csv.\n' })
+    expect(await run(`${COUNT} --no-compare`)).toMatchObject({ status: 0, stdout: '3\n' })
+    expect(await run(`${COUNT} --limit 2`)).toMatchObject({ status: 0, stdout: '2\n' })
+    expect(await run('scan --table T')).toMatchObject({ status: 0 })
+    expect(await exportInWindow(true)).toMatchObject({ rows: 3, check: undefined })
+    expect(countCalls()).toBe(callsBefore)
+  })
+
+  it('keeps the file, and ends as incomplete, if writes keep arriving', async () => {
+    const { cluster, run, file } = await setUp()
+    let index = 0n
+    for (const { answers } of cluster.stores) {
+      answers['GetRaftStatus'] = () => ({
+        entries: [{ raftStatus: { raftState: RaftNodeState.STATE_LEADER, knownAppliedIndex: ++index } }],
+      })
+    }
+    const { status, stderr } = await run(EXPORT)
+    expect(stderr).toMatch(/Rows may be missing.*2 regions.*did not settle/)
+    expect([status, file()]).toEqual([6, ROWS])
+    expect(await run(COUNT)).toMatchObject({ status: 6, stdout: '5\n' })
+  })
+
+  it('is incomplete if a store does not count, but still fails if the others differ', async () => {
+    const { cluster, run, followerId, damage, exportInWindow } = await setUp()
+    cluster.store(followerId).answers['Debug'] = () => Promise.reject(dingoError(Errno.EINTERNAL, 'Out of order.'))
+    expect(await run('table export T')).toMatchObject({ status: 6, stdout: ROWS })
+    expect(english((await exportInWindow()).check?.notes ?? [])).toContain(`Store ${followerId} was not counted`)
+    damage()
+    expect(await run(EXPORT)).toMatchObject({ status: 1 })
+  })
+
+  it('is incomplete if a region changes meanwhile', async () => {
+    const { cluster, region, run } = await setUp()
+    for (const { answers } of cluster.stores) {
+      answers['Debug'] = () => {
+        region.range = { ...region.range, start: Uint8Array.of(...region.range.start, 1) }
+        return { regionActualMetrics: { regionMetricses: [{ rowCount: 1n }] } }
+      }
+    }
+    const { status, stderr } = await run(EXPORT)
+    expect(stderr).toContain('regions have changed')
+    expect(status).toBe(6)
+  })
+
+  it('notes a single replica', async () => {
+    const { region, run } = await setUp()
+    region.storeIds = [region.leaderStoreId]
+    const { status, stderr } = await run(EXPORT)
+    expect(stderr).toContain('1 region has only one replica')
+    expect(status).toBe(0)
+  })
+
+  it('covers vector tables', async () => {
+    const { cluster, run } = await setUp()
+    await run('table create V --vector 2')
+    await run('put 1 [1,2] --table V')
+    for (const { answers } of cluster.stores) answers['VectorScanQuery'] = () => ({})
+    for (const { id, answers } of cluster.stores)
+      answers['Debug'] = () => ({ regionActualMetrics: { regionMetricses: [{ rowCount: BigInt(id) }] } })
+    for (const command of ['table export V --scalars', 'scan --table V --count'])
+      expect((await run(command)).stderr).toContain('lacks rows')
+  })
+
+  it('covers the regions that "snapshot save" would store as whole', async () => {
+    // Saving compresses in another thread, which a simulated clock does not wait for.
+    const cluster = await FakeDingoDB.open({ moment: 'end', withWrites: true })
+    onTestFinished(() => cluster.close())
+    const line = new CommandLine()
+    line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
+    const run = (command: string) => line.run(...command.split(' '))
+    await run('table create T')
+    await run('put a 1 --table T')
+    const { leaderStoreId, range } = cluster.region(70_002)
+    cluster.store(leaderStoreId).damagedKey = range.start
+    expect((await run('snapshot save s --keys 10')).stderr).toContain('lacks rows')
+    expect(line.files.get('s')).toBeUndefined()
+    expect(await run('snapshot save s --keys 10 --no-compare')).toMatchObject({ status: 0 })
+    expect(await run(`${COUNT} --saved s`)).toMatchObject({ status: 0 })
+  })
+})
