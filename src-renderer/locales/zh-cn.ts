@@ -31,6 +31,7 @@ import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
 import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
 import { logEntryMessages } from '#locales/tools/log-entries'
 import { zhCN as regionMetadata } from '#locales/tools/region-metadata/zh-cn'
+import { zhCN as repairs } from '#locales/tools/repairs/zh-cn'
 import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import { zhCN as storeView } from '#locales/tools/store-view/zh-cn'
@@ -180,6 +181,7 @@ export const zhCN: Messages = {
   regions,
   indexState,
   regionMetadata,
+  repairs,
   storeView,
   history,
   inside,

@@ -271,10 +271,11 @@ describe('a dead store of DingoDB', () => {
     expect(await run(COMPARE)).toMatchObject({ status: 5, stdout: expect.stringContaining('20003 was not counted') })
   })
 
-  it('can lose its replica, and the command says once that it waits for the store', async () => {
+  it('can lose its replica, and the command ends without waiting for the store', async () => {
     const { region, run } = await withDeadStore()
-    const { stderr } = await run(`${MOVE} --timeout 30000`)
-    expect(stderr.match(/Job \d+ waits for store \d+/g)).toEqual(['Job 2001 waits for store 20003'])
+    const { status, stderr } = await run(`${MOVE} --timeout 30000`)
+    expect(stderr).toMatch(/20003 is down, so job 2001 deletes.*jobs cancel 2001/s)
+    expect(status).toBe(0)
     expect(region.storeIds).toEqual([20_001, 20_002, 20_004])
   })
 

@@ -113,7 +113,7 @@ export class CoordinatorNode {
       if (this.#serviceContext === undefined || this.#lifecycle !== 'started') throw this.#leadership.notLeaderError()
       return this.#serviceContext
     }
-    const node = nodeHandlers(this.options, serviceContext)
+    const node = nodeHandlers(this.options, serviceContext, () => this.hasForgotten() === true)
     const coordinator = {
       ...clusterHandlers(serviceContext),
       ...sqlLayerRefusals(CoordinatorService),

@@ -1,6 +1,3 @@
-const replaceReplicaZh =
-  '请用 DingoDB 自带的工具更换该副本。对于 Store {store} 上的 Region {region}：先执行“dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}”，再执行“dingodb_cli AddPeerRegion --region_id {region} --store_id {store}”。'
-
 /** The Chinese texts of problems.ts, which checks that none is missing. */
 export const problemsZhCN = {
   'region-on-no-store': {
@@ -8,14 +5,14 @@ export const problemsZhCN = {
     title: '{count} 个 Region 在 Coordinator 中有记录，但不在任何 Store 上',
     effect: '对这些 key 的读写会失败，也没有可供复制数据的副本。',
     advice:
-      '请检查各 Store 启动时是否使用了自己的数据目录。如果数据已丢失，请从备份恢复该表。如果该 Region 从未创建成功，错误信息见{jobs}。',
+      '请检查各 Store 启动时是否使用了自己的数据目录。如果数据已丢失，没有命令能找回，请从备份恢复该表。如果该 Region 从未创建成功，错误信息见{jobs}。',
   },
   'unknown-region': {
     label: 'Coordinator 中无记录',
     title: '{count} 个 Region 在 Store 上，但 Coordinator 中没有记录',
     effect: '客户端无法访问这些行，它们仍占用空间。',
     advice:
-      '如果 Region {region} 已被删除，其副本会在几分钟内清除，见{jobs}。否则，请检查 Coordinator 是否从旧备份恢复过，或 Store {store} 是否来自另一个集群。查明之前请保留其数据。',
+      '如果 Region {region} 已被删除，其副本会在几分钟内清除，见{jobs}。否则没有命令能修复此问题。请检查 Coordinator 是否从旧备份恢复过，或 Store {store} 是否来自另一个集群。查明之前请保留其数据。',
   },
   'orphan-region': {
     label: '分裂遗留',
@@ -27,7 +24,7 @@ export const problemsZhCN = {
     label: '没有 leader',
     title: '{count} 个 Region 没有 leader',
     effect: '对这些 key 的读写会失败。',
-    advice: '过半数的副本必须在运行，并且能通过 Raft 地址互相访问。',
+    advice: '过半数的副本必须保有数据、正在运行，并且能通过 Raft 地址互相访问。',
   },
   'stores-alone': {
     title: '只检查了 Store',
@@ -92,31 +89,31 @@ export const problemsZhCN = {
   'regions-left-out': {
     title: '{count} 个 Region 未被读取',
     effect: '本程序最多读取 200,000 个 Region。列表、合计和检查都不包含其余的 Region。',
-    advice: '请用 DingoDB 自带的工具 dingodb_cli 查看其余的 Region。',
+    advice: '本程序没有能检查其余 Region 的命令。',
   },
   hole: {
     label: 'key 不属于任何 Region',
     title: '{count} 段 key 不属于任何 Region',
     effect: '对这些 key 的读写会失败。',
-    advice: '可能误删了某个 Region。请从备份恢复该表。',
+    advice: '可能误删了某个 Region，没有命令能找回其数据。请从备份恢复该表。',
   },
   overlap: {
     label: 'key 同时属于两个 Region',
     title: '{count} 个 Region 与其他 Region 的 key 重叠',
     effect: '客户端可能读到旧数据。',
-    advice: '请停止写入该表，并查明两个 Region 中哪一个是正确的。',
+    advice: '没有命令能修复此问题。请停止写入该表，并查明两个 Region 中哪一个是正确的。',
   },
   'missing-replica': {
     label: '缺少副本',
     title: '{count} 个 Region 缺少副本',
     effect: '应有副本的 Store 上没有副本。再有故障，该 Region 就可能不可用。',
-    advice: `如果该 Store 的磁盘数据已丢失，${replaceReplicaZh}`,
+    advice: '请检查该 Store 的磁盘数据是否已丢失。',
   },
   'other-range': {
     label: '范围不同',
     title: '{count} 个 Region 有副本的 key 范围不同',
     effect: '该副本已损坏：它的 epoch 正确，并没有错过分裂或合并。',
-    advice: replaceReplicaZh,
+    advice: '请更换该副本。',
   },
   'engine-failed': {
     label: 'Engine 故障',
@@ -128,22 +125,21 @@ export const problemsZhCN = {
     label: '索引构建失败',
     title: '{count} 个 Region 未能构建向量索引',
     effect: '除非旧索引仍能应答，否则搜索和写入都会失败。',
-    advice:
-      '请在 leader 所在 Store 的日志中查找原因，并检查它的可用内存。然后运行“dingo-sandbox region rebuild-index {region}”。',
+    advice: '请在 leader 所在 Store 的日志中查找原因，并检查它的可用内存。然后运行“{command}”。',
   },
   'index-not-ready': {
     label: '索引未就绪',
     title: '{count} 个 Region 的向量索引未就绪',
     effect: '在 leader 加载或构建好索引之前，搜索和写入都会失败。按 ID 读取不受影响。',
     advice:
-      '请稍等：更换 leader 后，大索引需要几分钟。如果一直如此，请查看 leader 所在 Store 的日志，并运行“dingo-sandbox region rebuild-index {region}”。',
+      '请稍等：更换 leader 后，大索引需要几分钟。如果一直如此，请查看 leader 所在 Store 的日志，并运行“{command}”。',
   },
   'index-incomplete': {
     label: '索引缺少向量',
     title: '{count} 个 Region 有向量不在索引中',
     effect: '这些向量仍然存在，但搜索不到。DingoDB 在重启或更换 leader 时可能出现这种情况。',
     advice:
-      '要把它们加入索引，请运行“dingo-sandbox region rebuild-index {region}”。如果某个已存储向量的 dimension 字段缺失或有误，该命令会指出它：请删除该向量，然后再次运行。',
+      '要把它们加入索引，请运行“{command}”。如果某个已存储向量的 dimension 字段缺失或有误，该命令会指出它：请删除该向量，然后再次运行。',
   },
   'apply-lag': {
     label: '有条目尚未应用',
@@ -180,20 +176,19 @@ export const problemsZhCN = {
     label: '多余的副本',
     title: '{count} 个 Region 有多余的副本',
     effect: 'Coordinator 不知道它的存在。它没有危害，只是占用空间。',
-    advice: '可能有一次成员变更失败了，见{jobs}。',
+    advice: '可能有一次成员变更失败了，见{jobs}。本程序没有能删除这种副本的命令。',
   },
   degraded: {
     label: '有副本离线',
     title: '{count} 个 Region 有副本离线',
     effect: '其余副本继续工作，但再有故障，该 Region 就可能不可用。',
-    advice: '请启动或唤醒没有应答的 Store，或恢复它的网络。',
+    advice: '请检查该 Region 各 Store 之间的网络，以及它们是否都还有副本。',
   },
   'under-replicated': {
     label: '副本不足',
     title: '{count} 个 Region 的副本数少于表的要求',
     effect: '更少的故障就会使这些 Region 不可用或丢失数据。',
-    advice:
-      '请在还没有该 Region 的 Store 上添加副本：“dingo-sandbox region move {region} --to STORE”。如果没有这样的 Store，请先添加一个。',
+    advice: '请在还没有该 Region 的 Store 上添加副本。如果没有这样的 Store，请先添加一个。',
   },
   deadlock: {
     title: '{count} 个事务陷入死锁',

@@ -47,7 +47,8 @@ export type ProblemKind = RegionProblem | NodeProblem
  * The messages about one kind of problem, in vue-i18n's format: ` | ` separates singular and plural.
  *
  * `{jobs}`, `{route}`, `{locks}` and `{drop}` say where the command line or the window shows the jobs, the addresses of
- * nodes and the locks, and how to drop a region. `{region}` and `{store}` name an affected replica.
+ * nodes and the locks, and how to drop a region. `{region}` and `{store}` name an affected replica. `adviceFor`
+ * provides `{command}`, and can replace the advice by one that fits the state of the cluster.
  */
 interface ProblemMessages {
   /** The headline, in which `{count}` is the number of affected regions, key ranges or nodes. */
@@ -60,33 +61,6 @@ interface RegionProblemMessages extends ProblemMessages {
   readonly label: string
 }
 type ProblemCatalogue = Readonly<Record<RegionProblem, RegionProblemMessages> & Record<NodeProblem, ProblemMessages>>
-
-/** A store that should have a voting replica of a region without a leader. */
-export interface Voter {
-  readonly storeId: number
-  /** The store's Raft address, as `host:port`. */
-  readonly raftAddress: string
-  readonly answers: boolean
-}
-
-/** The key of the advice for a leaderless region: `connect` if a majority of its voters responds, otherwise `start`. */
-export type LeaderlessAdvice = 'connect' | 'start'
-
-/** Returns the advice for a leaderless region: its message key, the stores that it names, and other parameters. */
-export function leaderlessAdvice(regionId: number, unsortedVoters: readonly Voter[]) {
-  const voters = [...unsortedVoters].sort((left, right) => left.storeId - right.storeId)
-  const respondingVoters = voters.filter(({ answers }) => answers)
-  const canElect = 2 * respondingVoters.length > voters.length
-  const advice: LeaderlessAdvice = canElect ? 'connect' : 'start'
-  return {
-    advice,
-    storeText: canElect ? ('storeForRaft' as const) : ('store' as const),
-    stores: canElect ? respondingVoters : voters.filter(({ answers }) => !answers),
-    parameters: { region: regionId, answering: respondingVoters.length, count: voters.length },
-  }
-}
-
-const replaceReplicaAdvice = `replace the replica with DingoDB's own tool. For region {region} on store {store}, run "dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}", then "dingodb_cli AddPeerRegion --region_id {region} --store_id {store}".`
 
 /** The English messages. Their order is the sort order of problems: causes before their effects, then by severity. */
 const en = {
@@ -148,13 +122,13 @@ const en = {
       '{count} region is known to the coordinators, but no store has it | {count} regions are known to the coordinators, but no store has them',
     effect: 'Reads and writes of these keys fail, and there is no replica to copy the rows from.',
     advice:
-      'Check whether the stores were started with their own data folders. If the data is lost, restore the table from a backup. If the region was never created, {jobs} has the error.',
+      'Check whether the stores were started with their own data folders. If the data is lost, no command brings it back: restore the table from a backup. If the region was never created, {jobs} has the error.',
   },
   'no-leader': {
     label: 'no leader',
     title: '{count} region has no leader | {count} regions have no leader',
     effect: 'Reads and writes of these keys fail.',
-    advice: 'A majority of its replicas must run, and reach each other at their Raft addresses.',
+    advice: 'A majority of its replicas must have their data, run, and reach each other at their Raft addresses.',
   },
   'disk-full': {
     title: 'The disk of {count} store is nearly full | The disks of {count} stores are nearly full',
@@ -164,7 +138,7 @@ const en = {
   'regions-left-out': {
     title: '{count} region was not read | {count} regions were not read',
     effect: 'This program reads at most 200,000 regions. Lists, totals and checks leave out the others.',
-    advice: "Inspect the others with DingoDB's own tool, dingodb_cli.",
+    advice: 'No command of this program checks the others.',
   },
   'unknown-region': {
     label: 'unknown to the coordinators',
@@ -172,31 +146,33 @@ const en = {
       '{count} region is on a store, but the coordinators do not know it | {count} regions are on stores, but the coordinators do not know them',
     effect: 'Clients cannot reach these rows, and they take up space.',
     advice:
-      'If region {region} was dropped, its replicas disappear within minutes: see {jobs}. Otherwise, check whether the coordinators were restored from an old backup, or store {store} came from another cluster. Keep its data until you know.',
+      'If region {region} was dropped, its replicas disappear within minutes: see {jobs}. Otherwise, no command repairs this. Check whether the coordinators were restored from an old backup, or store {store} came from another cluster. Keep its data until you know.',
   },
   hole: {
     label: 'keys without a region',
     title: '{count} range of keys belongs to no region | {count} ranges of keys belong to no region',
     effect: 'Reads and writes of these keys fail.',
-    advice: 'A region may have been dropped by mistake. Restore the table from a backup.',
+    advice:
+      'A region may have been dropped by mistake. No command brings its rows back. Restore the table from a backup.',
   },
   overlap: {
     label: 'keys in two regions',
     title: '{count} region has keys of another region | {count} regions have keys of other regions',
     effect: 'Clients can read old rows.',
-    advice: 'Stop writing to the table, and find out which of the two regions is the right one.',
+    advice:
+      'No command repairs this. Stop writing to the table, and find out which of the two regions is the right one.',
   },
   'missing-replica': {
     label: 'replica missing',
     title: '{count} region has a missing replica | {count} regions have missing replicas',
     effect: 'A store that should have one does not. Another failure can stop the region.',
-    advice: `If the store has lost its disk, ${replaceReplicaAdvice}`,
+    advice: 'Check whether the store has lost its disk.',
   },
   'other-range': {
     label: 'other key range',
     title: '{count} region has a replica with another key range | {count} regions have replicas with other key ranges',
     effect: 'The replica is damaged: its epoch is right, so it has missed no split or merge.',
-    advice: `To repair it, ${replaceReplicaAdvice}`,
+    advice: 'Replace the replica.',
   },
   'engine-failed': {
     label: 'Engine failed',
@@ -209,7 +185,7 @@ const en = {
     title: '{count} region could not build its vector index | {count} regions could not build their vector indexes',
     effect: 'Searches and writes fail, unless an older index still answers.',
     advice:
-      'Look for the reason in the log of the store that leads the region, and check its free memory. Then run "dingo-sandbox region rebuild-index {region}".',
+      'Look for the reason in the log of the store that leads the region, and check its free memory. Then run "{command}".',
   },
   'index-not-ready': {
     label: 'index not ready',
@@ -217,7 +193,7 @@ const en = {
       '{count} region has a vector index that is not ready | {count} regions have vector indexes that are not ready',
     effect: 'Searches and writes fail until the leader has loaded or built it. Reads by id work.',
     advice:
-      'Wait: a large index takes minutes after a leader change. If it is still not ready, read the log of the store that leads the region, and run "dingo-sandbox region rebuild-index {region}".',
+      'Wait: a large index takes minutes after a leader change. If it is still not ready, read the log of the store that leads the region, and run "{command}".',
   },
   'index-incomplete': {
     label: 'index lacks vectors',
@@ -226,7 +202,7 @@ const en = {
     effect:
       'They are stored, but searches do not find them. DingoDB can lose vectors from an index after a restart or a leader change.',
     advice:
-      'To add them to the index, run "dingo-sandbox region rebuild-index {region}". If a stored vector has a missing or wrong "dimension" field, the command names it: delete that vector, and run the command again.',
+      'To add them to the index, run "{command}". If a stored vector has a missing or wrong "dimension" field, the command names it: delete that vector, and run the command again.',
   },
   'apply-lag': {
     label: 'entries not applied',
@@ -266,7 +242,7 @@ const en = {
     label: 'unexpected replica',
     title: '{count} region has an unexpected replica | {count} regions have unexpected replicas',
     effect: 'The coordinators do not know of it. It does no harm, but takes up space.',
-    advice: 'A change of peers may have failed: see {jobs}.',
+    advice: 'A change of peers may have failed: see {jobs}. No command of this program deletes such a replica.',
   },
   'orphan-region': {
     label: 'left by a split',
@@ -279,15 +255,14 @@ const en = {
     label: 'replica down',
     title: '{count} region has a replica that is down | {count} regions have replicas that are down',
     effect: 'The other replicas continue. Another failure can stop them.',
-    advice: 'Start or resume each store that does not answer, or repair its network.',
+    advice: "Check the network between the region's stores, and whether each of them still has its replica.",
   },
   'under-replicated': {
     label: 'too few replicas',
     title:
       '{count} region has fewer replicas than its table asks for | {count} regions have fewer replicas than their tables ask for',
     effect: 'Fewer failures are enough to stop such a region, or to lose its rows.',
-    advice:
-      'Add a replica on a store that has none of this region: "dingo-sandbox region move {region} --to STORE". If there is no such store, add one first.',
+    advice: 'Add a replica on a store that has none of this region. If there is no such store, add one first.',
   },
   deadlock: {
     title: '{count} transaction is in a deadlock | {count} transactions are in a deadlock',
@@ -347,31 +322,8 @@ const en = {
 
 const zhCN: ProblemCatalogue = problemsZhCN
 
-/** The advice for a region without a leader. `{stores}` is a list of `store` or `storeForRaft` messages. */
-const leaderlessMessages = {
-  en: {
-    connect:
-      '{answering} of the {count} replicas of region {region} answer, which is enough to elect a leader. Check whether they reach each other at their Raft addresses, and look into their logs: {stores}.',
-    start:
-      'Region {region} needs more than half of its {count} replicas, but only {answering} can be reached. Start the others, or repair their network: {stores}.',
-    store: 'store {store}',
-    storeForRaft: 'store {store} (Raft address {address})',
-  },
-  zhCN: {
-    connect:
-      'Region {region} 的 {count} 个副本中有 {answering} 个应答，足以选出 leader。请检查它们能否通过 Raft 地址互相访问，并查看它们的日志：{stores}。',
-    start:
-      'Region {region} 的 {count} 个副本中只有 {answering} 个应答，而选出 leader 需要过半数。请启动其余的副本，或恢复它们的网络：{stores}。',
-    store: 'Store {store}',
-    storeForRaft: 'Store {store}（Raft 地址 {address}）',
-  } satisfies Record<LeaderlessAdvice | 'store' | 'storeForRaft', string>,
-} as const
-
 /** The messages about a cluster's problems, for `doctor` and the window. Each has a title, an effect and advice. */
-export const problemMessages = {
-  en: { ...en, leaderless: leaderlessMessages.en },
-  zhCN: { ...zhCN, leaderless: leaderlessMessages.zhCN },
-} as const
+export const problemMessages = { en, zhCN } as const
 
 const severityOrder: readonly string[] = [
   // Without the coordinators, all other information may be stale.

@@ -6,6 +6,7 @@ import { en as lab } from './lab/en'
 import { logEntryMessages } from './log-entries'
 import { en as overview } from './overview/en'
 import { en as regionMetadata } from './region-metadata/en'
+import { en as repairs } from './repairs/en'
 import { en as rowFiles } from './row-files/en'
 import { en as sessionErrors } from './session-errors/en'
 import { en as storeView } from './store-view/en'
@@ -23,6 +24,7 @@ export const toolsTexts = {
   labErrors,
   overview,
   regionMetadata,
+  repairs,
   storeView,
   violations,
   lab,

@@ -115,7 +115,8 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
 
   function describeConditionProblem(condition: ClusterCondition): ProblemTexts {
     if (condition.kind === 'job-stuck') return describeJobProblem(condition)
-    const { title, effect, advice } = describeClusterCondition(condition, { time: dateTimeText, list })
+    const hasOwnNodes = overview.overview?.hasOwnNodes !== false
+    const { title, effect, advice } = describeClusterCondition(condition, { time: dateTimeText, list }, hasOwnNodes)
     const seen = overview.overview?.conditions.find(({ kind }) => kind === condition.kind)
     const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined
     const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []

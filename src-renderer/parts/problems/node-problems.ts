@@ -40,7 +40,7 @@ export function useNodeProblemMessages() {
 
   function describeStore(kind: ProblemKind, storeView: StoreView): ProblemTexts {
     const { storeId: store, silence } = storeView
-    const { title, effect, advice } = headingOf(kind)
+    const { title, effect, advice } = headingOf(kind, 1, { storeId: store })
     const withLastResponse = (sentence: string) => translateText(t, [...describeLastResponse(storeView), sentence])
     if (kind === 'store-stopped') {
       return { title: t('overview.silent.stopped', { store }), effect: withLastResponse(effect), advice }
@@ -55,13 +55,14 @@ export function useNodeProblemMessages() {
     return {
       title: silence ? t('overview.silent.how', { title: silent, how: t(`overview.silent.${silence}`) }) : silent,
       effect: withLastResponse(describeHeartbeat(storeView)),
-      advice: silence === 'timeout' ? t('overview.silent.timeoutAdvice') : advice,
+      advice,
     }
   }
 
   function describeStores(kind: ProblemKind, storeIds: readonly number[]): ProblemTexts {
     const affectedStores = storeIds.flatMap((storeId) => overview.storesById.get(storeId) ?? [])
-    const messages = headingOf(kind, affectedStores.length)
+    const advice = new Set(storeIds.map((storeId) => headingOf(kind, 1, { storeId }).advice))
+    const messages = { ...headingOf(kind, affectedStores.length), advice: translateText(t, [...advice]) }
     const [firstStore, ...otherStores] = affectedStores
     if (firstStore !== undefined && otherStores.length === 0) {
       const { storeId, regionCount } = firstStore

@@ -1,11 +1,14 @@
 import { useI18n } from 'vue-i18n'
-import { isIndexConcern } from '#database/model/region-choices'
-import { leaderlessAdvice, type ConditionKind, type ProblemKind, type Voter } from '#locales/tools/problems'
+import type { ConditionKind, ProblemKind } from '#locales/tools/problems'
+import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { formatCount, formatList } from '#renderer/ui/format'
+import { adviceFor, firstCommandOf, type ProblemPlace } from '#tools/inspection/health/common/advice'
 import type { FoundProblem } from '#tools/inspection/health/common/verdict'
+import type { RegionTile } from '#tools/inspection/regions/region-row'
+import { useComparisonStore } from './comparison-store'
 
 /** A problem of the cluster, with its texts in the user's language. */
 export interface ClusterProblem {
@@ -24,12 +27,10 @@ export interface ClusterProblem {
 
 export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 'lines' | 'link'>
 
-/** The affected replica that a problem's advice names. */
-export interface ProblemLocation {
-  readonly regionId?: number | undefined
-  readonly storeId?: number | undefined
-  /** The voters of a region without a leader. Default: the first such region of the cluster. */
-  readonly voters?: readonly Voter[] | undefined
+/** The place that a problem's advice names. The default is the first region that has the problem. */
+export interface ProblemLocation extends ProblemPlace {
+  /** The region itself, which the overview of a large cluster may lack. */
+  readonly region?: Pick<RegionTile, 'regionId' | 'state' | 'storeIds' | 'concerns'>
 }
 
 /** Returns a function that gives the title, effect and advice of a problem. `doctor` prints the same texts. */
@@ -38,23 +39,41 @@ export function useProblemMessages() {
   const session = useSessionStore()
   const tracing = useTracingStore()
   const overview = useOverviewStore()
+  const comparison = useComparisonStore()
 
-  function adviceFor(kind: ProblemKind, place: ProblemLocation): string {
-    const { regionId, voters } = place.voters === undefined ? (overview.overview?.leaderless ?? place) : place
-    if (kind === 'no-leader' && regionId !== undefined && voters !== undefined) {
-      const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)
-      if (advice === 'connect' && tracing.state?.isFrozen === true) return t('frame.noElection')
-      const storeNames = stores.map(({ storeId, raftAddress }) =>
-        t(`problem.leaderless.${storeText}`, { store: storeId, address: raftAddress }),
-      )
-      return t(`problem.leaderless.${advice}`, { ...parameters, stores: formatList(storeNames, locale.value) })
-    }
+  function placeOf(kind: ProblemKind, location: ProblemLocation): ProblemPlace {
+    const { leaderless, tiles = [] } = overview.overview ?? {}
+    if (kind === 'no-leader' && location.voters === undefined) return leaderless ?? location
+    const firstAffected = tiles.find(({ concerns }) => concerns.some((concern) => concern === kind))
+    return { ...location, regionId: location.regionId ?? firstAffected?.regionId }
+  }
+
+  function adviceText(kind: ProblemKind, location: ProblemLocation): string {
+    const { stores = [], conditions = [], tiles = [], hasOwnNodes = true } = overview.overview ?? {}
+    const place = placeOf(kind, location)
+    const regions = location.region === undefined ? tiles : [...tiles, location.region]
+    const advice = adviceFor(kind, place, {
+      hasOwnNodes,
+      stores,
+      conditions,
+      regions: new Map(regions.map((region) => [region.regionId, region])),
+      differences: comparison.comparison?.differences ?? [],
+      names: overview.names,
+      list: (items) => formatList(items, locale.value),
+    })
+    const couldElect = kind === 'no-leader' && advice.steps[0]?.action === 'repair-network'
+    if (couldElect && tracing.state?.isFrozen === true) return t('frame.noElection')
+    if (advice.sentences !== undefined) return translateText(t, advice.sentences)
+    if (kind === 'store-offline' && overview.storesById.get(place.storeId ?? 0)?.silence === 'timeout')
+      return t('overview.silent.timeoutAdvice')
     return t(`problem.${kind}.advice`, {
       jobs: t('problem.place.jobs'),
       route: t(session.isSaved ? 'problem.place.routeOfSaved' : 'problem.place.route'),
       locks: t('problem.place.locks'),
       drop: t('problem.place.drop'),
-      region: place.regionId ?? (isIndexConcern(kind) || kind === 'under-replicated' ? 'REGION' : ''),
+      // The overview of a large cluster may not know which region has a broken index.
+      command: firstCommandOf(advice) ?? 'dingo-sandbox region rebuild-index REGION',
+      region: place.regionId ?? '',
       store: place.storeId ?? '',
     })
   }
@@ -62,7 +81,7 @@ export function useProblemMessages() {
   /** Describes a problem that affects `count` regions or nodes. */
   return (kind: ProblemKind, count = 1, problemLocation: ProblemLocation = {}) => {
     const effect = t(`problem.${kind}.effect`)
-    const advice = overview.names.inText(adviceFor(kind, problemLocation))
+    const advice = overview.names.inText(adviceText(kind, problemLocation))
     return {
       title: t(`problem.${kind}.title`, { count: formatCount(count, locale.value) }, count),
       effect,

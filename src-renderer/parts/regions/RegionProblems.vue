@@ -2,6 +2,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { voterStateOf, type Voter } from '#tools/inspection/health/common/voters'
+import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import StoreBadge from '../nodes/StoreBadge.vue'
 import AdviceText from '../notices/AdviceText.vue'
@@ -18,13 +20,16 @@ const overview = useOverviewStore()
 const describeProblem = useProblemMessages()
 const problems = computed(() => regionProblems(detail, comparison.comparison?.differences ?? [], overview.downStoreIds))
 const voters = computed(() =>
-  detail.replicas.flatMap(({ storeId, role }) => {
-    const { raftAddress, answers } = overview.storesById.get(storeId) ?? { raftAddress: '', answers: false }
-    return role === 'voter' ? [{ storeId, raftAddress, answers }] : []
-  }),
+  detail.replicas
+    .filter(({ role }) => role === 'voter')
+    .map((replica): Voter => {
+      const { storeId, fields, raft } = replica
+      if (isReplicaMissing(replica)) return { storeId, state: 'empty' }
+      return { storeId, state: fields === undefined ? 'silent' : voterStateOf(raft?.state) }
+    }),
 )
 function locationOf([storeId]: Iterable<number>): ProblemLocation {
-  return { regionId: detail.row.regionId, storeId, voters: voters.value }
+  return { regionId: detail.row.regionId, region: detail.row, storeId, voters: voters.value }
 }
 </script>
 

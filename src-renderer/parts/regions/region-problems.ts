@@ -40,8 +40,9 @@ export function regionProblems(
   if (row.isStepped === true) return storeIdsByProblem
   for (const replica of replicas) {
     const { storeId, fields } = replica
-    if (isReplicaMissing(replica)) addProblem('missing-replica', storeId)
-    if (fields === undefined) continue
+    const awaitsSnapshot = replica.hasNoKeys === true && replica.raft?.state === 'STATE_UNINITIALIZED'
+    if (isReplicaMissing(replica) || awaitsSnapshot) addProblem('missing-replica', storeId)
+    if (fields === undefined || awaitsSnapshot) continue
     // A different range is a problem of its own only at the same epoch version, because splits and merges change both.
     if (!differIn(fields, coordinator, 'version') && differIn(fields, coordinator, 'startKey', 'endKey')) {
       addProblem('other-range', storeId)

@@ -19,7 +19,7 @@ const describeProblem = useProblemMessages()
 /** Returns the advice for a silent store outside the Lab. Only a remote store can be running yet unreachable. */
 const adviceFor = (storeId: number) => {
   const isRunning = session.remote !== undefined && overview.storesById.get(storeId)?.state === 'STORE_NORMAL'
-  return describeProblem(isRunning ? 'store-not-reached' : 'store-offline').advice
+  return describeProblem(isRunning ? 'store-not-reached' : 'store-offline', 1, { storeId }).advice
 }
 /** Returns only the heading of an error. The tooltip has the details. */
 const errorHeadingOf = (error: SerializedSandboxError) => describeError(t, error).what

@@ -160,15 +160,15 @@ describe('command doctor', () => {
 
       Error: 1 region has no leader. Reads and writes of these keys fail.
         region 1011 (MYSQL.GC_DELETE_RANGE)
-        What to do: 2 of the 3 replicas of region 1011 answer, which is enough to elect a leader. Check whether they reach each other at their Raft addresses, and look into their logs: store 20001 (Raft address 10.0.0.101:20101) and store 20002 (Raft address 10.0.0.102:20102).
+        What to do: 2 of the 3 replicas of region 1011 can vote, which is enough to elect a leader. Look into the logs of stores 20001 and 20002, and check the network between their Raft addresses: 10.0.0.101:20101 and 10.0.0.102:20102.
 
       Error: 1 region has a missing replica. A store that should have one does not. Another failure can stop the region.
         region 1014 (MYSQL.DINGO_DDL_BACKFILL) on store 20001
-        What to do: If the store has lost its disk, replace the replica with DingoDB's own tool. For region 1014 on store 20001, run "dingodb_cli RemovePeerRegion --region_id 1014 --store_id 20001", then "dingodb_cli AddPeerRegion --region_id 1014 --store_id 20001".
+        What to do: To repair the region, remove the replica with "dingo-sandbox region move 1014 --from 20001", and then add a new one with "dingo-sandbox region move 1014 --to 20001". These commands check the rows; DingoDB's own tool can leave the new replica empty. After a split, the second command may ask you to write one row first.
 
       Error: 1 region has a replica with another key range. The replica is damaged: its epoch is right, so it has missed no split or merge.
         region 1013 (MYSQL.DINGO_DDL_HISTORY) on store 20002: start of DINGO_DDL_HISTORY … DINGO_DDL_HISTORY/\\x80, coordinators: start of DINGO_DDL_HISTORY … end of DINGO_DDL_HISTORY
-        What to do: To repair it, replace the replica with DingoDB's own tool. For region 1013 on store 20002, run "dingodb_cli RemovePeerRegion --region_id 1013 --store_id 20002", then "dingodb_cli AddPeerRegion --region_id 1013 --store_id 20002".
+        What to do: To repair the region, remove the replica with "dingo-sandbox region move 1013 --from 20002", and then add a new one with "dingo-sandbox region move 1013 --to 20002". These commands check the rows; DingoDB's own tool can leave the new replica empty. After a split, the second command may ask you to write one row first.
 
       Warning: 1 region has a replica with another epoch. The older one has missed a split, a merge or a change of peers.
         region 1012 (MYSQL.DINGO_DDL_JOB) on store 20001: 1-0, coordinators: 1-1
@@ -176,16 +176,16 @@ describe('command doctor', () => {
 
       Warning: 1 region has an unexpected replica. The coordinators do not know of it. It does no harm, but takes up space.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY) on store 20002
-        What to do: A change of peers may have failed: see "jobs --finished".
+        What to do: A change of peers may have failed: see "jobs --finished". No command of this program deletes such a replica.
 
       Warning: 1 region has fewer replicas than its table asks for. Fewer failures are enough to stop such a region, or to lose its rows.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY): 2 of 3 replicas
-        What to do: Add a replica on a store that has none of this region: "dingo-sandbox region move 1015 --to STORE". If there is no such store, add one first.
+        What to do: No running store can take another replica. Start another store, and check again.
 
       Warning: 2 transactions keep rows locked. Others cannot write these rows, and the locks have not expired.
         ACCOUNTS/102, by transaction 57649314947137536 since 2026-12-19 23:24:44.094 (UTC)
         ACCOUNTS/103, by transaction 57649315378626560 since 2026-12-19 23:24:45.740 (UTC)
-        What to do: Wait if its client is still working. Otherwise, end the transaction: "lock resolve --hex 74000000000000046f8000006600000001".
+        What to do: Wait if its client is still working. Otherwise, end the transaction: "dingo-sandbox lock resolve --hex 74000000000000046f8000006600000001".
 
       8 problems found in 77 regions on 3 stores. Not fully checked: automatic work, the health of regions, the metadata of replicas, old locks, and versions.
       "

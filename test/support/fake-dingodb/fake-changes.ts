@@ -249,7 +249,11 @@ function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonl
     },
   }
   const create = { storeId, command: { regionId, regionCmdType: RegionCmdType.CMD_CREATE } }
-  const remove = { storeId, command: { regionId, regionCmdType: RegionCmdType.CMD_DELETE } }
+  const remove = {
+    storeId,
+    command: { regionId, regionCmdType: RegionCmdType.CMD_DELETE },
+    end: () => store.differences.delete(region.id),
+  }
   const result = { storeId: added.length > 0 ? storeId : (storeIds[0] ?? 0) }
   runJob(cluster, 'ChangePeer', added.length > 0 ? [create, { storeId }, members, result] : [members, remove, result])
 }

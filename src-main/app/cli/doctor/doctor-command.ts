@@ -19,7 +19,7 @@ deadlocks, and transactions that have locked rows for more than ten minutes, or 
 Asks DingoDB's index nodes whether their vector indexes are ready, and have all stored vectors. For that, each counts
 the keys of at most 200 regions, and stops after two million vectors.
 Differences are checked again after ten seconds, because stores report changes late. "region compare" lists them one by one.
-The exit status is 5 if there are problems, and 6 if none was found, but a check is incomplete. --json has the result of each check.
+The exit status is 5 if there are problems, and 6 if none was found, but a check is incomplete. --json has the result of each check, and the steps of the advice.
 It does not compare the rows of replicas, but reports the differences that "region compare --rows" or a regular check has found.`,
   options: clusterOptions,
   async run(options, context) {
@@ -51,7 +51,7 @@ It does not compare the rows of replicas, but reports the differences that "regi
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
 export function connectionHint(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
-  if (!findings.some(({ advice }) => /"(?:dingo-sandbox )?(?:region|lock|jobs) /.test(advice))) return []
+  if (!findings.some(({ advice }) => /"(?:dingo-sandbox|jobs) /.test(advice))) return []
   const given = ['coordinators', 'node', 'ssh', 'address'].flatMap((name) =>
     options.texts(name).map((value) => `--${name} ${shellQuote(value)}`),
   )

@@ -9,7 +9,7 @@ import { storeIdsOf, type RegionEntry } from '#database/model/region'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english, text } from '#locales/app/text'
-import type { Text } from '#locales/text'
+import type { TextValue } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { changeReplicas } from '#tools/inspection/changes/change-replicas'
 import { checkChange, requireEqualReplicas } from '#tools/inspection/changes/check-change'
@@ -246,7 +246,7 @@ const chooseTense = (options: ParsedOptions, pastTense: string, presentTense: st
 /** Returns the options of the check before a change. Each warning is printed once, or kept for the result in JSON. */
 function rowCheckOf(options: ParsedOptions, { output, signal }: CommandContext) {
   const warnings = new Set<string>()
-  const warn = (sentences: readonly Text[]): void => {
+  const warn = (sentences: TextValue): void => {
     const warning = english(sentences)
     if (!warnings.has(warning) && !options.flag('json')) output.note(warning)
     warnings.add(warning)
@@ -271,7 +271,8 @@ function followChange(
   let lastJob: Job | undefined
   const wait = !options.flag('no-wait')
   const noteMissingStores = missingStoreNotes(client, context)
-  const onChange = ({ jobId, steps, error, isFinished }: RegionJob): void => {
+  const onChange = ({ jobId, steps, error, isFinished, warnings }: RegionJob): void => {
+    if (warnings !== undefined) rowCheck.warn(nodes.inText(english(warnings)))
     const startedSteps = steps.filter(({ state }) => state !== 'waiting')
     if (wait && !options.flag('json')) {
       for (const [index, step] of startedSteps.entries()) {
@@ -310,6 +311,8 @@ function missingStoreNotes(client: ClusterClient, { output, signal }: CommandCon
     const stores = await readStores(client, clock.wallTimeMs(), { signal })
     const job = await readJob(client, jobId)
     const { steps } = regionChangeOf(job)
+    // The command does not wait for a dead store to delete its replica.
+    if (steps.some(({ kind, state }) => kind === 'delete' && state === 'running')) return
     // A change of members needs the new replica, but only a majority of the others.
     const changesMembers = steps.some(({ kind, state }) => kind === 'members' && state === 'running')
     const newStoreIds = steps.find(({ kind }) => kind === 'create')?.storeIds ?? []

@@ -3,6 +3,7 @@ import type { NodeFaultKind } from '#database/model/node-fault'
 import type { SwitchName } from '#database/model/switches'
 import { text } from '#locales/database/text'
 import type { Sentences, Text } from '#locales/text'
+import { commandOf, stepsFor, type AdviceStep, type CommandStep, type ManualAction } from './advice-steps'
 import { describeOutage, type CoordinatorOutage } from './coordinator-outage'
 import { describeDifferingRows, type RowsDifferCondition } from './differing-rows'
 import { describeStuckJob, type StuckJobCondition } from './stuck-job'
@@ -90,11 +91,34 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'safe-point-stuck': 'warning',
 }
 
+/** The actions that end each fault of a node. The list is empty if the user must decide what to do. */
+const faultActions: Readonly<Record<NodeFaultKind, readonly ManualAction[]>> = {
+  'node-damaged': ['repair-disk'],
+  'node-failed': ['restart-node'],
+  'node-disk-hangs': ['repair-disk'],
+  'node-cut-off': ['repair-network'],
+  'node-disk-slow': ['repair-disk'],
+  'node-refuses-version': [],
+  'node-errors': ['wait'],
+  'node-internal-error': [],
+  'node-refuses-cluster': [],
+  'node-diverged': [],
+  'node-outdated': [],
+  'node-was-outdated': ['delete-old-files'],
+  'node-restored': ['delete-old-files'],
+  'node-lost-writes': [],
+  'node-engine-failed': [],
+  'node-recovered': ['delete-old-files'],
+  'node-unchecked': ['restart-node'],
+}
+
 export interface ConditionDescription {
   /** A headline that names the cause. */
   readonly title: Text
   readonly effect: Sentences
   readonly advice: Sentences
+  /** The advice as data, unless the user must investigate. */
+  readonly steps?: readonly AdviceStep[]
 }
 
 /** Formats values in the reader's language. */
@@ -107,7 +131,11 @@ export interface ConditionFormats {
 const MAX_NAMED_NODES = 3
 
 /** Describes a condition, its effects, and what to do, for the Overview screen, `doctor` and `status`. */
-export function describeClusterCondition(condition: ClusterCondition, formats: ConditionFormats): ConditionDescription {
+export function describeClusterCondition(
+  condition: ClusterCondition,
+  formats: ConditionFormats,
+  hasOwnNodes: boolean,
+): ConditionDescription {
   const { time, list } = formats
   switch (condition.kind) {
     case 'node-damaged':
@@ -133,15 +161,18 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
     case 'rows-differ':
       return describeDifferingRows(condition)
     case 'job-stuck':
-      return describeStuckJob(condition, text('conditions.job.cancel', { job: String(condition.jobId) }))
+      return describeStuckJob(condition)
     case 'read-only':
       return describeReadOnly(condition.shortages, condition.reason, list)
     case 'forced-read-only': {
       const { reason } = condition
+      const step: CommandStep = { action: 'allow-writes' }
       return {
         title: text('conditions.forced.title'),
         effect: [...(reason ? [text('conditions.forced.reason', { reason })] : []), text('conditions.readOnly.effect')],
-        advice: text('conditions.forced.advice'),
+        ...(hasOwnNodes
+          ? { advice: text('conditions.undoInClient', { method: 'ConfigCoordinator' }) }
+          : { advice: text('conditions.forced.advice', { command: commandOf(step) }), steps: [step] }),
       }
     }
     case 'timestamps-stalled': {
@@ -160,7 +191,7 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
         advice: text('conditions.timestamps.aheadAdvice'),
       }
     case 'gc-stopped':
-      return describeGcStopped(condition.backup ?? 'unknown')
+      return describeGcStopped(condition.backup ?? 'unknown', hasOwnNodes)
     case 'switched-off':
       return describeSwitchedOff(condition.switches, condition.backup ?? 'unknown', formats)
     case 'safe-point-stuck':
@@ -172,14 +203,19 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
   }
 }
 
-function describeGcStopped(backup: BackupState): ConditionDescription {
+function describeGcStopped(backup: BackupState, hasOwnNodes: boolean): ConditionDescription {
   const effect = text('conditions.gc.effect')
   if (typeof backup === 'object') {
     const title = text(`conditions.gc.during.${backup.kind}`, { name: backup.name })
     return { title, effect, advice: waitForBackupAdvice(backup) }
   }
-  const advice = text(backup === 'none' ? 'conditions.gc.startNow' : 'conditions.gc.start')
-  return { title: text('conditions.gc.stopped'), effect, advice }
+  const title = text('conditions.gc.stopped')
+  if (hasOwnNodes) return { title, effect, advice: text('conditions.undoInClient', { method: 'UpdateGCSafePoint' }) }
+  const step: CommandStep = { action: 'start-gc' }
+  const advice = text(backup === 'none' ? 'conditions.gc.startNow' : 'conditions.gc.start', {
+    command: commandOf(step),
+  })
+  return { title, effect, advice, steps: [step] }
 }
 
 const waitForBackupAdvice = ({ kind, name }: RunningBackup): Text => text(`conditions.backup.wait.${kind}`, { name })
@@ -224,12 +260,14 @@ function describeNodeFault({ kind, nodes }: NodeFaultCondition, list: ConditionF
   }))
   const names = listedNodes.map(({ node }) => node)
   const nodeList = nodes.length > MAX_NAMED_NODES ? `${names.join(', ')} …` : list(names)
+  const advisedNodes = nodes.map(({ storeId, address }) => storeId ?? address)
   // A saved cluster with hidden keys has no reasons.
   const reasons = listedNodes.filter(({ reason }) => reason !== '').map((each) => text('conditions.nodeReason', each))
   return {
     title: { id: `conditions.${kind}.title`, parameters: { nodes: nodeList, count: nodes.length } },
     effect: [text(`conditions.${kind}.effect`), ...reasons],
     advice: text(`conditions.${kind}.advice`),
+    steps: faultActions[kind].flatMap((action) => stepsFor(action, advisedNodes)),
   }
 }
 
@@ -257,6 +295,7 @@ function describeReadOnly(
         : { id: `conditions.readOnly.${resource}`, parameters: { stores, count: shortages.length } },
     effect: [text('conditions.readOnly.effect'), ...reasons],
     advice: [text(`conditions.readOnly.${adviceIds[resource]}`), text('conditions.readOnly.resumes')],
+    steps: stepsFor('repair-disk', resource === 'disk' ? shortages.map(({ storeId }) => storeId) : []),
   }
 }
 

@@ -2,6 +2,7 @@ import { pushAll } from '#base/collections'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
+import { stepsFor } from './advice-steps'
 
 /** An outage of the coordinators, with the `host:port` addresses that respond and those that do not. */
 export type CoordinatorOutage = Readonly<{
@@ -14,6 +15,8 @@ export type CoordinatorOutage = Readonly<{
   foreign?: readonly string[]
   /** The answering coordinators that take no part in elections, each with its fault, if there are any. */
   notVoting?: ReadonlyArray<Readonly<{ address: string; kind: 'node-outdated' | 'node-diverged'; reason: string }>>
+  /** The answering coordinators that lack their data and so cannot vote, if there are any. */
+  empty?: readonly string[]
   /** Whether the list of coordinators is complete. DingoDB's followers do not name the others. */
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
@@ -62,7 +65,7 @@ const addressParameters = (addresses: readonly string[]) => ({
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
 export function describeOutage(outage: CoordinatorOutage) {
   const description = describeSilence(outage)
-  const { foreign, notVoting = [], silent } = outage
+  const { foreign, notVoting = [] } = outage
   const [first] = notVoting
   if (first !== undefined) {
     const same = notVoting.filter(({ kind }) => kind === first.kind)
@@ -71,7 +74,8 @@ export function describeOutage(outage: CoordinatorOutage) {
       text(`conditions.${first.kind}.effect`),
       text('conditions.nodeReason', { node: first.address, reason: first.reason }),
     )
-    description.advice = [...(silent.length > 0 ? description.advice : []), text(`conditions.${first.kind}.advice`)]
+    description.advice = [text(`conditions.${first.kind}.advice`)]
+    description.steps = description.steps.filter(({ action }) => action !== 'restore-backup')
   }
   if (foreign !== undefined) {
     description.effect.unshift(text('conditions.outage.foreign', addressParameters(foreign)))
@@ -80,30 +84,47 @@ export function describeOutage(outage: CoordinatorOutage) {
   return description
 }
 
-function describeSilence({ answering, silent, hanging, knowsAll, claimant, fromStores }: CoordinatorOutage) {
+function describeSilence(outage: CoordinatorOutage) {
+  const { answering, silent, hanging, empty = [], knowsAll, claimant, fromStores } = outage
+  const steps = [...stepsFor('repair-disk', hanging ?? []), ...stepsFor('start-node', silent)]
   const unknownState = fromStores ? [] : [text('conditions.outage.unknown')]
   const effect: Text[] = []
   if (answering.length > 0) effect.push(text('conditions.outage.answering', addressParameters(answering)))
   if (silent.length > 0) effect.push(text('conditions.outage.silent', addressParameters(silent)))
   if (answering.length === 0 && fromStores?.mayBeStores === true) {
     effect.push(text('conditions.outage.roleUnknown'), text('conditions.outage.ifDown'))
-    return { title: text('conditions.outage.onlyStores'), effect, advice: [text('conditions.outage.reachNodes')] }
+    return {
+      title: text('conditions.outage.onlyStores'),
+      effect,
+      advice: [text('conditions.outage.reachNodes')],
+      steps,
+    }
   }
   if (answering.length === 0) {
     pushAll(effect, [text('conditions.outage.ifDown'), ...unknownState])
-    return { title: text('conditions.outage.noAnswer'), effect, advice: [text('conditions.outage.reach')] }
+    return { title: text('conditions.outage.noAnswer'), effect, advice: [text('conditions.outage.reach')], steps }
   }
+  if (empty.length > 0) effect.push(text('conditions.outage.empty', addressParameters(empty)))
   if (claimant !== undefined) effect.push(text('conditions.outage.claimant', { address: claimant }))
   effect.push(text('conditions.outage.effect'))
   if (claimant === undefined) pushAll(effect, [text('conditions.outage.noLookups'), ...unknownState])
   if (hanging !== undefined) {
     const startAdvice = silent.length > 0 ? [text('conditions.outage.start')] : []
     const title = text('conditions.outage.hanging', addressParameters(hanging))
-    return { title, effect, advice: [text('conditions.node-disk-hangs.advice'), ...startAdvice] }
+    return { title, effect, advice: [text('conditions.node-disk-hangs.advice'), ...startAdvice], steps }
   }
-  const isMinority = claimant !== undefined || silent.length >= answering.length
+  if (knowsAll && 2 * empty.length >= answering.length + silent.length) {
+    const advice = [text('conditions.lostMajority')]
+    return { title: text('conditions.outage.noMajority'), effect, advice, steps: stepsFor('restore-backup', empty) }
+  }
+  const isMinority = claimant !== undefined || silent.length + empty.length >= answering.length - empty.length
   const advice = [text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.connect')]
   if (silent.length > 0 && !isMinority) advice.push(text('conditions.outage.connect'))
   if (!knowsAll && silent.length === 0) advice.push(text('conditions.outage.nameAll'))
-  return { title: text(isMinority ? 'conditions.outage.noMajority' : 'conditions.outage.noLeader'), effect, advice }
+  return {
+    title: text(isMinority ? 'conditions.outage.noMajority' : 'conditions.outage.noLeader'),
+    effect,
+    advice,
+    steps: [...steps, ...stepsFor('repair-network', isMinority && silent.length > 0 ? [] : answering)],
+  }
 }

@@ -1,6 +1,7 @@
 import { ownNodeNames } from '#database/model/node-names'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
+import { replicaReplacement } from './advice-steps'
 
 /** The first key at which the replicas of a region differ, as screens and commands show it. */
 export interface DifferingRow {
@@ -42,10 +43,9 @@ export interface RowsDifferCondition {
 /** Describes the condition without quoting keys or values, and says what to do about its first region. */
 export function describeDifferingRows({ differences: [first, ...others] }: Pick<RowsDifferCondition, 'differences'>) {
   const [suspect, ...otherSuspects] = first.replicas.filter(({ isSuspect }) => isSuspect)
-  const repairAdvice =
-    suspect === undefined || otherSuspects.length > 0
-      ? text('rowComparison.noMajority')
-      : text('rowComparison.repair', { region: String(first.regionId), store: ownNodeNames.short(suspect.storeId) })
+  const isClear = suspect !== undefined && otherSuspects.length === 0 && first.isUnconfirmed !== true
+  const repair = isClear ? replicaReplacement(first.regionId, suspect.storeId, ownNodeNames) : undefined
+  const repairAdvice = repair ? text('rowComparison.repair', repair.commands) : text('rowComparison.noMajority')
   return {
     title: text('rowComparison.title', { region: String(first.regionId) }),
     effect: [
@@ -53,6 +53,7 @@ export function describeDifferingRows({ differences: [first, ...others] }: Pick<
       ...(others.length > 0 ? [text('rowComparison.others', { count: others.length })] : []),
     ],
     advice: first.isUnconfirmed ? [text('rowComparison.unconfirmed')] : [repairAdvice, text('rowComparison.lasts')],
+    steps: repair?.steps ?? [],
   }
 }
 

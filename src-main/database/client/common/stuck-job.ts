@@ -1,5 +1,6 @@
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
+import { commandOf, stepsFor, type CommandStep } from './advice-steps'
 
 /** A job of the coordinators that keeps failing, or does not end. */
 export interface StuckJob {
@@ -10,6 +11,10 @@ export interface StuckJob {
   readonly ageMs: number
   /** The stores that the job waits for and that are down. */
   readonly missingStoreIds: readonly number[]
+  /** Set if the first of these stores was drained or removed, so that it may never start again. */
+  readonly hasStoreLeft?: boolean
+  /** Set if the coordinators would refuse to cancel the job. */
+  readonly mustFinish?: boolean
   /** The job's error, or undefined if the job only waits. `reason` is the store's message, which can quote keys. */
   readonly failure: { readonly storeId: number; readonly reason: string } | undefined
 }
@@ -20,8 +25,8 @@ export interface StuckJobCondition extends StuckJob {
   readonly count: number
 }
 
-/** Describes the job without quoting its error, and says what to do. `cancelAdvice` says how to cancel it. */
-export function describeStuckJob(condition: StuckJobCondition, cancelAdvice: Text) {
+/** Describes the job without quoting its error, and says what to do. `cancelAdvice` replaces the command that cancels it. */
+export function describeStuckJob(condition: StuckJobCondition, cancelAdvice?: Text) {
   const {
     jobId,
     name,
@@ -30,20 +35,27 @@ export function describeStuckJob(condition: StuckJobCondition, cancelAdvice: Tex
     missingStoreIds: [missingStoreId],
     failure,
     count,
+    hasStoreLeft = false,
+    mustFinish = false,
   } = condition
   const jobParameters = { job: String(jobId), name, region: String(regionId) }
   const effect: Text[] = [text('conditions.job.effect')]
   if (count > 1) effect.push({ id: 'conditions.job.others', parameters: { count: count - 1 } })
+  const cancel: CommandStep = { action: 'cancel-job', jobId }
+  const steps = mustFinish ? [] : [cancel]
+  const lastAdvice = mustFinish
+    ? text('conditions.job.noCancel')
+    : (cancelAdvice ?? text('conditions.job.cancel', { command: commandOf(cancel) }))
   if (failure !== undefined) {
-    const advice = [text('conditions.job.removeCause', { store: String(failure.storeId) }), cancelAdvice]
-    return { title: text('conditions.job.failing', jobParameters), effect, advice }
+    const advice = [text('conditions.job.removeCause', { store: String(failure.storeId) }), lastAdvice]
+    return { title: text('conditions.job.failing', jobParameters), effect, advice, steps }
   }
   const title = text('conditions.job.overdue', { ...jobParameters, minutes: Math.floor(ageMs / 60_000) })
-  const firstAdvice =
-    missingStoreId === undefined
-      ? text('conditions.job.readLogs')
-      : text('conditions.job.startStore', { store: String(missingStoreId) })
-  return { title, effect, advice: [firstAdvice, cancelAdvice] }
+  if (missingStoreId === undefined)
+    return { title, effect, advice: [text('conditions.job.readLogs'), lastAdvice], steps }
+  const store = String(missingStoreId)
+  const advice = [text(hasStoreLeft ? 'conditions.job.leftStore' : 'conditions.job.startStore', { store }), lastAdvice]
+  return { title, effect, advice, steps: hasStoreLeft ? steps : stepsFor('start-node', [missingStoreId]) }
 }
 
 /** Quotes the job's error, if it has one. A saved cluster with hidden keys has none. */

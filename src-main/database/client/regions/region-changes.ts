@@ -17,6 +17,8 @@ export interface ChangeRegionOptions extends OperationOptions {
   readonly wait?: boolean | undefined
   /** A callback for each polled state of the coordinators' job. It needs `wait`. */
   readonly onProgress?: ((job: Job) => void) | undefined
+  /** Decides whether the wait can end although the job is still open. It needs `wait`. */
+  readonly isDone?: ((job: Job) => Promise<boolean>) | undefined
 }
 
 const CHANGE_TIMEOUT_MS = 300_000
@@ -51,7 +53,7 @@ export async function awaitRegionChange(
   try {
     for (;;) {
       options.onProgress?.(job)
-      if (job.finishedAtMs !== undefined) break
+      if (job.finishedAtMs !== undefined || (await options.isDone?.(job)) === true) break
       await backOff.pause()
       job = (await findJob(core, jobId, deadline)) ?? job
     }

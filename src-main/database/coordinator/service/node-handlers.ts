@@ -17,6 +17,7 @@ import type { GetServiceContext } from './service-context'
 export function nodeHandlers(
   node: CoordinatorNodeOptions,
   service: GetServiceContext,
+  lacksData: () => boolean,
 ): ServiceHandlers<typeof NodeService> {
   return {
     getNodeInfo: async () => ({
@@ -34,6 +35,11 @@ export function nodeHandlers(
     },
 
     getRaftStatus(request) {
+      // With a status, another coordinator that has lost its data would count this one as a surviving voter.
+      if (lacksData()) {
+        const nodes = formatHostPort(node.serverLocation)
+        throw dingoError(Errno.ERAFT_NOT_FOUND, text('conditions.outage.empty', { nodes, count: 1 }))
+      }
       const raftLocationOf = (memberId: number) => node.coordinators.find(({ id }) => id === memberId)?.raftLocation
       const status = service().leadership.node?.status()
       const isRequested = request.regionIds.length === 0 || request.regionIds.includes(BigInt(META_REGION_ID))

@@ -57,6 +57,8 @@ export type Lifecycle = 'running' | 'stopping' | 'stopped' | 'failed'
 
 export interface StatusSources {
   readonly lifecycle: Lifecycle
+  /** Whether the member may not vote until a leader has sent it the data that it has lost. */
+  readonly awaitsLostData: boolean
   readonly core: RaftStatus
   readonly electionTicks: number
   readonly pendingProposals: number
@@ -78,7 +80,7 @@ export function toRaftNodeStatus(sources: StatusSources): RaftNodeStatus {
     ;(isStable ? stableFollowers : unstableFollowers).set(follower.id, peer)
   }
   return {
-    raftState: toRaftState(sources.lifecycle, core),
+    raftState: sources.awaitsLostData ? 'STATE_UNINITIALIZED' : toRaftState(sources.lifecycle, core),
     peerId: core.id,
     leaderPeerId: core.leader,
     // This program has no command for braft's read-only mode.

@@ -281,6 +281,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     return toRaftNodeStatus({
       core: this.coreStatus(),
       lifecycle: this.parts.dataLoss.hasDiverged ? 'failed' : this.#lifecycle,
+      awaitsLostData: this.isRunning && this.parts.dataLoss.isActive && !this.parts.dataLoss.hasDiverged,
       electionTicks: this.parts.settings.electionTicks,
       pendingProposals: this.unansweredCount,
       applyingIndex: this.applyingIndex,

@@ -115,11 +115,13 @@ export const en = {
     lookAtStores: 'Check the disks and the memory of the stores.',
     resumes: 'Writes then resume by themselves, within about a minute.',
   },
+  lostMajority:
+    'If a node was started with the wrong folder, start it with its own. If the data is lost, no command repairs this, and waiting does not help. Keep the folders of the other nodes, which may have the only copy, and restore all nodes from the same backup.',
+  undoInClient: 'No command of this program changes this setting. Undo it with the client that has called {method}.',
   forced: {
     title: 'The whole cluster refuses writes, because an operator has made it read-only',
     reason: 'The reason given is “{reason}”.',
-    advice:
-      "Ask whether this is still needed. To allow writes again, use DingoDB's own tool: dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done",
+    advice: "Ask whether this is still needed. To allow writes again, use DingoDB's own tool: {command}",
   },
   storesAlone: {
     title: 'Reading from the stores alone.',
@@ -136,6 +138,7 @@ export const en = {
     silent: '{nodes} does not answer. | {nodes} do not answer.',
     foreign: 'Another cluster has taken the address {nodes}. | Another cluster has taken the addresses {nodes}.',
     stopForeign: 'Stop the other cluster first.',
+    empty: '{nodes} lacks its data, and cannot vote. | {nodes} lack their data, and cannot vote.',
     claimant: '{address} still says that it leads, but it cannot save any change.',
     effect:
       'New transactions fail because they get no timestamps. Other writes can fail, too. Tables cannot be created, and regions cannot split or move.',
@@ -155,7 +158,7 @@ export const en = {
     ahead: 'Timestamps are {minutes} min ahead of the clock of the coordinators',
     aheadEffect: 'Locks expire later, and old versions of rows are kept longer.',
     aheadAdvice:
-      'Check the clocks of all coordinators. If they are right, wait: timestamps never go back, but they slow down until the clock has caught up.',
+      'Check the clocks of all coordinators. No command sets timestamps back. They slow down until the clock has caught up, which takes at least as long as they are ahead.',
     stalled: 'The timestamps of the coordinators do not advance',
     last: 'The newest one is from {time}.',
     none: 'No coordinator hands out timestamps',
@@ -170,8 +173,10 @@ export const en = {
     others: '{count} more job is stuck. | {count} more jobs are stuck.',
     removeCause: 'Look for the cause in the log of store {store}.',
     startStore: 'Start store {store}, which the job waits for.',
+    leftStore: 'The job waits for store {store}, which was drained or removed.',
+    noCancel: 'No command can cancel this job. It continues when the cause is removed.',
     readLogs: "Check in the logs of the region's stores whether the job is making progress.",
-    cancel: 'If the job cannot succeed, run "dingo-sandbox jobs cancel {job} --clean-up".',
+    cancel: 'If the job cannot succeed, run "{command}".',
     cancelInWindow:
       'If the job cannot succeed, open it and cancel it. A read-only connection must allow changes first.',
   },
@@ -211,14 +216,12 @@ export const en = {
       backup: 'Garbage collection is switched off while the backup “{name}” is running',
       restore: 'Garbage collection is switched off while the restore “{name}” is running',
     },
-    startNow:
-      "No backup or restore is running. Switch garbage collection on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
+    startNow: "No backup or restore is running. Switch garbage collection on with DingoDB's own tool: {command}",
     stopped: 'Garbage collection is switched off',
     stuck: 'Garbage collection has made no progress for more than an hour',
     safePoint: 'Its safe point stays at {time}.',
     effect: 'Old versions of rows stay, so disks fill up and scans get slower.',
-    start:
-      "If no backup or restore is running, switch garbage collection on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
+    start: "If no backup or restore is running, switch garbage collection on with DingoDB's own tool: {command}",
     advance:
       'The SQL layer advances the safe point. Check that an executor is running, that enable_safe_point_update is 1, and that no transaction has been open since then.',
   },

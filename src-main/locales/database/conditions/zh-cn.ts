@@ -108,11 +108,13 @@ export const zhCN: Texts<typeof en> = {
     lookAtStores: '请检查各 Store 的磁盘和内存。',
     resumes: '之后写入会在约一分钟内自动恢复。',
   },
+  lostMajority:
+    '如果某个节点启动时用错了文件夹，请改用它自己的文件夹启动。如果数据已丢失，没有命令能修复，等待也无济于事。请保留其他节点的文件夹（其中可能有唯一的副本），并从同一份备份恢复所有节点。',
+  undoInClient: '本程序没有能更改此设置的命令。请用当初调用 {method} 的客户端撤销它。',
   forced: {
     title: '整个集群拒绝写入，因为运维人员将其设为了只读',
     reason: '填写的原因是“{reason}”。',
-    advice:
-      '请确认是否仍有必要。如需恢复写入，请使用 DingoDB 自带的工具：dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done',
+    advice: '请确认是否仍有必要。如需恢复写入，请使用 DingoDB 自带的工具：{command}',
   },
   storesAlone: {
     title: '正在只从 Store 读取。',
@@ -128,6 +130,7 @@ export const zhCN: Texts<typeof en> = {
     silent: '{nodes} 没有应答。',
     foreign: '另一个集群占用了地址 {nodes}。',
     stopForeign: '请先停止另一个集群。',
+    empty: '{nodes} 缺少数据，无法投票。',
     claimant: '{address} 仍自称是 leader，但无法保存任何变更。',
     effect: '新事务因拿不到时间戳而失败，其他写入也可能失败。无法创建表，Region 也无法分裂或迁移。',
     noLookups: '客户端无法查找 Region。',
@@ -144,7 +147,8 @@ export const zhCN: Texts<typeof en> = {
   timestamps: {
     ahead: '时间戳比 Coordinator 的时钟快 {minutes} 分钟',
     aheadEffect: '锁会更晚过期，行的旧版本会保留更久。',
-    aheadAdvice: '请检查所有 Coordinator 的时钟。如果时钟正确，请等待：时间戳不会倒退，但会放慢，直到时钟追上。',
+    aheadAdvice:
+      '请检查所有 Coordinator 的时钟。没有命令能让时间戳倒退。它们会放慢，直到时钟追上，所需时间不少于超前的时长。',
     stalled: 'Coordinator 的时间戳不再推进',
     last: '最新的时间戳停在 {time}。',
     none: '没有 Coordinator 在分配时间戳',
@@ -158,8 +162,10 @@ export const zhCN: Texts<typeof en> = {
     others: '另有 {count} 个任务卡住。',
     removeCause: '请在 Store {store} 的日志中查找原因。',
     startStore: '任务正在等待 Store {store}，请启动它。',
+    leftStore: '任务正在等待 Store {store}，而它已被排空或移除。',
+    noCancel: '没有命令能取消此任务。原因排除后，它会继续执行。',
     readLogs: '请查看该 Region 所在 Store 的日志，确认任务是否有进展。',
-    cancel: '如果任务无法完成，请运行“dingo-sandbox jobs cancel {job} --clean-up”。',
+    cancel: '如果任务无法完成，请运行“{command}”。',
     cancelInWindow: '如果任务无法完成，请打开该任务并取消。只读连接需要先允许更改。',
   },
   backup: {
@@ -192,13 +198,12 @@ export const zhCN: Texts<typeof en> = {
       backup: '备份“{name}”正在进行，垃圾回收已关闭',
       restore: '恢复“{name}”正在进行，垃圾回收已关闭',
     },
-    startNow:
-      '当前没有正在进行的备份或恢复。请用 DingoDB 自带的工具开启：dingodb_cli UpdateGCSafePoint --gc_flag start',
+    startNow: '当前没有正在进行的备份或恢复。请用 DingoDB 自带的工具开启：{command}',
     stopped: '垃圾回收已关闭',
     stuck: '垃圾回收已超过一小时没有进展',
     safePoint: '其 safe point 停在 {time}。',
     effect: '行的旧版本不会被清理，磁盘会逐渐占满，扫描也会变慢。',
-    start: '如果没有正在进行的备份或恢复，请用 DingoDB 自带的工具开启：dingodb_cli UpdateGCSafePoint --gc_flag start',
+    start: '如果没有正在进行的备份或恢复，请用 DingoDB 自带的工具开启：{command}',
     advance:
       'safe point 由 SQL 层推进。请确认有 executor 在运行、enable_safe_point_update 为 1，并且没有从那时起一直未结束的事务。',
   },

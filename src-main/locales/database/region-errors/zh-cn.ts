@@ -58,6 +58,10 @@ export const zhCN: Texts<typeof en> = {
     'Region {region} 的新副本会缺少行，因此没有做任何更改。由分裂产生的 Region 在有写入之前，DingoDB 不会复制它的任何行。',
   couldLoseRows: 'Region {region} 未更改，因为它可能因此丢失行。',
   refusedUnchecked: 'Region {region} 未更改，因为无法检查各副本的行。',
+  replicaMissing: 'Store {store} 是 Region {region} 的成员，却没有它的副本。',
+  removeMissing: '请先把它从该 Region 中移除。',
+  deletionWaits: 'Store {store} 已停机，任务 {job} 会在它恢复后删除其旧副本。',
+  deletionBlocks: '在此之前，DingoDB 会拒绝该 Region 的其他变更。如果该 Store 已永久丢失，请运行“{command}”。',
   rowsNotChecked: '没有检查 Region {region} 的行。',
   newReplicaNotChecked: 'Region {region} 在 Store {to} 上的新副本未经检查，可能缺少行。原有副本全部保留。',
   badCopy: {

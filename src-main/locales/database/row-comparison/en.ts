@@ -13,9 +13,8 @@ export const en = {
   effect:
     'They have applied the same log, so a raw engine has probably lost or changed a write. What a read returns depends on which store leads.',
   others: 'At least {count} more region differs, too. | At least {count} more regions differ, too.',
-  repair:
-    'To repair the region, remove the replica with "dingo-sandbox region move {region} --from {store}" and add a new one with --to instead of --from.',
-  noMajority: 'Find out which replica is right, and replace the others.',
+  repair: 'To repair the region, remove the replica with "{remove}", and then add a new one with "{add}".',
+  noMajority: 'No command can tell which replica is right. Find that out, and replace the others.',
   unconfirmed: 'A second check did not confirm this difference. Compare the rows again before you replace a replica.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',
   firstKey: 'The first key that differs is {key}, at timestamp {timestamp} in the column family {family}.',

@@ -11,9 +11,8 @@ export const zhCN: Texts<typeof en> = {
   title: 'Region {region} 的各副本的行不一致',
   effect: '它们应用了相同的日志，因此很可能是某个底层引擎丢失或改变了写入。读取的结果取决于哪个 Store 是 leader。',
   others: '至少还有 {count} 个 Region 也不一致。',
-  repair:
-    '要修复此 Region，请先移除该副本：“dingo-sandbox region move {region} --from {store}”。再把 --from 换成 --to 添加一个新副本。',
-  noMajority: '请查明哪个副本是正确的，并替换其余副本。',
+  repair: '要修复此 Region，请先移除该副本：“{remove}”。再添加一个新副本：“{add}”。',
+  noMajority: '没有命令能判断哪个副本是正确的。请自行查明，并替换其余副本。',
   unconfirmed: '第二次检查未能确认此差异。请先再次对比各行，再决定是否替换副本。',
   lasts: '此错误会一直显示，直到完成修复，或再次对比时各行已经一致。',
   firstKey: '第一个不一致的 key 是 {key}，时间戳 {timestamp}，位于列族 {family}。',

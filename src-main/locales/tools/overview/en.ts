@@ -8,7 +8,6 @@ export const en = {
     refused: 'its process has ended',
     timeout: 'it hangs, or its machine or network is down',
     'other-cluster': 'another cluster has taken its address',
-    storeFirst: 'Repair store {store} first, as described above.',
     timeoutAdvice: 'Check its machine. If the process exists, it may be suspended or swapping: resume or restart it.',
     lastAnswer: 'It last answered at {time}.',
     led: 'It led {count} region: {regions}. | It led {count} regions: {regions}.',

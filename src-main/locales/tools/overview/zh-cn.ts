@@ -11,7 +11,6 @@ export const zhCN: Texts<typeof en> = {
     refused: '其进程已结束',
     timeout: '它已卡住，或其机器、网络出现故障',
     'other-cluster': '另一个集群占用了它的地址',
-    storeFirst: '请先按上述建议修复 Store {store}。',
     timeoutAdvice: '请检查它所在的机器。如果进程还在，可能被挂起或正在频繁换页：请恢复或重启它。',
     lastAnswer: '它最后一次应答是在 {time}。',
     led: '它当时是 {count} 个 Region 的 leader：{regions}。',

@@ -94,7 +94,8 @@ export const en = {
   missedOutage: 'No write of {key} has succeeded for {seconds} s, but "doctor" finds no problem.',
   missedCause:
     'No write of {key} has succeeded for {seconds} s, but "doctor" does not name the node or lock that causes it. It says: {output}',
-  wrongAdvice: 'What "doctor" says about {node} does not fit its fault: {output}',
+  wrongAdvice: 'A finding of "doctor", or its advice, does not fit the faults: {output}',
+  uselessAdvice: 'The run has followed the advice of "doctor" several times, but problems remain: {output}',
   falseAlarm: 'The cluster is healthy, but "doctor" says: {output}',
   tornWrite: 'The transaction that appended {value} to {keys} took effect on a part of them.',
   repeatedWrite: 'The transaction that appended {value} to {keys} took effect {times} times.',

@@ -10,12 +10,18 @@ import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
 import { readStores, runningStoreIds } from '../health/read-stores'
-import { areSameStores, checkChange, requireEqualCounts, type RowCheckOptions } from './check-change'
+import {
+  areSameStores,
+  checkChange,
+  endedWithoutDeletion,
+  requireEqualCounts,
+  type RowCheckOptions,
+} from './check-change'
 import { mayHaveInheritedRows, prepareCopy } from './prepare-copy'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 
 /** The options of {@link changeReplicas}. `timeoutMs` limits the wait for each job, and is 300,000 by default. */
-export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress'>, RowCheckOptions {
+export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress' | 'isDone'>, RowCheckOptions {
   /** Called when a job is accepted, and with each later state while waiting. The steps are those of the whole change. */
   readonly onChange: (change: RegionJob) => void
 }
@@ -55,11 +61,11 @@ export async function changeReplicas(
 ): Promise<readonly RegionChangeStep[] | undefined> {
   const { signal, onChange } = options
   if (isSandboxVersion(await client.inspection.versionTag({ signal }))) {
-    const onProgress = (job: Job) => onChange(regionChangeOf(job))
-    if (options.wait === true) await client.regions.setStores(regionId, storeIds, { ...options, onProgress })
+    if (options.wait === true)
+      await client.regions.setStores(regionId, storeIds, { ...options, ...jobWatcher(client, onChange, signal) })
     else {
       await client.regions.setStores(regionId, storeIds, { signal })
-      onProgress(await client.regions.latestChange(regionId, { signal }))
+      onChange(regionChangeOf(await client.regions.latestChange(regionId, { signal })))
     }
     return []
   }
@@ -76,17 +82,41 @@ export async function changeReplicas(
   const [to] = addedStoreIds
   const [from] = removedStoreIds
   requireRunningStores(regionId, storeIds, to, onlineStoreIds)
-  const jobs = new PeerJobs(client, regionId, onlineStoreIds, options)
-  const result = await countBeforeChange(client, region, from, signal)
-  const isRepair = to === undefined && from !== undefined && result.lackingStoreIds.includes(from)
+  const firstResult = await countBeforeChange(client, region, from, signal)
+  const { missingStoreIds, lackingStoreIds } = firstResult
+  const workingStoreIds = new Set([...onlineStoreIds].filter((id) => !missingStoreIds.includes(id)))
+  const jobs = new PeerJobs(client, regionId, workingStoreIds, options)
+  const removesMissing = from !== undefined && missingStoreIds.includes(from)
+  const isRepair = to === undefined && from !== undefined && (removesMissing || lackingStoreIds.includes(from))
+  // A missing replica has no rows to lose, so only the others must agree.
+  const result =
+    removesMissing && !isRepair ? await countReplicas(client, withoutStore(region, from), { signal }) : firstResult
   if (!isRepair) requireEqualCounts(regionId, result, options)
+  requireRunningStores(regionId, storeIds, to, workingStoreIds)
   if (to !== undefined) {
-    const runningStores = stores.filter(({ id }) => onlineStoreIds.has(id))
+    const runningStores = stores.filter(({ id }) => workingStoreIds.has(id))
     await prepareCopy(client, region, result, runningStores, signal)
     return addReplica(jobs, currentStoreIds, { region: regionId, from, to }, options)
   }
   await jobs.follow(await jobs.start(storeIds, result), options.wait, onChange)
   return []
+}
+
+const withoutStore = (region: Region, storeId: number | undefined): Region => ({
+  ...region,
+  peers: region.peers.filter((peer) => peer.storeId !== storeId),
+})
+
+/** Returns the options of a wait that reports each state of a job, and does not wait for a dead store to delete its replica. */
+function jobWatcher(client: ClusterClient, onChange: (change: RegionJob) => void, signal: AbortSignal | undefined) {
+  return {
+    onProgress: (job: Job) => onChange(regionChangeOf(job)),
+    async isDone(job: Job) {
+      const ended = await endedWithoutDeletion(client, job, signal)
+      if (ended !== undefined) onChange(ended)
+      return ended !== undefined
+    },
+  }
 }
 
 /**
@@ -179,7 +209,7 @@ async function addReplica(
     isFinished: false,
     steps: [...added.steps, checkStep('running'), ...removalSteps],
   })
-  const result = await jobs.countWithNewReplica(to).catch((thrown: unknown) => {
+  const result = await jobs.countWithNewReplica(addition).catch((thrown: unknown) => {
     throw uncheckedError(addition, thrown)
   })
   const earlierSteps = [...added.steps, checkStep(result.lackingStoreIds.length > 0 ? 'failed' : 'done')]
@@ -309,22 +339,23 @@ class PeerJobs {
   /** Reports a job's state, and returns the last one. With `wait`, it continues until the map shows the job's effect. */
   async follow(job: Job, wait: boolean | undefined, onChange: (change: RegionJob) => void): Promise<RegionJob> {
     let change = regionChangeOf(job)
-    const onProgress = (latestJob: Job) => {
-      change = regionChangeOf(latestJob)
-      onChange(change)
-    }
+    const report = (latest: RegionJob) => onChange((change = latest))
     if (wait === true) {
-      await this.#client.regions.awaitJob(this.#regionId, job, { ...this.#options, onProgress })
+      await this.#client.regions.awaitJob(this.#regionId, job, {
+        ...this.#options,
+        ...jobWatcher(this.#client, report, this.#options.signal),
+      })
       await checkChange(this.#client, job, this.#options)
     } else onChange(change)
     return change
   }
 
   /** Counts the region's replicas. @throws SandboxError CLIENT_UNSAFE_MOVE unless they differ or the new one equals the others */
-  async countWithNewReplica(store: number): Promise<ReplicaCounts> {
+  async countWithNewReplica({ from, to: store }: Addition): Promise<ReplicaCounts> {
     const { signal } = this.#options
     const { entry } = await this.#client.regions.get(this.#regionId, { signal })
-    const result = await countReplicas(this.#client, entry, { signal, timeoutMs: NEW_REPLICA_TIMEOUT_MS })
+    const region = from === undefined || this.#onlineStoreIds.has(from) ? entry : withoutStore(entry, from)
+    const result = await countReplicas(this.#client, region, { signal, timeoutMs: NEW_REPLICA_TIMEOUT_MS })
     const { counts, lackingStoreIds, notChecked } = result
     const isCompared = notChecked.length === 0 && counts.length > 1 && counts.some(({ storeId }) => storeId === store)
     if (isCompared || lackingStoreIds.length > 0) return result

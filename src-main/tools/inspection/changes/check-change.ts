@@ -5,6 +5,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
+import { commandOf, replicaReplacement } from '#database/client/common/advice-steps'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { commandsOf, type Job } from '#database/model/job'
 import { isEmptyRange } from '#database/model/key-range'
@@ -15,6 +16,8 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
+import { readStores, runningStoreIds } from '../health/read-stores'
+import { regionChangeOf, type RegionJob } from './region-change'
 
 /** The time within which the stores report a change to the coordinators. */
 const EFFECT_TIMEOUT_MS = 30_000
@@ -59,13 +62,37 @@ export async function checkChange(
     const [store] = result.lackingStoreIds
     if (store !== undefined) {
       check.lacksRows = true
-      const repair = text('rowComparison.repair', { region, store })
+      const repair = text('rowComparison.repair', replicaReplacement(region, store).commands)
       pushAll(check.warnings, [text('rowComparison.count.differ', { region }), ...describeLacking(result), repair])
     } else if (uncounted.length > 0) {
       pushAll(check.warnings, [text('regionErrors.rowsNotChecked', { region }), ...uncounted])
     }
   }
   return check
+}
+
+/**
+ * Returns a move or removal as finished, with a warning, if the region has its new members and only a store that is down
+ * has yet to delete its replica. The job stays open until that store returns, which may be never.
+ *
+ * @throws the errors of the client
+ */
+export async function endedWithoutDeletion(
+  client: ClusterClient,
+  job: Job,
+  signal?: AbortSignal,
+): Promise<RegionJob | undefined> {
+  const change = regionChangeOf(job)
+  const [store] = change.steps.find(({ kind, state }) => kind === 'delete' && state === 'running')?.storeIds ?? []
+  const peerChange = commandsOf(job).find(({ type }) => type === 'CMD_CHANGE_PEER')
+  if (store === undefined || peerChange === undefined || change.hasFailed) return undefined
+  const runningIds = runningStoreIds(await readStores(client, client.clock.wallTimeMs(), { signal }))
+  if (runningIds.has(store) || !(await hasTakenEffect(client, peerChange, signal))) return undefined
+  const warnings = [text('regionErrors.deletionWaits', { store, job: job.id })]
+  if (!isSandboxVersion(await client.inspection.versionTag({ signal })))
+    warnings.push(text('regionErrors.deletionBlocks', { command: commandOf({ action: 'cancel-job', jobId: job.id }) }))
+  const steps = change.steps.map((step) => (step.state === 'running' ? { ...step, state: 'waiting' as const } : step))
+  return { ...change, isFinished: true, error: undefined, steps, warnings }
 }
 
 function regionsWithNewRange(command: RegionCommand): readonly number[] {
@@ -112,12 +139,19 @@ export interface RowCheckOptions extends Pick<OperationOptions, 'signal'> {
 }
 
 /**
- * Applies the rule for every change in DingoDB to the counts of a region: no replica may lack rows, and only `force` excuses
+ * Applies the rule for every change in DingoDB to the counts of a region: no replica may be missing or lack rows, and only `force` excuses
  * a count that did not finish.
  *
  * @throws SandboxError CLIENT_UNSAFE_MOVE, with `storeToRemove` or `needsForce` in its details
  */
 export function requireEqualCounts(region: number, result: ReplicaCounts, options: RowCheckOptions): void {
+  const [missingId] = result.missingStoreIds
+  if (missingId !== undefined) {
+    throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.replicaMissing', { region, store: missingId }), {
+      advice: text('regionErrors.removeMissing'),
+      details: { regionId: region, storeToRemove: missingId },
+    })
+  }
   const [store] = result.lackingStoreIds
   if (store !== undefined) {
     throw new SandboxError(

@@ -15,7 +15,7 @@ import { readJob } from '../regions/read-job'
 import { parseVectorId } from '../row-files/common/parse-vectors'
 import { cancelJob, planCancel, type CancelPlan } from './cancel-job'
 import { changeReplicas } from './change-replicas'
-import { checkChange, requireEqualReplicas } from './check-change'
+import { checkChange, endedWithoutDeletion, requireEqualReplicas } from './check-change'
 import { KnownRangesReader } from './known-ranges-reader'
 import { findMiddleKey, regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 import { requireKnownOwner } from './region-owner'
@@ -158,7 +158,10 @@ export class ClusterRegionChanges {
         await client.regions.merge(regionId, change.targetId, waitOptions)
         break
       case 'stores':
-        await client.regions.setStores(regionId, change.storeIds, waitOptions)
+        await client.regions.setStores(regionId, change.storeIds, {
+          ...waitOptions,
+          isDone: async (job) => (await endedWithoutDeletion(client, job)) !== undefined,
+        })
         break
       case 'leader':
         await client.regions.planTransfer(regionId, change.storeId, waitOptions)
@@ -254,9 +257,13 @@ export class ClusterRegionChanges {
     if (change === undefined) return regionChangeOf(await readJob(client, jobId))
     const { latestJob, earlierSteps } = change
     if (earlierSteps === undefined) return latestJob
-    const { warnings } = latestJob
     const lastJob = await readCheckedJob(client, latestJob.jobId)
-    const progress = { ...(warnings && { warnings }), ...lastJob, steps: [...earlierSteps, ...lastJob.steps] }
+    const warnings = [...(latestJob.warnings ?? []), ...(lastJob.warnings ?? [])]
+    const progress = {
+      ...lastJob,
+      ...(warnings.length > 0 && { warnings }),
+      steps: [...earlierSteps, ...lastJob.steps],
+    }
     if (progress.isFinished) {
       change.latestJob = progress
       change.earlierSteps = undefined
@@ -302,7 +309,8 @@ export class ClusterRegionChanges {
 async function readCheckedJob(client: ClusterClient, jobId: number): Promise<RegionJob> {
   const job = await readJob(client, jobId)
   const change = regionChangeOf(job)
-  if (!change.isFinished || change.hasFailed) return change
+  if (!change.isFinished) return (await endedWithoutDeletion(client, job)) ?? change
+  if (change.hasFailed) return change
   try {
     const { warnings } = await checkChange(client, job)
     return warnings.length === 0 ? change : { ...change, warnings }

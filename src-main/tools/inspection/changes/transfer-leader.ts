@@ -40,7 +40,8 @@ export async function transferLeader(
       const result = await countReplicas(client, entry, { signal, timeoutMs: force ? 0 : undefined })
       // Other replicas may lack rows: a transfer away from one of them is a repair.
       const lackingStoreIds = result.lackingStoreIds.filter((id) => id === storeId)
-      requireEqualCounts(regionId, { ...result, lackingStoreIds }, options)
+      const missingStoreIds = result.missingStoreIds.filter((id) => id === storeId)
+      requireEqualCounts(regionId, { ...result, lackingStoreIds, missingStoreIds }, options)
     } else if (store !== undefined) await requireWorkingDisk(client, store, regionId, signal)
     await client.regions.planTransfer(regionId, storeId, { signal, wait: true, force })
   } catch (thrown) {

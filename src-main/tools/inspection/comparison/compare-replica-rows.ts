@@ -2,6 +2,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import type { OperationOptions } from '#database/client/cluster-client'
+import { replicaReplacement } from '#database/client/common/advice-steps'
 import type { DifferingRow } from '#database/client/common/differing-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import type { Text } from '#locales/text'
@@ -149,7 +150,10 @@ function comparisonOfCounts(regionId: number, result: ReplicaCounts): Omit<Regio
     const outcome = notCompared.length > 0 ? 'incomplete' : 'equal'
     return { ...commonFields, outcome, versionCount: counts[0]?.versions ?? 0 }
   }
-  const description = [...describeLacking(result), text('rowComparison.repair', { region: regionId, store })]
+  const description = [
+    ...describeLacking(result),
+    text('rowComparison.repair', replicaReplacement(regionId, store).commands),
+  ]
   return { ...commonFields, outcome: 'different', versionCount: 0, lacking: { storeIds, description } }
 }
 

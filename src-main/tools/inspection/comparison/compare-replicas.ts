@@ -8,7 +8,7 @@ import { LAG_THRESHOLD_ENTRIES } from '../regions/common/region-metadata'
 import type { LeaderProbeResult } from '../regions/probe-leaders'
 import { runningLeader } from '../regions/region-facts'
 import { formatRangeForComparison } from '../regions/region-keys'
-import { isIncomplete, ownTableIdOf } from '../regions/region-map'
+import { isIncomplete, lacksKeys, ownTableIdOf } from '../regions/region-map'
 import { isRemovedState, type ReplicaInfo } from '../regions/replica-info'
 import type { Catalogue } from '../tables/catalogue'
 import { tableOfRegion } from '../transactions/locks'
@@ -99,7 +99,11 @@ export function compareReplica(
     return differences
   }
   const { entry, status } = region
-  if (liveReplica === undefined) {
+  // A replica has no keys until its first snapshot arrives.
+  if (
+    liveReplica === undefined ||
+    (liveReplica.raft?.state === 'STATE_UNINITIALIZED' && lacksKeys(liveReplica.region))
+  ) {
     add('missing-replica', formatPeers(entry), state)
     return differences
   }

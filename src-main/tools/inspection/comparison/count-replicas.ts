@@ -7,10 +7,12 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { storeIdsOf, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
+import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { RaftNodeState, StoreRegionState } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
+import { Errno } from '#proto/dingodb/error_pb'
 import { ignoreCallFailure } from '../health/failure-coverage'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import { contactStore } from '../health/store-identity'
@@ -35,6 +37,8 @@ export interface ReplicaCounts {
   readonly lackingStoreIds: readonly number[]
   /** One sentence for each reason why running replicas were not compared. */
   readonly notChecked: readonly Text[]
+  /** The running stores that have no replica of the region, as after a lost disk. `notChecked` names them, too. */
+  readonly missingStoreIds: readonly number[]
   /** The stores that were not asked, because they are down. */
   readonly downStoreIds: readonly number[]
 }
@@ -71,6 +75,7 @@ export async function countReplicas(
   const runningPeers = stores.filter(({ id }) => runningIds.has(id) && storeIdsOf(region).includes(id))
   const samplesByStore = new Map(runningPeers.map((store): [Store, Sample[]] => [store, []]))
   const notChecked: Text[] = []
+  const missingStoreIds: number[] = []
   // After a restart, a replica has more entries than its status says, until a leader has reached it.
   let hasLeader = false
   const addSample = async ([store, samples]: [Store, Sample[]]) => {
@@ -80,6 +85,7 @@ export async function countReplicas(
     } catch (thrown) {
       ignoreCallFailure(thrown)
       samplesByStore.delete(store)
+      if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) missingStoreIds.push(store.id)
       notChecked.push(
         text('rowComparison.count.failed', { store: store.id, reason: SandboxError.from(thrown).fullText }),
       )
@@ -91,14 +97,14 @@ export async function countReplicas(
     const histories = [...samplesByStore.values()]
     if (histories.length === 0 && notChecked.length > 0) break
     const result = hasLeader ? (compareAtSameEntry(histories) ?? findLackingDuringWrites(histories)) : undefined
-    if (result !== undefined) return { ...result, notChecked, downStoreIds }
+    if (result !== undefined) return { ...result, notChecked, missingStoreIds, downStoreIds }
     if (round >= MIN_ROUNDS && (!hasLeader || clock.monotonicMs() >= deadlineMs)) {
       notChecked.push(text(hasLeader ? 'rowComparison.count.unsettled' : 'rowComparison.count.noLeader'))
       break
     }
     await clock.sleep(ROUND_PAUSE_MS, signal)
   }
-  return { counts: [], logIndex: undefined, lackingStoreIds: [], notChecked, downStoreIds }
+  return { counts: [], logIndex: undefined, lackingStoreIds: [], notChecked, missingStoreIds, downStoreIds }
 }
 
 /** Returns one sentence for each replica that lacks rows, with its numbers and those of the fullest replica. */

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
+import { commandOf, type AdviceStep } from '#database/client/common/advice-steps'
 import {
   conditionSeverity,
   describeClusterCondition,
@@ -10,16 +11,11 @@ import { outageOf } from '#database/client/common/coordinator-outage'
 import { stuckJobReasons } from '#database/client/common/stuck-job'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { interpolate } from '#locales/text'
-import {
-  leaderlessAdvice,
-  problemMessages,
-  type ConditionKind,
-  type ProblemKind,
-  type Voter,
-} from '#locales/tools/problems'
+import { problemMessages, type ConditionKind, type ProblemKind } from '#locales/tools/problems'
 import { english, text } from '#locales/tools/text'
 import { formatStoreValue, type RegionDifference } from '../comparison/common/region-differences'
 import { differingRowLines } from '../comparison/differing-row-text'
+import { adviceFor, firstCommandOf, type AdviceContext, type ProblemPlace } from '../health/common/advice'
 import type { FoundProblem } from '../health/common/verdict'
 
 /** A problem of the cluster, and what to do about it. */
@@ -32,6 +28,8 @@ export interface DoctorFinding {
   /** The affected regions, stores or nodes, one line each. */
   readonly details: readonly string[]
   readonly advice: string
+  /** The advice as data, in order. A step has a `command` unless it is manual work. */
+  readonly steps: ReadonlyArray<AdviceStep & { readonly command?: string }>
   readonly regionIds: readonly number[]
   readonly storeIds: readonly number[]
 }
@@ -41,46 +39,78 @@ const adviceParameters = { jobs: '"jobs --finished"', route: '--address or --ssh
 /** The nodes, regions and keys that a finding names. */
 export interface FindingFacts
   extends Pick<DoctorFinding, 'details'>, Partial<Pick<DoctorFinding, 'regionIds' | 'storeIds'>> {
-  /** The locked key that the advice names, in hex. */
-  readonly lockedKey?: string
+  /** The places that have the problem. */
+  readonly places?: readonly ProblemPlace[]
+  /** The sentence that replaces the standard advice. */
+  readonly usualAdvice?: string | undefined
   /** The names of the affected nodes, which end the first sentence. */
   readonly named?: string | undefined
 }
 
-/** Describes a problem with the standard sentences for its kind. */
+/** The number of places for which a finding has steps. */
+const MAX_ADVISED_PLACES = 1_000
+
+/** Describes a problem. Its advice is about the first affected region, or about all affected nodes. */
 export function createFinding(
-  { kind: problem, severity, count }: Exclude<FoundProblem, { readonly about: 'condition' }>,
-  { lockedKey = 'KEY', named, ...facts }: FindingFacts,
+  { kind: problem, severity, count, about }: Exclude<FoundProblem, { readonly about: 'condition' }>,
+  { places = [], named, usualAdvice, ...facts }: FindingFacts,
+  context: AdviceContext,
 ): DoctorFinding {
   const { title, effect, advice } = problemMessages.en[problem]
   const sentence = interpolate(title, { count: count.toLocaleString('en') })
-  const locks = `"lock resolve --hex ${lockedKey}"`
   const [region = ''] = facts.regionIds ?? []
   const [store = ''] = facts.storeIds ?? []
+  const allAdvice = (places.length === 0 ? [{}] : places)
+    .slice(0, MAX_ADVISED_PLACES)
+    .map((place) => adviceFor(problem, place, context))
+  const shownAdvice = about === 'stores' ? allAdvice : allAdvice.slice(0, 1)
+  const sentences = shownAdvice.map((each) => {
+    if (each.sentences !== undefined) return english(each.sentences)
+    const command = firstCommandOf(each) ?? ''
+    const commands = { command, locks: `"${command}"`, drop: `"${command}"` }
+    return usualAdvice ?? interpolate(advice, { ...adviceParameters, ...commands, region, store })
+  })
+  const steps = listSteps(allAdvice)
+  const countCommands = (listed: typeof steps) => listed.filter(({ command }) => command !== undefined).length
+  if (countCommands(steps) > countCommands(listSteps(shownAdvice)))
+    sentences.push(english(text('repairs.moreCommands')))
   return {
     severity,
     problem,
     message: `${sentence}${named === undefined ? '' : `: ${named}`}. ${effect}`,
-    advice: interpolate(advice, { ...adviceParameters, locks, drop: `"region drop ${region}"`, region, store }),
+    advice: [...new Set(sentences)].join(' '),
+    steps,
     regionIds: [],
     storeIds: [],
     ...facts,
   }
 }
 
+/** Lists each step of the advice once, with its command. */
+function listSteps(advice: ReadonlyArray<{ readonly steps: readonly AdviceStep[] }>): DoctorFinding['steps'] {
+  const unique = new Map(advice.flatMap(({ steps }) => steps).map((step) => [JSON.stringify(step), step]))
+  return Array.from(unique.values(), (step) => ('nodes' in step ? step : { ...step, command: commandOf(step) }))
+}
+
 /** Joins items into an English list, such as `a, b, and c`. */
 export const formatList = (items: readonly string[]): string => new Intl.ListFormat('en').format(items)
 
 /** Describes a condition of the cluster that was seen at the wall time `nowMs`. */
-export function conditionFinding(condition: ClusterCondition, nowMs: number): DoctorFinding {
+export function conditionFinding(condition: ClusterCondition, nowMs: number, hasOwnNodes: boolean): DoctorFinding {
   const time = (atMs: number) => `${formatWallTime(atMs).replace(/\.\d+$/, '')} (UTC)`
-  const { title, effect, advice } = describeClusterCondition(condition, { time, list: formatList })
+  const {
+    title,
+    effect,
+    advice,
+    steps = [],
+  } = describeClusterCondition(condition, { time, list: formatList }, hasOwnNodes)
   return {
     severity: conditionSeverity[condition.kind],
     problem: condition.kind,
     message: `${english(title)}. ${english(effect)}`,
     details: conditionDetails(condition, time(nowMs)),
     advice: english(advice),
+    steps: listSteps([{ steps }]),
     regionIds: regionIdsOf(condition),
     storeIds: storeIdsOf(condition),
   }
@@ -93,7 +123,8 @@ export function conditionFinding(condition: ClusterCondition, nowMs: number): Do
 export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
   const outage = outageOf(SandboxError.from(thrown))
   if (outage === undefined || outage.answering.length === 0) throw thrown
-  return conditionFinding(outage, nowMs)
+  // The advice for an outage is the same in all clusters.
+  return conditionFinding(outage, nowMs, false)
 }
 
 /**
@@ -147,14 +178,4 @@ export function describeRegionDifference(difference: RegionDifference): string {
   if (storeId === undefined) return coordinators === '' ? location : `${location}: ${coordinators}`
   if (kind === 'missing-replica' || kind === 'extra-replica' || kind === 'unknown-region') return location
   return `${location}: ${store || 'none'}, coordinators: ${coordinators || 'none'}`
-}
-
-/** Returns the advice for a region without a leader. */
-export function adviceForLeaderless(regionId: number, voters: readonly Voter[]): string {
-  const messages = problemMessages.en.leaderless
-  const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)
-  const storeNames = stores.map(({ storeId, raftAddress }) =>
-    interpolate(messages[storeText], { store: storeId, address: raftAddress }),
-  )
-  return interpolate(messages[advice], { ...parameters, stores: formatList(storeNames) })
 }

@@ -5,22 +5,15 @@ import { pluralize } from '#base/strings/pluralize'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import type { NodeNames } from '#database/model/node-names'
 import { roleOfStore, storeRoleNouns } from '#database/model/store'
-import type { NodeProblem, RegionProblem } from '#locales/tools/problems'
+import type { NodeProblem } from '#locales/tools/problems'
 import { english, text } from '#locales/tools/text'
 import { withNamedStores } from '../comparison/common/region-differences'
 import { qualifiedTableNameOf } from '../comparison/compare-replicas'
 import type { ComparisonView } from '../comparison/comparison-view'
-import {
-  describeUnfinishedCheck,
-  holdersOf,
-  storesWithFault,
-  type FoundProblem,
-  type NodeVersion,
-} from '../health/common/verdict'
+import { describeUnfinishedCheck, holdersOf, type FoundProblem, type NodeVersion } from '../health/common/verdict'
 import type { ClusterOverview, StoreView } from '../health/overview'
-import { voterCountOf, votersOf, wantedReplicasOf, type ClusterFacts } from '../regions/region-facts'
+import { voterCountOf, wantedReplicasOf, type ClusterFacts } from '../regions/region-facts'
 import {
-  adviceForLeaderless,
   conditionFinding,
   describeRegionDifference,
   createFinding,
@@ -56,23 +49,41 @@ export function findingOf(problem: FoundProblem, evidence: ClusterEvidence): Doc
 }
 
 function findingWithIds(problem: FoundProblem, evidence: ClusterEvidence): DoctorFinding {
+  const { overview, known, comparison, nodes } = evidence
+  const { stores, conditions, hasOwnNodes = true } = overview
+  if (problem.about === 'condition') return conditionFinding(problem.condition, overview.takenAtMs, hasOwnNodes)
+  return createFinding(problem, factsOf(problem, evidence), {
+    hasOwnNodes,
+    stores,
+    conditions,
+    regions: new Map(
+      known.facts.map(({ entry: { id, state }, storeIds, concerns }) => [
+        id,
+        { regionId: id, state, storeIds, concerns },
+      ]),
+    ),
+    differences: comparison?.differences ?? [],
+    names: nodes,
+    list: formatList,
+  })
+}
+
+function factsOf(problem: Exclude<FoundProblem, ProblemAbout<'condition'>>, evidence: ClusterEvidence): FindingFacts {
   switch (problem.about) {
-    case 'condition':
-      return conditionFinding(problem.condition, evidence.overview.takenAtMs)
     case 'stores':
-      return storeFinding(problem, evidence)
+      return storeFacts(problem, evidence)
     case 'coordinators':
-      return coordinatorFinding(problem, evidence)
+      return coordinatorFacts(problem, evidence)
     case 'concern':
     case 'difference':
-      return regionFinding(problem, evidence)
+      return regionFacts(problem, evidence)
     case 'checks':
-      return createFinding(problem, {
+      return {
         named: formatChecks(problem.checks),
         details: problem.checks.map((check) => english(describeUnfinishedCheck(check))),
-      })
+      }
     case 'cluster':
-      return createFinding(problem, clusterFacts(problem.kind, evidence))
+      return clusterFacts(problem.kind, evidence)
   }
 }
 
@@ -82,10 +93,7 @@ function nameOf(store: StoreView, nodes: NodeNames): string {
   return role === 'store' ? nodes.short(store.storeId) : `${storeRoleNouns[role]} ${store.storeId}`
 }
 
-function storeFinding(
-  problem: ProblemAbout<'stores'>,
-  { overview, comparison, nodes }: ClusterEvidence,
-): DoctorFinding {
+function storeFacts(problem: ProblemAbout<'stores'>, { overview, comparison, nodes }: ClusterEvidence): FindingFacts {
   const { kind, storeIds } = problem
   const stores = overview.stores.filter(({ storeId }) => storeIds.includes(storeId))
   const describeState = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
@@ -99,20 +107,18 @@ function storeFinding(
   }
   const silence = kind === 'store-offline' && stores.length === 1 ? stores[0]?.silence : undefined
   const how = silence === undefined ? '' : ` (${english(text(`overview.silent.${silence}`, {}))})`
-  const finding = createFinding(problem, {
+  return {
     named: stores.length > MAX_NAMED_NODES ? undefined : formatList(stores.map((store) => nameOf(store, nodes))) + how,
     details: stores.map(
       (store) => `${nameOf(store, nodes)} at ${store.serverAddress || 'no address'}: ${describeState(store) ?? ''}`,
     ),
     storeIds,
-  })
-  return silence === 'timeout' ? { ...finding, advice: english(text('overview.silent.timeoutAdvice', {})) } : finding
+    places: storeIds.map((storeId) => ({ storeId })),
+    usualAdvice: silence === 'timeout' ? english(text('overview.silent.timeoutAdvice', {})) : undefined,
+  }
 }
 
-function coordinatorFinding(
-  problem: ProblemAbout<'coordinators'>,
-  { overview, nodes }: ClusterEvidence,
-): DoctorFinding {
+function coordinatorFacts(problem: ProblemAbout<'coordinators'>, { overview, nodes }: ClusterEvidence): FindingFacts {
   const { addresses } = problem
   const { coordinators } = overview
   const address = coordinators.find(({ isLeader }) => isLeader)?.serverAddress
@@ -123,43 +129,26 @@ function coordinatorFinding(
     const name = nodes.short(coordinators.find(({ serverAddress }) => serverAddress === address)?.nodeId ?? 0)
     return name.startsWith('C') ? `${name} at ${address}` : address
   })
-  return createFinding(problem, {
+  return {
     named: addresses.length > MAX_NAMED_NODES ? undefined : formatList(coordinatorNames),
     details: [...coordinatorNames, ...leaderLines],
-  })
+    places: addresses.map((address) => ({ address })),
+  }
 }
 
 const uniqueIds = (ids: ReadonlyArray<number | undefined>): readonly number[] => [
   ...new Set(ids.filter((id) => id !== undefined)),
 ]
 
-const effectsOfBrokenStore: readonly string[] = [
-  'no-leader',
-  'degraded',
-  'replication-lag',
-  'apply-lag',
-  'other-leader',
-  'other-epoch',
-] satisfies RegionProblem[]
-
-/** Describes a problem of regions. For regions without a leader, the advice depends on which stores of the first one answer. */
-function regionFinding(problem: ProblemAbout<'concern' | 'difference'>, evidence: ClusterEvidence): DoctorFinding {
-  const { known, overview } = evidence
+function regionFacts(problem: ProblemAbout<'concern' | 'difference'>, evidence: ClusterEvidence): FindingFacts {
+  const { leaderless } = evidence.overview
   const lines = regionLines(problem, evidence)
-  const finding = createFinding(problem, {
+  return {
     details: lines.map(({ detail }) => detail),
     regionIds: uniqueIds(lines.map(({ regionId }) => regionId)),
     storeIds: uniqueIds(lines.map(({ storeId }) => storeId)),
-  })
-  const region = known.facts.find(({ entry }) => entry.id === finding.regionIds[0])
-  const store = storesWithFault(overview.conditions, 'node-disk-hangs', 'node-damaged', 'node-failed').find((id) =>
-    region?.storeIds.includes(id),
-  )
-  if (store !== undefined && effectsOfBrokenStore.includes(problem.kind))
-    return { ...finding, advice: english(text('overview.silent.storeFirst', { store: String(store) })) }
-  if (problem.kind !== 'no-leader' || region === undefined) return finding
-  const isAnswering = (id: number) => overview.stores.some((store) => store.storeId === id && store.answers)
-  return { ...finding, advice: adviceForLeaderless(region.entry.id, votersOf(region, known.maps.stores, isAnswering)) }
+    places: problem.kind === 'no-leader' && leaderless !== undefined ? [leaderless] : lines,
+  }
 }
 
 interface RegionLine {
@@ -214,7 +203,7 @@ function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison
         rows.map(({ key }) => `${key.text}, by transaction ${startTs} since ${formatWallTime(startedAtMs)} (UTC)`),
       ),
       regionIds: uniqueIds(oldLocks.flatMap(({ rows }) => rows.map(({ regionId }) => regionId))),
-      lockedKey: bytesToHex(lockToResolve?.rows[0]?.key.bytes ?? noBytes),
+      places: [{ keyHex: bytesToHex(lockToResolve?.rows[0]?.key.bytes ?? noBytes) }],
     }
   }
   if (kind === 'deadlock') {
@@ -222,7 +211,7 @@ function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison
       details: deadlocks.map(
         ({ startTs, holder, key }) => `transaction ${startTs} waits for ${holder}, which has locked ${key.text}`,
       ),
-      lockedKey: bytesToHex(deadlocks[0]?.key.bytes ?? noBytes),
+      places: [{ keyHex: bytesToHex(deadlocks[0]?.key.bytes ?? noBytes) }],
     }
   }
   if (kind === 'versions-differ') {

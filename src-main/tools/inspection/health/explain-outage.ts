@@ -5,7 +5,10 @@ import { addressOf } from '#database/client/regions/region-route'
 import { isOtherClusterError } from '#database/rpc/cluster-identity'
 import { MAX_COORDINATORS_ASKED } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
+import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { ignoreCallFailure } from './failure-coverage'
+import { COORDINATOR_GROUP_ID } from './overview'
+import { showsLostData } from './read-voters'
 
 const TIMEOUT_MS = 2_000
 
@@ -56,6 +59,7 @@ async function findOutage(
     ),
   )
   const foreign = reportedProbes.flatMap(({ isForeign, address }) => (isForeign ? address : [])).sort()
+  const empty = reportedProbes.flatMap(({ isEmpty, address }) => (isEmpty ? address : [])).sort()
   return {
     kind: 'coordinator-outage',
     answering: answering(reportedProbes).sort(),
@@ -63,6 +67,7 @@ async function findOutage(
     ...(hanging.length > 0 && { hanging }),
     ...(foreign.length > 0 && { foreign }),
     ...(notVoting.length > 0 && { notVoting }),
+    ...(empty.length > 0 && { empty }),
     knowsAll,
   }
 }
@@ -71,11 +76,15 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
   const node = inspection.node(address)
   const options = { signal, timeoutMs: TIMEOUT_MS }
   const nodeInfo = node.nodeInfo(options)
-  const [map, leaderMap, identity, isForeign] = await Promise.all([
+  const [map, leaderMap, identity, isForeign, isEmpty = false] = await Promise.all([
     node.coordinatorMap(false, options).catch(ignoreCallFailure),
     node.coordinatorMap(true, options).catch(ignoreCallFailure),
     nodeInfo.catch(ignoreCallFailure),
     nodeInfo.then(() => false, isOtherClusterError),
+    node.raftStatus([COORDINATOR_GROUP_ID], options).then(
+      ([entry]) => entry?.raftStatus?.raftState === RaftNodeState.STATE_UNINITIALIZED,
+      (thrown: unknown) => showsLostData(thrown) || ignoreCallFailure(thrown),
+    ),
   ])
   const members = (map?.coordinatorLocations ?? []).flatMap((location) => addressOf(location) ?? [])
   // A coordinator that has lost its data has no map until it has rejoined.
@@ -89,6 +98,7 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
     leads: leaderMap !== undefined && !hangs,
     hangs,
     isForeign,
+    isEmpty,
     members,
     faults: identity?.role === 'COORDINATOR' ? (identity.faults ?? []) : [],
   }

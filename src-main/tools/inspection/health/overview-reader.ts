@@ -9,6 +9,7 @@ import { explainOutage } from './explain-outage'
 import { failureCoverage } from './failure-coverage'
 import { checkNodes, buildOverview, type ClusterOverview } from './overview'
 import { checkJobs, readConditions } from './read-conditions'
+import { readLeaderlessRegion } from './read-voters'
 
 /** The timeout for listing a local cluster's jobs. The overview waits as long for the nodes, so this call does not delay it. */
 const LOCAL_JOBS_TIMEOUT_MS = 800
@@ -74,6 +75,7 @@ export class OverviewReader {
           }),
       isRemote || error !== undefined ? 0 : history.holes.countLasting(this.#reader, maps),
     ])
+    const leaderless = await readLeaderlessRegion(client, known, checks.stores, signal)
     const { nowMs } = this.#reader
     const remembered =
       found && history.update(known, checks, { ...found, conditions: [...found.conditions, ...checks.faults] }, nowMs)
@@ -85,6 +87,7 @@ export class OverviewReader {
       remembered,
       stuckJobs,
       holes,
+      leaderless,
       stateCoverage: found?.coverage ?? {
         writes: 'skipped',
         timestamps: 'skipped',

@@ -13,14 +13,13 @@ import { lenient } from '#database/rpc/messages/lenient'
 import { isSameStore } from '#database/rpc/messages/node-identity'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf, type Plain } from '#database/rpc/messages/plain'
-import type { Voter } from '#locales/tools/problems'
 import { text } from '#locales/tools/text'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
 import type { ClusterMaps } from '../cluster-reader'
 import { rowsDifferConditions } from '../comparison/differing-row'
 import type { LastResponse, HistoryFacts, OverviewHistory, SeenCondition } from '../overview-history'
-import { votersOf, type ClusterFacts } from '../regions/region-facts'
+import type { ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
 import type { Coverage, CoverageOf, OverviewCheck, StateCheck } from './common/checks'
 import { failureReason } from './failure-coverage'
@@ -33,6 +32,7 @@ import {
   type UnreachableReason,
 } from './node-reachability'
 import { heartbeatAgeMs } from './read-stores'
+import { showsLostData, type LeaderlessRegion } from './read-voters'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {
@@ -59,7 +59,7 @@ export interface ClusterOverview {
   /** The number of ranges of tables that have no region. Set only for a local cluster that has some. */
   readonly holes?: number | undefined
   /** The first region without a leader. */
-  readonly leaderless: { readonly regionId: number; readonly voters: readonly Voter[] } | undefined
+  readonly leaderless: LeaderlessRegion | undefined
   /** The error if the coordinators did not respond. Their data is then older than `takenAtMs`. */
   readonly error: SerializedSandboxError | undefined
   /** The number of regions that were not read, because the cluster is too large. No other count includes them. */
@@ -154,6 +154,8 @@ interface CheckedCoordinator {
   readonly nodeId: number
   /** The coordinator's Raft status, or undefined if it reports none. */
   readonly raft: Plain<BRaftStatus> | undefined
+  /** Whether the coordinator has lost its data, and has not rejoined its group. */
+  readonly lacksData?: boolean
 }
 
 /** The id of the coordinators' Raft group. DingoDB's coordinators report the group only if asked for this id. */
@@ -192,14 +194,16 @@ export async function checkNodes(
       const nodeId = id || (identity?.id ?? 0)
       faultReports.push({ storeId: undefined, address, faults: identity?.faults })
       coordinators.set(address, { nodeId, raft: undefined })
+      let lacksData = false
       const statuses = await node.raftStatus([COORDINATOR_GROUP_ID], options).catch((thrown: unknown) => {
+        lacksData = showsLostData(thrown)
         // With these errors, the coordinator is running but does not support this call.
         if (SandboxError.is(thrown, 'RPC_FAILED') || SandboxError.is(thrown, 'DINGODB_ERROR')) return []
         coordinators.delete(address)
         throw thrown
       })
       const status = statuses[0]?.raftStatus
-      coordinators.set(address, { nodeId, raft: status && lenient(plainOf<BRaftStatus>)(status) })
+      coordinators.set(address, { nodeId, lacksData, raft: status && lenient(plainOf<BRaftStatus>)(status) })
     }),
     ...maps.stores.map(async (store) => {
       const { id, serverLocation } = store
@@ -238,6 +242,7 @@ export interface OverviewSources {
   /** The stuck jobs of a local cluster. Those of a remote one are in `remembered`. */
   readonly stuckJobs?: readonly ClusterCondition[] | undefined
   readonly holes?: number
+  readonly leaderless: LeaderlessRegion | undefined
   readonly stateCoverage: CoverageOf<StateCheck>
   /** The current wall time. */
   readonly nowMs: number
@@ -251,7 +256,6 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
   const { regionsLeftOut = 0 } = maps
   const { holes = 0 } = sources
   const tiles: readonly RegionTile[] = facts.slice(0, MAX_TILES).map((region) => regionTile(region, maps.names))
-  const leaderlessRegion = facts.find((region) => region.concerns.includes('no-leader'))
   const coordinators = coordinatorViews(sources)
   const leaderWithoutMajority = findLeaderWithoutMajority(coordinators, sources)
   return {
@@ -269,10 +273,7 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     conditions:
       sources.remembered?.conditions ??
       [...(sources.stuckJobs ?? []), ...sources.checks.faults].map((each) => ({ ...each, seenSinceMs: sources.nowMs })),
-    leaderless: leaderlessRegion && {
-      regionId: leaderlessRegion.entry.id,
-      voters: votersOf(leaderlessRegion, maps.stores, (storeId) => sources.checks.stores.has(storeId)),
-    },
+    leaderless: sources.leaderless,
     error: sources.error,
     ...(holes > 0 && { holes }),
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
@@ -312,7 +313,7 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
   const unreached = leaderStatus === undefined ? [] : failingFollowers(leaderStatus)
   return nodes.map(({ id, address: serverAddress }, position) => {
     const checkedCoordinator = checks.coordinators.get(serverAddress)
-    const { nodeId = id || position + 1, raft } = checkedCoordinator ?? {}
+    const { nodeId = id || position + 1, raft, lacksData = false } = checkedCoordinator ?? {}
     const answers = checkedCoordinator !== undefined
     return {
       nodeId,
@@ -321,7 +322,7 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
       isLeader: leaderId === undefined ? answers && serverAddress === leaderAddress : leaderId === nodeId,
       answers,
       isDown: !answers && areSilentNodesDown,
-      ...(raft !== undefined && unreached.includes(addressOfPeer(raft.peerId)) && { isCutOff: true }),
+      ...((raft === undefined ? lacksData : unreached.includes(addressOfPeer(raft.peerId))) && { isCutOff: true }),
       wasLeader: serverAddress === remembered?.lostLeader,
       term: raft?.term,
       committedIndex: raft?.committedIndex,

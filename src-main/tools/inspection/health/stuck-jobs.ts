@@ -33,15 +33,36 @@ export function findStuckJobs(jobs: readonly Job[], { stores, nowMs, hasOwnNodes
     const missingStoreIds = missingStores(job, stores)
     const isWaitingForStore = missingStoreIds.length > 0
     // A deletion that waits for a store is not stuck: the store is the problem, and deletes the replica when it returns.
-    if (isWaitingForStore && commands.every(({ type }) => type === 'CMD_DELETE')) return []
+    // Only in DingoDB does the deletion at the end of a move block other changes.
+    const blocking = hasOwnNodes ? commandsOf({ ...job, steps: job.steps.slice(job.nextStep) }) : commands
+    if (isWaitingForStore && blocking.length > 0 && blocking.every(({ type }) => type === 'CMD_DELETE')) return []
     const failure = isWaitingForStore ? undefined : lastingFailure(job, nowMs)
     const ageMs = elapsedMs(job.createdAtMs, nowMs)
     const limitMs = !isWaitingForStore && commands.some(copiesData) ? MAX_COPYING_JOB_MS : MAX_JOB_MS
     const isOverdue = ageMs >= limitMs && (isWaitingForStore || !hasOwnNodes)
     if (failure === undefined && !isOverdue) return []
-    return [{ jobId: job.id, name: job.name, regionId: regionChangeOf(job).regionId, ageMs, missingStoreIds, failure }]
+    const hasStoreLeft = stores.some(({ id, inState }) => id === missingStoreIds[0] && inState === 'STORE_OUT')
+    return [
+      {
+        jobId: job.id,
+        name: job.name,
+        regionId: regionChangeOf(job).regionId,
+        ageMs,
+        missingStoreIds,
+        failure,
+        ...(hasOwnNodes && { hasStoreLeft, mustFinish: mustFinish(job) }),
+      },
+    ]
   })
   return stuckJobs.sort((left, right) => left.jobId - right.jobId)
+}
+
+/** Whether our coordinators refuse to cancel a job, as far as its steps show that. `findCancelObstacle` has their rules. */
+function mustFinish(job: Job): boolean {
+  const { steps } = regionChangeOf(job)
+  const current = steps.find(({ state }) => state === 'running')?.kind
+  if (current === 'members') return !steps.some(({ kind }) => kind === 'create')
+  return current !== undefined && current !== 'create' && current !== 'freeze'
 }
 
 /** Returns the time since `sinceMs`, or 0 if that is 0, which means unknown. */

@@ -2,15 +2,12 @@ import { compareBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { sortInSlices, forEachInSlices } from '#base/env/time/in-slices'
 import { DEFAULT_REPLICAS } from '#database/client/regions/region-client'
-import { formatLocation } from '#database/client/regions/region-route'
 import { isSameEpoch } from '#database/model/epoch'
 import { indexProblemOf, type IndexSummary } from '#database/model/index-summary'
 import type { MappedRegion } from '#database/model/mapped-region'
 import type { Peer } from '#database/model/peer'
 import { usesRaft, type Region } from '#database/model/region'
 import { emptyConcernCounts, type RegionConcern } from '#database/model/region-choices'
-import type { Store } from '#database/model/store'
-import type { Voter } from '#locales/tools/problems'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { runningStoreIds } from '../health/read-stores'
 import type { LeaderStats } from '../metrics/report-reducer'
@@ -233,20 +230,6 @@ function isDegraded(
 
 const differsInEpoch = ({ id, epoch, peers }: Region, { reports }: ClusterMaps): boolean =>
   peers.some(({ storeId }) => !isSameEpoch(reports.get(storeId)?.regions.get(id)?.epoch ?? epoch, epoch))
-
-/** Returns the stores that have a voting replica of the region. */
-export function votersOf(
-  { storeIds, learnerStoreIds }: RegionFacts,
-  stores: readonly Store[],
-  isResponding: (storeId: number) => boolean,
-): readonly Voter[] {
-  return storeIds
-    .filter((storeId) => !learnerStoreIds.includes(storeId))
-    .map((storeId) => {
-      const store = stores.find(({ id }) => id === storeId)
-      return { storeId, raftAddress: formatLocation(store?.raftLocation), answers: isResponding(storeId) }
-    })
-}
 
 /**
  * Extracts the table name from the name of a DingoDB region: `T_50001_USERS_part_60003[80001]`, or

@@ -166,7 +166,7 @@ export class Replay {
 
   /**
    * Repairs everything, lets all machines lose power, and checks that the cluster recovers and has lost nothing.
-   * After the action `keep-faults`, it first runs a {@link ProgressCheck}, and asks `doctor` again at the end.
+   * After the action `keep-faults`, it first runs a {@link ProgressCheck}, follows the advice of `doctor`, and asks it again at the end.
    *
    * @throws SandboxError CANCELLED
    */
@@ -175,6 +175,8 @@ export class Replay {
     this.#keyReuse.end()
     const { keepsFaults } = this.#runner
     if (keepsFaults) await this.#runToCompletion(new ProgressCheck(this.#parts).run())
+    if (keepsFaults && this.violation === undefined)
+      await this.#runToCompletion(DoctorCheck.ask(this.#parts).then((doctor) => doctor.followAdvice()))
     if (this.violation !== undefined) return
     if (!(await this.#awaitRecovery('repaired')) || !(await this.#awaitGarbageCollection())) return
     for (const { nodeId } of host.nodes()) {

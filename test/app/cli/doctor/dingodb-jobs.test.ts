@@ -110,7 +110,7 @@ describe('a split in DingoDB that waits for a store', () => {
   it('leaves a region that the commands recognise', async () => {
     const { run } = await whileSplitWaits()
     expect(await run('jobs cancel 1098 --force')).toContain('Region 80060 is left')
-    expect(await run('doctor')).toContain('Drop the empty region: "region drop 80060".')
+    expect(await run('doctor')).toContain('Drop the empty region: "dingo-sandbox region drop 80060".')
     expect(await run('region show 80060')).toContain('cancelled or failed has left this region behind')
     expect(await run('region drop 80060')).toMatch(
       /^Dropped region 80060\.\nDingoDB deletes the data later.*within about a minute.*jobs --finished/,

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { ClusterClient } from '#database/client/cluster-client'
 import { TestCluster } from '#test/support/test-cluster'
 import { CommandLine } from '../support'
+import { followAdvice } from './follow-advice'
 
 it.each(['--split-at m', '--split-at 100 --vector 2'])(
   'reports a region with fewer replicas than its table asks for, until it gets them back (%s)',
@@ -21,7 +22,7 @@ it.each(['--split-at m', '--split-at 100 --vector 2'])(
     const doctor = await run('doctor')
     expect(doctor.status).toBe(5)
     expect(doctor.stdout).toContain('items): 1 of 3 replicas')
-    expect(doctor.stdout).toContain(`"npx . region move ${regionId} --to STORE`)
+    expect(doctor.stdout).toContain(`"npx . region move ${regionId} --to S1`)
     expect((await run('status')).stdout).toContain('1 region has fewer replicas than its table asks for')
     expect((await run('table show items')).stdout).toContain('1 to 3 replicas (3 wanted)')
     expect((await run('table list')).stdout).toMatch(/items +2 +1 to 3 \(3 wanted\)/)
@@ -29,7 +30,7 @@ it.each(['--split-at m', '--split-at 100 --vector 2'])(
       actualReplicas: { min: 1, max: 3 },
     })
 
-    for (const store of ['S1', 'S2']) await run(`region move ${regionId} --to ${store}`)
+    await followAdvice(run)
     expect((await run('doctor')).status).toBe(0)
     expect((await run('table show items')).stdout).toContain(', 3 replicas, ')
   },

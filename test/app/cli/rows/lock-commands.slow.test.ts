@@ -121,7 +121,7 @@ describe('a lock that never expires', () => {
     expect(status).toBe(5)
     expect(stdout).toContain('1 transaction has locked rows for more than 10 minutes')
     expect(stdout).toMatch(new RegExp(`accounts/Anna, by transaction ${startTs} since `))
-    const [, ...command] = /"lock (resolve) (--hex) (\w+)"/.exec(stdout) ?? []
+    const [, ...command] = /"dingo-sandbox lock (resolve) (--hex) (\w+)"/.exec(stdout) ?? []
     expect((await run('lock', ...command, '--yes')).status).toBe(0)
     expect((await run('doctor')).stdout).toContain('No problems')
   })

@@ -332,8 +332,8 @@ describe('screen Overview', () => {
     }))
     expect(page.get('h2').text()).toBe('Two regions have missing replicas.')
     const item = page.get('aside li')
-    expect(item.text()).toContain('dingodb_cli RemovePeerRegion --region_id 82 --store_id 20001')
-    expect(item.text()).toContain('dingodb_cli AddPeerRegion --region_id 82 --store_id 20001')
+    expect(item.text()).toContain('dingo-sandbox region move 82 --from 20001')
+    expect(item.text()).toContain('dingo-sandbox region move 82 --to 20001')
     expect(item.get('a').attributes('href')).toBe('/regions?view=compare&problem=missing-replica')
     expect(page.get('.compared').text()).toContain('The metadata of all replicas was compared')
   })
@@ -418,10 +418,9 @@ describe('screen Overview', () => {
       }),
     )
     const store = useOverviewStore(api.pinia)
-    const voters = store.overview!.stores.map(({ storeId, raftAddress }, at) => ({
+    const voters = store.overview!.stores.map(({ storeId }, at) => ({
       storeId,
-      raftAddress,
-      answers: at !== 2,
+      state: at === 2 ? ('silent' as const) : ('voting' as const),
     }))
     store.receive({
       ...store.overview!,
@@ -437,8 +436,8 @@ describe('screen Overview', () => {
       'One region has a missing replica',
     ])
     const leaderless = page.get('aside li:nth-child(2)').text()
-    expect(leaderless).toContain('2 of the 3 replicas of region 81 answer, which is enough to elect a leader.')
-    expect(leaderless).toContain('store 20001 (Raft address 127.0.0.1:20101) and store 20002')
+    expect(leaderless).toContain('2 of the 3 replicas of region 81 can vote, which is enough to elect a leader.')
+    expect(leaderless).toContain('Raft addresses: 127.0.0.1:20101 and ')
     const panel = mount(
       defineComponent(() => {
         const { problems } = useProblems()

@@ -1,4 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { AdviceStep } from '#database/client/common/advice-steps'
+import { describeOutage, outageOf } from '#database/client/common/coordinator-outage'
 import { rowLockedError } from '#database/client/transactions/transaction-errors'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Text } from '#locales/text'
@@ -7,10 +9,92 @@ import { runDoctor } from '#tools/inspection/doctor/examine'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
 import { MAX_TSO_LEAD_MS } from '#tools/inspection/health/read-conditions'
 import type { RunParts } from '../run-parts'
+import { advisedNodeIds, performSteps } from './perform-advice'
 
 type Problem = DoctorFinding['problem']
 
-const lockProblems: readonly Problem[] = ['blocking-locks', 'old-locks', 'locks-hold-gc', 'deadlock']
+/**
+ * What a run expects of each kind of problem:
+ * - `ends`: following all advice ends it
+ * - `stays`: it can be true, and no step ends it within a run
+ * - `false`: no fault of a run causes it
+ */
+const expectations: Readonly<Record<Problem, 'ends' | 'stays' | 'false'>> = {
+  'coordinator-outage': 'ends',
+  'no-coordinator': 'ends',
+  'coordinator-offline': 'ends',
+  'coordinator-cut-off': 'ends',
+  'store-offline': 'ends',
+  'store-stopped': 'ends',
+  'node-damaged': 'ends',
+  'node-failed': 'ends',
+  'node-refuses-cluster': 'ends',
+  'node-outdated': 'ends',
+  'node-disk-hangs': 'ends',
+  'node-disk-slow': 'ends',
+  'node-cut-off': 'ends',
+  'timestamps-stalled': 'ends',
+  'job-stuck': 'ends',
+  'no-leader': 'ends',
+  'region-on-no-store': 'ends',
+  degraded: 'ends',
+  'missing-replica': 'ends',
+  'extra-replica': 'ends',
+  'under-replicated': 'ends',
+  'unknown-region': 'ends',
+  'apply-lag': 'ends',
+  'replication-lag': 'ends',
+  'other-state': 'ends',
+  'other-epoch': 'ends',
+  'other-leader': 'ends',
+  'index-not-ready': 'ends',
+  deadlock: 'ends',
+  'old-locks': 'ends',
+  'blocking-locks': 'ends',
+  'locks-hold-gc': 'ends',
+  'store-not-compared': 'ends',
+  'leaders-unconfirmed': 'ends',
+  'tables-unreadable': 'ends',
+  'not-checked': 'ends',
+
+  'node-errors': 'stays',
+  'node-restored': 'stays',
+  'node-was-outdated': 'stays',
+  'node-recovered': 'stays',
+  'node-unchecked': 'stays',
+  'node-lost-writes': 'stays',
+
+  'store-not-reached': 'false',
+  'coordinator-not-reached': 'false',
+  'other-node': 'false',
+  'stores-alone': 'false',
+  'store-silent': 'false',
+  'store-not-read': 'false',
+  'disk-full': 'false',
+  'versions-differ': 'false',
+  'regions-left-out': 'false',
+  'node-refuses-version': 'false',
+  'node-engine-failed': 'false',
+  'engine-failed': 'false',
+  'read-only': 'false',
+  'forced-read-only': 'false',
+  'timestamps-ahead': 'false',
+  'gc-stopped': 'false',
+  'safe-point-stuck': 'false',
+  'switched-off': 'false',
+  'rows-differ': 'false',
+  'node-internal-error': 'false',
+  'node-diverged': 'false',
+  hole: 'false',
+  overlap: 'false',
+  'other-range': 'false',
+  'orphan-region': 'false',
+  'index-failed': 'false',
+  'index-incomplete': 'false',
+}
+
+/** One fault can hide another, so a user may have to ask `doctor` several times. */
+const MAX_ADVICE_ROUNDS = 8
 
 /** Compares the findings of one `doctor` with the faults that the run has injected. */
 export class DoctorCheck {
@@ -18,6 +102,7 @@ export class DoctorCheck {
   readonly #findings: readonly DoctorFinding[]
   /** All that `doctor` has printed: its findings, or the error with which it has ended. */
   readonly #output: string
+  readonly #steps: readonly AdviceStep[]
   /** The nodes that were down when `doctor` began or ended. A timed pause can end in between. */
   readonly #downIds: readonly NodeId[]
 
@@ -29,6 +114,9 @@ export class DoctorCheck {
     this.#parts = parts
     this.#downIds = [...earlierDownIds, ...downNodes(parts)]
     this.#findings = SandboxError.is(answer) ? [] : answer
+    // If no coordinator answers, there is only an error.
+    const outage = SandboxError.is(answer) ? outageOf(answer) : undefined
+    this.#steps = outage ? describeOutage(outage).steps : this.#findings.flatMap(({ steps }) => steps)
     this.#output = SandboxError.is(answer) ? answer.message : answer.map(textOf).join(' ')
   }
 
@@ -60,78 +148,81 @@ export class DoctorCheck {
 
   /** Requires that `doctor` has named the cause of the error with which writes of a key have failed for `outageMs`. */
   checkOutage(path: string, error: SandboxError, outageMs: number): void {
-    const { runner, workload, cluster } = this.#parts
+    const { workload, cluster } = this.#parts
     const outage = { key: path, seconds: outageMs / 1000 }
     const meetsLock = error.code === 'CLIENT_CONFLICT' || error.message.includes(rowLockedError().message)
     const isLockAlive = workload.transactions.holdsLocksUntilMs > cluster.env.clock.monotonicMs()
     // A write that waits for a lock can also time out in the middle of a call.
     const mayMeetLock = meetsLock || (isLockAlive && workload.transactions.uses(path))
-    if (mayMeetLock && this.#findings.some(({ problem }) => lockProblems.includes(problem))) return
-    if (!(meetsLock && isLockAlive) && runner.faultyNodes().some((nodeId) => this.#blames(nodeId))) return
+    if (mayMeetLock && this.#steps.some(({ action }) => action === 'resolve-lock')) return
+    if (!(meetsLock && isLockAlive) && this.#steps.some((step) => this.#namesCause(step))) return
     if (this.#output === '') this.#report(text('violations.missedOutage', outage))
     else this.#report(text('violations.missedCause', { ...outage, output: this.#output }))
   }
 
-  /** Requires that each finding about a node, and so its advice, fits the fault of that node. */
+  /** Requires that each finding can be true, and that each step of its advice fits the faults. */
   checkAdvice(): void {
     for (const finding of this.#findings) {
-      for (const { nodeId, name } of this.#parts.cluster.host.nodes()) {
-        if (!this.#names(finding.message, nodeId) || this.#fits(finding.problem, nodeId)) continue
-        this.#report(text('violations.wrongAdvice', { node: name, output: textOf(finding) }), nodeId)
-      }
+      if (expectations[finding.problem] !== 'false' && finding.steps.every((step) => this.#fits(step))) continue
+      this.#report(text('violations.wrongAdvice', { output: textOf(finding) }))
     }
   }
 
-  /** Whether a finding names a node, with advice for the fault that it has. Being listed among others is not enough. */
-  #blames(nodeId: NodeId): boolean {
-    // If no coordinator answers, there is only an error.
-    if (this.#findings.length === 0) return this.#isDown(nodeId) && this.#names(this.#output, nodeId)
-    return this.#findings.some(
-      (finding) =>
-        this.#names(textOf(finding), nodeId) &&
-        ((this.#isDown(nodeId) && /start|resume|process/i.test(finding.advice)) ||
-          (this.#hasCutLink(nodeId) && /network|reach each other|firewall/.test(finding.advice)) ||
-          (this.#parts.runner.faultyDisks.has(nodeId) && finding.advice.includes('disk'))),
-    )
-  }
-
-  #isDown(nodeId: NodeId): boolean {
-    return this.#downIds.includes(nodeId)
-  }
-
-  #hasCutLink(nodeId: NodeId): boolean {
-    return this.#parts.cluster.host.faults.cutLinks.some(({ from, to }) => from === nodeId || to === nodeId)
-  }
-
-  #fits(problem: Problem, nodeId: NodeId): boolean {
-    const { runner } = this.#parts
-    const isDown = this.#isDown(nodeId)
-    const fits: Partial<Record<Problem, boolean>> = {
-      // These advise another address, but the clients of a run reach every node.
-      'store-not-reached': false,
-      'coordinator-not-reached': false,
-      'other-node': false,
-      // These advise starting the node.
-      'store-offline': isDown,
-      'store-stopped': isDown,
-      'coordinator-offline': isDown,
-      'node-disk-hangs': runner.faultyDisks.has(nodeId),
-      'node-disk-slow': runner.faultyDisks.has(nodeId),
-      'node-cut-off': this.#hasCutLink(nodeId),
-      'coordinator-cut-off': this.#hasCutLink(nodeId),
+  /** Does what `doctor` advises and nothing else, and requires that this ends the problems. The final checks read the rows. */
+  async followAdvice(round = 1): Promise<void> {
+    const hasOnlyLasting =
+      this.#findings.length > 0 && this.#findings.every(({ problem }) => expectations[problem] === 'stays')
+    // No step repairs lost data, or its effects.
+    const needsBackup = this.#steps.some((step) => step.action === 'restore-backup' && this.#fits(step))
+    if (this.#output === '' || hasOnlyLasting || needsBackup) return
+    if (round > MAX_ADVICE_ROUNDS) {
+      this.#report(text('violations.uselessAdvice', { output: this.#output }))
+      return
     }
-    return fits[problem] ?? true
+    await performSteps(this.#parts, this.#steps)
+    await (await DoctorCheck.ask(this.#parts)).followAdvice(round + 1)
   }
 
-  #names(output: string, nodeId: NodeId): boolean {
-    const node = this.#parts.cluster.host.nodes().find((each) => each.nodeId === nodeId)
-    return (
-      node !== undefined && (output.includes(node.serverAddress) || new RegExp(`(?<![:\\d])${nodeId}\\b`).test(output))
-    )
+  #namesCause(step: AdviceStep): boolean {
+    return 'nodes' in step && step.action !== 'wait' && step.action !== 'delete-old-files' && this.#fits(step)
   }
 
-  #report(description: Text, nodeId = 0): void {
-    this.#parts.monitor.report('doctor', description, nodeId)
+  #fits(step: AdviceStep): boolean {
+    const { runner, cluster } = this.#parts
+    const nodeIds = advisedNodeIds(this.#parts, step)
+    switch (step.action) {
+      case 'start-node':
+        return nodeIds.every((nodeId) => this.#downIds.includes(nodeId))
+      case 'repair-disk':
+      case 'restart-node':
+        return nodeIds.every((nodeId) => runner.faultyDisks.has(nodeId) || runner.damagedLogs.has(nodeId))
+      case 'repair-network':
+        return cluster.host.faults.cutLinks.some(({ from, to }) => nodeIds.includes(from) || nodeIds.includes(to))
+      // A run never loses the data of a majority.
+      case 'restore-backup':
+        return false
+      // The clients of a run reach every node, and its nodes are not those of DingoDB.
+      case 'give-address':
+      case 'allow-writes':
+      case 'start-gc':
+      case 'drop-region':
+        return false
+      // Only their effect shows whether these fit.
+      case 'wait':
+      case 'delete-old-files':
+      case 'add-replica':
+      case 'remove-replica':
+      case 'add-store':
+      case 'remove-store':
+      case 'resolve-lock':
+      case 'cancel-job':
+      case 'rebuild-index':
+        return true
+    }
+  }
+
+  #report(description: Text): void {
+    this.#parts.monitor.report('doctor', description, 0)
   }
 }
 

@@ -1,0 +1,67 @@
+// Advice is data as well as prose, so that scripts and tests can follow it. Sentences take their commands from here.
+
+import type { NodeNames } from '#database/model/node-names'
+
+/** The id of a store, or the `host:port` of a coordinator. */
+export type AdvisedNode = number | string
+
+/** Work for which there is no command. docs/reference/inspection.md describes each action. */
+export type ManualAction =
+  | 'start-node'
+  | 'restart-node'
+  | 'repair-disk'
+  | 'repair-network'
+  | 'give-address'
+  | 'delete-old-files'
+  | 'restore-backup'
+  | 'wait'
+
+/** A step that one command performs. */
+export type CommandStep =
+  | { readonly action: 'remove-replica' | 'add-replica'; readonly regionId: number; readonly storeId: number }
+  | { readonly action: 'drop-region' | 'rebuild-index'; readonly regionId: number }
+  | { readonly action: 'remove-store'; readonly storeId: number }
+  | { readonly action: 'resolve-lock'; readonly keyHex: string }
+  | { readonly action: 'cancel-job'; readonly jobId: number }
+  | { readonly action: 'add-store' | 'allow-writes' | 'start-gc' }
+
+/** One step of the advice for a problem. */
+export type AdviceStep = CommandStep | { readonly action: ManualAction; readonly nodes: readonly AdvisedNode[] }
+
+/** Returns the command line of a step. Without `names`, stores have their ids. */
+export function commandOf(step: CommandStep, names?: NodeNames): string {
+  const store = 'storeId' in step ? (names?.short(step.storeId) ?? step.storeId) : ''
+  switch (step.action) {
+    case 'remove-replica':
+      return `dingo-sandbox region move ${step.regionId} --from ${store}`
+    case 'add-replica':
+      return `dingo-sandbox region move ${step.regionId} --to ${store}`
+    case 'drop-region':
+      return `dingo-sandbox region drop ${step.regionId}`
+    case 'rebuild-index':
+      return `dingo-sandbox region rebuild-index ${step.regionId}`
+    case 'add-store':
+      return 'dingo-sandbox store add'
+    case 'remove-store':
+      return `dingo-sandbox store remove ${store}`
+    case 'resolve-lock':
+      return `dingo-sandbox lock resolve --hex ${step.keyHex}`
+    case 'cancel-job':
+      return `dingo-sandbox jobs cancel ${step.jobId} --clean-up`
+    case 'allow-writes':
+      return 'dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done'
+    case 'start-gc':
+      return 'dingodb_cli UpdateGCSafePoint --gc_flag start'
+  }
+}
+
+/** Returns one step for these nodes, or no step if there are none. */
+export const stepsFor = (action: ManualAction, nodes: readonly AdvisedNode[]): readonly AdviceStep[] =>
+  nodes.length === 0 ? [] : [{ action, nodes }]
+
+/** Returns the steps that replace a replica on its store, and their commands. Unlike DingoDB's own tool, they check the rows. */
+export function replicaReplacement(regionId: number, storeId: number, names?: NodeNames) {
+  const remove: CommandStep = { action: 'remove-replica', regionId, storeId }
+  const add: CommandStep = { action: 'add-replica', regionId, storeId }
+  return { steps: [remove, add], commands: { remove: commandOf(remove, names), add: commandOf(add, names) } }
+}

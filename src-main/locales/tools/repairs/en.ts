@@ -1,0 +1,38 @@
+/** Advice that depends on the state of the cluster. It replaces the standard advice of problems.ts. */
+export const en = {
+  stores: 'store {ids} | stores {ids}',
+  start: 'Start or resume {stores}, or repair the network.',
+  storeFirst: 'Repair store {store} first, as described above.',
+  missingFirst: 'A store lacks its replica. Follow the advice for the missing replica first.',
+  leaderFirst: 'No replica can be copied or changed while region {region} has no leader. See the advice for that.',
+  notReached: 'The replica cannot catch up while its leader does not reach it. Check the network between their stores.',
+  notCreated:
+    'The region is still being created. Check whether the coordinators reach {stores}, and look for a failed job.',
+  copies:
+    'No command is needed: store {store} copies the replica by itself, if the stores of the region reach each other. Check their network, and its log.',
+  checksRows:
+    "These commands check the rows; DingoDB's own tool can leave the new replica empty. After a split, the second command may ask you to write one row first.",
+  onlyReplica: 'No command can repair the only replica of a region. Restore its table from a backup.',
+  addReplica: 'Add a replica: "{command}".',
+  addStore: 'No running store can take another replica. Add a store with "{command}", and check again.',
+  noFreeStore: 'No running store can take another replica. Start another store, and check again.',
+  moreCommands: 'That is for the first region. "doctor --json" lists the commands for the others, too.',
+  left: {
+    empty: 'Store {store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',
+    moving: 'Store {store} was drained or removed. No command is needed: its replicas are replaced on other stores.',
+    noRoom:
+      'Store {store} was drained or removed, and no other store can take its replicas. Add a store with "{command}".',
+    noLeader:
+      'Store {store} was drained or removed. Its replicas cannot be replaced in regions without a leader: see the advice for these.',
+  },
+  election: {
+    connect:
+      '{voting} of the {count} replicas of region {region} can vote, which is enough to elect a leader. Look into the logs of {stores}, and check the network between their Raft addresses: {addresses}.',
+    tooFew:
+      'The only replica of region {region} does not work. | Region {region} needs more than half of its {count} replicas, but only {voting} can vote.',
+    empty:
+      'The replica on {stores} lacks its data, which only a leader can send. | The replicas on {stores} lack their data, which only a leader can send.',
+    left: 'The data of {stores} is lost after a removal. Only a store that was merely drained can run again.',
+    stopped: 'The region has stopped on {stores}. Look for the cause in the log, and then restart {stores}.',
+  },
+} as const

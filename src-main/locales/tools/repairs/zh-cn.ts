@@ -1,0 +1,34 @@
+import type { Texts } from '#locales/text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  stores: 'Store {ids}',
+  start: '请启动或唤醒 {stores}，或恢复网络。',
+  storeFirst: '请先按上述建议修复 Store {store}。',
+  missingFirst: '有 Store 缺少副本。请先按“缺少副本”的建议处理。',
+  leaderFirst: 'Region {region} 没有 leader 时，无法复制或变更副本。请参见该问题的建议。',
+  notReached: 'leader 联系不上该副本时，它无法追上。请检查两者所在 Store 之间的网络。',
+  notCreated: '该 Region 仍在创建中。请检查 Coordinator 能否访问 {stores}，并查看是否有失败的任务。',
+  copies:
+    '无需执行命令：只要该 Region 的各 Store 能互相访问，Store {store} 就会自行复制副本。请检查它们的网络和它的日志。',
+  checksRows: '这些命令会检查各行，而 DingoDB 自带的工具可能留下空副本。分裂之后，第二条命令可能要求先写入一行。',
+  onlyReplica: '没有命令能修复 Region 的唯一副本。请从备份恢复该表。',
+  addReplica: '请添加副本：“{command}”。',
+  addStore: '运行中的 Store 都无法再接收副本。请用“{command}”添加一个 Store，然后重新检查。',
+  noFreeStore: '运行中的 Store 都无法再接收副本。请再启动一个 Store，然后重新检查。',
+  moreCommands: '以上针对第一个 Region。“doctor --json”还会列出其余 Region 的命令。',
+  left: {
+    empty: 'Store {store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',
+    moving: 'Store {store} 已被排空或移除。无需执行命令：它的副本会在其他 Store 上重建。',
+    noRoom: 'Store {store} 已被排空或移除，且没有其他 Store 能接收它的副本。请用“{command}”添加一个 Store。',
+    noLeader: 'Store {store} 已被排空或移除。没有 leader 的 Region 无法替换它的副本，请参见这些 Region 的建议。',
+  },
+  election: {
+    connect:
+      'Region {region} 的 {count} 个副本中有 {voting} 个可以投票，足以选出 leader。请查看 {stores} 的日志，并检查其 Raft 地址之间的网络：{addresses}。',
+    tooFew: 'Region {region} 的 {count} 个副本中只有 {voting} 个可以投票，而选出 leader 需要过半数。',
+    empty: '{stores} 上的副本缺少数据，而只有 leader 才能发送这些数据。',
+    left: '{stores} 被移除后，其数据即已丢失。只有仅被排空的 Store 才能再次运行。',
+    stopped: '该 Region 在 {stores} 上已停止。请在日志中查找原因，然后重启 {stores}。',
+  },
+}
