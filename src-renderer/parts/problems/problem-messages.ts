@@ -49,11 +49,11 @@ export function useProblemMessages() {
   }
 
   function adviceText(kind: ProblemKind, location: ProblemLocation): string {
-    const { stores = [], conditions = [], tiles = [], hasOwnNodes = true } = overview.overview ?? {}
+    const { stores = [], conditions = [], tiles = [] } = overview.overview ?? {}
     const place = placeOf(kind, location)
     const regions = location.region === undefined ? tiles : [...tiles, location.region]
     const advice = adviceFor(kind, place, {
-      hasOwnNodes,
+      hasOwnNodes: overview.overview !== undefined && overview.overview.hasOwnNodes !== false,
       stores,
       conditions,
       regions: new Map(regions.map((region) => [region.regionId, region])),

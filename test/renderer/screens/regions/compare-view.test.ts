@@ -102,9 +102,7 @@ describe('comparison of the coordinators with the stores', () => {
 
   it('says what to do about the clicked difference, and shows its region', async () => {
     const view = await open()
-    expect(view.get('.explained').text()).toMatch(
-      /^1 region has a missing replica\. .* For region 1055 on store 20001, run /,
-    )
+    expect(view.get('.explained').text()).toMatch(/^1 region has a missing replica\. .* region move 1055 --from 20001/)
     await view.findAll('[role=row]')[2]?.trigger('click')
     await flushPromises()
     expect(view.get('.explained').text()).toMatch(/^1 region has a replica with another epoch\. /)
