@@ -18,7 +18,7 @@ export interface StartChoices {
  * @throws SandboxError WORKSPACE_DAMAGED if a node has no ports.
  */
 export function nodeConfigs(
-  { directory, record, addedEngines, ids }: ClusterWorkspace,
+  { directory, record, addedEngines, ids }: Pick<ClusterWorkspace, 'directory' | 'record' | 'addedEngines' | 'ids'>,
   { remoteAccess = [], recording }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { engine, storeEngines, host, settings, ports } = record

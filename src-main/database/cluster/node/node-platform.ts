@@ -41,5 +41,5 @@ export interface NodePlatform {
    */
   readonly claimFolder?: typeof claimFolder
   readonly openUsedIds?: RoleNodeParts['openUsedIds']
-  readonly hooks?: NodeHooks
+  readonly hooks?: NodeHooks | undefined
 }

@@ -96,6 +96,7 @@ export const en = {
     'No write of {key} has succeeded for {seconds} s, but "doctor" does not name the node or lock that causes it. It says: {output}',
   wrongAdvice: 'A finding of "doctor", or its advice, does not fit the faults: {output}',
   uselessAdvice: 'The run has followed the advice of "doctor" several times, but problems remain: {output}',
+  silentLoss: 'A row is missing after the accident {accident}, and doctor does not name the cause. It says: “{output}”',
   falseAlarm: 'The cluster is healthy, but "doctor" says: {output}',
   tornWrite: 'The transaction that appended {value} to {keys} took effect on a part of them.',
   repeatedWrite: 'The transaction that appended {value} to {keys} took effect {times} times.',

@@ -79,6 +79,7 @@ export const zhCN: Texts<typeof en> = {
   missedCause: '对 {key} 的写入已有 {seconds} 秒未能成功，但“doctor”没有指出故障节点或锁。它的输出是：{output}',
   wrongAdvice: '“doctor”的判断或建议与故障不符：{output}',
   uselessAdvice: '已多次按“doctor”的建议操作，但问题仍然存在：{output}',
+  silentLoss: '意外 {accident} 之后有一行丢失，但 doctor 没有指出原因。它的输出是：“{output}”',
   falseAlarm: '集群正常，但“doctor”报告：{output}',
   tornWrite: '向 {keys} 追加 {value} 的事务只在其中一部分生效。',
   repeatedWrite: '向 {keys} 追加 {value} 的事务生效了 {times} 次。',

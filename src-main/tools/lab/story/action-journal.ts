@@ -148,6 +148,7 @@ function describeFailure({ code }: SandboxError, form: string, values: readonly 
   if (code === 'CLIENT_CONFLICT' || code === 'CLIENT_KEY_EXISTS') return text('story.answer.conflict')
   if (code === 'NODE_WRONG_STATE' && form === 'lose-disk NODE') return text('story.answer.diskKept')
   if (code === 'NODE_WRONG_STATE' && form === 'damage-log NODE') return text('story.answer.logKept')
+  if (code === 'NODE_WRONG_STATE' && form === 'restore NODE') return text('story.answer.notRestored')
   const needsLeader = form.startsWith('transfer ') || values.some((value) => value.startsWith(LEADER_OF))
   return text(code === 'NODE_NOT_FOUND' && needsLeader ? 'story.answer.noLeader' : 'story.answer.failed')
 }

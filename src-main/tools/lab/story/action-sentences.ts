@@ -168,6 +168,9 @@ function faultSentences(leaders: LeadersAtAction) {
     'power-loss NODE in COUNT writes': (name, count) => text('story.fault.powerLossIn', { ...subject(name), count }),
     'lose-disk NODE': (name) => text('story.fault.loseDisk', subject(name)),
     'damage-log NODE': (name) => text('story.fault.damageLog', subject(name)),
+    'back-up NODE': (name) => text('story.fault.backUp', subject(name)),
+    'restore NODE': (name) => text('story.fault.restore', subject(name)),
+    'other-cluster NODE': (name) => text('story.fault.otherCluster', subject(name)),
     'start NODE': (name) => text('story.fault.start', subject(name)),
     'stop NODE': (name) => text('story.fault.stop', subject(name)),
     'pause NODE': (name) => text('story.fault.pause', subject(name)),
@@ -212,6 +215,7 @@ function faultSentences(leaders: LeadersAtAction) {
     },
     'clock NODE ahead MS': (name, ms) => text('story.fault.clockAhead', { ...object(name), ...time(ms) }),
     'reseed WORD': () => text('story.fault.reseed'),
+    'final-accident ACCIDENT': (accident) => text('story.fault.finalAccident', { accident }),
     'keep-faults': () => text('story.fault.keepFaults'),
     finish: () => text('story.fault.finish'),
   } satisfies Partial<SentenceBuilders>

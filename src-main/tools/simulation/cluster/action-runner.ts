@@ -10,7 +10,8 @@ import { canBeTornTail } from '#database/raft/log/log-damage'
 import { CoordinatorChannel } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
-import { messageFates, typedValuesOf, type Action, type ActionHandlers } from './actions'
+import { Accidents } from './accidents'
+import { messageFates, typedValuesOf, type Action, type ActionHandlers, type FinalAccident } from './actions'
 import type { ClusterMonitor } from './checks/cluster-monitor'
 import { EagerClient } from './clients/eager-client'
 import { requestHandlers } from './clients/request-handlers'
@@ -40,6 +41,9 @@ export class ActionRunner {
   readonly readDelaysMs = new Map<NodeId, number>()
   /** Whether the final checks begin while the faults last. */
   keepsFaults = false
+  /** The accident that follows the final checks, if any. */
+  finalAccident: FinalAccident | undefined
+  readonly accidents: Accidents
   /** The most that any wall clock has been ahead. */
   maxClockAheadMs = 0
   network: NetworkSettings
@@ -51,6 +55,8 @@ export class ActionRunner {
   readonly #plannedMessageFaults = new Map<string, MessageFault>()
   /** For each node, the pause that begins after its next message of a kind. */
   readonly #plannedPauses = new Map<NodeId, { readonly kind: string; readonly ms: number }>()
+  /** The nodes of all starts that have not ended. A node counts as down until the host has examined its folder. */
+  readonly #startingIds: NodeId[] = []
   readonly #hangingDisks = new Set<NodeId>()
   readonly #diskFaults = new Map<NodeId, ActiveDiskFault[]>()
 
@@ -68,6 +74,7 @@ export class ActionRunner {
     this.#monitor = parts.watch
     this.#workload = parts.workload
     this.network = parts.network
+    this.accidents = new Accidents(parts.cluster, parts.watch)
     this.#onError = parts.onError
     this.#handlers = { ...requestHandlers(parts.workload), ...this.#faultHandlers() }
     this.#monitor.onSent = this.#onMessageSent
@@ -175,6 +182,19 @@ export class ActionRunner {
         }),
       'lose-disk NODE': (name) => this.#withNodes([name], (nodeId) => this.#loseDisk(nodeId)),
       'damage-log NODE': (name) => this.#withNodes([name], (nodeId) => this.#damageLog(nodeId)),
+      'back-up NODE': (name) => this.#withNodes([name], (nodeId) => this.accidents.backUp(nodeId)),
+      'restore NODE': (name) =>
+        this.#withNodes([name], async (nodeId) => {
+          if (!(await this.accidents.restore(nodeId))) throw skippedError()
+        }),
+      'other-cluster NODE': (name) =>
+        this.#withNodes([name], async (nodeId) => {
+          await this.#host.killNode(nodeId)
+          await this.accidents.startOtherCluster(
+            nodeId,
+            () => !this.#startingIds.includes(nodeId) && this.#stateOf(nodeId) === 'killed',
+          )
+        }),
       'start NODE': (name) =>
         this.#withNodes([name], (nodeId) =>
           // Skip a starting node: a store with a damaged log waits for the others, and its starts would queue up.
@@ -286,6 +306,9 @@ export class ActionRunner {
       'keep-faults': () => {
         this.keepsFaults = true
       },
+      'final-accident ACCIDENT': (accident) => {
+        this.finalAccident = accident as FinalAccident
+      },
       finish: () => undefined,
     } satisfies Partial<ActionHandlers>
   }
@@ -361,7 +384,9 @@ export class ActionRunner {
     if (this.faultyDisks.has(nodeId)) await host.killNode(nodeId)
     // A fault that is still active may make the restarted node fail too.
     if (!this.#diskFaults.has(nodeId)) this.faultyDisks.delete(nodeId)
-    await host.startNode(nodeId)
+    this.accidents.stopOtherCluster(nodeId)
+    this.#startingIds.push(nodeId)
+    await host.startNode(nodeId).finally(() => this.#startingIds.splice(this.#startingIds.indexOf(nodeId), 1))
     this.damagedLogs.delete(nodeId)
   }
 

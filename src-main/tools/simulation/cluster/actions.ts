@@ -66,6 +66,12 @@ export const actionForms = [
   'lose-disk NODE',
   /** Kills a store, and damages a file of its Raft log. */
   'damage-log NODE',
+  /** Copies the node's folder. */
+  'back-up NODE',
+  /** Kills the node, and replaces its folder with the last copy. */
+  'restore NODE',
+  /** Kills the node, and gives its addresses to a node of another cluster until it starts again. */
+  'other-cluster NODE',
   'start NODE',
   'stop NODE',
   /** Adds the next store, such as `store-4`. */
@@ -122,6 +128,8 @@ export const actionForms = [
   'eager-client',
   /** Makes `finish` first check that clients write while the faults last, and what `doctor` says. */
   'keep-faults',
+  /** Makes `finish` end with an accident that can cost rows, and check that `doctor` says so. */
+  'final-accident ACCIDENT',
   /** Repairs everything, then checks that the cluster recovers, agrees and has lost nothing. */
   'finish',
 ] as const
@@ -132,6 +140,10 @@ export type ActionForm = (typeof actionForms)[number]
 export type Action = Statement<ActionForm>
 
 export const action = (form: ActionForm, ...values: readonly string[]): Action => ({ form, values })
+
+/** The words that `ACCIDENT` can be; see checks/accident-check.ts. */
+export const finalAccidents = ['restore-all', 'restore-most', 'wipe-most', 'restore-unnoticed'] as const
+export type FinalAccident = (typeof finalAccidents)[number]
 
 /** A lock TTL that is shorter than an election. */
 export const SHORT_TTL_MS = 1_500
@@ -191,6 +203,10 @@ export const actionRules: Readonly<Record<string, ArgumentRule>> = {
   REGIONS: {
     possible: `1 … ${MAX_PARTITIONS}`,
     isValid: (value) => isPositiveInteger(value, MAX_PARTITIONS),
+  },
+  ACCIDENT: {
+    possible: finalAccidents.join(', '),
+    isValid: (value) => finalAccidents.some((accident) => accident === value),
   },
   SURVIVAL: {
     possible: survivals.join(', '),

@@ -10,6 +10,7 @@ import { isFailedAssertion } from '../failed-assertion'
 import type { RunTrace } from '../run-trace'
 import type { ActionRunner } from './action-runner'
 import type { Action } from './actions'
+import { checkFinalAccident } from './checks/accident-check'
 import type { ClusterViolation, ClusterMonitor } from './checks/cluster-monitor'
 import { checkData } from './checks/data-checks'
 import { DoctorCheck } from './checks/doctor-check'
@@ -192,7 +193,11 @@ export class Replay {
     this.workload.checkLinearizability()
     if (!this.workload.vectors.isUnused) await this.#runToCompletion(this.workload.vectors.searchAll())
     await this.#runToCompletion(this.workload.checkTransactions())
+    const { accidents, finalAccident } = this.#runner
+    await this.#runToCompletion(accidents.deleteOldFiles())
     if (keepsFaults) await this.#runToCompletion(DoctorCheck.ask(this.#parts).then((doctor) => doctor.checkHealthy()))
+    if (finalAccident !== undefined && this.violation === undefined)
+      await this.#runToCompletion(checkFinalAccident(this.#parts, finalAccident))
   }
 
   /** Works like {@link finish} up to an event, and returns whether it has finished. Call it again to continue. */

@@ -75,6 +75,7 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     travelMs: network.delay,
     reorder: network.reorder,
     hooks: (nodeId, isCurrent) => {
+      if (!monitor.isWatching) return undefined
       const control = {
         clock,
         nodeClock: cluster.machine(nodeId).clock,
@@ -100,7 +101,7 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
   }, monitor.invariants.coordinators.checkTimestamp)
   cluster.network.onMessage = (message) => {
     trace.bytes(message)
-    timestampCheck.onMessage(message)
+    if (monitor.isWatching) timestampCheck.onMessage(message)
   }
   cluster.network.onHandlerError = ({ code, message }, method, address) => {
     if (code === 'INTERNAL')

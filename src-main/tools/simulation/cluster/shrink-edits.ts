@@ -84,7 +84,16 @@ export function groupsOf(run: SimulationRun, namesOf: (subject: Action) => reado
   return [...groups].sort(([, left], [, right]) => left.length - right.length).map(([name]) => name)
 }
 
-const NODE_FAULT_VERBS = new Set(['kill', 'stop', 'power-loss', 'lose-disk', 'damage-log', 'disk'])
+const NODE_FAULT_VERBS = new Set([
+  'kill',
+  'stop',
+  'power-loss',
+  'lose-disk',
+  'damage-log',
+  'restore',
+  'other-cluster',
+  'disk',
+])
 
 /** Returns a predicate for the faults that an action repairs, or undefined if it is not a repair. */
 function repairedBy(subject: Action): ((fault: Action) => boolean) | undefined {

@@ -19,7 +19,7 @@ export interface SimulatedNodeOptions {
   /** An Engine that all stores get. A simulation has no files from which they could load it. */
   readonly addedEngine?: LoadedEngine | undefined
   /** Returns the hooks for one run of a node, from its start until it stops or is killed. */
-  readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks) | undefined
+  readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks | undefined) | undefined
   readonly onEnd?: ((nodeId: NodeId) => void) | undefined
 }
 
@@ -58,7 +58,7 @@ export function simulatedNodeFactory({
           watchBlocking: () => () => undefined,
         },
       }),
-      ...(hooks !== undefined && { hooks: hooks(nodeId, isCurrent) }),
+      hooks: hooks?.(nodeId, isCurrent),
     })({ ...config, ...(addedEngine && { addedEngines: [addedEngine.module.name] }) }, links, listener)
     // The clock of a killed machine has stopped, so a start or stop could wait forever.
     let signalKill = (): void => undefined

@@ -43,7 +43,7 @@ const meanings: Readonly<Record<string, Meaning>> = {
   search: ofTable(/^search /),
   drop: ofTable(/^drop /),
   ...Object.fromEntries(
-    'kill start stop resume suspend lose-disk damage-log remove-store snapshot clock delay'
+    'kill start stop resume suspend lose-disk damage-log back-up restore other-cluster remove-store snapshot clock delay'
       .split(' ')
       .map((verb) => [verb, ofNode(new RegExp(`^${verb} NODE`))]),
   ),
@@ -63,7 +63,7 @@ const meanings: Readonly<Record<string, Meaning>> = {
   ...Object.fromEntries(
     'reconnect merge move transfer finish add-store network reseed schedulers eager-client cancel-changes'
       .split(' ')
-      .concat('keep-faults', 'pause-client', 'suspend-client')
+      .concat('keep-faults', 'final-accident', 'pause-client', 'suspend-client')
       .map((verb) => [verb, meaning(new RegExp(`^${verb}( |$)`))]),
   ),
 }

@@ -158,6 +158,12 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
       ...['7000ms transfer people/ada to store-3', '7500ms move people/ada to store-4', '9000ms get people/ada'],
       ...['9100ms reseed 2', '9100ms cancel-changes', '9100ms eager-client', '9100ms remove-store store-1'],
       ...['9200ms table leader', '9300ms schedulers', '9300ms keep-faults'],
+      ...[
+        '9300ms back-up store-1',
+        '9300ms restore store-1',
+        '9300ms final-accident restore-all',
+        '9400ms other-cluster store-3',
+      ],
       ...['9300ms pause-client for 100 before write', '9300ms suspend-client for 100 after read'],
       ...['9400ms vector-table v', '9500ms put-vector v/1 at 5', '9500ms delete-vector v/2'],
       '9500ms search v for 1 near 1',

@@ -56,6 +56,8 @@ export class ClusterMonitor {
   onNodeEnded: ((nodeId: NodeId) => void) | undefined
   /** Called when a node begins to lead a region, or has applied a change of its key range. */
   onRegionChange: ((regionId: number, nodeId: NodeId) => void) | undefined
+  /** Whether nodes that start from now on are observed. */
+  isWatching = true
   readonly nodes = new Map<NodeId, OpenNode>()
   /** Called right after a node has sent a Raft message. */
   onSent: ((from: NodeId, message: Message) => void) | undefined

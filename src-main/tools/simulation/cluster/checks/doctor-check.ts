@@ -163,7 +163,7 @@ export class DoctorCheck {
   /** Requires that each finding can be true, and that each step of its advice fits the faults. */
   checkAdvice(): void {
     for (const finding of this.#findings) {
-      if (expectations[finding.problem] !== 'false' && finding.steps.every((step) => this.#fits(step))) continue
+      if (this.#canBeTrue(finding.problem) && finding.steps.every((step) => this.#fits(step))) continue
       this.#report(text('violations.wrongAdvice', { output: textOf(finding) }))
     }
   }
@@ -181,6 +181,13 @@ export class DoctorCheck {
     }
     await performSteps(this.#parts, this.#steps)
     await (await DoctorCheck.ask(this.#parts)).followAdvice(round + 1)
+  }
+
+  #canBeTrue(problem: Problem): boolean {
+    const { hasMetOtherCluster, restoredNodes } = this.#parts.runner.accidents
+    if (problem === 'node-refuses-cluster') return hasMetOtherCluster
+    if (problem === 'node-outdated' || problem === 'node-was-outdated') return restoredNodes.size > 0
+    return expectations[problem] !== 'false'
   }
 
   #namesCause(step: AdviceStep): boolean {

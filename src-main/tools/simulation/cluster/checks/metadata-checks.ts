@@ -69,6 +69,8 @@ export class MetadataChecks {
     for (const [nodeId, { role }] of this.#monitor.nodes) {
       if (!(role instanceof StoreNode)) continue
       for (const region of role.regions.list()) {
+        // A closed replica from a restored folder may be replaced by one that starts from nothing.
+        if (role.options.outdated?.waits(region.id) === true) continue
         const lastCopy = this.#lastCheckedCopies.get(region)
         if (CHECKED_FIELDS.every((field) => region[field] === lastCopy?.[field])) continue
         this.#lastCheckedCopies.set(region, { ...region })

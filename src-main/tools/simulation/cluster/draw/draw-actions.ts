@@ -14,6 +14,7 @@ import {
 import { messageKinds } from '../message-kind'
 import type { RunSettings } from '../run-settings'
 import { nodeSettingsOf } from '../setting-overrides'
+import { drawAccident, MEAN_ACCIDENT_INTERVAL_MS } from './draw-accidents'
 import { ClientPauseGenerator } from './draw-client-pauses'
 import { ClockFaultGenerator } from './draw-clock-faults'
 import type { RunWeights } from './draw-focus'
@@ -51,19 +52,28 @@ export class ActionGenerator {
   readonly #weights: RunWeights
   /** The planned actions, in the order of their times. */
   readonly #plannedActions: DrawnAction[] = []
-  readonly #nextDueMs = new Map<ClusterFault | 'load' | 'transactions' | 'vectors' | 'clocks' | 'stops', number>()
+  readonly #nextDueMs = new Map<
+    ClusterFault | 'load' | 'transactions' | 'vectors' | 'clocks' | 'stops' | 'accidents',
+    number
+  >()
   readonly #load: LoadGenerator
   readonly #transactions: TransactionGenerator
   readonly #vectors: VectorLoadGenerator | undefined
   readonly #burstRandom: Random
   readonly #outageRandom: Random
+  readonly #accidentRandom: Random
   readonly #clockFaults: ClockFaultGenerator
   readonly #clientPauses: ClientPauseGenerator
   readonly #tables: string[] = []
   #tableCount = 0
   #idleEndMs = 0
 
-  constructor({ coordinators, stores, overrides }: RunSettings, random: Random, startMs: number, weights: RunWeights) {
+  constructor(
+    { coordinators, stores, overrides, bug }: RunSettings,
+    random: Random,
+    startMs: number,
+    weights: RunWeights,
+  ) {
     this.#random = random
     this.#weights = weights
     const { raft, keepVersionsMs } = nodeSettingsOf(overrides)
@@ -97,6 +107,8 @@ export class ActionGenerator {
     if (random.fork('clock faults').chance(weights.chanceOf('clocks'))) {
       this.#nextDueMs.set('clocks', this.#clockFaults.nextMs(startMs))
     }
+    this.#accidentRandom = random.fork('accidents')
+    if (bug === undefined && this.#accidentRandom.chance(0.5)) this.#scheduleNextAccident(startMs)
     this.#planTableCreation(startMs)
     this.#nextDueMs.set('load', this.#load.nextMs(startMs))
     const transactions = this.#nextDueMs.has('transactions') ? this.#transactions : undefined
@@ -129,6 +141,9 @@ export class ActionGenerator {
       if (kind === 'clocks') {
         this.#planAll(this.#clockFaults.next(atMs))
         this.#nextDueMs.set(kind, this.#clockFaults.nextMs(atMs))
+      } else if (kind === 'accidents') {
+        this.#planAll(drawAccident(this.#accidentRandom, this.#nodes, atMs))
+        this.#scheduleNextAccident(atMs)
       } else if (kind === 'stops') {
         this.#planAll(this.#clientPauses.drawPause(atMs))
         this.#nextDueMs.set(kind, this.#clientPauses.nextPauseMs(atMs))
@@ -192,6 +207,10 @@ export class ActionGenerator {
       const isFault = kind in MEAN_FAULT_INTERVAL_MS
       this.#nextDueMs.set(kind, nextMs + endMs - atMs - (isFault ? FAULTS_BEFORE_REQUESTS_MS : 0))
     }
+  }
+
+  #scheduleNextAccident(afterMs: number): void {
+    this.#nextDueMs.set('accidents', afterMs + drawExponential(MEAN_ACCIDENT_INTERVAL_MS, this.#accidentRandom))
   }
 
   #scheduleNextFault(kind: ClusterFault, afterMs: number): void {

@@ -1,5 +1,5 @@
 import type { Random } from '#base/env'
-import { action, type Action } from '../actions'
+import { action, finalAccidents, type Action } from '../actions'
 import { actionsAt, type DrawnAction } from './draw-load'
 
 /** The time for requests in flight to end, and for repaired groups to elect their leaders. */
@@ -67,5 +67,7 @@ export function* drawLastingFaults(random: Random, target: FaultTarget): Iterabl
     ])
     yield* after(500, ...faults.filter(({ values: [first, second] }) => first !== second))
   }
+  if (withRole('store').length === 3 && random.chance(0.5))
+    yield* after(0, action('final-accident ACCIDENT', random.pick(finalAccidents)))
   yield* after(500, action('keep-faults'))
 }
