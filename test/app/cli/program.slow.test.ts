@@ -10,7 +10,7 @@ import { startCluster, type ClusterProcess } from '#test/support/cluster-process
 import { runProgram, type Run } from './program'
 import { CommandLine } from './support'
 
-// Runs the built command against a real cluster; commands.test.ts tests its output in detail.
+// Runs the built command against a real cluster; commands.slow.test.ts tests its output in detail.
 
 let root: string
 let cluster: ClusterProcess
