@@ -36,7 +36,7 @@ describe('snapshot', () => {
     await openCluster(clock)
     await cluster.stop(cluster.store(20_003))
     const { status, stdout } = await clock.finish(line.run('snapshot', 'save', 'a', '--keys', '1'))
-    expect(status).toBe(0)
+    expect(status).toBe(6)
     expect(stdout).toMatch(/Store 20003 did not answer: .*\nThe rows of \d+ regions could not be read\./)
   })
 

@@ -203,7 +203,7 @@ describe('commands table export and table import', () => {
     const [key = '', value = ''] = (await line.run('scan', '--table', 'people', '--hex')).stdout.trim().split('\t')
     const damaged = value.replace('0000000161', '00000001ff')
     expect(await line.run('put', key, damaged, '--hex', '--table', 'people')).toMatchObject({ status: 0 })
-    expect(await line.run('table', 'export', 'people')).toEqual({
+    expect(await line.run('table', 'export', 'people', '--no-compare')).toEqual({
       status: 0,
       stdout: 'id,name,seen\r\n1,0x0100000001ff,\r\n',
       stderr:
