@@ -123,3 +123,12 @@ test('members that lose their disks one after the other commit nothing for an ou
   expect(await group.wait(proposal)).not.toMatchObject({ kind: 'applied' })
   expect(Object.fromEntries(await group.converge())).toEqual({ a: '2' })
 })
+
+test('a member that has a log, but may not vote yet, does not report itself as a follower', async () => {
+  const { group, leader, lost } = await groupWithLaggard()
+  const { term } = leader.node
+  group.kill(leader.id)
+  group.kill(lost.id)
+  group.simulation.node(String(lost.id)).start()
+  expect((await group.open(lost.id, term + 1)).node.status().raftState).toBe('STATE_UNINITIALIZED')
+})
