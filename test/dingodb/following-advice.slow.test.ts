@@ -9,13 +9,17 @@ import { clusterToChange } from './cluster-to-change'
 
 /** The table T has the rows a and b in region 90001, which a split has created, and z in region 70002. */
 async function splitAndWipe(...storeIds: readonly number[]) {
-  const opened = await clusterToChange()
+  const opened = await clusterToChange('end', { stores: 5 })
   const { cluster, clock, run } = opened
   await run('table create T')
   await run('table import T -', { input: 'key,value\na,1\nb,2\nz,3\n' })
   await run('region split m --table T')
-  for (const storeId of storeIds)
-    for (const id of [70_002, 90_001]) cluster.store(storeId).differences.set(id, 'missing')
+  // Only the table T is on the wiped stores.
+  for (const region of cluster.regions.values()) {
+    if (![70_002, 90_001, VECTOR_REGION_ID].includes(region.id))
+      Object.assign(region, { storeIds: [20_001, 20_004, 20_005], leaderStoreId: 20_001 })
+  }
+  for (const storeId of storeIds) cluster.store(storeId).wipe()
   await clock.advance(15_000)
   async function expectAllRows() {
     for (const id of [70_002, 90_001]) {
@@ -33,7 +37,7 @@ describe('a store of DingoDB that was wiped after a split', () => {
     await run('put a 1 --table T')
     expect((await run('doctor')).stdout).not.toContain('dingodb_cli')
     expect(await followAdvice(run)).toEqual(
-      [70_002, 90_001].flatMap((id) => [`region move ${id} --from 20003`, `region move ${id} --to 20003`]),
+      ['from', 'to'].flatMap((option) => [70_002, 90_001].map((id) => `region move ${id} --${option} 20003`)),
     )
     await expectAllRows()
   })
@@ -44,6 +48,20 @@ describe('a store of DingoDB that was wiped after a split', () => {
     await run('put a 1 --table T')
     await followAdvice(run)
     await expectAllRows()
+  })
+
+  it('gets no new replica before it has left all regions, which it could then never leave', async () => {
+    const { run } = await splitAndWipe(20_003)
+    await run('region move 70002 --from 20003')
+    expect((await findingsOf(run)).flatMap(({ steps }) => steps)).toMatchObject([{ action: 'remove-replica' }])
+    expect((await run('region move 70002 --to 20003')).stderr).toContain('region move 90001 --from 20003')
+  })
+
+  it('leaves no command to run once it has reported another replica', async () => {
+    const { run } = await splitAndWipe(20_003)
+    await run('table create U')
+    expect(await findingsOf(run)).toMatchObject([{ advice: expect.stringContaining('No command can'), steps: [] }])
+    expect((await run('region move 70002 --from 20003')).stderr).toContain('No command can')
   })
 
   it('can be replaced by another store in one command', async () => {

@@ -276,6 +276,7 @@ describe('a dead store of DingoDB', () => {
     const { status, stderr } = await run(`${MOVE} --timeout 30000`)
     expect(stderr).toMatch(/20003 is down, so job 2001 deletes.*jobs cancel 2001/s)
     expect(status).toBe(0)
+    expect(await run(/"dingo-sandbox (.*)"/.exec(stderr)?.[1] ?? '')).toMatchObject({ status: 0 })
     expect(region.storeIds).toEqual([20_001, 20_002, 20_004])
   })
 

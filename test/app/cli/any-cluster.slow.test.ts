@@ -164,11 +164,11 @@ describe('command doctor', () => {
 
       Error: 1 region has a missing replica. A store that should have one does not. Another failure can stop the region.
         region 1014 (MYSQL.DINGO_DDL_BACKFILL) on store 20001
-        What to do: To repair the region, remove the replica with "dingo-sandbox region move 1014 --from 20001", and then add a new one with "dingo-sandbox region move 1014 --to 20001". These commands check the rows; DingoDB's own tool can leave the new replica empty. After a split, the second command may ask you to write one row first.
+        What to do: Remove all missing replicas now, and then check again for how to add new ones. DingoDB may refuse the removal once the store has any replica again. Run "dingo-sandbox region move 1014 --from 20001".
 
       Error: 1 region has a replica with another key range. The replica is damaged: its epoch is right, so it has missed no split or merge.
         region 1013 (MYSQL.DINGO_DDL_HISTORY) on store 20002: start of DINGO_DDL_HISTORY … DINGO_DDL_HISTORY/\\x80, coordinators: start of DINGO_DDL_HISTORY … end of DINGO_DDL_HISTORY
-        What to do: To repair the region, remove the replica with "dingo-sandbox region move 1013 --from 20002", and then add a new one with "dingo-sandbox region move 1013 --to 20002". These commands check the rows; DingoDB's own tool can leave the new replica empty. After a split, the second command may ask you to write one row first.
+        What to do: To repair the region, remove the replica with "dingo-sandbox region move 1013 --from 20002", and then add a new one with "dingo-sandbox region move 1013 --to 20002". After a split, the command may ask you to write one row first. DingoDB's own tool can leave the new replica empty.
 
       Warning: 1 region has a replica with another epoch. The older one has missed a split, a merge or a change of peers.
         region 1012 (MYSQL.DINGO_DDL_JOB) on store 20001: 1-0, coordinators: 1-1
@@ -180,7 +180,7 @@ describe('command doctor', () => {
 
       Warning: 1 region has fewer replicas than its table asks for. Fewer failures are enough to stop such a region, or to lose its rows.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY): 2 of 3 replicas
-        What to do: No running store can take another replica. Start another store, and check again.
+        What to do: A store lacks its replica. Follow the advice for the missing replica first.
 
       Warning: 2 transactions keep rows locked. Others cannot write these rows, and the locks have not expired.
         ACCOUNTS/102, by transaction 57649314947137536 since 2026-12-19 23:24:44.094 (UTC)

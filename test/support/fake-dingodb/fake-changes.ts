@@ -225,7 +225,10 @@ function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonl
   if (store === undefined) throw dingoError(Errno.EINTERNAL, 'store_map_.Get failed')
   if (added.length > 0 && store.isOffline) throw dingoError(Errno.EINTERNAL, 'store state is not STORE_NORMAL')
   // After a split or merge, DingoDB answers without an error and without a job until each store has reported its replica.
-  if (region.version > 1 && cluster.nowMs() < (region.reportedFromMs ?? 0)) return
+  const isReported = region.storeIds.every((peerId) =>
+    cluster.store(peerId).reportedReplicas.some(({ id }) => id === region.id),
+  )
+  if (region.version > 1 && (!isReported || cluster.nowMs() < (region.reportedFromMs ?? 0))) return
   if (storeId === leaderStoreId && storeIds.length < 3) {
     const reason = 'region.leader_store_id() == new_store_ids_diff_less.at(0) and new_store_ids.size() < 3'
     throw dingoError(Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER, `ChangePeerRegion ${reason}`)

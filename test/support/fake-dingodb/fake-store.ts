@@ -54,6 +54,7 @@ export class FakeStore extends FakeNode {
   /** The key whose block in an SST file is damaged. */
   damagedKey: Uint8Array | undefined
   readonly #cluster: FakeDingoDB
+  #replicasBeforeWipe: FakeRegion[] = []
   /** The number of requested snapshots, by region id. */
   readonly #snapshots = new Map<number, number>()
 
@@ -101,6 +102,18 @@ export class FakeStore extends FakeNode {
   get replicas(): FakeRegion[] {
     const ids = new Set([...this.#cluster.regionIdsOf(this.id), ...this.differences.keys()])
     return [...ids].flatMap((id) => this.replicaOf(id) ?? [])
+  }
+
+  /** Loses all replicas, as after a restart with an empty disk. */
+  wipe(): void {
+    this.#replicasBeforeWipe = this.replicas
+    for (const { id } of this.#replicasBeforeWipe) this.differences.set(id, 'missing')
+  }
+
+  /** The replicas of which the coordinators have a report. They ignore a report without replicas. */
+  get reportedReplicas(): FakeRegion[] {
+    const { replicas } = this
+    return replicas.length > 0 ? replicas : this.#replicasBeforeWipe
   }
 
   /** Returns the engine from which the store reads a region. */
@@ -161,7 +174,7 @@ export class FakeStore extends FakeNode {
       },
       isUpdateEpochVersion: true,
       regionMetricsMap: Object.fromEntries(
-        this.replicas.map((region) => [String(region.id), this.metricsOf(this.#asReported(region))]),
+        this.reportedReplicas.map((region) => [String(region.id), this.metricsOf(this.#asReported(region))]),
       ),
     }
   }

@@ -58,10 +58,11 @@ export const en = {
   couldLoseRows: 'Region {region} was not changed, because it could lose rows.',
   refusedUnchecked: 'Region {region} was not changed, because the rows of its replicas could not be checked.',
   replicaMissing: 'Store {store} has no replica of region {region}, although it is a member.',
+  removalExpires: 'Once the store has any replica again, DingoDB can no longer change the members of that region.',
   removeMissing: 'Remove it from the region first.',
   deletionWaits: 'Store {store} is down, so job {job} deletes its old replica when it returns.',
   deletionBlocks:
-    'Until then, DingoDB refuses other changes of the region. If the store is lost for good, run "{command}".',
+    'Until then, DingoDB refuses other changes of the region. If the store is lost for good, run "dingo-sandbox jobs cancel {job} --force".',
   rowsNotChecked: 'The rows of region {region} were not checked.',
   newReplicaNotChecked:
     'The new replica of region {region} on store {to} was not checked, and could lack rows. All old replicas stay.',

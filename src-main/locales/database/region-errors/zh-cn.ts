@@ -59,9 +59,11 @@ export const zhCN: Texts<typeof en> = {
   couldLoseRows: 'Region {region} 未更改，因为它可能因此丢失行。',
   refusedUnchecked: 'Region {region} 未更改，因为无法检查各副本的行。',
   replicaMissing: 'Store {store} 是 Region {region} 的成员，却没有它的副本。',
+  removalExpires: '该 Store 一旦重新有了任何副本，DingoDB 就无法再变更该 Region 的成员。',
   removeMissing: '请先把它从该 Region 中移除。',
   deletionWaits: 'Store {store} 已停机，任务 {job} 会在它恢复后删除其旧副本。',
-  deletionBlocks: '在此之前，DingoDB 会拒绝该 Region 的其他变更。如果该 Store 已永久丢失，请运行“{command}”。',
+  deletionBlocks:
+    '在此之前，DingoDB 会拒绝该 Region 的其他变更。如果该 Store 已永久丢失，请运行“dingo-sandbox jobs cancel {job} --force”。',
   rowsNotChecked: '没有检查 Region {region} 的行。',
   newReplicaNotChecked: 'Region {region} 在 Store {to} 上的新副本未经检查，可能缺少行。原有副本全部保留。',
   badCopy: {

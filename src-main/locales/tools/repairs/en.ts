@@ -11,7 +11,11 @@ export const en = {
   copies:
     'No command is needed: store {store} copies the replica by itself, if the stores of the region reach each other. Check their network, and its log.',
   checksRows:
-    "These commands check the rows; DingoDB's own tool can leave the new replica empty. After a split, the second command may ask you to write one row first.",
+    "After a split, the command may ask you to write one row first. DingoDB's own tool can leave the new replica empty.",
+  removeMissing:
+    'Remove all missing replicas now, and then check again for how to add new ones. DingoDB may refuse the removal once the store has any replica again. Run "{command}".',
+  irremovable:
+    'No command can replace the missing replica of region {region}: after a split or merge, DingoDB needs a report of it, which the coordinators no longer have. Export the table while the other replicas work, import it into a new one, and drop the old one.',
   onlyReplica: 'No command can repair the only replica of a region. Restore its table from a backup.',
   addReplica: 'Add a replica: "{command}".',
   addStore: 'No running store can take another replica. Add a store with "{command}", and check again.',

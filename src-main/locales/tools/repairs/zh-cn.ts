@@ -11,7 +11,11 @@ export const zhCN: Texts<typeof en> = {
   notCreated: '该 Region 仍在创建中。请检查 Coordinator 能否访问 {stores}，并查看是否有失败的任务。',
   copies:
     '无需执行命令：只要该 Region 的各 Store 能互相访问，Store {store} 就会自行复制副本。请检查它们的网络和它的日志。',
-  checksRows: '这些命令会检查各行，而 DingoDB 自带的工具可能留下空副本。分裂之后，第二条命令可能要求先写入一行。',
+  checksRows: '分裂之后，该命令可能要求先写入一行。DingoDB 自带的工具可能留下空副本。',
+  removeMissing:
+    '请立即移除所有缺失的副本，然后重新检查，了解如何添加新副本。该 Store 一旦重新有了任何副本，DingoDB 就可能拒绝移除。请运行“{command}”。',
+  irremovable:
+    '没有命令能替换 Region {region} 缺失的副本：分裂或合并之后，DingoDB 需要该副本的上报，而 Coordinator 已没有这份上报。请趁其他副本可用时导出该表，导入新表，再删除旧表。',
   onlyReplica: '没有命令能修复 Region 的唯一副本。请从备份恢复该表。',
   addReplica: '请添加副本：“{command}”。',
   addStore: '运行中的 Store 都无法再接收副本。请用“{command}”添加一个 Store，然后重新检查。',

@@ -19,6 +19,7 @@ import {
 } from './check-change'
 import { mayHaveInheritedRows, prepareCopy } from './prepare-copy'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
+import { requireNoLostMembership } from './wiped-store'
 
 /** The options of {@link changeReplicas}. `timeoutMs` limits the wait for each job, and is 300,000 by default. */
 export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress' | 'isDone'>, RowCheckOptions {
@@ -95,6 +96,8 @@ export async function changeReplicas(
   requireRunningStores(regionId, storeIds, to, workingStoreIds)
   if (to !== undefined) {
     const runningStores = stores.filter(({ id }) => workingStoreIds.has(id))
+    const newStore = stores.find(({ id }) => id === to)
+    if (newStore !== undefined) await requireNoLostMembership(client, newStore, signal)
     await prepareCopy(client, region, result, runningStores, signal)
     return addReplica(jobs, currentStoreIds, { region: regionId, from, to }, options)
   }
@@ -330,7 +333,13 @@ class PeerJobs {
       } else if (refusal !== undefined && !(this.#hasChangedRegion && transientRefusals.has(errnoOf(refusal)))) {
         throw refusal
       } else if (clock.monotonicMs() >= deadlineMs) {
-        throw refusal ?? new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: this.#regionId }))
+        const advice = result?.missingStoreIds.length
+          ? text('repairs.irremovable', { region: this.#regionId })
+          : undefined
+        throw (
+          refusal ??
+          new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: this.#regionId }), { advice })
+        )
       }
       await clock.sleep(RETRY_INTERVAL_MS, signal)
     }

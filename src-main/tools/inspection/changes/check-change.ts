@@ -5,7 +5,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
-import { commandOf, replicaReplacement } from '#database/client/common/advice-steps'
+import { replicaReplacement } from '#database/client/common/advice-steps'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { commandsOf, type Job } from '#database/model/job'
 import { isEmptyRange } from '#database/model/key-range'
@@ -90,7 +90,7 @@ export async function endedWithoutDeletion(
   if (runningIds.has(store) || !(await hasTakenEffect(client, peerChange, signal))) return undefined
   const warnings = [text('regionErrors.deletionWaits', { store, job: job.id })]
   if (!isSandboxVersion(await client.inspection.versionTag({ signal })))
-    warnings.push(text('regionErrors.deletionBlocks', { command: commandOf({ action: 'cancel-job', jobId: job.id }) }))
+    warnings.push(text('regionErrors.deletionBlocks', { job: job.id }))
   const steps = change.steps.map((step) => (step.state === 'running' ? { ...step, state: 'waiting' as const } : step))
   return { ...change, isFinished: true, error: undefined, steps, warnings }
 }

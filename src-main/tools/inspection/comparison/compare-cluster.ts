@@ -26,6 +26,7 @@ import { StorageEngine, StoreRegionState, type BRaftStatus } from '#proto/dingod
 import { DebugType } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
+import { markIrremovable } from '../changes/wiped-store'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { worstCoverage, type Coverage } from '../health/common/checks'
 import { failureCoverage, failureReason } from '../health/failure-coverage'
@@ -204,7 +205,8 @@ async function withCurrentLeaderless(
     await wait(TRANSFER_GRACE_MS)
     leaderlessRegions = await findLeaderless(await reader.withCurrentLeaders(maps))
   }
-  const otherDifferences = comparison.differences.filter(({ kind }) => kind !== 'no-leader')
+  const differences = reader.hasOwnNodes ? comparison.differences : markIrremovable(comparison.differences, maps)
+  const otherDifferences = differences.filter(({ kind }) => kind !== 'no-leader')
   return { ...comparison, differences: [...leaderlessRegions, ...otherDifferences].sort(bySeverity) }
 }
 

@@ -333,7 +333,6 @@ describe('screen Overview', () => {
     expect(page.get('h2').text()).toBe('Two regions have missing replicas.')
     const item = page.get('aside li')
     expect(item.text()).toContain('dingo-sandbox region move 82 --from 20001')
-    expect(item.text()).toContain('dingo-sandbox region move 82 --to 20001')
     expect(item.get('a').attributes('href')).toBe('/regions?view=compare&problem=missing-replica')
     expect(page.get('.compared').text()).toContain('The metadata of all replicas was compared')
   })

@@ -50,6 +50,8 @@ export interface RegionDifference {
   readonly coordinators: string
   /** The store's value; for a lag, the number of entries. */
   readonly store: string
+  /** Set for a missing replica that DingoDB cannot remove, as `changes/wiped-store.ts` explains. */
+  readonly isIrremovable?: true
   /** The first ids of the vectors whose field `dimension` is missing or wrong, if an index lacks vectors. */
   readonly invalidIds?: readonly string[] | undefined
 }

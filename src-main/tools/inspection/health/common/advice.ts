@@ -14,6 +14,7 @@ import type { NodeNames } from '#database/model/node-names'
 import type { Text } from '#locales/text'
 import type { ProblemKind } from '#locales/tools/problems'
 import { text } from '#locales/tools/text'
+import type { RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import { storesWithFault } from './verdict'
 import type { Voter, VoterState } from './voters'
 
@@ -44,11 +45,7 @@ export interface AdviceContext {
   readonly conditions: readonly ClusterCondition[]
   /** The regions by id. The window knows only some regions of a large cluster. */
   readonly regions: ReadonlyMap<number, AdvisedRegion>
-  readonly differences: ReadonlyArray<{
-    readonly kind: string
-    readonly regionId: number | undefined
-    readonly storeId: number | undefined
-  }>
+  readonly differences: readonly RegionDifference[]
   readonly names: NodeNames
   /** Joins items to a list in the reader's language. */
   readonly list: (items: readonly string[]) => string
@@ -111,10 +108,10 @@ const hasLeft = (storeId: number | undefined, context: AdviceContext): boolean =
 /** Returns the store with the fewest replicas that can take a replica of the region. */
 function findFreeStore({ regionId, storeIds }: AdvisedRegion, context: AdviceContext): AdvisedStore | undefined {
   const type = storeOf(storeIds[0], context)?.type
-  // A store can have a replica that the coordinators do not list.
+  // A store can have a replica that the coordinators do not list. A wiped store must leave its old regions first.
   const takenIds = [
     ...storeIds,
-    ...context.differences.flatMap((each) => (each.regionId === regionId ? each.storeId : [])),
+    ...context.differences.flatMap((each) => (each.regionId === regionId || each.isIrremovable ? each.storeId : [])),
   ]
   return context.stores
     .filter((store) => store.answers && !store.isLeaving && store.type === type && !takenIds.includes(store.storeId))
@@ -204,18 +201,28 @@ const catchUp: Rule = (place, context) =>
     ? say(text('repairs.notReached'), reconnect(place, context).steps)
     : onNode('wait')(place, context)
 
+const copyNotes = ({ hasOwnNodes }: AdviceContext) => (hasOwnNodes ? [] : [text('repairs.checksRows')])
+
 const replaceReplica: Rule = ({ regionId, storeId }, context) => {
   if (regionId === undefined || storeId === undefined) return NO_STEPS
   if (regionOf({ regionId }, context)?.storeIds.length === 1)
     return say(text('repairs.onlyReplica'), stepsFor('restore-backup', [storeId]))
   const { steps, commands } = replicaReplacement(regionId, storeId, context.names)
-  const notes = context.hasOwnNodes ? [] : [text('repairs.checksRows')]
-  return { steps, sentences: [text('rowComparison.repair', commands), ...notes] }
+  return { steps, sentences: [text('rowComparison.repair', commands), ...copyNotes(context)] }
+}
+
+/** The region is then under-replicated, whose advice adds the new replica once the store has left all its old regions. */
+const removeMissing: Rule = ({ regionId, storeId }, { differences }) => {
+  if (regionId === undefined || storeId === undefined) return NO_STEPS
+  if (differences.some((each) => each.regionId === regionId && each.isIrremovable === true))
+    return say(text('repairs.irremovable', { region: String(regionId) }))
+  const step: CommandStep = { action: 'remove-replica', regionId, storeId }
+  return say(text('repairs.removeMissing', { command: commandOf(step) }), [step])
 }
 
 const restoreReplica: Rule = (place, context) => {
   const { storeId } = place
-  if (!context.hasOwnNodes || storeId === undefined) return replaceReplica(place, context)
+  if (!context.hasOwnNodes || storeId === undefined) return removeMissing(place, context)
   const copy = say(text('repairs.copies', { store: String(storeId) }), reconnect(place, context).steps)
   return creationFirst([storeId], place, context) ?? storesFirst({ regionId: place.regionId }, context) ?? copy
 }
@@ -224,10 +231,17 @@ const addReplica: Rule = (place, context) => {
   const { regionId } = place
   const region = regionOf(place, context)
   if (regionId === undefined || region === undefined) return NO_STEPS
+  const hasRemovable = context.differences.some(
+    ({ kind, isIrremovable }) => kind === 'missing-replica' && !isIrremovable,
+  )
+  if (hasRemovable && !context.hasOwnNodes) return say(text('repairs.missingFirst'))
   const storeId = findFreeStore(region, context)?.storeId
   if (storeId !== undefined) {
     const step: CommandStep = { action: 'add-replica', regionId, storeId }
-    return say(text('repairs.addReplica', { command: commandOf(step, context.names) }), [step])
+    return {
+      steps: [step],
+      sentences: [text('repairs.addReplica', { command: commandOf(step, context.names) }), ...copyNotes(context)],
+    }
   }
   return context.hasOwnNodes
     ? say(text('repairs.addStore', { command: commandOf(ADD_STORE) }), [ADD_STORE])
