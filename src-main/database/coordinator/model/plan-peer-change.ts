@@ -25,7 +25,7 @@ import {
 import { isOnline, requireLeader, requireNoPendingChange } from './region-checks'
 import { requireRegion } from './regions'
 import { ReplicaDeletions } from './replica-deletions'
-import { requireStore, voterOn, withCurrentLocations } from './stores'
+import { followerStatus, requireStore, voterOn, withCurrentLocations } from './stores'
 
 /**
  * Plans to add, remove or replace one replica, so that the region ends up on `storeIds`. Returns the job's id.
@@ -52,6 +52,7 @@ export function planPeerChange(
   const joiningPeer = newStoreId === undefined ? undefined : newPeer(draft, context, region, newStoreId)
   const peers = withCurrentLocations(draft, [...kept, ...(joiningPeer === undefined ? [] : [joiningPeer])])
   requireOnlineMajority(draft, regionId, peers)
+  if (removed.length > 0) requireWorkingMajority(draft, context, { ...region, peers: kept }, peers.length)
   const changedRegion = { ...region, peers }
   const jobId = nextJobId(draft)
   const joinSteps = joiningPeer === undefined ? [] : creationSteps(changedRegion, joiningPeer)
@@ -150,6 +151,30 @@ function requireOnlineMajority(draft: MetaDraft, regionId: number, peers: readon
   const replicas = text('regionErrors.replicas', { count: peers.length })
   const message = text('regionErrors.noMajority', { region: regionId, replicas, online })
   throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, message, { advice: text('advice.startStores') })
+}
+
+/**
+ * Checks that a removal leaves a majority of working replicas. An online store may have lost its replica, and can get it
+ * back only from a leader, which the region could then never elect.
+ * @param region the region with the peers that stay
+ * @param voterCount the number of voters after the change, including a new one
+ */
+function requireWorkingMajority(
+  view: MetaView,
+  { reports }: ControlContext,
+  { id, peers }: Region,
+  voterCount: number,
+): void {
+  const leaderReport = reports.replicaOn(reports.leaderOf(id), id)
+  const failing = peers.filter(
+    (peer) =>
+      !isOnline(view, peer.storeId) ||
+      reports.replicaOn(peer.storeId, id) === undefined ||
+      followerStatus(leaderReport, peer)?.valid === false,
+  )
+  if (failing[0] === undefined || 2 * failing.length < voterCount) return
+  const message = text('regionErrors.noWorkingMajority', { region: id, store: failing[0].storeId })
+  throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, message, { advice: text('advice.checkCluster') })
 }
 
 const creationOf = (job: Job): RegionCommand | undefined => commandsOf(job).find(({ type }) => type === 'CMD_CREATE')

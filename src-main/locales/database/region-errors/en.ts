@@ -57,6 +57,8 @@ export const en = {
     'A new replica of region {region} would lack rows, so nothing was changed. DingoDB copies no rows of a region that has had no write since a split created it.',
   couldLoseRows: 'Region {region} was not changed, because it could lose rows.',
   refusedUnchecked: 'Region {region} was not changed, because the rows of its replicas could not be checked.',
+  noWorkingMajority:
+    'Region {region} would lose its majority, because its replica on store {store} is missing or does not answer its leader.',
   replicaMissing: 'Store {store} has no replica of region {region}, although it is a member.',
   removalExpires: 'Once the store has any replica again, DingoDB can no longer change the members of that region.',
   removeMissing: 'Remove it from the region first.',

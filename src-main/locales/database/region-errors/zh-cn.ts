@@ -58,6 +58,7 @@ export const zhCN: Texts<typeof en> = {
     'Region {region} 的新副本会缺少行，因此没有做任何更改。由分裂产生的 Region 在有写入之前，DingoDB 不会复制它的任何行。',
   couldLoseRows: 'Region {region} 未更改，因为它可能因此丢失行。',
   refusedUnchecked: 'Region {region} 未更改，因为无法检查各副本的行。',
+  noWorkingMajority: 'Region {region} 会失去多数派，因为它在 Store {store} 上的副本缺失，或没有应答 leader。',
   replicaMissing: 'Store {store} 是 Region {region} 的成员，却没有它的副本。',
   removalExpires: '该 Store 一旦重新有了任何副本，DingoDB 就无法再变更该 Region 的成员。',
   removeMissing: '请先把它从该 Region 中移除。',

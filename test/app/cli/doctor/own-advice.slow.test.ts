@@ -134,3 +134,14 @@ describe('"region move" away from a dead store of our own cluster', () => {
     await follow()
   })
 })
+
+it('keeps a working replica of our own cluster while another one is missing', async () => {
+  const { cluster, host, regionId, run, pass, wipe, follow } = await clusterWithRow()
+  for (const storeId of [S1, S2]) await cluster.run(host.faults.disconnectLink(S3, storeId))
+  await wipe(S3)
+  const { stderr } = await run(`region move ${regionId} --from S2 --timeout 20000`)
+  expect(stderr).toContain('would lose its majority')
+  await cluster.run(host.faults.reconnectAll())
+  await pass(60_000)
+  await follow()
+})
