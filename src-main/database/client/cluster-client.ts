@@ -64,6 +64,8 @@ export class ClusterClient {
   readonly scheduling: SchedulingClient
   readonly inspection: InspectionClient
   readonly composed: ComposedClient
+  /** The cluster that this client has met first, and stays with. */
+  readonly identity: ClusterIdentity
   readonly #core: ClientCore
   readonly #channels: ClientChannels
   readonly #options: ClusterClientOptions
@@ -84,6 +86,7 @@ export class ClusterClient {
       options.addressMap ?? new AddressMap(),
       readOnly,
     )
+    this.identity = identity
     this.#channels = channels
     const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
     this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })

@@ -22,6 +22,8 @@ export interface ReachedCluster {
   /** The version of the cluster, such as `DingoDB 4.0.0`. Undefined for a build without a version. */
   readonly version: string | undefined
   readonly stores: readonly Store[]
+  /** The tag by which the cluster has named itself. Unlike the fingerprint, it tells copies of a workspace apart. */
+  readonly tag: string | undefined
   /** The announced `host:port` of all coordinators; empty if they are not known. */
   readonly members: readonly string[]
   /** How to read the cluster from its stores, set only if no coordinator leads or none is known. */
@@ -45,7 +47,7 @@ export async function reachCluster(
       const stores = await fallBackToStores(client, thrown, known)
       const version = parseVersionTag(await client.inspection.versionTag())
       const fallback = planFallback(SandboxError.from(thrown), settings.coordinators, known)
-      return { route, version, stores, members: known.coordinators, fallback }
+      return { route, version, stores, tag: client.identity.tag, members: known.coordinators, fallback }
     })
   } catch (thrown) {
     await route.close()
@@ -73,7 +75,7 @@ export async function reachCoordinators(
   const stores = await requireStores(client).catch(async (thrown: unknown) => {
     throw await explainOutage(client, SandboxError.from(thrown), members)
   })
-  return { route, version, stores, members }
+  return { route, version, stores, tag: client.identity.tag, members }
 }
 
 /** Returns the coordinators in the settings, beginning with the one that answered. */

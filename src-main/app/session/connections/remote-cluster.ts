@@ -9,6 +9,7 @@ import { namesCoordinators, needsCoordinatorsError } from '#database/client/comm
 import { formatLocation } from '#database/client/regions/region-route'
 import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { KnownStore, Store } from '#database/model/store'
+import { isSameTag } from '#database/rpc/cluster-identity'
 import { methodName, nodeUnavailable } from '#database/rpc/errors/call-errors'
 import { needsSecret } from '#database/rpc/node-access'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
@@ -259,7 +260,9 @@ export class RemoteCluster implements ExternalCluster {
 
   /** Continues with a new contact, if it has reached the same cluster. */
   async #adopt(contact: ReachedCluster): Promise<void> {
-    const error = this.#verifyFingerprint(contact.stores)
+    const { tag } = this.client.identity
+    const hasOtherTag = tag !== undefined && !isSameTag(tag, contact.tag ?? tag)
+    const error = hasOtherTag ? differentClusterError(this.#settings.name) : this.#verifyFingerprint(contact.stores)
     if (error !== undefined || this.#isClosed) {
       await contact.route.close()
       this.#setDisconnectReason(error)

@@ -54,6 +54,15 @@ describe('RemoteCluster', () => {
     expect((await world.run(remote.client.inspection.storeMap()))?.stores).toHaveLength(3)
   })
 
+  it('does not reconnect to a copy of the workspace, although it has the same stores', async () => {
+    world.tag = '7/1'
+    const remote = await connect()
+    expect(await world.run(remote.check())).toBe(true)
+    world.tag = '7/2'
+    expect(await world.run(remote.check())).toBe(false)
+    expect(remote.view.error?.code).toBe('CLUSTER_NOT_THE_SAME')
+  })
+
   it('shows no other cluster that answers at the same address, unless the user accepts it', async () => {
     const remote = await connect()
     world.isReplaced = true

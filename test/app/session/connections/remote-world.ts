@@ -12,6 +12,8 @@ import { TestCluster } from '#test/support/test-cluster'
 export class RemoteWorld extends TestCluster {
   /** Whether a cluster with the same ids and addresses has taken its place. */
   isReplaced = false
+  /** The tag by which the answers name their cluster. */
+  tag: string | undefined
   routes = 0
   readonly sentSecrets: Array<{ readonly secret: string; readonly toOther: boolean }> = []
   /** Content of the file with the secrets. */
@@ -35,6 +37,7 @@ export class RemoteWorld extends TestCluster {
           if (secret !== undefined) this.sentSecrets.push({ secret, toOther: this.isReplaced })
           const response = await channel.unary(method, request, options)
           if (this.isReplaced) this.#replaceStores(response)
+          if (options?.cluster !== undefined && this.tag !== undefined) options.cluster.answered = this.tag
           return response
         })
       },
