@@ -72,6 +72,8 @@ export class ClusterNode {
   /** The changes to make when the node is resumed. */
   #missedChanges: NodeChange[] = []
   #lastError: SerializedSandboxError | undefined
+  /** Resolves when the folder has its new generation after the last exit. */
+  #exitRecorded = Promise.resolve()
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts
@@ -196,6 +198,7 @@ export class ClusterNode {
   /** Resolves when a stopped or killed node has released its folder and ports. */
   async settled(): Promise<void> {
     if (this.#currentRun?.desiredState !== 'running') await this.#currentRun?.whenExited
+    await this.#exitRecorded
   }
 
   /** Applies a change to the running node. A stopped node gets it at its next start, and a paused one on resume. */
@@ -214,6 +217,7 @@ export class ClusterNode {
     if (this.#state === 'running') return
     if (this.#state === 'paused') throw this.#wrongStateError('clusterErrors.notStarted')
     await this.#awaitPreviousExit()
+    await this.#exitRecorded
     const hasLostData = (await this.#examineFolder()) === 'lost'
     this.#missedChanges = []
     this.#lastError = undefined
@@ -282,11 +286,7 @@ export class ClusterNode {
     if (run.desiredState === 'killed' || this.#state === 'failed') return killFailed(run)
     run.desiredState = 'stopped'
     this.#setState('stopping')
-    if (await endsWithin(this.#parts.clock, deadlineMs, run.handle.stop(options))) {
-      await run.whenExited
-      await this.#parts.generations.advance(this.#config).catch(this.#warnOfGeneration)
-      return
-    }
+    if (await endsWithin(this.#parts.clock, deadlineMs, run.handle.stop(options))) return run.whenExited
     const errorText = text('clusterErrors.killed', { node: shortNodeName(this.#config.name), time: deadlineMs })
     this.#parts.onWarning(new SandboxError('NODE_FAILED', errorText, { details: { deadlineMs } }))
     // Do not wait: a node that hangs in a shared thread is gone only when the others have stopped.
@@ -391,6 +391,10 @@ export class ClusterNode {
     if (this.#currentRun !== run) return
     this.#currentRun = undefined
     if (exit.error !== undefined) this.#lastError = exit.error
+    this.#exitRecorded = this.#parts.generations.advance(this.#config).catch((thrown: unknown) => {
+      // A node often ends because its disk has failed, which is reported already.
+      if (run.desiredState === 'stopped') this.#warnOfGeneration(thrown)
+    })
     this.#setState(run.desiredState === 'running' ? exit.kind : run.desiredState)
   }
 

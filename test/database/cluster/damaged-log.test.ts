@@ -45,6 +45,16 @@ test('a store with a damaged log copies its data from the others, and keeps the 
   expect([await cluster.get('a'), await cluster.get('b')]).toEqual(['1', '2'])
 })
 
+test('a store with a damaged log keeps its files in place if it has writes that the others have lost', async () => {
+  const cluster = await startCluster(3)
+  const record = new TextEncoder().encode(JSON.stringify({ regionIds: [await cluster.createRegion()] }))
+  await cluster.put('a', '1')
+  const { folders } = await damageLog(cluster)
+  await cluster.run(cluster.simulated.machine(STORE).disk.replaceFile('/cluster/store-1/diverged.json', record))
+  await expect(cluster.run(cluster.host.startNode(STORE))).rejects.toMatchObject({ code: 'RAFT_LOG_DAMAGED' })
+  expect(folders()).not.toContain('damaged-1')
+})
+
 test('a store whose last log record is damaged, although it was applied, copies its data from the others', async () => {
   const cluster = await startCluster(3)
   await cluster.createRegion()

@@ -84,11 +84,21 @@ describe('a restored store', () => {
     expect([await cluster.get('ada'), await cluster.get('zoe')]).toEqual(['new', 'new'])
   })
 
-  it('is also noticed if its folder was copied while it ran', async () => {
+  it.each(['stopNode', 'killNode'] as const)('is also noticed if its folder was copied before %s', async (end) => {
     const cluster = await Cluster.withRow()
     const backup = cluster.simulated.backUp(S2)
+    await cluster.run(cluster.host[end](S2))
     await cluster.run(cluster.host.stop())
     await cluster.run(cluster.simulated.loseDisk(S2, backup))
+    await cluster.startExcept()
+    expect((await cluster.doctor()).problems).toEqual(['node-was-outdated'])
+  })
+
+  it('is also noticed if only its subfolders were restored', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup()
+    await restore(S2)
+    await cluster.remove(S2, 'started')
     await cluster.startExcept()
     expect((await cluster.doctor()).problems).toEqual(['node-was-outdated'])
   })
@@ -155,10 +165,11 @@ describe('a restore that the workspace cannot notice', () => {
   /** S2 forgets the last writes, and elects a leader with S3, which never had them. Then S1 returns. */
   async function diverge(laterWrites: number) {
     const cluster = await Cluster.withRow()
+    await cluster.run(cluster.client.regions.split(keyOf('m'), { wait: true }))
     const restore = await cluster.changeAfterBackup(S3)
     const putBack = await cluster.backUp()
     await restore(S2)
-    await cluster.remove(S2, 'started')
+    await cluster.run(cluster.simulated.hideRestore(S2))
     await cluster.startExcept(S1)
     for (let count = 0; count < laterWrites; count += 1) await cluster.put('alan', String(count))
     await cluster.startExcept()
@@ -176,7 +187,7 @@ describe('a restore that the workspace cannot notice', () => {
       expect((await cluster.doctor()).problems).toContain('node-diverged')
 
       await putBack(S2)
-      await cluster.remove(S2, 'started')
+      await cluster.run(cluster.simulated.hideRestore(S2))
       await cluster.remove(S1, 'diverged.json')
       await cluster.run(cluster.simulated.loseDisk(S3))
       await cluster.startExcept()
@@ -185,12 +196,29 @@ describe('a restore that the workspace cannot notice', () => {
     },
   )
 
-  it('does not let the coordinators delete that replica', async () => {
+  it.each(['a removal', 'a merge', 'a restore of its own folder'])('keeps that replica despite %s', async (change) => {
     const { cluster } = await diverge(0)
-    await cluster.run(cluster.client.regions.setStores(cluster.regionId, [S2, S3]))
-    await cluster.pass(30_000)
-    const node = cluster.client.inspection.node(`127.0.0.1:${S1}`)
-    expect(await cluster.run(node.raftStatus([]))).toHaveLength(1)
+    const positions = async () => {
+      const statuses = await cluster.run(cluster.client.inspection.node(`127.0.0.1:${S1}`).raftStatus([diverged]))
+      return statuses.map(({ raftStatus }) => raftStatus?.committedIndex)
+    }
+    const { regions } = cluster.client
+    const [diverged = 0, other = 0] = await cluster.run(
+      Promise.all(
+        ['ada', 'zoe'].map(async (key) => (await regions.scan({ start: keyOf(key), end: keyOf(`${key}z`) }))[0]?.id),
+      ),
+    )
+    const before = await positions()
+    if (change === 'a removal') await cluster.run(regions.setStores(diverged, [S2, S3]))
+    if (change === 'a merge') await cluster.run(Promise.allSettled([regions.merge(diverged, other)]))
+    if (change === 'a restore of its own folder') {
+      const restore = await cluster.changeAfterBackup()
+      await restore(S1)
+      await cluster.startExcept()
+    }
+    await cluster.pass(120_000)
+    expect(before).toEqual([expect.any(BigInt)])
+    expect(await positions()).toEqual(before)
   })
 
   it('is not suspected because of a longer log that was never committed', async () => {

@@ -4,6 +4,7 @@ import { shortNodeName } from '#database/model/node-number'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { canRestoreFromPeers, withRestoreCheck, type RestoreCheckContext } from '#database/store/region/restore-check'
 import { text } from '#locales/database/text'
+import type { DivergedReplicas } from './diverged-replicas'
 import type { KnownFaults } from './known-faults'
 import type { NodeConfig } from './node-config'
 import type { NodeNetwork } from './node-network'
@@ -28,6 +29,7 @@ export interface DamageRepairParts {
   readonly env: Env
   readonly config: NodeConfig
   readonly faults: KnownFaults
+  readonly diverged: DivergedReplicas
   readonly listener: Pick<NodeListener, 'onFailure' | 'onWarning'>
   /** Opens network connections while the node itself is closed. */
   readonly openNetwork: () => NodeNetwork
@@ -83,7 +85,10 @@ export class DamageRepair {
    * @throws SandboxError the damage, with advice, if the other stores do not have the data within 20 seconds; DISK_*
    */
   async setAside(damage: SandboxError): Promise<void> {
-    const { env, config, faults, listener } = this.#parts
+    const { env, config, faults, diverged, listener } = this.#parts
+    // The others lack the writes of a diverged replica.
+    await diverged.load()
+    if (diverged.fault !== undefined) throw damage
     const checkedDamage = 'canRestore' in damage.details ? damage : await this.checkRestorable(damage)
     if (checkedDamage.details['canRestore'] !== true || this.#stopController.signal.aborted) throw checkedDamage
     const directory = await setDataAside(env.disk, config.directory)
@@ -121,7 +126,9 @@ export class DamageRepair {
       // A group may stop during its transfer. The next round tries the others again.
       await transferLeaderships(groups, env.clock, REPAIR_INTERVAL_MS).catch(() => undefined)
       const canRestore =
-        config.role === 'store' && (await canRestoreFromPeers(this.#storeContext(network), network.channels))
+        config.role === 'store' &&
+        this.#parts.diverged.fault === undefined &&
+        (await canRestoreFromPeers(this.#storeContext(network), network.channels))
       if (canRestore && !isEnding()) {
         const details = { ...damage.details, needsRestart: true }
         listener.onFailure(new SandboxError(damage.code, damage.text ?? damage.message, { details }))

@@ -9,7 +9,7 @@ import { joinDiskPath } from '../workspace/disk-path'
 import { describeGroups } from './known-faults'
 
 /** The name of the file that lists a node's diverged replicas. */
-export const DIVERGED_FILE_NAME = 'diverged.json'
+const DIVERGED_FILE_NAME = 'diverged.json'
 
 /**
  * The replicas of a node that have committed entries which their leaders lack. They may be the only copy of acknowledged
@@ -34,8 +34,9 @@ export class DivergedReplicas {
     const bytes = await this.#disk.readFile(this.#path).catch(ignoreNotFound)
     if (bytes === undefined) return
     const data = PlainData.parse(new TextDecoder().decode(bytes), this.#path, 'WORKSPACE_DAMAGED')
-    for (const id of data.field('regionIds').list()) this.#regionIds.add(id.integer(0))
-    this.#savedCount = this.#regionIds.size
+    const ids = data.field('regionIds').list()
+    for (const id of ids) this.#regionIds.add(id.integer(0))
+    this.#savedCount = ids.length
   }
 
   has(regionId: number): boolean {

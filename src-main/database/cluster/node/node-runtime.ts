@@ -76,6 +76,7 @@ export class NodeRuntime implements RunnableNode {
   readonly #watches = new WatchStreams()
   readonly #servers: NodeServers
   readonly #faults: KnownFaults
+  readonly #diverged: DivergedReplicas
   readonly #repair: DamageRepair
   readonly #fileChecks: FileChecks | undefined
   #startedAtMs = 0
@@ -121,7 +122,9 @@ export class NodeRuntime implements RunnableNode {
     }
     const watchedEnv = { ...env, disk: new WatchedDisk(env.disk, this.#diskWatchdog.watch) }
     this.#faults = new KnownFaults(watchedEnv, () => this.#parts.network?.refusals)
+    this.#diverged = new DivergedReplicas(this.#env.disk, config.directory, this.#listener.onWarning)
     this.#repair = new DamageRepair({
+      diverged: this.#diverged,
       env: this.#env,
       config,
       faults: this.#faults,
@@ -246,7 +249,7 @@ export class NodeRuntime implements RunnableNode {
     if (claimFolder !== undefined) await claimFolder(disk, this.#config)
     const outdatedRecord = await prepareOutdatedFolder(disk, directory)
     const { onWarning } = this.#listener
-    const diverged = new DivergedReplicas(disk, directory, onWarning)
+    const diverged = this.#diverged
     await diverged.load()
     this.#cleanups.push(() => diverged.save())
     const losses = this.#fileChecks && (await this.#fileChecks.beforeOpen())
@@ -281,7 +284,7 @@ export class NodeRuntime implements RunnableNode {
     this.#cleanups.push(() => raftManager.close())
     const outdated =
       outdatedRecord &&
-      new OutdatedFolder({ disk, config: this.#config, network, raftManager, onWarning }, outdatedRecord)
+      new OutdatedFolder({ disk, config: this.#config, network, raftManager, diverged, onWarning }, outdatedRecord)
     const roleNode = createRoleNode({
       env: this.#env,
       config: this.#config,

@@ -23,6 +23,7 @@ import { english, text } from '#locales/database/text'
 import { ContactService } from '#proto/sandbox/contact_pb'
 import { PlainData } from '../plain-data'
 import { joinDiskPath } from '../workspace/disk-path'
+import type { DivergedReplicas } from './diverged-replicas'
 import { describeGroups } from './known-faults'
 import type { NodeConfig } from './node-config'
 import type { NodeNetwork } from './node-network'
@@ -94,6 +95,7 @@ export interface OutdatedFolderParts {
   readonly config: NodeConfig
   readonly network: NodeNetwork
   readonly raftManager: RaftNodeManager
+  readonly diverged: DivergedReplicas
   readonly onWarning: (error: SandboxError) => void
 }
 
@@ -123,7 +125,9 @@ export class OutdatedFolder implements OutdatedMembers {
   }
 
   async decide(regionId: number, voters: readonly number[]): Promise<OutdatedVerdict | undefined> {
-    const { config, raftManager, onWarning } = this.#parts
+    const { config, raftManager, diverged, onWarning } = this.#parts
+    // Such a replica does not vote anyway, and must keep its data.
+    if (diverged.has(regionId)) return 'continue'
     const others = voters.filter((nodeId) => nodeId !== config.nodeId)
     const own = await storedPositionOf(raftManager, regionId)
     const states = (await Promise.all(others.map((nodeId) => this.#ask(nodeId, regionId)))).flat()

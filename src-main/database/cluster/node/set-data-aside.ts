@@ -1,10 +1,9 @@
 import { makeDurableDirectory, type DirectoryEntry, type Disk } from '#base/env'
 import { joinDiskPath } from '../workspace/disk-path'
-import { DIVERGED_FILE_NAME } from './diverged-replicas'
 import { KNOWN_DAMAGE_FILE_NAME } from './known-damage'
 
 /** The order matters: if a crash left the data without its log, the store would have forgotten its votes. */
-const MOVED_NAMES = ['data', 'snapshot', 'raft', KNOWN_DAMAGE_FILE_NAME, DIVERGED_FILE_NAME]
+const MOVED_NAMES = ['data', 'snapshot', 'raft', KNOWN_DAMAGE_FILE_NAME]
 const UNFINISHED_COPY_NAME = 'outdated.tmp'
 
 /** Moves a node's data to a new folder, such as `damaged-1`, and returns its path. The node then starts empty. */

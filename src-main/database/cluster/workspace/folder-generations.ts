@@ -1,6 +1,6 @@
 // A node cannot see that its folder is an old copy, but its workspace can. Each folder has a generation in its file `started`,
-// which grows before each start and after each orderly stop. `workspace.json` repeats it. A folder with a lower generation has
-// been restored, and a folder without the file has been wiped.
+// which grows before each start and after each end of the node. `workspace.json` repeats it. A folder with a lower generation has
+// been restored, and a folder without the file and without a log has been wiped.
 //
 // The folder always gets a new generation first. So a crash can leave the record behind the folder, but never ahead of it.
 
@@ -11,7 +11,7 @@ import type { NodeConfig } from '../node/node-config'
 import { markOutdated } from '../node/outdated-folder'
 import { joinDiskPath } from './disk-path'
 
-/** The file with the generation of a node's folder. Other files prove nothing, because failed starts leave them too. */
+/** The file with the generation of a node's folder. It is empty from a wipe until the node has started again. */
 export const GENERATION_FILE_NAME = 'started'
 
 /** The state of a node's folder. That of a node which has never run is `current`. */
@@ -47,7 +47,12 @@ export class FolderGenerations {
     for (let state: FolderState = 'current'; ; state = 'outdated') {
       const generation = await this.#read(node)
       const recorded = this.#parts.recorded(node.nodeId)
-      if (generation === undefined) return 'lost'
+      if (generation === undefined) {
+        // A failed start leaves a log, which must not look like a restored one.
+        await makeDurableDirectory(this.#parts.nodeDisk(node.name), node.directory)
+        await this.#replaceFile(node, '')
+        return 'lost'
+      }
       if (generation >= recorded) return state
       await markOutdated(this.#parts.nodeDisk(node.name), node.directory)
       await this.#write(node, recorded + 1)
@@ -71,23 +76,27 @@ export class FolderGenerations {
    */
   async advance(node: NodeFolder): Promise<void> {
     const generation = await this.#read(node)
-    if (generation !== undefined && generation >= this.#parts.recorded(node.nodeId))
+    if (generation !== undefined && generation >= Math.max(1, this.#parts.recorded(node.nodeId)))
       await this.#write(node, generation + 1)
   }
 
+  /** Returns undefined for a wiped folder, and 0 for one of unknown age. */
   async #read({ name, directory }: NodeFolder): Promise<number | undefined> {
-    const bytes = await this.#parts
-      .nodeDisk(name)
-      .readFile(joinDiskPath(directory, GENERATION_FILE_NAME))
-      .catch(ignoreNotFound)
-    return bytes && parseGeneration(bytes)
+    const disk = this.#parts.nodeDisk(name)
+    const bytes = await disk.readFile(joinDiskPath(directory, GENERATION_FILE_NAME)).catch(ignoreNotFound)
+    if (bytes !== undefined) return bytes.length === 0 ? undefined : parseGeneration(bytes)
+    return (await disk.status(joinDiskPath(directory, 'raft'))) === undefined ? undefined : 0
   }
 
-  async #write({ nodeId, name, directory }: NodeFolder, generation: number): Promise<void> {
-    await this.#parts
+  async #write(node: NodeFolder, generation: number): Promise<void> {
+    await this.#replaceFile(node, `${generation}\n`)
+    await this.#parts.record(node.nodeId, generation)
+  }
+
+  #replaceFile({ name, directory }: NodeFolder, content: string): Promise<void> {
+    return this.#parts
       .nodeDisk(name)
-      .replaceFile(joinDiskPath(directory, GENERATION_FILE_NAME), new TextEncoder().encode(`${generation}\n`))
-    await this.#parts.record(nodeId, generation)
+      .replaceFile(joinDiskPath(directory, GENERATION_FILE_NAME), new TextEncoder().encode(content))
   }
 }
 

@@ -39,16 +39,17 @@ export const en = {
   },
   'node-refuses-cluster': {
     title: '{nodes} has met another cluster | {nodes} have met another cluster',
-    effect: 'Two clusters expect a node at the same address. Their nodes refuse each other, so no data has changed.',
+    effect:
+      'A node or a client of another cluster uses the same address. Calls between the clusters are refused, so no data has changed.',
     advice:
-      'Stop one of the clusters, or start it on other ports with --base-port. For nodes that are started by hand, check clusterId and the addresses. This warning clears 30 seconds after the last refusal.',
+      'Close any shell or connection that is left from the other cluster. If both clusters run, stop one, or start it on other ports with --base-port. For nodes that are started by hand, check clusterId and the addresses. This warning clears 30 seconds after the last refusal.',
   },
   'node-outdated': {
     title: 'The folder of {nodes} is older than its last run | The folders of {nodes} are older than their last runs',
     effect:
       'Such a node has forgotten writes, so it does not vote. Requests fail where the other nodes are no majority. All files are kept.',
     advice:
-      'Start any nodes that are down. If all are running and this error stays, stop the cluster, and put the newest folders back. If those are gone, delete outdated.json in just enough restored folders for a majority (one, with three replicas). The newer node then leads, and only writes that it lacks are lost.',
+      'Start any nodes that are down. If all are running and this error stays, stop the cluster, and put the newest folders back. If those are gone, delete outdated.json in just enough restored folders for a majority (one, with three replicas). The newer node then leads, and writes that it lacks are lost. Regions that were created after the backup still have no majority.',
   },
   'node-was-outdated': {
     title:

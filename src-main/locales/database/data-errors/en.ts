@@ -15,7 +15,7 @@ export const en = {
     asking: 'It has not compared {groups} with the other nodes yet.',
     silent: 'For {groups}, it needs an answer from {nodes}.',
     minority: 'For {groups}, later writes are on {nodes}, but the nodes with current data are no majority.',
-    kept: 'No node had newer data for {groups}, so any writes after the backup are lost there.',
+    kept: 'No node had newer data for {groups}. If there were writes after this copy was made, they are lost.',
   },
   diverged: 'For {groups}, this node has committed writes that the leader lacks, and keeps its replica unchanged.',
   divergedAdvice: 'Run "doctor", which explains how to choose between the two histories.',

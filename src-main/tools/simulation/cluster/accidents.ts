@@ -44,7 +44,7 @@ export class Accidents {
     const backup = this.#backups.get(nodeId)
     const marker = backup?.visibleFiles().get(`${directory}/${GENERATION_FILE_NAME}`)
     const recorded = record.startedNodes.find((node) => node.nodeId === nodeId)?.generation ?? 0
-    if (marker === undefined || parseGeneration(marker) >= recorded || !this.#monitor.mayLoseDisk(nodeId)) return false
+    if (!marker?.length || parseGeneration(marker) >= recorded || !this.#monitor.mayLoseDisk(nodeId)) return false
     this.restoredNodes.add(nodeId)
     await this.#cluster.loseDisk(nodeId, backup)
     this.#monitor.diskLost(nodeId)

@@ -5,6 +5,7 @@ import { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { ClusterParts } from '#database/cluster/cluster-parts'
 import { InlineNodeHandle } from '#database/cluster/node/containers/inline-node-handle'
+import { GENERATION_FILE_NAME } from '#database/cluster/workspace/folder-generations'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import { methodName } from '#database/rpc/errors/call-errors'
 import { LocalNetwork } from '#database/rpc/local/local-network'
@@ -153,6 +154,13 @@ export class SimulatedCluster {
     const mutation = machine.disk.mutationCount + minDiskChanges
     const options = { writes: 'subset', tearProbability: 0.8 } as const
     machine.disk.crashAt({ mutation, operation: 'sync', moment: 'before', options, onCrash })
+  }
+
+  /** Makes the restored folder of a stopped node look current, as that of a node which is started by hand always does. */
+  hideRestore(nodeId: NodeId): Promise<void> {
+    const { directory = '' } = this.host.nodes().find((node) => node.nodeId === nodeId) ?? {}
+    const generation = new TextEncoder().encode(String(Math.floor(this.env.clock.wallTimeMs())))
+    return this.machine(nodeId).disk.replaceFile(`${directory}/${GENERATION_FILE_NAME}`, generation)
   }
 
   /** Returns a copy of a node's disk, for {@link loseDisk}. */

@@ -2,7 +2,6 @@
 // after the end of a run. The only rule then is that no row is lost in silence.
 
 import { SandboxError } from '#base/errors/sandbox-error'
-import { GENERATION_FILE_NAME } from '#database/cluster/workspace/folder-generations'
 import { text } from '#locales/tools/text'
 import { runDoctor } from '#tools/inspection/doctor/examine'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
@@ -61,9 +60,7 @@ export async function checkFinalAccident(
     accident === 'restore-all' ? stores : accident === 'restore-unnoticed' ? [restored] : [restored, behind]
   for (const { nodeId } of affected)
     await cluster.loseDisk(nodeId, accident === 'wipe-most' ? undefined : backups.get(nodeId))
-  // Without its generation, the folder is used as that of a node that is started by hand.
-  if (accident === 'restore-unnoticed')
-    await cluster.machine(restored.nodeId).disk.remove(`${restored.directory}/${GENERATION_FILE_NAME}`)
+  if (accident === 'restore-unnoticed') await cluster.hideRestore(restored.nodeId)
   await startExcept(newest.nodeId)
   await startExcept()
 
