@@ -189,6 +189,11 @@ export class Replication {
 
   /** Notes a regular heartbeat. The requests before it should be answered about as soon as the heartbeat is. */
   expectProgress(): void {
+    // A follower that returns answers this check with the heartbeat, so that its snapshot is not delayed.
+    if (this.#guessedTerm !== undefined && this.#server.log.termAt(this.#nextIndex - 1) === undefined) {
+      this.#searchFrom(this.#nextIndex)
+      this.#sendAppendEntries(this.#guessedTerm, [])
+    }
     this.#isOverdue = this.#awaitsReply && this.#snapshot?.isInTransfer !== true
   }
 
