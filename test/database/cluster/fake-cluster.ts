@@ -176,7 +176,7 @@ export class FakeCluster {
   #channels(): RpcChannels {
     const network = new LocalNetwork(this.clock)
     for (const address of this.host?.addresses().coordinators ?? []) {
-      const registry = new ServiceRegistry()
+      const registry = new ServiceRegistry(undefined, this.host?.identity)
       registry.add(CoordinatorService, {
         getStoreMap: () => {
           if (!this.leads(address)) throw dingoError(Errno.ERAFT_NOTLEADER, `${address} does not lead.`)

@@ -46,7 +46,7 @@ describe('commands table export and table import', () => {
 
   it('keep their own message out of a file that is standard output', async () => {
     const line = await withTable()
-    expect(await line.run('table', 'export', 'people', '--output', '/dev/stdout')).toEqual({
+    expect(await line.run('table', 'export', 'people', '--no-compare', '--output', '/dev/stdout')).toEqual({
       status: 0,
       stdout: 'id,name,seen\r\n',
       stderr: expect.stringContaining('Saved 0 rows to /dev/stdout.') as string,

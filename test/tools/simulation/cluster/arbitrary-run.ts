@@ -1,5 +1,11 @@
 import fc from 'fast-check'
-import { actionForms, messageFates, transactionShapes, type Action } from '#tools/simulation/cluster/actions'
+import {
+  actionForms,
+  messageFates,
+  transactionShapes,
+  type Action,
+  finalAccidents,
+} from '#tools/simulation/cluster/actions'
 import { pauseCalls, pauseMoments } from '#tools/simulation/cluster/clients/client-process'
 import { messageKinds } from '#tools/simulation/cluster/message-kind'
 import type { Branch, SimulationRun, RunAction } from '#tools/simulation/cluster/run-file'
@@ -28,6 +34,7 @@ const values: Readonly<Record<string, fc.Arbitrary<string>>> = {
   REGIONS: fc.integer({ min: 1, max: 100 }).map(String),
   REGION: count,
   SURVIVAL: fc.constantFrom('none', 'all', 'prefix', 'subset', 'random'),
+  ACCIDENT: fc.constantFrom(...finalAccidents),
   MESSAGE: fc.constantFrom(...messageKinds),
   FATE: fc.constantFrom(...Object.keys(messageFates)),
   SETTING: fc.constantFrom('loss=0.1', 'delay=1..5ms', 'delay=1ms', 'reorder=0'),
