@@ -24,6 +24,8 @@ export interface LeaderProbeResult {
   readonly leaderless: ReadonlySet<number>
   /** The regions whose leader reaches a majority, but not all replicas. */
   readonly degraded: ReadonlySet<number>
+  /** The regions whose leader was asked which followers it reaches. Its answer is newer than its last report. */
+  readonly sampled?: ReadonlySet<number>
   /** The leader's store according to the coordinators, by region, where it seems to run but did not answer. */
   readonly unconfirmed: ReadonlyMap<number, number>
   /** Whether the stores that answer have said what they lead, and which followers they reach. */
@@ -88,7 +90,8 @@ export async function probeLeaders(
   })
   const answers = [...replies.values()].filter((reply) => reply !== 'silent')
   const coverage = worstCoverage(answers.map((reply) => (reply === 'unsupported' ? reply : reply.coverage)))
-  return { elected, leaderless, degraded, unconfirmed, coverage }
+  const sampled = new Set(answers.flatMap((reply) => (reply === 'unsupported' ? [] : [...reply.followers.keys()])))
+  return { elected, leaderless, degraded, sampled, unconfirmed, coverage }
 }
 
 /** Returns whether two probes found the same leaderless, degraded and unconfirmed regions, and both or neither had a failed call. */

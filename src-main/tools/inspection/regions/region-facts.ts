@@ -127,8 +127,9 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   // If the coordinators' clock is ahead, a region must not count as new until this machine's has caught up.
   if (!isStepped && Math.abs(maps.takenAtMs - entry.createdAtMs) >= NEW_REGION_GRACE_MS) {
     if (indexProblem !== undefined) concerns.push(indexProblem)
+    const reportedRaft = maps.leaders?.sampled?.has(entry.id) === true ? undefined : stats?.raft
     if (leaderStoreId === undefined) concerns.push('no-leader')
-    else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, runningIds, stats?.raft)) {
+    else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, runningIds, reportedRaft)) {
       concerns.push('degraded')
     }
     if ((lagOf(stats?.raft) ?? 0) >= LAG_THRESHOLD_ENTRIES) concerns.push('replication-lag')

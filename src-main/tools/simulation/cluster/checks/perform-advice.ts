@@ -45,6 +45,11 @@ async function performStep(parts: RunParts, client: ClusterClient, step: AdviceS
     case 'start-node':
     case 'restart-node':
     case 'repair-disk':
+      // A store with a damaged log starts only if it reaches the others. `doctor` cannot see the links of a stopped store.
+      await performStep(parts, client, {
+        action: 'repair-network',
+        nodes: nodeIds.filter((id) => parts.runner.damagedLogs.has(id)),
+      })
       // This also repairs a disk that keeps the node from starting, which the user would find in its log.
       return Promise.all(
         nodeIds.map((id) =>
