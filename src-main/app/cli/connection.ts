@@ -9,12 +9,10 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
 import type { Sentences } from '#locales/text'
-import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { explainOutage } from '#tools/inspection/health/explain-outage'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
-import { openTunnel } from '../session/connections/cluster-route'
+import { differentClusterError } from '../session/connections/explain-no-contact'
 import { fallBackToStores, knownStoresOf } from '../session/connections/fall-back-to-stores'
-import { differentClusterError } from '../session/connections/reach-cluster'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
 import { commandInterrupted, unlessInterrupted, type CommandContext, type ConnectionOptions } from './command'
@@ -70,19 +68,22 @@ export interface CommandCluster {
   readonly reconnect: () => Promise<unknown>
 }
 
-type WithClientArguments<Result> = readonly [
+/** The cluster of a command that may not need a reader, whose code is large. */
+type TableCluster = Omit<CommandCluster, 'reader'> & { readonly loadReader: () => Promise<ClusterReader> }
+
+type WithClientArguments<Result, Cluster = CommandCluster> = readonly [
   world: CommandContext,
   options: ParsedOptions,
   access: 'reads' | 'writes',
-  step: (client: ClusterClient, cluster: CommandCluster) => Promise<Result>,
+  step: (client: ClusterClient, cluster: Cluster) => Promise<Result>,
 ]
 
 /** Connects to the cluster that the options name, runs the callback, and closes the connection. */
 export const withClient = <Result>(...args: WithClientArguments<Result>): Promise<Result> =>
-  runWithClient('cluster', ...args)
+  runWithReader('cluster', ...args)
 
 /** Works like {@link withClient} with fewer calls, for commands that need only the table of `--table`. */
-export const withTable = <Result>(...args: WithClientArguments<Result>): Promise<Result> =>
+export const withTable = <Result>(...args: WithClientArguments<Result, TableCluster>): Promise<Result> =>
   runWithClient('table', ...args)
 
 /**
@@ -90,18 +91,29 @@ export const withTable = <Result>(...args: WithClientArguments<Result>): Promise
  * of them, and throws an error that `outageOf` understands.
  */
 export const withDiagnosticClient = <Result>(...args: WithClientArguments<Result>): Promise<Result> =>
-  runWithClient('health', ...args)
+  runWithReader('health', ...args)
+
+const runWithReader = <Result>(
+  subject: 'cluster' | 'health',
+  ...[context, options, access, action]: WithClientArguments<Result>
+): Promise<Result> =>
+  runWithClient(subject, context, options, access, async (client, cluster) =>
+    action(client, { ...cluster, reader: await cluster.loadReader() }),
+  )
 
 /** Opens the tunnel and the client, or a saved cluster, runs the callback, adds advice to its errors, and cleans up. */
 async function runWithClient<Result>(
   subject: 'cluster' | 'table' | 'health',
-  ...[context, options, access, action]: WithClientArguments<Result>
+  ...[context, options, access, action]: WithClientArguments<Result, TableCluster>
 ): Promise<Result> {
   options.refuseTogether('saved', ['coordinators', 'node', 'connection', 'ssh', 'address'])
   const name = options.text('connection')
   const knownConnection = name === undefined ? undefined : await findSavedConnection(context, options, name)
   const sshHost = options.text('ssh') ?? knownConnection?.sshHost
-  const tunnel = sshHost === undefined ? undefined : openTunnel(context.access, sshHost)
+  const tunnel =
+    sshHost === undefined
+      ? undefined
+      : (await import('../session/connections/cluster-route')).openTunnel(context.access, sshHost)
   try {
     const readOnly = access === 'reads'
     const connection = { ...connectionOptions(options, context.environment, knownConnection, tunnel), readOnly }
@@ -145,7 +157,7 @@ async function runWithClient<Result>(
     }
     const reachStores = async (thrown: unknown): Promise<undefined> => {
       if (!readOnly || savedCluster !== undefined || !(thrown instanceof SandboxError)) throw thrown
-      const failure = hasOtherWayIn() ? await explainOutage(client, thrown, client.knownCoordinators, signal) : thrown
+      const failure = hasOtherWayIn() ? await askCoordinators(client, thrown, signal) : thrown
       const known = { coordinators: client.knownCoordinators, stores: knownStores }
       const stores = await fallBackToStores(client, failure, known).catch((error: unknown) => {
         throw error === failure ? thrown : error
@@ -171,14 +183,19 @@ async function runWithClient<Result>(
         readTimeoutMs: readTimeoutMs(options),
         version: parseVersionTag(tag ?? ''),
       }
-      const reader = new ClusterReader(
-        () => client,
-        client.clock,
-        () => remoteSettings,
-      )
-      const tables = named === undefined ? reader : { client: () => client, catalogue: () => Promise.resolve(named) }
+      let reader: ClusterReader | undefined
+      const loadReader = async () => {
+        const readers = await import('#tools/inspection/cluster-reader')
+        return (reader ??= new readers.ClusterReader(
+          () => client,
+          client.clock,
+          () => remoteSettings,
+        ))
+      }
+      const tables =
+        named === undefined ? await loadReader() : { client: () => client, catalogue: () => Promise.resolve(named) }
       tableReader = tables
-      return action(client, { connection, reader, tables, reconnect })
+      return action(client, { connection, loadReader, tables, reconnect })
     }
     try {
       // An interrupted write must report whether it took effect.
@@ -206,6 +223,11 @@ async function runWithClient<Result>(
   }
 }
 
+async function askCoordinators(client: ClusterClient, error: SandboxError, signal: AbortSignal): Promise<SandboxError> {
+  const { explainOutage } = await import('#tools/inspection/health/explain-outage')
+  return explainOutage(client, error, client.knownCoordinators, signal)
+}
+
 /**
  * Adds the consequences of a coordinator outage to an error. It first asks each coordinator for its state, unless the
  * error already describes the outage.
@@ -215,8 +237,7 @@ async function explainDiagnosticFailure(
   error: SandboxError,
   signal: AbortSignal,
 ): Promise<unknown> {
-  if (outageOf(error) === undefined)
-    return explainConnectionFailure(await explainOutage(client, error, client.knownCoordinators, signal))
+  if (outageOf(error) === undefined) return explainConnectionFailure(await askCoordinators(client, error, signal))
   const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
   const description = text('commandErrors.inspectStores', { message, ifDown: text('conditions.outage.ifDown') })
   return new SandboxError(code, description, { details, cause: error })

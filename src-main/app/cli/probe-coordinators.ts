@@ -6,9 +6,8 @@ import type { KnownStore } from '#database/model/store'
 import { isOtherClusterError } from '#database/rpc/cluster-identity'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { contactWithFallback, firstSuccess } from '../session/connections/contact-coordinators'
-import { clusterTooOld, explainNoContact } from '../session/connections/explain-no-contact'
+import { clusterTooOld, explainNoContact, isTooOld } from '../session/connections/explain-no-contact'
 import { knownStoresOf } from '../session/connections/fall-back-to-stores'
-import { isTooOld } from '../session/connections/reach-cluster'
 import type { CommandContext, ConnectionOptions } from './command'
 
 /** This timeout gives the user an answer within 5 s, including the program's startup. */

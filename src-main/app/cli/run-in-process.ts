@@ -10,7 +10,6 @@ import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { withReadableError } from '../files/file-errors'
-import { openWriter } from '../files/file-writer'
 import { COMPLETE_COMMAND, exitStatus, type CommandContext, type Output } from './command'
 import { createSignalHandler } from './common/signal-handler'
 import { ProcessOutput, readLines, readToEnd, startProgram, terminalKeys, watchNpm } from './process'
@@ -60,7 +59,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     listFolder: (path) => readdir(path).catch(() => []),
     readChunks: (path) => readChunks(path, signal),
     regularFileSize,
-    openWriter: (path) => openWriter(path, signal),
+    openWriter: async (path) => (await import('../files/file-writer')).openWriter(path, signal),
     env: hostEnv(),
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: () => readToEnd(process.stdin, signal),

@@ -22,6 +22,10 @@ import { MemoryFiles } from './memory-files'
 await Promise.all([
   ...commands.map((command) => command.load()),
   import('#tools/inspection/saved-cluster/open-saved-cluster'),
+  import('#tools/inspection/cluster-reader'),
+  import('#tools/inspection/health/explain-outage'),
+  import('#app/session/connections/cluster-route'),
+  import('#app/files/file-writer'),
 ])
 
 const EXAMPLE_ENGINES = join(import.meta.dirname, '..', '..', '..', 'resources', 'engines')

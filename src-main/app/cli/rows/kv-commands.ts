@@ -12,7 +12,6 @@ import { deletePair, readKeyExpiry, writePair } from '#tools/inspection/keys/wri
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
 import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
-import { writeWhole } from '../../files/file-writer'
 import { exitStatus, jsonLine, type Command } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
@@ -125,7 +124,10 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
         found && codec.table && !hasRawKey(options) ? decodeNamedCells(codec.table, storeKey, value) : undefined
       if (found && file !== undefined) {
         if (file === '-') await context.output.write(value)
-        else await writeWhole(await context.openWriter(file), [value])
+        else {
+          const { writeWhole } = await import('../../files/file-writer')
+          await writeWhole(await context.openWriter(file), [value])
+        }
       }
       if (options.flag('json')) {
         const isKnown = found && file === undefined && (await client.inspection.isSandbox({ signal: context.signal }))

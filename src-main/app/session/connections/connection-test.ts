@@ -8,9 +8,10 @@ import { parseVersionTag } from '#tools/inspection/health/node-versions'
 import { ClusterRoute, type RouteParts } from './cluster-route'
 import type { ConnectionSettings, ConnectionTestStep, NodeProblem } from './connection'
 import { contactCoordinators } from './contact-coordinators'
+import { differentClusterError } from './explain-no-contact'
 import { fallBackToStores, knownStoresOf } from './fall-back-to-stores'
 import { checkNode, leaderProblem } from './node-check'
-import { coordinatorsOf, differentClusterError, requireStores, readVersion } from './reach-cluster'
+import { coordinatorsOf, requireStores, readVersion } from './reach-cluster'
 import type { KnownConnection } from './saved-connections'
 
 /** The timeout for counting the regions, which can take long. The test only counts them, because the full map is too large. */

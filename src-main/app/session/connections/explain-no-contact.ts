@@ -132,3 +132,14 @@ export function protocolOf(bytes: Uint8Array): ContactFailure {
   if (bytes.length > 4 && bytes[3] === 0 && (bytes[4] === 10 || bytes[4] === 255)) return 'mysql'
   return 'other-protocol'
 }
+
+/** Whether a version tag, such as `v0.7.0`, names a release of DingoDB before 0.8. */
+export const isTooOld = (tag: string): boolean => /^v?0\.[0-7]\./.test(tag)
+
+/** Creates the error for a connection that now leads to a different cluster. */
+export function differentClusterError(name: string): SandboxError {
+  return new SandboxError('CLUSTER_NOT_THE_SAME', text('sessionErrors.otherStores', { name }), {
+    advice: text('sessionErrors.adviceFor.CLUSTER_NOT_THE_SAME'),
+    details: { name },
+  })
+}

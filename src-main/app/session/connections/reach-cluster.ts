@@ -6,14 +6,13 @@ import type { Store } from '#database/model/store'
 import { throwIfError } from '#database/rpc/errors/response-error'
 import { lenient } from '#database/rpc/messages/lenient'
 import { storeOf } from '#database/rpc/messages/store'
-import { text } from '#locales/app/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { explainOutage } from '#tools/inspection/health/explain-outage'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
 import { ClusterRoute, type RouteParts } from './cluster-route'
 import type { ConnectionSettings } from './connection'
 import { contactCoordinators, contactWithFallback } from './contact-coordinators'
-import { clusterTooOld, emptyResponseError } from './explain-no-contact'
+import { clusterTooOld, emptyResponseError, isTooOld } from './explain-no-contact'
 import { fallBackToStores, planFallback, type KnownNodes } from './fall-back-to-stores'
 
 /** An open route to a cluster, with the facts from the first contact. */
@@ -107,15 +106,4 @@ export async function readVersion(route: ClusterRoute, address: string): Promise
   const tag = response.versionInfo?.gitTagName ?? ''
   if (isTooOld(tag)) throw clusterTooOld(address)
   return parseVersionTag(tag)
-}
-
-/** Whether a version tag, such as `v0.7.0`, names a release of DingoDB before 0.8. */
-export const isTooOld = (tag: string): boolean => /^v?0\.[0-7]\./.test(tag)
-
-/** Creates the error for a connection that now leads to a different cluster. */
-export function differentClusterError(name: string): SandboxError {
-  return new SandboxError('CLUSTER_NOT_THE_SAME', text('sessionErrors.otherStores', { name }), {
-    advice: text('sessionErrors.adviceFor.CLUSTER_NOT_THE_SAME'),
-    details: { name },
-  })
 }

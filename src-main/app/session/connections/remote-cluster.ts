@@ -19,15 +19,10 @@ import { explainOutage } from '#tools/inspection/health/explain-outage'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import type { ClusterRoute, RouteParts } from './cluster-route'
 import type { ConnectionSettings, RemoteClusterView, ExternalCluster } from './connection'
+import { differentClusterError } from './explain-no-contact'
 import { knownStoresOf, planFallback, type KnownNodes } from './fall-back-to-stores'
 import { METRICS_PATH, readNodeRequests } from './node-requests'
-import {
-  differentClusterError,
-  reachCluster,
-  reachCoordinators,
-  requireStores,
-  type ReachedCluster,
-} from './reach-cluster'
+import { reachCluster, reachCoordinators, requireStores, type ReachedCluster } from './reach-cluster'
 
 export interface RemoteConnection extends ConnectionSettings {
   readonly connectionId: string

@@ -7,8 +7,7 @@ import { MAX_COORDINATORS_ASKED } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { ignoreCallFailure } from './failure-coverage'
-import { COORDINATOR_GROUP_ID } from './overview'
-import { showsLostData } from './read-voters'
+import { COORDINATOR_GROUP_ID, showsLostData } from './read-voters'
 
 const TIMEOUT_MS = 2_000
 

@@ -32,7 +32,7 @@ import {
   type UnreachableReason,
 } from './node-reachability'
 import { heartbeatAgeMs } from './read-stores'
-import { showsLostData, type LeaderlessRegion } from './read-voters'
+import { COORDINATOR_GROUP_ID, showsLostData, type LeaderlessRegion } from './read-voters'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {
@@ -157,9 +157,6 @@ interface CheckedCoordinator {
   /** Whether the coordinator has lost its data, and has not rejoined its group. */
   readonly lacksData?: boolean
 }
-
-/** The id of the coordinators' Raft group. DingoDB's coordinators report the group only if asked for this id. */
-export const COORDINATOR_GROUP_ID = 0
 
 /**
  * Probes all nodes in parallel, and returns which ones respond and what faults they report. Never rejects.

@@ -11,6 +11,9 @@ import { ignoreCallFailure } from './failure-coverage'
 
 const TIMEOUT_MS = 800
 
+/** The id of the coordinators' Raft group. DingoDB's coordinators report the group only if asked for this id. */
+export const COORDINATOR_GROUP_ID = 0
+
 /** A region without a leader, and the state of each of its voters. */
 export interface LeaderlessRegion {
   readonly regionId: number
