@@ -52,6 +52,9 @@ interface NodeRun {
   blockingEngines: readonly SerializedSandboxError[]
 }
 
+/** A node may have been killed because its disk hangs. That must not block its next start, or the cluster's stop. */
+const EXIT_RECORD_TIMEOUT_MS = 5_000
+
 const upStates: ReadonlySet<ClusterNodeState> = new Set<ClusterNodeState>(['running', 'paused', 'failed'])
 
 type WrongStateTextId = `clusterErrors.${'notResumed' | 'notAsked' | 'notStarted' | 'notUsed' | 'notPaused'}`
@@ -73,7 +76,7 @@ export class ClusterNode {
   #missedChanges: NodeChange[] = []
   #lastError: SerializedSandboxError | undefined
   /** Resolves when the folder has its new generation after the last exit. */
-  #exitRecorded = Promise.resolve()
+  #exitRecorded: Promise<unknown> = Promise.resolve()
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts
@@ -391,10 +394,11 @@ export class ClusterNode {
     if (this.#currentRun !== run) return
     this.#currentRun = undefined
     if (exit.error !== undefined) this.#lastError = exit.error
-    this.#exitRecorded = this.#parts.generations.advance(this.#config).catch((thrown: unknown) => {
+    const advance = this.#parts.generations.advance(this.#config).catch((thrown: unknown) => {
       // A node often ends because its disk has failed, which is reported already.
       if (run.desiredState === 'stopped') this.#warnOfGeneration(thrown)
     })
+    this.#exitRecorded = endsWithin(this.#parts.clock, EXIT_RECORD_TIMEOUT_MS, advance)
     this.#setState(run.desiredState === 'running' ? exit.kind : run.desiredState)
   }
 
