@@ -3,6 +3,7 @@ import { Emitter } from '#base/emitter'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import { META_REGION_ID } from '../coordinator/meta/meta-table'
 import { shortNodeName } from '../model/node-number'
 import type { NodeId } from '../raft/core/model/node-id'
 import { ClusterIdentity } from '../rpc/cluster-identity'
@@ -68,6 +69,8 @@ export class ClusterHost implements TraceableNodes {
   readonly #isolation: NodeIsolation
   #watchedRegionIds: readonly number[] = []
   #isStarting = false
+  /** The reason why restored coordinators elect no leader. After a failed start, no node is left for `doctor` to ask. */
+  #startObstacle: SandboxError | undefined
   #channels: RpcChannels | undefined
   #closePromise: Promise<void> | undefined
 
@@ -162,7 +165,7 @@ export class ClusterHost implements TraceableNodes {
   /**
    * Starts all nodes, and resolves when the coordinators' leader knows every store; regions may still be electing.
    * Nodes that fail to start are listed in the report, as long as the cluster works without them.
-   * @throws SandboxError CLUSTER_NOT_READY, CANCELLED
+   * @throws SandboxError CLUSTER_NOT_READY, NODE_FOLDER_OUTDATED, CANCELLED
    */
   async start(onProgress: (progress: ClusterProgress) => void = () => undefined): Promise<ClusterStartReport> {
     const start = new ClusterStart({
@@ -180,7 +183,13 @@ export class ClusterHost implements TraceableNodes {
       },
     })
     this.#isStarting = true
-    const report = await start.run().finally(() => (this.#isStarting = false))
+    this.#startObstacle = undefined
+    const report = await start
+      .run()
+      .catch((thrown: unknown) => {
+        throw SandboxError.is(thrown, 'CLUSTER_NOT_READY') ? (this.#startObstacle ?? thrown) : thrown
+      })
+      .finally(() => (this.#isStarting = false))
     void this.#stores.deregisterRemoved()
     return report
   }
@@ -357,6 +366,8 @@ export class ClusterHost implements TraceableNodes {
       onWarning: (error) => {
         // Stores can be up before the coordinators. If these never answer, the start itself fails and says so.
         if (this.#isStarting && ['RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED'].includes(error.code)) return
+        if (error.code === 'NODE_FOLDER_OUTDATED' && error.details['regionId'] === META_REGION_ID)
+          this.#startObstacle = error
         this.#warn(nodeId, error)
       },
     })

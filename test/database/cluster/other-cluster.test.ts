@@ -10,7 +10,10 @@ import { TestCluster } from '#test/support/test-cluster'
 import { runDoctor } from '#tools/inspection/doctor/examine'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
-const [C1, C2, C3, S1] = [22_001, 22_002, 22_003, 20_001]
+const C1 = 22_001
+const C2 = 22_002
+const C3 = 22_003
+const S1 = 20_001
 const at = (port: number) => ({ server: { host: '127.0.0.1', port }, raft: { host: '127.0.0.1', port: port + 100 } })
 
 class Cluster extends TestCluster {

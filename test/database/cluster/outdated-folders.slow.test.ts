@@ -71,7 +71,7 @@ describe('a restored store', () => {
     const oldLog = [...disk.visibleFiles('/cluster/store-2/raft').values()]
     await cluster.startExcept(S1)
     await expect(cluster.get('zoe')).rejects.toThrow()
-    expect((await cluster.doctor()).text).toContain('it needs an answer from 20001')
+    expect((await cluster.doctor()).text).toContain('it needs an answer from node 20001')
 
     // It must still know after another restart.
     await cluster.run(cluster.host.restartNode(S2))
@@ -126,7 +126,7 @@ describe('a restored store', () => {
       await restore(S1, S2)
       await cluster.startExcept()
       await expect(cluster.get('ada')).rejects.toThrow()
-      expect((await cluster.doctor()).text).toContain('later writes are on 20003')
+      expect((await cluster.doctor()).text).toContain('later writes are on node 20003')
 
       await cluster.run(cluster.host.stop())
       await (remedy === 'one record is deleted' ? cluster.remove(S1, 'outdated.json') : putBack(S1, S2))
@@ -148,6 +148,13 @@ describe('a restored store', () => {
 })
 
 describe('a restored coordinator', () => {
+  it('is named as the reason if the cluster cannot start', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup()
+    await restore(C1, C2)
+    await expect(cluster.run(cluster.host.start())).rejects.toThrow(/later writes are on node 22003.*outdated\.json/)
+  })
+
   it('elects no leader with a coordinator that is behind, which doctor explains', async () => {
     const cluster = await Cluster.withRow()
     const restore = await cluster.changeAfterBackup(C3)

@@ -253,13 +253,18 @@ function joinTexts([first, ...others]: readonly Text[]): Text | string {
   return text(others.length === 1 ? 'conditions.switches.and' : 'conditions.switches.comma', { first, rest })
 }
 
+/** A workspace has up to five coordinators and nine stores. */
+const MAX_RESTORED_NODES = 14
+
 function describeNodeFault({ kind, nodes }: NodeFaultCondition, list: ConditionFormats['list']): ConditionDescription {
-  const listedNodes = nodes.slice(0, MAX_NAMED_NODES).map(({ storeId, address, reason }) => ({
+  // Each restored node has its own old files, and may name other regions that have lost writes.
+  const limit = kind === 'node-was-outdated' ? MAX_RESTORED_NODES : MAX_NAMED_NODES
+  const listedNodes = nodes.slice(0, limit).map(({ storeId, address, reason }) => ({
     node: storeId === undefined ? `Coordinator ${address}` : `Store ${storeId}`,
     reason,
   }))
   const names = listedNodes.map(({ node }) => node)
-  const nodeList = nodes.length > MAX_NAMED_NODES ? `${names.join(', ')} …` : list(names)
+  const nodeList = nodes.length > limit ? `${names.join(', ')} …` : list(names)
   const advisedNodes = nodes.map(({ storeId, address }) => storeId ?? address)
   // A saved cluster with hidden keys has no reasons.
   const reasons = listedNodes.filter(({ reason }) => reason !== '').map((each) => text('conditions.nodeReason', each))

@@ -152,6 +152,7 @@ export class OutdatedFolder implements OutdatedMembers {
       onWarning(
         new SandboxError('NODE_FOLDER_OUTDATED', describeObstacle(obstacle, [regionId]), {
           advice: text('conditions.node-outdated.advice'),
+          details: { regionId },
         }),
       )
     }

@@ -44,7 +44,8 @@ export async function copyDataAside(disk: Disk, directory: string): Promise<stri
 async function copyEntries(disk: Disk, from: string, to: string, entries: readonly DirectoryEntry[]): Promise<void> {
   await makeDurableDirectory(disk, to)
   for (const { name, kind } of entries) {
-    const [source, target] = [joinDiskPath(from, name), joinDiskPath(to, name)]
+    const source = joinDiskPath(from, name)
+    const target = joinDiskPath(to, name)
     if (kind === 'directory') await copyEntries(disk, source, target, await disk.list(source))
     else await disk.replaceFile(target, await disk.readFile(source))
   }

@@ -19,7 +19,7 @@ export interface PeerRefusal {
 }
 
 /** Creates the record of a contact with another cluster. */
-export function otherClusterRefusal(reason: Sentences | string): PeerRefusal {
+export function otherClusterRefusal(reason: Sentences): PeerRefusal {
   const error = callRefused('FAILED_PRECONDITION', reason)
   return { reason: error.message, error, isOtherCluster: true }
 }

@@ -13,7 +13,7 @@ import { OutgoingPeer } from './outgoing-peer'
 import { PEER_PROTOCOL_VERSION } from './peer-encoder'
 import type { PeerMessage, PeerMessageHandler } from './peer-message'
 import type { RaftTransport } from './raft-transport'
-import { otherClusterRefusal, RecentRefusals } from './recent-refusals'
+import { RecentRefusals } from './recent-refusals'
 import { TransportCounters } from './transport-counters'
 
 /** The room in a frame for everything besides the command of an entry. */
@@ -115,7 +115,7 @@ export class StreamRaftTransport implements RaftTransport {
         return openStream(address, PeerService.method.exchange, this.#maxMessageBytes)
       },
       onWarning: (error) => this.#options.onWarning?.(error),
-      onOtherCluster: ({ fullText }) => this.refusals.add(otherClusterRefusal(fullText)),
+      onOtherCluster: (error) => this.refusals.add({ reason: error.message, error, isOtherCluster: true }),
     })
   }
 

@@ -49,7 +49,7 @@ export const en = {
     effect:
       'Such a node has forgotten writes, so it does not vote. Requests fail where the other nodes are no majority. All files are kept.',
     advice:
-      'Start any nodes that are down. If all are running and this error stays, stop the cluster, and put the newest folders back. If those are gone, delete outdated.json in just enough restored folders for a majority (one, with three replicas). The newer node then leads, and writes that it lacks are lost. Regions that were created after the backup still have no majority.',
+      'Start any nodes that are down. If all are running and this error stays, stop the cluster, and put the newest folders back; the nodes then warn once more of an older copy. If those are gone, delete the file outdated.json in the folders of just enough restored nodes for a majority. With three replicas, that is one node: two could outvote the newer one. The newer node then leads, and writes that it lacks are lost. Regions that were created after the backup still have no majority.',
   },
   'node-was-outdated': {
     title:
@@ -117,7 +117,7 @@ export const en = {
     resumes: 'Writes then resume by themselves, within about a minute.',
   },
   lostMajority:
-    'If a node was started with the wrong folder, start it with its own. If the data is lost, no command repairs this, and waiting does not help. Keep the folders of the other nodes, which may have the only copy, and restore all nodes from the same backup.',
+    'If a node was started with the wrong folder, start it with its own. If the data is lost, no command repairs this, and waiting does not help. Export the tables that still work, and copy the folders of the other nodes elsewhere, because they may have the only copy. Then restore all nodes from the same backup, which loses the writes after it.',
   undoInClient: 'No command of this program changes this setting. Undo it with the client that has called {method}.',
   forced: {
     title: 'The whole cluster refuses writes, because an operator has made it read-only',

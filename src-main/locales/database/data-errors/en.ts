@@ -13,8 +13,8 @@ export const en = {
   regionList: 'region {ids} | regions {ids}',
   outdated: {
     asking: 'It has not compared {groups} with the other nodes yet.',
-    silent: 'For {groups}, it needs an answer from {nodes}.',
-    minority: 'For {groups}, later writes are on {nodes}, but the nodes with current data are no majority.',
+    silent: 'For {groups}, it needs an answer from node {nodes}.',
+    minority: 'For {groups}, later writes are on node {nodes}, but the nodes with current data are no majority.',
     kept: 'No node had newer data for {groups}. If there were writes after this copy was made, they are lost.',
   },
   diverged: 'For {groups}, this node has committed writes that the leader lacks, and keeps its replica unchanged.',

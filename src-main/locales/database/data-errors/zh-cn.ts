@@ -13,8 +13,8 @@ export const zhCN: Texts<typeof en> = {
   regionList: 'Region {ids}',
   outdated: {
     asking: '它还没有与其他节点比较{groups}。',
-    silent: '对于{groups}，它需要 {nodes} 的应答。',
-    minority: '对于{groups}，较新的写入在 {nodes} 上，但数据最新的节点不足多数。',
+    silent: '对于{groups}，它需要节点 {nodes} 的应答。',
+    minority: '对于{groups}，较新的写入在节点 {nodes} 上，但数据最新的节点不足多数。',
     kept: '没有节点保存着{groups}的更新数据，因此备份之后的写入（如有）已经丢失。',
   },
   diverged: '对于{groups}，该节点有 leader 缺少的已提交写入，因此保持其副本不变。',
