@@ -88,6 +88,15 @@ describe('a connection', () => {
     await usual?.unary(kvGet, getRequest('a')).catch(() => usual.unary(kvGet, getRequest('a')))
   })
 
+  test('can be closed after it was refused, also if it does not reconnect', async () => {
+    const server = await serve()
+    const address = `127.0.0.1:${server.port}`
+    await server.closeNow()
+    const once = channels({ reconnects: false })
+    await expect(once.to(address).unary(kvGet, getRequest('a'))).rejects.toMatchObject({ details: { sent: false } })
+    await expect(once.close()).resolves.toBeUndefined()
+  })
+
   test('is tried again at once for a node that is known to be back', async () => {
     const server = await serve()
     const { port } = server

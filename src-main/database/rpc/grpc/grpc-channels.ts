@@ -239,7 +239,7 @@ class GrpcChannel implements LimitedChannel {
     const channel = client.getChannel()
     const state = channel.getConnectivityState(false)
     channel.watchConnectivityState(state, Infinity, () => {
-      if (this.#client !== client) return
+      if (channel.getConnectivityState(false) === connectivityState.SHUTDOWN) return
       if (state !== connectivityState.READY) {
         this.#closeOnDisconnect(client)
         return
