@@ -650,6 +650,7 @@ describe('command status', () => {
             "problem": "not-checked",
             "regionIds": [],
             "severity": "warning",
+            "steps": [],
             "storeIds": [],
           },
         ],

@@ -136,7 +136,7 @@ export class CommandLine {
         return Promise.resolve({
           isStandardOutput: path === '/dev/stdout',
           write: (part) => Promise.resolve(void parts.push(part)),
-          finish: () => Promise.resolve(void this.files.set(path, Buffer.concat(parts))),
+          finish: () => Promise.resolve(void this.files.set(path, new Uint8Array(Buffer.concat(parts)))),
           abandon: () => {
             this.files.set(`${path}.partial`, Buffer.concat(parts))
             return Promise.resolve(`${path}.partial`)
