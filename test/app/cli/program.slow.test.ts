@@ -1,5 +1,5 @@
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
-import { createServer } from 'node:http2'
+import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -172,13 +172,19 @@ describe('the program dingo-sandbox as a client', () => {
 
   it('exits with 4 when a store accepts a write and never answers', async () => {
     await json('table', 'create', 'silent', '--replicas', '1')
-    const silent = createServer(() => undefined)
+    // The client writes only to a store that has said who it is, so the answers end with the write.
+    const silent = createServer((socket) => {
+      const store = connect(Number(cluster.ready.stores[0]?.split(':')[1]), '127.0.0.1')
+      socket.on('data', (bytes) => bytes.includes('unanswered') && store.unpipe(socket))
+      socket.on('error', () => undefined).on('close', () => store.destroy())
+      socket.pipe(store).pipe(socket)
+    })
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
     const address = silent.address()
     const port = typeof address === 'object' && address !== null ? address.port : 0
     const detour = ['--address', `${cluster.ready.stores[0] ?? ''}=127.0.0.1:${port}`]
     try {
-      const outcome = await run('put', 'a', 'one', '--table', 'silent', '--timeout', '1500', ...detour)
+      const outcome = await run('put', 'a', 'unanswered', '--table', 'silent', '--timeout', '1500', ...detour)
       expect(outcome).toMatchObject({ status: 4, stderr: expect.stringMatching(/^CLIENT_OUTCOME_UNKNOWN: /) as string })
     } finally {
       silent.close()

@@ -202,12 +202,25 @@ test('a restored coordinator can split and drop a region that has moved since', 
   expect(known).not.toContain((await client.regions.list())[0]?.entry.id)
 })
 
-test('a store that is restored while the others run says how it can catch up', async () => {
-  const { cluster, node, backUp, restore } = await start(1, 3)
+test('a store that is restored while the others run catches up', async () => {
+  const { cluster, warnings, backUp, restore } = await start(1, 3)
   const regionId = await cluster.createRegion()
   await backUp('before', [S3])
   await cluster.put('a', '1')
   await cluster.untilEqual(regionId)
+  await restore('before', [S3])
+  expect(warnings).toContain('NODE_FOLDER_OUTDATED')
+  await cluster.untilEqual(regionId)
+  expect(await cluster.get('a')).toBe('1')
+})
+
+test('a store that is restored unnoticed while the others run says how it can catch up', async () => {
+  const { cluster, node, folderOf, backUp, restore } = await start(1, 3)
+  const regionId = await cluster.createRegion()
+  await backUp('before', [S3])
+  await cluster.put('a', '1')
+  await cluster.untilEqual(regionId)
+  await writeFile(join(`${folderOf(S3)}.before`, 'started'), '1000')
   // It may fail during its start.
   await restore('before', [S3]).catch(() => undefined)
   await until(() => node(S3)?.lastError !== undefined)

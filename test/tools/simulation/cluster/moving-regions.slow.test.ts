@@ -198,6 +198,7 @@ cluster 3+4
   },
   {
     name: 'a split succeeds although only one store has executed it',
+    cluster: 'seed 2',
     done: { SplitRegion: 1 },
     reaches: 'a split has reached only a minority',
     actions: `
