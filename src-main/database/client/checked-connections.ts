@@ -136,7 +136,7 @@ export class CheckedConnections {
   async #check({ address, announced }: NodeEndpoint, channels: RpcChannels): Promise<void> {
     const { readStores, timeoutMs } = this.#parts
     const method = NodeService.method.getNodeInfo
-    // The waiting calls have not been sent, whatever has become of those of the check.
+    // The waiting calls have not been sent, even if those of the check were.
     const notSent = (reason: Text, cause: unknown) => nodeUnavailable(address, methodName(method), false, reason, cause)
     const response = await channels
       .to(address)

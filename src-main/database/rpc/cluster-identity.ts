@@ -4,7 +4,7 @@
 // caller, such a node is simply not there.
 //
 // DingoDB's clients name no cluster, and may call everything except the methods that only nodes call. DingoDB's servers name
-// none either; ../client/checked-connections.ts tells those apart.
+// none either; ../client/checked-connections.ts distinguishes those.
 
 import type { DescMethod } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -24,7 +24,7 @@ const ANY_CLUSTER = 'any'
 /** The numbers that identify a cluster. */
 export interface ClusterIds {
   readonly clusterId: number
-  /** The number that tells copies of a workspace folder apart. A node that is started by hand has none, and accepts any. */
+  /** The number that distinguishes copies of a workspace folder. A node that is started by hand has none, and accepts any. */
   readonly workspaceId?: number | undefined
 }
 

@@ -21,7 +21,7 @@ export interface ReachedCluster {
   /** The version of the cluster, such as `DingoDB 4.0.0`. Undefined for a build without a version. */
   readonly version: string | undefined
   readonly stores: readonly Store[]
-  /** The tag by which the cluster has named itself. Unlike the fingerprint, it tells copies of a workspace apart. */
+  /** The tag by which the cluster has named itself. Unlike the fingerprint, it distinguishes copies of a workspace. */
   readonly tag: string | undefined
   /** The announced `host:port` of all coordinators; empty if they are not known. */
   readonly members: readonly string[]

@@ -21,7 +21,7 @@ export interface NodeMember {
 export interface NodeConfig {
   /** The positive number that identifies the cluster. */
   readonly clusterId: number
-  /** The number that tells copies of a workspace folder apart. A node that is started by hand has none. */
+  /** The number that distinguishes copies of a workspace folder. A node that is started by hand has none. */
   readonly workspaceId?: number | undefined
   /** The id of the node, which is also its peer id in Raft groups. */
   readonly nodeId: NodeId

@@ -82,7 +82,7 @@ export class Replication {
     }
   }
 
-  /** Tells the follower that this leader lacks its entries. Otherwise, later requests could match them by index and term. */
+  /** Informs the follower that this leader lacks its entries. Otherwise, later requests could match them by index and term. */
   #denyForeignEntries(): void {
     const { id: from, currentTerm: term } = this.#server
     const denial = { prevLogIndex: this.#foreignIndex, prevLogTerm: NO_SUCH_ENTRY, entries: [], leaderCommit: 0 }

@@ -1,4 +1,4 @@
-// Some accidents cost rows or a majority, whatever the cluster does. They would break most other checks, so one of them comes
+// Some accidents cost rows or a majority in any cluster. They would break most other checks, so one of them comes
 // after the end of a run. The only rule then is that no row is lost in silence.
 
 import { SandboxError } from '#base/errors/sandbox-error'
