@@ -53,7 +53,7 @@ interface NodeRun {
 }
 
 /** A node may have been killed because its disk hangs. That must not block its next start, or the cluster's stop. */
-const EXIT_RECORD_TIMEOUT_MS = 5_000
+const FOLDER_TIMEOUT_MS = 5_000
 
 const upStates: ReadonlySet<ClusterNodeState> = new Set<ClusterNodeState>(['running', 'paused', 'failed'])
 
@@ -75,8 +75,10 @@ export class ClusterNode {
   /** The changes to make when the node is resumed. */
   #missedChanges: NodeChange[] = []
   #lastError: SerializedSandboxError | undefined
-  /** Resolves when the folder has its new generation after the last exit. */
-  #exitRecorded: Promise<unknown> = Promise.resolve()
+  /** Ends a start's wait for the folder, whose disk may hang. */
+  #abandonFolderWork: (() => void) | undefined
+  /** Resolves when the background work on the folder's generation has ended, or has taken too long. */
+  #folderSettled: Promise<unknown> = Promise.resolve()
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts
@@ -121,6 +123,7 @@ export class ClusterNode {
 
   /** Kills the node, and resolves when it no longer sends anything. */
   async kill(): Promise<void> {
+    this.#abandonFolderWork?.()
     const run = this.#currentRun
     if (run === undefined) return
     run.desiredState = 'killed'
@@ -201,7 +204,7 @@ export class ClusterNode {
   /** Resolves when a stopped or killed node has released its folder and ports. */
   async settled(): Promise<void> {
     if (this.#currentRun?.desiredState !== 'running') await this.#currentRun?.whenExited
-    await this.#exitRecorded
+    await this.#folderSettled
   }
 
   /** Applies a change to the running node. A stopped node gets it at its next start, and a paused one on resume. */
@@ -220,8 +223,9 @@ export class ClusterNode {
     if (this.#state === 'running') return
     if (this.#state === 'paused') throw this.#wrongStateError('clusterErrors.notStarted')
     await this.#awaitPreviousExit()
-    await this.#exitRecorded
-    const hasLostData = (await this.#examineFolder()) === 'lost'
+    await this.#folderSettled
+    const folderState = await this.#unlessKilled(this.#examineFolder())
+    if (folderState === undefined) throw this.#wrongStateError('clusterErrors.notUsed')
     this.#missedChanges = []
     this.#lastError = undefined
     this.#logState('starting')
@@ -233,7 +237,7 @@ export class ClusterNode {
     const config = {
       ...this.#config,
       startsWithAll,
-      hasLostData,
+      hasLostData: folderState === 'lost',
       damage,
       blockingEngines,
       events,
@@ -257,7 +261,23 @@ export class ClusterNode {
     if (this.#currentRun !== run || run.desiredState !== 'running' || this.#state !== 'starting')
       throw this.#wrongStateError('clusterErrors.notUsed')
     this.#setState('running')
-    await this.#parts.generations.afterStart(config).catch(this.#warnOfGeneration)
+    await this.#unlessKilled(this.#parts.generations.afterStart(config).catch(this.#warnOfGeneration))
+  }
+
+  /** Waits for work on the folder. If the node is killed first, it returns undefined, and the work continues in the background. */
+  #unlessKilled<Result>(work: Promise<Result>): Promise<Result | undefined> {
+    return new Promise<Result | undefined>((resolve, reject) => {
+      this.#abandonFolderWork = () => {
+        this.#continueInBackground(work)
+        resolve(undefined)
+      }
+      work.then(resolve, reject)
+    }).finally(() => (this.#abandonFolderWork = undefined))
+  }
+
+  #continueInBackground(work: Promise<unknown>): void {
+    const allWork = Promise.allSettled([this.#folderSettled, work])
+    this.#folderSettled = endsWithin(this.#parts.clock, FOLDER_TIMEOUT_MS, allWork)
   }
 
   async #examineFolder(): Promise<FolderState> {
@@ -398,7 +418,7 @@ export class ClusterNode {
       // A node often ends because its disk has failed, which is reported already.
       if (run.desiredState === 'stopped') this.#warnOfGeneration(thrown)
     })
-    this.#exitRecorded = endsWithin(this.#parts.clock, EXIT_RECORD_TIMEOUT_MS, advance)
+    this.#continueInBackground(advance)
     this.#setState(run.desiredState === 'running' ? exit.kind : run.desiredState)
   }
 

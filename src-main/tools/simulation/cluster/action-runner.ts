@@ -451,6 +451,7 @@ export class ActionRunner {
   #repairDisk(nodeId: NodeId): void {
     for (const fault of this.#diskFaults.get(nodeId) ?? []) fault.remove()
     this.#diskFaults.delete(nodeId)
-    this.#hangingDisks.delete(nodeId)
+    // The host outlives the node, so its own hanging operations must end now.
+    if (this.#hangingDisks.delete(nodeId)) this.#cluster.machine(nodeId).disk.endProcess()
   }
 }
