@@ -36,6 +36,7 @@ it('has a valid request for each method that changes something and needs no secr
     'CountContacts',
     'DropTable',
     'GetCheckResult',
+    'GetMemberState',
     'VectorSearchDebug',
   ])
 })
