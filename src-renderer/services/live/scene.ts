@@ -4,14 +4,14 @@ import type { VoteRefusal } from '#database/raft/core/model/event'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 
 /** `own` is the candidate's vote for itself; `equal` and `older` compare the voter's log with the candidate's. */
-export type BallotReason = 'own' | 'equal' | 'older' | VoteRefusal | 'just-started'
+export type BallotReason = 'own' | 'equal' | 'older' | VoteRefusal | 'awaits-leader'
 
 /**
- * Returns the reason to show for a refused vote. A store that has just started knows no leader but refuses as if it
- * did, because it may have granted one a lease.
+ * Returns the reason to show for a refused vote. A store that has just started or entered a new term knows no leader. It
+ * refuses as if it did, because it may have granted one a lease.
  */
-export const voteRefusalOf = (reason: VoteRefusal, { leaderId }: ReplicaMoment): VoteRefusal | 'just-started' =>
-  reason === 'has-leader' && leaderId === 0 ? 'just-started' : reason
+export const voteRefusalOf = (reason: VoteRefusal, { leaderId }: ReplicaMoment): VoteRefusal | 'awaits-leader' =>
+  reason === 'has-leader' && leaderId === 0 ? 'awaits-leader' : reason
 
 /** One store's response to a request for its vote. */
 export interface Ballot {

@@ -94,6 +94,15 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
     ),
     tries: [],
   },
+  // S3 gets the request to take over so late that it lacks a write, and both others refuse their votes.
+  'lost-election': {
+    text: run(
+      'seed 1, cluster 1+3',
+      ...['3000ms table people', `5000ms ${write}`, '5500ms pause store-3', '5500ms transfer people/ada to store-3'],
+      ...[`8000ms ${paris}`, '9000ms resume store-3', '9500ms get people/ada'],
+    ),
+    tries: [],
+  },
   'early-results': {
     text: run(
       'seed 1, cluster 1+3, network delay=20..20ms, bug early-results',

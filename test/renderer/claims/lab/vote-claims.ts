@@ -27,7 +27,12 @@ const reasons = {
     const wasPaused = then.run.nodes.get(storeId)?.some(({ at, value }) => at <= then.event && value.state === 'paused')
     return role === 'leader' || wasPaused === true || silentMs(storeId, then) < FORGOTTEN_MS
   },
-  'just-started': (_request, { storeId, life }, then) => {
+  'awaits-leader': (_request, { storeId, life, term }, then) => {
+    // The wait begins with a new term, or with a start.
+    const entered = then.run.replicas
+      .get(then.regionId)
+      ?.get(storeId)
+      ?.find(({ value }) => value.term === term)
     const started = then.run.nodes.get(storeId)?.find(({ value }) => value.life === life && value.state === 'running')
     const opened = then.run.replicas
       .get(then.regionId)
@@ -37,7 +42,8 @@ const reasons = {
           at <= then.event && !value.isDeleted && all[place - 1]?.value.isDeleted !== false,
       )
     return (
-      then.atMs - then.at(Math.min(then.event, Math.max(started?.at ?? Infinity, opened?.at ?? 0))).atMs <
+      then.atMs -
+        then.at(Math.min(then.event, Math.max(started?.at ?? Infinity, opened?.at ?? 0, entered?.at ?? 0))).atMs <
       2 * FORGOTTEN_MS
     )
   },
@@ -90,7 +96,7 @@ export const voteClaims = inLab({
     return silentMs(node, truth.at(asked?.sentAt ?? truth.event)) > SILENCE_MS || silentMs(node, truth) > SILENCE_MS
   },
   'live.event.refused.has-leader': headline(reasons['has-leader']),
-  'live.event.refused.just-started': headline(reasons['just-started']),
+  'live.event.refused.awaits-leader': headline(reasons['awaits-leader']),
   'live.event.refused.old-term': headline(reasons['old-term']),
   'live.event.electionLost': ({ store }, truth) =>
     truth.ever(store, (now, before) => before?.role === 'candidate' && now.role === 'follower'),

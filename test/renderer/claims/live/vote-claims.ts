@@ -140,8 +140,8 @@ export const voteClaims = ofLive({
   'live.ballot.log-behind': ballot(({ order }) => order > 0),
   'live.ballot.already-voted': ballot(({ hasVoted }) => hasVoted),
   'live.ballot.has-leader': ballot(({ hasLeader }) => hasLeader),
-  'live.ballot.just-started': ballot(({ hasLeader }) => hasLeader),
-  'live.event.refused.just-started': ballot(({ isGranted, hasLeader }) => !isGranted && hasLeader),
+  'live.ballot.awaits-leader': ballot(({ hasLeader }) => hasLeader),
+  'live.event.refused.awaits-leader': ballot(({ isGranted, hasLeader }) => !isGranted && hasLeader),
   'live.ballot.old-term': ballot(({ isLater }) => isLater),
   'live.ballot.open': ({ voter, candidate }, truth) =>
     (asked(truth, candidate).findLast(({ to }) => to === voter)?.arrivedAt ?? Infinity) > truth.event ||
