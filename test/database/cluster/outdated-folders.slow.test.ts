@@ -136,6 +136,16 @@ describe('a restored store', () => {
     },
   )
 
+  it('keeps a region that its copy has only as a command and a log', async () => {
+    const cluster = await Cluster.withRow()
+    // The record of a new replica is not synced, because a restart repeats the command.
+    for (const nodeId of STORES) await cluster.run(cluster.host.killNode(nodeId))
+    const restore = await cluster.changeAfterBackup()
+    await restore(...STORES)
+    await cluster.startExcept()
+    expect(await cluster.get('ada')).toBe('old')
+  })
+
   it('ends the outage after two folders were moved away by mistake', async () => {
     const cluster = await Cluster.withRow()
     const putBack = await cluster.backUp()

@@ -18,7 +18,7 @@ import {
   type VoterStatus,
 } from '#database/raft/node/elect-without-lost-voter'
 import { GROUP_START, type OutdatedMembers } from '#database/raft/node/node-recovery'
-import { dingoError } from '#database/rpc/errors/dingo-error'
+import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
 import { jobOf } from '#database/rpc/messages/job'
 import { regionEntryOf } from '#database/rpc/messages/region'
 import { fetchRaftPosition } from '#database/rpc/raft-position'
@@ -105,6 +105,7 @@ export class LostReplicas {
     const { meta, lostWrites, outdated } = this.#context
     const { storage } = meta
     const isNewlyOutdated = outdated !== undefined && outdated.waiting === undefined
+    if (isNewlyOutdated) await this.#recordPendingCreations()
     if (lostWrites !== undefined || isNewlyOutdated) {
       await storage.write([{ key: lostRegionsKey, value: SEARCH_AGAIN }])
       await storage.makeDurable()
@@ -117,6 +118,23 @@ export class LostReplicas {
     const value = await storage.read(lostRegionsKey)
     if (value === undefined || value.length === SEARCH_AGAIN.length) return
     this.#recordedLosses = new Map(decodeRecord({ key: lostRegionsKey, value }, decodeLost))
+  }
+
+  /**
+   * Gives a record to each replica whose creation is unfinished. Only its command was synced, so its log can already have
+   * votes and rows, and it must wait like the others.
+   */
+  async #recordPendingCreations(): Promise<void> {
+    for (const command of this.#controller.pending) {
+      if (command.type !== 'CMD_CREATE') continue
+      const { region, jobId, isJoining } = command
+      await this.#context.meta.regions
+        .add(region, { lastChangeJobId: jobId, incarnation: this.#incarnationOf(region), isJoining })
+        .catch((thrown: unknown) => {
+          // The record exists, or the command will fail for the same reason, and report that.
+          if (errnoOf(thrown) === undefined) throw thrown
+        })
+    }
   }
 
   /** Starts the recovery in the background. Resolves when the lost replicas are known, or the store stops. */
