@@ -8,6 +8,8 @@ export const en = {
   notReached: 'The replica cannot catch up while its leader does not reach it. Check the network between their stores.',
   notCreated:
     'The region is still being created. Check whether the coordinators reach {stores}, and look for a failed job.',
+  merging:
+    'Region {region} is being merged, and a store that has finished the merge has its rows in the neighbouring region. The coordinators have not recorded the end of the merge. Repair their problems first, and look at its job.',
   copies:
     'No command is needed: store {store} copies the replica by itself, if the stores of the region reach each other. Check their network, and its log.',
   checksRows:

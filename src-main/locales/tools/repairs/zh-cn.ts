@@ -9,6 +9,8 @@ export const zhCN: Texts<typeof en> = {
   leaderFirst: 'Region {region} 没有 leader 时，无法复制或变更副本。请参见该问题的建议。',
   notReached: 'leader 联系不上该副本时，它无法追上。请检查两者所在 Store 之间的网络。',
   notCreated: '该 Region 仍在创建中。请检查 Coordinator 能否访问 {stores}，并查看是否有失败的任务。',
+  merging:
+    'Region {region} 正在合并，已完成合并的 Store 把它的行保存在相邻的 Region 中。Coordinator 尚未记录合并结束。请先解决 Coordinator 的问题，并查看该合并任务。',
   copies:
     '无需执行命令：只要该 Region 的各 Store 能互相访问，Store {store} 就会自行复制副本。请检查它们的网络和它的日志。',
   checksRows: '分裂之后，该命令可能要求先写入一行。DingoDB 自带的工具可能留下空副本。',

@@ -143,6 +143,8 @@ export function collapseToCauses(
   for (const [regionId, { length }] of groupBy(ofKind('missing-replica'), (difference) => difference.regionId ?? 0)) {
     const entry = regions.get(regionId)?.entry
     if (length !== entry?.peers.length || idsWithExtraReplicas.has(regionId)) continue
+    // After a merge, its rows are in its neighbour.
+    if (entry.state === 'REGION_MERGING') continue
     lost.set(regionId, createDifference('region-on-no-store', entry, names, { coordinators: formatPeers(entry) }))
   }
   const tablesWithHoles = new Set(ofKind('hole').map(({ tableName }) => tableName))

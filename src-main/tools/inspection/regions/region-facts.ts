@@ -124,8 +124,10 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   // The store stays the leader of such a region, so that clients get the engine's error.
   if (entry.addedEngine !== undefined && leaderStoreId !== undefined && stats?.raft?.state === 'STATE_ERROR')
     concerns.push('engine-failed')
+  // A dropped region loses its leader and its replicas on purpose.
+  const isInUse = !isStepped && !isIncomplete(entry)
   // If the coordinators' clock is ahead, a region must not count as new until this machine's has caught up.
-  if (!isStepped && Math.abs(maps.takenAtMs - entry.createdAtMs) >= NEW_REGION_GRACE_MS) {
+  if (isInUse && Math.abs(maps.takenAtMs - entry.createdAtMs) >= NEW_REGION_GRACE_MS) {
     if (indexProblem !== undefined) concerns.push(indexProblem)
     const reportedRaft = maps.leaders?.sampled?.has(entry.id) === true ? undefined : stats?.raft
     if (leaderStoreId === undefined) concerns.push('no-leader')
@@ -135,8 +137,7 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
     if ((lagOf(stats?.raft) ?? 0) >= LAG_THRESHOLD_ENTRIES) concerns.push('replication-lag')
     if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
   }
-  if (!isStepped && voterCountOf(entry) < wantedReplicasOf(entry, maps.names) && !isIncomplete(entry))
-    concerns.push('under-replicated')
+  if (isInUse && voterCountOf(entry) < wantedReplicasOf(entry, maps.names)) concerns.push('under-replicated')
   return {
     entry,
     status,

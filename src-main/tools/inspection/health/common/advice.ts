@@ -143,20 +143,21 @@ function brokenStoreFirst(storeIds: readonly number[], { conditions }: AdviceCon
   return store === undefined ? undefined : say(text('repairs.storeFirst', { store: String(store) }))
 }
 
-/** Returns the advice for stores that may lack a replica only because they have not been able to create it. */
-function creationFirst(storeIds: readonly number[], place: ProblemPlace, context: AdviceContext): Advice | undefined {
+/** Returns the advice for stores that may lack a replica without a loss: they could not create it yet, or have merged it. */
+function explainAbsence(storeIds: readonly number[], place: ProblemPlace, context: AdviceContext): Advice | undefined {
   const cutOffId = storesWithFault(context.conditions, 'node-cut-off').find((id) => storeIds.includes(id))
   if (cutOffId !== undefined) return say(text('repairs.storeFirst', { store: String(cutOffId) }))
-  const isNew = storeIds.length > 0 && regionOf(place, context)?.state === 'REGION_NEW'
+  const state = storeIds.length > 0 ? regionOf(place, context)?.state : undefined
+  const brokenAdvice = brokenStoreFirst(storeIds, context)
+  if (brokenAdvice !== undefined) return brokenAdvice
+  if (state === 'REGION_MERGING') return say(text('repairs.merging', { region: String(place.regionId) }))
   const sentence = text('repairs.notCreated', { stores: storeList(storeIds, context) })
-  return (
-    brokenStoreFirst(storeIds, context) ?? (isNew ? say(sentence, stepsFor('repair-network', storeIds)) : undefined)
-  )
+  return state === 'REGION_NEW' ? say(sentence, stepsFor('repair-network', storeIds)) : undefined
 }
 
 const restoreRegion: Rule = (place, context) => {
   const { storeIds = [] } = regionOf(place, context) ?? {}
-  return creationFirst(storeIds, place, context) ?? { steps: stepsFor('restore-backup', storeIds) }
+  return explainAbsence(storeIds, place, context) ?? { steps: stepsFor('restore-backup', storeIds) }
 }
 
 /** Returns the advice for the stores of a place that are broken or down, if there are any. */
@@ -224,7 +225,7 @@ const restoreReplica: Rule = (place, context) => {
   const { storeId } = place
   if (!context.hasOwnNodes || storeId === undefined) return removeMissing(place, context)
   const copy = say(text('repairs.copies', { store: String(storeId) }), reconnect(place, context).steps)
-  return creationFirst([storeId], place, context) ?? storesFirst({ regionId: place.regionId }, context) ?? copy
+  return explainAbsence([storeId], place, context) ?? storesFirst({ regionId: place.regionId }, context) ?? copy
 }
 
 const addReplica: Rule = (place, context) => {
@@ -279,7 +280,7 @@ const electLeader: Rule = ({ regionId, voters }, context) => {
   if (!canRecover && outdatedIds.length > 0) return say(text('repairs.storeFirst', { store: String(outdatedIds[0]) }))
   if (!canRecover)
     return (
-      creationFirst(emptyIds, { regionId }, context) ?? {
+      explainAbsence(emptyIds, { regionId }, context) ?? {
         sentences: [...sentences, text('conditions.lostMajority')],
         steps: stepsFor('restore-backup', lostIds),
       }

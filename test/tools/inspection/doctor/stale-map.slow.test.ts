@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest'
+import { StoreRegionState } from '#proto/dingodb/common_pb'
+import { keyOf } from '#test/support/raft-region'
+import { TestCluster } from '#test/support/test-cluster'
+import { runDoctor } from '#tools/inspection/doctor/examine'
+
+const COORDINATOR = 22_001
+const STORES = [20_001, 20_002, 20_003]
+
+/** Lets the stores remove a region, while the coordinator cannot record that. */
+async function removeUnnoticed(change: 'drop' | 'merge') {
+  const cluster = await TestCluster.start()
+  const { client, simulated } = cluster
+  const regionId = await cluster.createRegion()
+  await cluster.run(client.regions.split(keyOf('m'), { wait: true }))
+  await cluster.run(client.clock.sleep(20_000))
+  const otherId = (await cluster.run(client.regions.list())).find(({ entry }) => entry.id !== regionId)?.entry.id ?? 0
+  const countReplicas = async () => {
+    const asked = STORES.map((storeId) => client.inspection.node(`127.0.0.1:${storeId}`).regionInfo([regionId]))
+    const replicas = (await Promise.allSettled(asked)).flatMap((each) =>
+      each.status === 'fulfilled' ? each.value : [],
+    )
+    return replicas.filter(({ state }) => state === StoreRegionState.NORMAL || state === StoreRegionState.MERGING)
+      .length
+  }
+  const slowDisks = STORES.map((id) => simulated.machine(id).disk.faults.add({ fault: { kind: 'delay', delayMs: 50 } }))
+  await cluster.run(change === 'drop' ? client.regions.drop(regionId) : client.regions.merge(regionId, otherId))
+  await cluster.until(async () => (await countReplicas()) < STORES.length)
+  simulated.machine(COORDINATOR).disk.faults.add({ fault: { kind: 'hang' } })
+  for (const fault of slowDisks) fault.remove()
+  await cluster.until(async () => (await countReplicas()) === 0)
+  return cluster
+}
+
+it.each(['drop', 'merge'] as const)('takes no %s for a loss while the coordinator cannot record it', async (change) => {
+  const cluster = await removeUnnoticed(change)
+  const { client } = cluster
+  for (const waitMs of [0, 60_000]) {
+    await cluster.run(client.clock.sleep(waitMs))
+    const findings = await cluster.run(runDoctor(client, client.clock))
+    expect(findings.map(({ problem }) => problem)).not.toContain('region-on-no-store')
+    expect(findings.flatMap(({ steps }) => steps.map(({ action }) => action))).toEqual(['repair-disk'])
+  }
+})
