@@ -52,7 +52,7 @@ export const en = {
   stopped: 'The replica is stopped.',
   noReplica: 'This store has no replica of region {region}.',
   fewVoters:
-    'This node has lost its replica of {name} and needs {majority} other voters to restore it, but only {answered} answered. It will try again.',
+    'This node has lost its replica of {name} and needs {majority} other voters to restore it, but only {answered} answered with a replica. It will try again.',
   noNewLeader:
     'This node cannot restore its replica of {name} yet: the other voters had no new leader within {time} ms. It will try again.',
   metadataOutdated:
