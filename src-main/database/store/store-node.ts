@@ -274,6 +274,7 @@ export class StoreNode {
     this.#regionStats.start()
     this.garbage.start(this.options.settings?.gcIntervalMs)
     this.#periodicChecks.start(this.options.settings?.consistencyCheckMs)
+    if (this.options.settings?.checksRowsAtStart === true) this.#periodicChecks.checkAllOnce()
     this.#reclaimUnusedSpace()
   }
 

@@ -1,7 +1,10 @@
-import { describe, expect, it } from 'vitest'
+import { assert, describe, expect, it } from 'vitest'
+import { readClusterRecord } from '#database/cluster/cluster-record'
+import { nodeConfigs } from '#database/cluster/node-configs'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { runDoctor } from '#tools/inspection/doctor/examine'
+import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const STORES = [20_001, 20_002, 20_003] as const
 const COORDINATORS = [22_001, 22_002, 22_003] as const
@@ -41,6 +44,25 @@ class Cluster extends TestCluster {
   async startExcept(...down: readonly number[]): Promise<void> {
     const nodeIds = [...COORDINATORS, ...STORES].filter((nodeId) => !down.includes(nodeId))
     await this.run(Promise.all(nodeIds.map((nodeId) => this.host.startNode(nodeId))))
+    await this.pass(20_000)
+  }
+
+  /** Starts nodes on their folders without the workspace, as `dingo-sandbox node` does. */
+  async startByHand(...nodeIds: readonly number[]): Promise<void> {
+    const { directory, clusterId } = this.host
+    const record = await this.run(readClusterRecord(this.env.disk, directory))
+    assert(record !== undefined)
+    const ignore = () => undefined
+    const listener = { onFailure: ignore, onWarning: ignore, onShutdown: ignore, onReport: ignore }
+    const starts = nodeConfigs({ directory, record, addedEngines: [], ids: { clusterId } })
+      .filter(({ nodeId }) => nodeIds.includes(nodeId))
+      .map((config) =>
+        simulatedNodeFactory(this.simulated)(config, [], {
+          ...listener,
+          onStoreRequest: async () => undefined,
+        }).start(),
+      )
+    await this.run(Promise.all(starts))
     await this.pass(20_000)
   }
 
@@ -236,6 +258,23 @@ describe('a restore that the workspace cannot notice', () => {
     await cluster.pass(120_000)
     expect(before).toEqual([expect.any(BigInt)])
     expect(await positions()).toEqual(before)
+  })
+
+  it('is found by the rows if both histories have the same indexes and terms', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup(S3)
+    await restore(S2)
+    await cluster.run(cluster.simulated.hideRestore(S2))
+    await cluster.startExcept(S1)
+    for (let count = 0; count < 20; count += 1) await cluster.put('alan', String(count))
+    for (const nodeId of [S2, S3, ...COORDINATORS]) await cluster.run(cluster.host.killNode(nodeId))
+    const byHand = new Cluster(cluster.simulated)
+    await byHand.startByHand(...COORDINATORS, S2, S3)
+    expect((await byHand.doctor()).problems).not.toContain('rows-differ')
+    await byHand.startByHand(S1)
+    const { problems, text } = await byHand.doctor()
+    expect(problems).toEqual(['rows-differ'])
+    expect(text).toContain('may have the only copy of later writes')
   })
 
   it('is not suspected because of a longer log that was never committed', async () => {

@@ -52,7 +52,9 @@ export function describeDifferingRows({ differences: [first, ...others] }: Pick<
       text('rowComparison.effect'),
       ...(others.length > 0 ? [text('rowComparison.others', { count: others.length })] : []),
     ],
-    advice: first.isUnconfirmed ? [text('rowComparison.unconfirmed')] : [repairAdvice, text('rowComparison.lasts')],
+    advice: first.isUnconfirmed
+      ? [text('rowComparison.unconfirmed')]
+      : [text('rowComparison.afterRestore'), repairAdvice, text('rowComparison.lasts')],
     steps: repair?.steps ?? [],
   }
 }

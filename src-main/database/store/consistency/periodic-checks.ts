@@ -27,6 +27,8 @@ export class PeriodicChecks {
   readonly #unchangedRegionIds = new Set<number>()
   /** The regions that get a check of all their replicas, even if periodic checks are off. */
   readonly #recheckRegionIds = new Set<number>()
+  /** The regions whose replica here is still to be compared with another one, even if periodic checks are off. */
+  readonly #uncheckedRegionIds = new Set<number>()
   #isPeriodic = false
   #timer: Timer | undefined
   #isRoundRunning = false
@@ -40,6 +42,15 @@ export class PeriodicChecks {
   start(intervalMs = 0): void {
     this.#isPeriodic = intervalMs > 0
     if (this.#isPeriodic) this.#startRounds(intervalMs)
+  }
+
+  /**
+   * Compares each replica of this store with its group once, like etcd's initial corruption check. After a restore that went
+   * unnoticed, two histories can have the same indexes and terms, so only their rows show the loss.
+   */
+  checkAllOnce(): void {
+    for (const { id } of this.#context.meta.list()) this.#uncheckedRegionIds.add(id)
+    if (this.#uncheckedRegionIds.size > 0) this.#startRounds(RECHECK_INTERVAL_MS)
   }
 
   /** Checks a region whose differing replica was removed. As a leader, that replica may have copied its rows to a new one. */
@@ -70,15 +81,17 @@ export class PeriodicChecks {
 
   /** Runs one round: checks each region that is due, with a pause after each. Never rejects. */
   async #runRound(): Promise<void> {
-    const { env, meta } = this.#context
+    const { env, meta, diverged } = this.#context
     const { signal } = this.#stopController
     const differingRegionIds = new Set(this.#differences.list().map(({ regionId }) => Number(regionId)))
     for (const region of meta.list()) {
       const leader = peerOn(region, region.leaderStoreId)
       if (leader === undefined || region.peers.length < 2 || signal.aborted) continue
       const isDue =
-        this.#recheckRegionIds.has(region.id) || (this.#isPeriodic && !this.#unchangedRegionIds.has(region.id))
-      if (!isDue || differingRegionIds.has(region.id)) continue
+        this.#recheckRegionIds.has(region.id) ||
+        this.#uncheckedRegionIds.has(region.id) ||
+        (this.#isPeriodic && !this.#unchangedRegionIds.has(region.id))
+      if (!isDue || differingRegionIds.has(region.id) || diverged?.has(region.id) === true) continue
       // Mark the region before the check, so that a write during the check causes another one.
       this.#unchangedRegionIds.add(region.id)
       const startedAtMs = env.clock.monotonicMs()
@@ -100,6 +113,7 @@ export class PeriodicChecks {
     const { comparedStoreIds = [], skipped, difference } = result ?? {}
     if (skipped?.length === 0) this.#recheckRegionIds.delete(regionId)
     if (comparedStoreIds.length < 2 || !comparedStoreIds.includes(BigInt(storeId))) this.markChanged(regionId)
+    else this.#uncheckedRegionIds.delete(regionId)
     if (difference !== undefined) {
       const errorText = text('rowComparison.warning', { region: String(regionId) })
       onWarning(new SandboxError('REPLICAS_DIFFER', errorText, { details: { regionId } }))

@@ -14,7 +14,9 @@ export const en = {
     'They have applied the same log, so a raw engine has probably lost or changed a write. What a read returns depends on which store leads.',
   others: 'At least {count} more region differs, too. | At least {count} more regions differ, too.',
   repair: 'To repair the region, remove the replica with "{remove}", and then add a new one with "{add}".',
-  noMajority: 'No command can tell which replica is right. Find that out, and replace the others.',
+  afterRestore:
+    'If any node was restored from a backup, copy the folders of the stores first: the replica that differs may have the only copy of later writes.',
+  noMajority: 'No command can determine which replica is right. Find that out, and replace the others.',
   unconfirmed: 'A second check did not confirm this difference. Compare the rows again before you replace a replica.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',
   firstKey: 'The first key that differs is {key}, at timestamp {timestamp} in the column family {family}.',

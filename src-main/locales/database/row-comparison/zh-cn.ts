@@ -12,6 +12,7 @@ export const zhCN: Texts<typeof en> = {
   effect: '它们应用了相同的日志，因此很可能是某个底层引擎丢失或改变了写入。读取的结果取决于哪个 Store 是 leader。',
   others: '至少还有 {count} 个 Region 也不一致。',
   repair: '要修复此 Region，请先移除该副本：“{remove}”。再添加一个新副本：“{add}”。',
+  afterRestore: '如果有节点曾从备份恢复，请先复制各 Store 的文件夹：不一致的那个副本可能是后续写入仅存的一份。',
   noMajority: '没有命令能判断哪个副本是正确的。请自行查明，并替换其余副本。',
   unconfirmed: '第二次检查未能确认此差异。请先再次对比各行，再决定是否替换副本。',
   lasts: '此错误会一直显示，直到完成修复，或再次对比时各行已经一致。',
