@@ -46,7 +46,7 @@ export interface ReplicaStats {
    * removed, even if it has expired.
    */
   readonly keyCount: number
-  /** The first key, or undefined if the replica has none. */
+  /** The first key, or undefined if the replica has none. A message has only the first 256 bytes of both keys. */
   readonly minKey?: Uint8Array | undefined
   /** The last key. Undefined if there is none, or if the last 64 keys of a large region are deleted. */
   readonly maxKey?: Uint8Array | undefined
@@ -160,13 +160,16 @@ export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
   if (stats === undefined) return message
   message.rowCount = floorToBigInt(stats.keyCount)
   message.regionSize = floorToBigInt(stats.sizeBytes)
-  message.minKey = stats.minKey ?? noBytes
-  message.maxKey = stats.maxKey ?? noBytes
+  message.minKey = stats.minKey?.subarray(0, MAX_REPORTED_KEY_BYTES) ?? noBytes
+  message.maxKey = stats.maxKey?.subarray(0, MAX_REPORTED_KEY_BYTES) ?? noBytes
   message.lastUpdateMetricsLogIndex = BigInt(stats.appliedIndex)
   message.lastUpdateMetricsVersion = BigInt(stats.epochVersion)
   message.lastUpdateMetricsTimestamp = floorToBigInt(stats.collectedAtMs)
   return message
 }
+
+/** One message has the reports of thousands of replicas, so whole keys could make it too large to send. */
+const MAX_REPORTED_KEY_BYTES = 256
 
 /** Rounds a number down to a bigint, because estimates and times may have fractions. */
 const floorToBigInt = (value: number): bigint => BigInt(Math.floor(value))

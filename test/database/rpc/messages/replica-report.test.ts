@@ -58,3 +58,10 @@ test.each([Infinity, NaN, 2 ** 63])('reports a replica without its stats if one 
 test('accepts the report of a replica whose size is too large for a number', () => {
   expect(replicaReportOf({ ...measured, regionSize: 2n ** 63n - 1n })).toMatchObject({ regionId: 7, stats: undefined })
 })
+
+test('stays small if the replica has long keys', () => {
+  const report = replicaReportOf(measured)
+  const key = new Uint8Array(57_000)
+  const message = replicaReportMessage({ ...report, stats: { ...report.stats!, minKey: key, maxKey: key } })
+  expect(toBinary(RegionMetricsSchema, message).length).toBeLessThan(2_000)
+})
