@@ -99,7 +99,7 @@ const faultActions: Readonly<Record<NodeFaultKind, readonly ManualAction[]>> = {
   'node-cut-off': ['repair-network'],
   'node-disk-slow': ['repair-disk'],
   'node-refuses-version': [],
-  'node-errors': ['wait'],
+  'node-errors': [],
   'node-internal-error': [],
   'node-refuses-cluster': [],
   'node-diverged': [],
