@@ -1,9 +1,9 @@
 // Commands and the window write every file that the user names through this module. A regular file is replaced
 // atomically. Nothing else is replaced or truncated: links are followed, and pipes, devices and open files get the bytes.
 
-import { constants, write } from 'node:fs'
+import { constants, fstatSync, write } from 'node:fs'
 import { access, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { systemErrorName } from '#base/env/real/disk-io-error'
@@ -27,13 +27,16 @@ export interface FileWriter {
 /** Only the owner may read a saved file, because rows, values and traces may be confidential. */
 const PRIVATE_MODE = 0o600
 const MAX_POLL_MS = 50
+/** Most file systems allow names of 255 bytes, which must include the ending of a partial file. */
+const MAX_STEM_BYTES = 240
 
 /**
  * Opens a path for writing. The name of a regular file ends with `.partial` until it is complete.
  * @param signal ends the wait for the reader of a pipe
- * @throws SandboxError DISK_NOT_FOUND for a missing folder, DISK_FULL, DISK_IO, CANCELLED
+ * @throws SandboxError INVALID_ARGUMENT for an empty path, DISK_NOT_FOUND for a missing folder, DISK_FULL, DISK_IO, CANCELLED
  */
 export async function openWriter(path: string, signal?: AbortSignal): Promise<FileWriter> {
+  if (path === '') throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.emptyPath'))
   const action = text('commandErrors.writeFile', { path })
   const writer = await withReadableError(action, openTarget(path, signal))
   return {
@@ -72,7 +75,7 @@ async function openTarget(path: string, signal: AbortSignal | undefined): Promis
       ? await openStream(target.path, signal)
       : { fd: target.descriptor, close: () => Promise.resolve() }
   return {
-    isStandardOutput: stream.fd === 1,
+    isStandardOutput: leadsToStandardOutput(stream.fd),
     async write(bytes) {
       for (let offset = 0; offset < bytes.length;) {
         const rest = bytes.subarray(offset)
@@ -82,6 +85,14 @@ async function openTarget(path: string, signal: AbortSignal | undefined): Promis
     finish: () => stream.close(),
     abandon: () => stream.close().then(() => undefined),
   }
+}
+
+/** Another descriptor can have the same pipe or file open, as after `3>&1`. */
+function leadsToStandardOutput(descriptor: number): boolean {
+  if (descriptor === 1 || process.platform === 'win32') return descriptor === 1
+  const file = fstatSync(descriptor, { bigint: true })
+  const output = fstatSync(1, { bigint: true })
+  return !file.isCharacterDevice() && file.dev === output.dev && file.ino === output.ino
 }
 
 async function openStream(path: string, signal: AbortSignal | undefined): Promise<FileHandle> {
@@ -134,8 +145,10 @@ async function openReplacement(path: string): Promise<FileWriter> {
 
 /** Creates a file under a free name. An existing one may be a link, be readable by others, or have another writer. */
 async function createPartialFile(path: string): Promise<{ file: FileHandle; partialPath: string }> {
+  let stem = path
+  while (Buffer.byteLength(basename(stem)) > MAX_STEM_BYTES) stem = stem.replace(/.$/su, '')
   for (let attempt = 1; ; attempt += 1) {
-    const partialPath = attempt === 1 ? `${path}.partial` : `${path}.${attempt}.partial`
+    const partialPath = attempt === 1 ? `${stem}.partial` : `${stem}.${attempt}.partial`
     try {
       return { file: await open(partialPath, 'wx', PRIVATE_MODE), partialPath }
     } catch (thrown) {

@@ -176,3 +176,16 @@ it('refuses the descriptor of a pipe that the program itself reads', needsLinux(
   for (const end of ends) onTestFinished(() => end.close())
   for (const { fd } of ends) await expect(save(`/dev/fd/${fd}`, 'lost')).rejects.toThrow('not passed to this program')
 })
+
+it('refuses an empty path before anything is written', async () => {
+  await expect(openWriter('')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+})
+
+it.for(['n'.repeat(255), '行'.repeat(85)])(
+  'saves a file with the longest possible name (%#)',
+  needsUnix('long paths'),
+  async (name) => {
+    await save(join(folder, name), 'rows')
+    expect(await readdir(folder)).toEqual([name])
+  },
+)

@@ -138,6 +138,7 @@ export const en = {
   formatWithJsonAdvice: 'Omit one of them, or add --output FILE.',
   readInterrupted: 'Reading the file was interrupted.',
   downloadFailed: 'Cannot write a temporary copy of the file to {folder}. Make room there, and save the file again.',
+  emptyPath: 'The path of the file to write is empty. Name a file.',
   notAnOutput:
     'Cannot write {path}: it was not passed to this program as an output. Name a file, or use standard output.',
   fileFailed: 'Cannot {action}: {reason}.',

@@ -137,6 +137,7 @@ export const zhCN: Texts<typeof en> = {
   formatWithJsonAdvice: '请省略其中一个，或加上 --output FILE。',
   readInterrupted: '读取文件已中断。',
   downloadFailed: '无法将文件的临时副本写入 {folder}。请在那里腾出空间，然后重新保存。',
+  emptyPath: '要写入的文件路径为空。请指定一个文件。',
   notAnOutput: '无法写入 {path}：它没有作为输出传给本程序。请指定一个文件，或使用标准输出。',
   fileFailed: '无法{action}：{reason}。',
   importInterrupted: '导入已中断。',
