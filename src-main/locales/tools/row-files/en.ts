@@ -39,7 +39,7 @@ export const en = {
   shortRows:
     'The row in line {line} has fewer fields than there are columns. If it is written, its last columns become NULL. | {count} rows have fewer fields than there are columns, the first in line {line}. If they are written, their last columns become NULL.',
   shortRowRefused:
-    'This row lacks its last fields, so it does not replace the row with the same key. Check whether the file is cut off.',
+    'This row lacks its last fields or its line break, so it does not replace the row with the same key. Check whether the file is cut off.',
   noLineBreak:
     'Warning: the last line, line {line}, does not end with a line break. If the file was cut off, its last value may be incomplete.',
   noQuotes: 'Quotes are read as ordinary characters, so they stay in the values.',

@@ -33,7 +33,7 @@ export const zhCN: Texts<typeof en> = {
   skippedLines: '前 {count} 行被视为标题或注释，不会导入。',
   comments: '有 {count} 行以 # 开头，被视为注释，不会导入，最早的是第 {line} 行。',
   shortRows: '有 {count} 行的字段数少于列数，最早的是第 {line} 行。如果写入，末尾缺少的列将为 NULL。',
-  shortRowRefused: '此行缺少末尾的字段，因此不会替换键相同的行。请检查文件是否被截断。',
+  shortRowRefused: '此行缺少末尾的字段或换行符，因此不会替换键相同的行。请检查文件是否被截断。',
   noLineBreak: '警告：最后一行（第 {line} 行）末尾没有换行符。如果文件被截断，最后一个值可能不完整。',
   noQuotes: '引号按普通字符读取，因此会保留在值中。',
   lines: {

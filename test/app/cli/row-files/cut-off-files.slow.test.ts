@@ -61,6 +61,17 @@ describe('a file that is cut off in its last row', () => {
   })
 
   it.each([
+    [COLUMNS, 'a,b,id'],
+    ['--vector 1', 'vector,b,id'],
+  ])('replaces no other row if it ends in a key (%s)', async (definition, header) => {
+    const { replace, exported } = await withTable(definition)
+    await replace(`${header}\n[1],stored,2\n`)
+    expect(await replace(`${header}\n[1],of row 234,2`)).toMatchObject({ status: 1 })
+    expect(await exported()).toContain('stored')
+    expect(await replace(`${header}\n[1],quoted,"2"`)).toMatchObject({ status: 0 })
+  })
+
+  it.each([
     [COLUMNS, 'id,a,b\n1,x,Ber'],
     ['--vector 2', '1,2\n3,4.'],
     ['--vector 1', '{"id":1,"vector":[1]}\n{"id":2,"vector":[2]}'],

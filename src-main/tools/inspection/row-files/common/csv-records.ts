@@ -146,10 +146,19 @@ export const fieldsWithNulls = ({ fields, quotedPositions }: CsvRecord, { nullWo
         field !== null && nullWords.includes(field) && !quotedPositions.includes(at) ? null : field,
       )
 
-/** Returns whether a record lacks its last fields. A NULL at the very end of a file may be a field that was cut off. */
-export const isShortRecord = (record: CsvRecord, expected: number, dialect: Dialect): boolean =>
-  record.error === undefined &&
-  (record.fields.length < expected || (record.mayBeCutOff === true && fieldsWithNulls(record, dialect).at(-1) === null))
+/**
+ * Returns whether a record may lack its end. A NULL at the very end of a file may be a field that was cut off, and a key there
+ * may have become that of another row.
+ * @param endsWithKey whether the last expected field belongs to the row's key
+ */
+export function isShortRecord(record: CsvRecord, expected: number, dialect: Dialect, endsWithKey: boolean): boolean {
+  if (record.error !== undefined) return false
+  if (record.fields.length < expected) return true
+  if (record.mayBeCutOff !== true) return false
+  return (
+    fieldsWithNulls(record, dialect).at(-1) === null || (endsWithKey && !record.quotedPositions.includes(expected - 1))
+  )
+}
 
 /** Returns the error INVALID_ARGUMENT if a record is unreadable or has more fields than there are columns. */
 export function recordError({ fields, error }: CsvRecord, expected: number): SandboxError | undefined {

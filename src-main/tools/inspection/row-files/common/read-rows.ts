@@ -152,7 +152,11 @@ function rowOfRecord(
     cells[columnIndex] =
       (isList ? listOfJson(field, rows.columns[columnIndex]?.name ?? '', type.kind) : undefined) ?? field
   }
-  return isShortRecord(record, columnIndexes.length, dialect) ? { line, cells, isShort: true } : { line, cells }
+  // A row that consists of its key has no values to lose.
+  const endsWithKey = rows.valueColumns.length > 0 && rows.keyColumns.includes(columnIndexes.at(-1) ?? -1)
+  return isShortRecord(record, columnIndexes.length, dialect, endsWithKey)
+    ? { line, cells, isShort: true }
+    : { line, cells }
 }
 
 async function* jsonRows(

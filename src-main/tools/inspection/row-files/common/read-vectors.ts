@@ -117,14 +117,14 @@ async function* csvVectors(
   const layout = dialect.hasHeader ? await inferCsvLayout(file.peek(), dialect, index) : undefined
   if (layout !== undefined) for (const note of describeLayout(layout)) onNote(note)
   const noteInEnglish = (note: Text) => onNote(english(note))
+  const fieldCount = layout?.headerRecord.fields.length ?? 0
   const shortRows = new LineTally('shortRows')
   for await (const record of csvRecords(file.read(), dialect, noteInEnglish)) {
     if (isEmptyRecord(record) || record.line === layout?.headerRecord.line) continue
-    if (record.error === undefined && record.fields.length < (layout?.headerRecord.fields.length ?? 0))
-      shortRows.add(record.line)
+    if (record.error === undefined && record.fields.length < fieldCount) shortRows.add(record.line)
     yield {
       line: record.line,
-      isShort: isShortRecord(record, layout?.headerRecord.fields.length ?? 0, dialect),
+      isShort: isShortRecord(record, fieldCount, dialect, layout?.header.id === fieldCount - 1),
       parse: (id, lossReporter) =>
         vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id, lossReporter),
     }
