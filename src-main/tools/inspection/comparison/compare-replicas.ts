@@ -12,7 +12,7 @@ import { isIncomplete, lacksKeys, ownTableIdOf } from '../regions/region-map'
 import { isRemovedState, type ReplicaInfo } from '../regions/replica-info'
 import type { Catalogue } from '../tables/catalogue'
 import { tableOfRegion } from '../transactions/locks'
-import type { DifferenceKind, RegionDifference } from './common/region-differences'
+import { showsUnrecordedChange, type DifferenceKind, type RegionDifference } from './common/region-differences'
 
 /** The lag in log entries from which a replica counts as an error, as in DingoDB's QueryRegionPeers. */
 const MIN_ERROR_LAG = 10_000
@@ -143,8 +143,7 @@ export function collapseToCauses(
   for (const [regionId, { length }] of groupBy(ofKind('missing-replica'), (difference) => difference.regionId ?? 0)) {
     const entry = regions.get(regionId)?.entry
     if (length !== entry?.peers.length || idsWithExtraReplicas.has(regionId)) continue
-    // After a merge, its rows are in its neighbour.
-    if (entry.state === 'REGION_MERGING') continue
+    if (entry.state === 'REGION_MERGING' && showsUnrecordedChange(differences, storeIdsOf(entry))) continue
     lost.set(regionId, createDifference('region-on-no-store', entry, names, { coordinators: formatPeers(entry) }))
   }
   const tablesWithHoles = new Set(ofKind('hole').map(({ tableName }) => tableName))

@@ -7,14 +7,22 @@ import { runDoctor } from '#tools/inspection/doctor/examine'
 const COORDINATOR = 22_001
 const STORES = [20_001, 20_002, 20_003]
 
-/** Lets the stores remove a region, while the coordinator cannot record that. */
-async function removeUnnoticed(change: 'drop' | 'merge') {
+/** The disks of the stores are slow, so that a test can act in the middle of a change. */
+async function withTwoRegions() {
   const cluster = await TestCluster.start()
   const { client, simulated } = cluster
   const regionId = await cluster.createRegion()
   await cluster.run(client.regions.split(keyOf('m'), { wait: true }))
   await cluster.run(client.clock.sleep(20_000))
   const otherId = (await cluster.run(client.regions.list())).find(({ entry }) => entry.id !== regionId)?.entry.id ?? 0
+  const slowDisks = STORES.map((id) => simulated.machine(id).disk.faults.add({ fault: { kind: 'delay', delayMs: 50 } }))
+  return { cluster, regionId, otherId, slowDisks }
+}
+
+/** Lets the stores remove a region, while the coordinator cannot record that. */
+async function removeUnnoticed(change: 'drop' | 'merge') {
+  const { cluster, regionId, otherId, slowDisks } = await withTwoRegions()
+  const { client, simulated } = cluster
   const countReplicas = async () => {
     const asked = STORES.map((storeId) => client.inspection.node(`127.0.0.1:${storeId}`).regionInfo([regionId]))
     const replicas = (await Promise.allSettled(asked)).flatMap((each) =>
@@ -23,7 +31,6 @@ async function removeUnnoticed(change: 'drop' | 'merge') {
     return replicas.filter(({ state }) => state === StoreRegionState.NORMAL || state === StoreRegionState.MERGING)
       .length
   }
-  const slowDisks = STORES.map((id) => simulated.machine(id).disk.faults.add({ fault: { kind: 'delay', delayMs: 50 } }))
   await cluster.run(change === 'drop' ? client.regions.drop(regionId) : client.regions.merge(regionId, otherId))
   await cluster.until(async () => (await countReplicas()) < STORES.length)
   simulated.machine(COORDINATOR).disk.faults.add({ fault: { kind: 'hang' } })
@@ -41,4 +48,18 @@ it.each(['drop', 'merge'] as const)('takes no %s for a loss while the coordinato
     expect(findings.map(({ problem }) => problem)).not.toContain('region-on-no-store')
     expect(findings.flatMap(({ steps }) => steps.map(({ action }) => action))).toEqual(['repair-disk'])
   }
+})
+
+it('still reports the loss of a region that was being merged', async () => {
+  const { cluster, regionId, otherId } = await withTwoRegions()
+  const { client, simulated, host } = cluster
+  await cluster.run(client.regions.merge(regionId, otherId))
+  await cluster.until(async () => (await client.regions.get(regionId)).entry.state === 'REGION_MERGING')
+  await cluster.run(Promise.all(STORES.map((storeId) => simulated.loseDisk(storeId))))
+  await cluster.run(Promise.all(STORES.map((storeId) => host.startNode(storeId))))
+  await cluster.run(client.clock.sleep(20_000))
+  expect((await cluster.run(client.regions.get(regionId))).entry.state).toBe('REGION_MERGING')
+  const findings = await cluster.run(runDoctor(client, client.clock))
+  const loss = findings.find(({ problem }) => problem === 'region-on-no-store')
+  expect(loss).toMatchObject({ regionIds: [regionId, otherId], steps: [{ action: 'restore-backup' }] })
 })

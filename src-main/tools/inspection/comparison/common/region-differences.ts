@@ -121,3 +121,10 @@ export function withNamedStores(difference: RegionDifference, nodeNames: NodeNam
   const named = (side: string) => side.replace(/\b\d+\b/g, (id) => nodeNames.short(Number(id)))
   return { ...difference, coordinators: named(coordinators), store: kind === 'other-leader' ? named(store) : store }
 }
+
+/**
+ * Returns whether one of these stores has a replica with another epoch than the coordinators. A store that has finished a merge
+ * which they have not recorded has one, and a wiped store has none.
+ */
+export const showsUnrecordedChange = (differences: readonly RegionDifference[], storeIds: readonly number[]): boolean =>
+  differences.some(({ kind, storeId = 0 }) => kind === 'other-epoch' && storeIds.includes(storeId))

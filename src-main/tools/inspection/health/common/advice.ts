@@ -14,7 +14,7 @@ import type { NodeNames } from '#database/model/node-names'
 import type { Text } from '#locales/text'
 import type { ProblemKind } from '#locales/tools/problems'
 import { text } from '#locales/tools/text'
-import type { RegionDifference } from '#tools/inspection/comparison/common/region-differences'
+import { showsUnrecordedChange, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import { storesWithFault } from './verdict'
 import type { Voter, VoterState } from './voters'
 
@@ -143,6 +143,15 @@ function brokenStoreFirst(storeIds: readonly number[], { conditions }: AdviceCon
   return store === undefined ? undefined : say(text('repairs.storeFirst', { store: String(store) }))
 }
 
+/** A quick check has no differences, but knows if a coordinator cannot write to its disk. */
+const mayMapBeStale = (storeIds: readonly number[], { differences, conditions }: AdviceContext): boolean =>
+  showsUnrecordedChange(differences, storeIds) ||
+  conditions.some(
+    (each) =>
+      (each.kind === 'node-disk-hangs' || each.kind === 'node-disk-slow') &&
+      each.nodes.some(({ storeId }) => storeId === undefined),
+  )
+
 /** Returns the advice for stores that may lack a replica without a loss: they could not create it yet, or have merged it. */
 function explainAbsence(storeIds: readonly number[], place: ProblemPlace, context: AdviceContext): Advice | undefined {
   const cutOffId = storesWithFault(context.conditions, 'node-cut-off').find((id) => storeIds.includes(id))
@@ -150,7 +159,8 @@ function explainAbsence(storeIds: readonly number[], place: ProblemPlace, contex
   const state = storeIds.length > 0 ? regionOf(place, context)?.state : undefined
   const brokenAdvice = brokenStoreFirst(storeIds, context)
   if (brokenAdvice !== undefined) return brokenAdvice
-  if (state === 'REGION_MERGING') return say(text('repairs.merging', { region: String(place.regionId) }))
+  if (state === 'REGION_MERGING' && mayMapBeStale(storeIds, context))
+    return say(text('repairs.merging', { region: String(place.regionId) }))
   const sentence = text('repairs.notCreated', { stores: storeList(storeIds, context) })
   return state === 'REGION_NEW' ? say(sentence, stepsFor('repair-network', storeIds)) : undefined
 }
