@@ -165,6 +165,12 @@ describe('the comparison of replicas after a read from DingoDB', () => {
     await run('table create T')
     await run('put a 1 --table T')
     const { leaderStoreId, range } = cluster.region(70_002)
+    const { answers } = cluster.store(leaderStoreId === 20_001 ? 20_002 : 20_001)
+    answers['Debug'] = () => Promise.reject(dingoError(Errno.EINTERNAL, 'Out of order.'))
+    expect(await run('snapshot save unchecked --keys 10')).toMatchObject({ status: 6 })
+    expect(await run('get a --table T --saved unchecked')).toMatchObject({ status: 0 })
+    expect(await run(`${COUNT} --saved unchecked`)).toMatchObject({ status: 1 })
+    delete answers['Debug']
     cluster.store(leaderStoreId).damagedKey = range.start
     expect((await run('snapshot save s --keys 10')).stderr).toContain('lacks rows')
     expect(line.files.get('s')).toBeUndefined()

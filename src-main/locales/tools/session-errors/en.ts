@@ -91,7 +91,7 @@ export const en = {
   answers: 'answers to {method}',
   neverSaved: 'They are never saved.',
   onlyFirstSaved: 'Only the first ones were saved.',
-  storeWasSilent: 'Their store did not answer when the cluster was saved.',
+  storeWasSilent: 'Their store did not answer when the cluster was saved, or the replicas could not be compared.',
   notAskedFor: 'Rows are only saved if you ask for them, and accounts never.',
   savedOrHidden: 'Keys cannot be saved and hidden at the same time. Choose one.',
   otherOpened: 'Another cluster was opened meanwhile.',

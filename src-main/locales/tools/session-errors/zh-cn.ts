@@ -89,7 +89,7 @@ export const zhCN: Texts<typeof en> = {
   answers: '对 {method} 的应答',
   neverSaved: '它们从不保存。',
   onlyFirstSaved: '只保存了开头的部分。',
-  storeWasSilent: '保存集群时，它们所在的 Store 没有应答。',
+  storeWasSilent: '保存集群时，它们所在的 Store 没有应答，或无法比较各副本。',
   notAskedFor: '只有在你选择时才保存行，帐户则从不保存。',
   savedOrHidden: '不能同时保存和隐藏 key。请选择其一。',
   otherOpened: '期间打开了另一个集群。',

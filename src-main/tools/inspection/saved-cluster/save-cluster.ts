@@ -139,7 +139,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   for (const { pairs } of ranges) budget.take(pairs.length)
   const unreadRanges = catalogueRanges === undefined ? [SCHEMA_VERSIONS_RANGE, DEFINITIONS_RANGE].map(unreadRange) : []
   const unreadRegionIds: number[] = []
-  const wholeRanges: KeyRange[] = []
+  const wholeSamples: Sample[] = []
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader(() => sourceClient, clock).maps()
     const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && maySample(entry, names))
@@ -152,18 +152,24 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
       const sample = isSilent
         ? undefined
         : await readSample(sourceClient, snapshot, names, range, keysPerRegion, clock).catch(() => undefined)
-      budget.take(sample?.pairs.length ?? 0)
+      budget.take(sample?.saved.pairs.length ?? 0)
       if (sample === undefined) {
         unreadRanges.push(unreadRange(range))
         unreadRegionIds.push(id)
       } else {
-        ranges.push(sample)
-        if (compareBytes(sample.endKey, range.end) === 0) wholeRanges.push(range)
+        ranges.push(sample.saved)
+        if (compareBytes(sample.saved.endKey, range.end) === 0) wholeSamples.push(sample)
       }
     })
     await snapshot.verify({ signal })
   }
+  const wholeRanges = wholeSamples.map(({ saved }) => ({ start: saved.startKey, end: saved.endKey }))
   const check = await checkRead(sourceClient, wholeRanges, options)
+  // Without the comparison, the file must not claim that no rows follow those that were read.
+  for (const { saved, afterLastKey } of check?.outcome === 'incomplete' ? wholeSamples : []) {
+    unreadRanges.push(unreadRange({ start: afterLastKey, end: saved.endKey }))
+    saved.endKey = afterLastKey
+  }
   const bytes = encodeSavedCluster(
     create(SavedClusterSchema, {
       savedAtMs: BigInt(Math.floor(savedAtMs)),
@@ -303,6 +309,12 @@ function maySample({ range, tableId }: Region, catalogue: Catalogue): boolean {
   return table === undefined ? !isTransactionalKey(range.start) : !ACCOUNTS_SCHEMA.test(table.schema)
 }
 
+interface Sample {
+  readonly saved: SavedRange
+  /** The key after the last pair, or the start of the range if there is none. */
+  readonly afterLastKey: Uint8Array
+}
+
 /** Reads the first `limit` pairs of a range. If it has more, the saved range ends after the last pair read. */
 async function readSample(
   sourceClient: ClusterClient,
@@ -311,8 +323,9 @@ async function readSample(
   range: KeyRange,
   limit: number,
   clock: Clock,
-): Promise<SavedRange> {
+): Promise<Sample> {
   const pairs: KeyValue[] = []
+  let afterLastKey = range.start
   let bytes = 0
   for await (const pair of scanPairs(sourceClient, catalogue, range, {
     snapshot,
@@ -322,12 +335,13 @@ async function readSample(
     budget: new Budget('rows'),
   })) {
     if (pairs.length === limit || bytes > MAX_SAMPLE_BYTES) {
-      return packRange({ start: range.start, end: keyAfter(pairs.at(-1)?.key ?? range.start) }, pairs, clock)
+      return { saved: await packRange({ start: range.start, end: afterLastKey }, pairs, clock), afterLastKey }
     }
     pairs.push(pair)
+    afterLastKey = keyAfter(pair.key)
     bytes += pair.key.length + pair.value.length
   }
-  return packRange(range, pairs, clock)
+  return { saved: await packRange(range, pairs, clock), afterLastKey }
 }
 
 async function packRange({ start, end }: KeyRange, pairs: readonly KeyValue[], clock: Clock): Promise<SavedRange> {
