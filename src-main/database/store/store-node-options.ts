@@ -48,8 +48,8 @@ export interface StoreSettings {
   readonly gcIntervalMs?: number
   /** The time between two rounds of consistency checks of the changed regions. Default 0, which means never. */
   readonly consistencyCheckMs?: number
-  /** Whether each replica is compared with its group once after the start. Default false. */
-  readonly checksRowsAtStart?: boolean
+  /** Whether a restored folder can go unnoticed. Each replica is then compared with its group after the start. Default false. */
+  readonly mayMissRestores?: boolean
 }
 
 export interface StoreNodeOptions extends StoreIdentity {

@@ -141,6 +141,7 @@ export class StoreNode {
       requests: this.#requests,
       scans: this.#scans,
       elections: this.#elections,
+      differences: this.consistency.differences,
       forget,
       isLost,
       sendDueReport,
@@ -274,7 +275,7 @@ export class StoreNode {
     this.#regionStats.start()
     this.garbage.start(this.options.settings?.gcIntervalMs)
     this.#periodicChecks.start(this.options.settings?.consistencyCheckMs)
-    if (this.options.settings?.checksRowsAtStart === true) this.#periodicChecks.checkAllOnce()
+    if (this.options.settings?.mayMissRestores === true) this.#periodicChecks.checkAllOnce()
     this.#reclaimUnusedSpace()
   }
 

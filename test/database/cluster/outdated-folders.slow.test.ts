@@ -48,22 +48,23 @@ class Cluster extends TestCluster {
   }
 
   /** Starts nodes on their folders without the workspace, as `dingo-sandbox node` does. */
-  async startByHand(...nodeIds: readonly number[]): Promise<void> {
+  async startByHand(...nodeIds: readonly number[]) {
     const { directory, clusterId } = this.host
     const record = await this.run(readClusterRecord(this.env.disk, directory))
     assert(record !== undefined)
     const ignore = () => undefined
     const listener = { onFailure: ignore, onWarning: ignore, onShutdown: ignore, onReport: ignore }
-    const starts = nodeConfigs({ directory, record, addedEngines: [], ids: { clusterId } })
+    const nodes = nodeConfigs({ directory, record, addedEngines: [], ids: { clusterId } })
       .filter(({ nodeId }) => nodeIds.includes(nodeId))
       .map((config) =>
         simulatedNodeFactory(this.simulated)(config, [], {
           ...listener,
           onStoreRequest: async () => undefined,
-        }).start(),
+        }),
       )
-    await this.run(Promise.all(starts))
+    await this.run(Promise.all(nodes.map((node) => node.start())))
     await this.pass(20_000)
+    return nodes
   }
 
   pass(ms: number): Promise<void> {
@@ -260,22 +261,39 @@ describe('a restore that the workspace cannot notice', () => {
     expect(await positions()).toEqual(before)
   })
 
-  it('is found by the rows if both histories have the same indexes and terms', async () => {
-    const cluster = await Cluster.withRow()
-    const restore = await cluster.changeAfterBackup(S3)
-    await restore(S2)
-    await cluster.run(cluster.simulated.hideRestore(S2))
-    await cluster.startExcept(S1)
-    for (let count = 0; count < 20; count += 1) await cluster.put('alan', String(count))
-    for (const nodeId of [S2, S3, ...COORDINATORS]) await cluster.run(cluster.host.killNode(nodeId))
-    const byHand = new Cluster(cluster.simulated)
-    await byHand.startByHand(...COORDINATORS, S2, S3)
-    expect((await byHand.doctor()).problems).not.toContain('rows-differ')
-    await byHand.startByHand(S1)
-    const { problems, text } = await byHand.doctor()
-    expect(problems).toEqual(['rows-differ'])
-    expect(text).toContain('may have the only copy of later writes')
-  })
+  it.each([false, true])(
+    'is found by the rows if both histories have the same terms (removal: %s)',
+    async (removes) => {
+      const cluster = await Cluster.withRow()
+      const restore = await cluster.changeAfterBackup(S3)
+      await restore(S2)
+      await cluster.run(cluster.simulated.hideRestore(S2))
+      await cluster.startExcept(S1)
+      for (let count = 0; count < 20; count += 1) await cluster.put('alan', String(count))
+      for (const nodeId of [S2, S3, ...COORDINATORS]) await cluster.run(cluster.host.killNode(nodeId))
+      const byHand = new Cluster(cluster.simulated)
+      await byHand.startByHand(...COORDINATORS, S2, S3)
+      expect((await byHand.doctor()).problems).not.toContain('rows-differ')
+      const [newest] = await byHand.startByHand(S1)
+      const { problems, text } = await byHand.doctor()
+      expect(problems).toEqual(['rows-differ'])
+      expect(text).toContain('may have the only copy of later writes')
+      expect(text).not.toContain('remove-replica')
+      const { regions, inspection } = byHand.client
+      if (removes) await byHand.run(regions.setStores(cluster.regionId, [S2, S3]))
+      await byHand.pass(120_000)
+      expect(await byHand.run(inspection.node(`127.0.0.1:${S1}`).regionInfo([]))).toHaveLength(1)
+      expect((await byHand.doctor()).problems).toContain('rows-differ')
+
+      // The advice gives up that replica.
+      await newest?.kill()
+      cluster.simulated.machine(S1).replaceDisk()
+      await byHand.startByHand(S1)
+      await byHand.pass(60_000)
+      await byHand.run(regions.checkConsistency(keyOf('ada')))
+      expect((await byHand.doctor()).problems).toEqual([])
+    },
+  )
 
   it('is not suspected because of a longer log that was never committed', async () => {
     const cluster = await Cluster.withRow()

@@ -21,6 +21,8 @@ export interface DifferingRow {
   readonly replicas: readonly DifferingReplica[]
   /** Set if a second check did not find that the same replicas differ. */
   readonly isUnconfirmed?: true
+  /** Set if a restore that nothing has noticed can be the cause, so that the majority may lack writes. */
+  readonly mayBeRestore?: true
 }
 
 /** The version that one replica has stored at a key that differs. */
@@ -42,19 +44,25 @@ export interface RowsDifferCondition {
 
 /** Describes the condition without quoting keys or values, and says what to do about its first region. */
 export function describeDifferingRows({ differences: [first, ...others] }: Pick<RowsDifferCondition, 'differences'>) {
-  const [suspect, ...otherSuspects] = first.replicas.filter(({ isSuspect }) => isSuspect)
-  const isClear = suspect !== undefined && otherSuspects.length === 0 && first.isUnconfirmed !== true
-  const repair = isClear ? replicaReplacement(first.regionId, suspect.storeId, ownNodeNames) : undefined
-  const repairAdvice = repair ? text('rowComparison.repair', repair.commands) : text('rowComparison.noMajority')
   return {
     title: text('rowComparison.title', { region: String(first.regionId) }),
     effect: [
-      text('rowComparison.effect'),
+      text(first.mayBeRestore ? 'rowComparison.restoreEffect' : 'rowComparison.effect'),
       ...(others.length > 0 ? [text('rowComparison.others', { count: others.length })] : []),
     ],
-    advice: first.isUnconfirmed
-      ? [text('rowComparison.unconfirmed')]
-      : [text('rowComparison.afterRestore'), repairAdvice, text('rowComparison.lasts')],
+    ...repairOf(first),
+  }
+}
+
+function repairOf({ regionId, replicas, isUnconfirmed, mayBeRestore }: DifferingRow) {
+  if (isUnconfirmed) return { advice: [text('rowComparison.unconfirmed')], steps: [] }
+  if (mayBeRestore) return { advice: [text('rowComparison.afterRestore'), text('rowComparison.giveUp')], steps: [] }
+  const [suspect, ...otherSuspects] = replicas.filter(({ isSuspect }) => isSuspect)
+  const isClear = suspect !== undefined && otherSuspects.length === 0
+  const repair = isClear ? replicaReplacement(regionId, suspect.storeId, ownNodeNames) : undefined
+  const repairAdvice = repair ? text('rowComparison.repair', repair.commands) : text('rowComparison.noMajority')
+  return {
+    advice: [text('rowComparison.afterRestore'), repairAdvice, text('rowComparison.lasts')],
     steps: repair?.steps ?? [],
   }
 }

@@ -126,7 +126,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
       gcIntervalMs: gcIntervalMs(settings),
       consistencyCheckMs: settings.consistencyCheckMs || (config.checksRows === true ? OWN_ENGINE_CHECK_MS : 0),
       // Without a workspace, nothing notices a restored folder.
-      checksRowsAtStart: config.workspaceId === undefined,
+      mayMissRestores: config.workspaceId === undefined,
     },
     hostMetrics: () => hostMetrics(env, config.directory),
     diskHangs: () => parts.diskWatchdog.hangs,

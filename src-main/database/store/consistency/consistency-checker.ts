@@ -73,7 +73,7 @@ export class ConsistencyChecker {
 
   constructor(context: StoreContext) {
     this.#context = context
-    this.differences = new KnownDifferences(context.meta)
+    this.differences = new KnownDifferences(context.meta, context.storeId)
   }
 
   /** Takes the snapshot for a check. Call it from `EngineListener.checkReached`. */
@@ -102,7 +102,9 @@ export class ConsistencyChecker {
       difference === undefined ? first : await this.#compareReplicas(regionId, key, signal)
     if (difference !== undefined) {
       const isConfirmed = result.difference !== undefined && doSameReplicasDiffer(difference, result.difference)
-      result.difference = { ...(result.difference ?? difference), isUnconfirmed: !isConfirmed }
+      const hasOneEngine = new Set(difference.replicas.map(({ engine }) => engine)).size === 1
+      const mayBeRestore = isConfirmed && hasOneEngine && this.#context.settings?.mayMissRestores === true
+      result.difference = { ...(result.difference ?? difference), isUnconfirmed: !isConfirmed, mayBeRestore }
     }
     this.#resultEmitter.fire(result)
     this.#announcedResults.set(regionId, result)

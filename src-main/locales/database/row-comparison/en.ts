@@ -16,6 +16,11 @@ export const en = {
   repair: 'To repair the region, remove the replica with "{remove}", and then add a new one with "{add}".',
   afterRestore:
     'If any node was restored from a backup, copy the folders of the stores first: the replica that differs may have the only copy of later writes.',
+  restoreEffect:
+    'A node was restored from an older copy, or a raw engine has lost or changed a write. What a read returns depends on which store leads.',
+  giveUp:
+    'No command can join two histories. To save both, make each store the leader with "region transfer", and export the table. To give up the replica that differs, stop its store, move its folder away, start it, and run "region compare --rows".',
+  onlyCopy: 'This store keeps its replica of region {region}, because its rows differ from those of the others.',
   noMajority: 'No command can determine which replica is right. Find that out, and replace the others.',
   unconfirmed: 'A second check did not confirm this difference. Compare the rows again before you replace a replica.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',

@@ -59,6 +59,7 @@ export function differingRowOf(difference: RowDifference, names: TableNames): Di
     key: decodeStoredKey(key, names).text.replace(/ @ \d+$/, ''),
     timestamp: timestampText(key),
     ...(difference.isUnconfirmed && { isUnconfirmed: true }),
+    ...(difference.mayBeRestore && { mayBeRestore: true }),
     replicas: replicas.map(({ storeId, engine, version }, index) => ({
       storeId: Number(storeId),
       engine: engine.slice(0, MAX_NAME_LENGTH),
