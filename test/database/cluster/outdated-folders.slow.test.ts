@@ -188,6 +188,16 @@ describe('a restored coordinator', () => {
     await expect(cluster.run(cluster.host.start())).rejects.toThrow(/later writes are on node 22003.*outdated\.json/)
   })
 
+  it('gets the advice to repair the network if only a link keeps it from rejoining', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup()
+    await restore(C2)
+    await cluster.startExcept(C2)
+    await cluster.run(cluster.host.faults.disconnectLink(C1, C2))
+    await cluster.startExcept()
+    expect((await cluster.doctor()).text).toContain(`"repair-network","nodes":["127.0.0.1:${C2}"]`)
+  })
+
   it('elects no leader with a coordinator that is behind, which doctor explains', async () => {
     const cluster = await Cluster.withRow()
     const restore = await cluster.changeAfterBackup(C3)

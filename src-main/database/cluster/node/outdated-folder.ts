@@ -44,7 +44,7 @@ interface OutdatedRecord {
 
 /** The reason why a member waits, and the ids of the nodes concerned. */
 interface Obstacle {
-  readonly kind: 'asking' | 'silent' | 'minority'
+  readonly kind: 'asking' | 'rejoining' | 'silent' | 'minority'
   readonly nodes: string
 }
 
@@ -133,7 +133,7 @@ export class OutdatedFolder implements OutdatedMembers {
     const states = (await Promise.all(others.map((nodeId) => this.#ask(nodeId, regionId)))).flat()
     if (states.filter(({ hasForgotten }) => !hasForgotten).length >= quorumSize(voters.length)) {
       markCovered('a member from a restored folder rejoins its group')
-      this.#obstacles.delete(regionId)
+      this.#obstacles.set(regionId, { kind: 'rejoining', nodes: '' })
       return 'rejoin'
     }
     const silent = others.filter((nodeId) => !states.some((state) => state.nodeId === nodeId))

@@ -49,7 +49,7 @@ export const en = {
     effect:
       'Such a node has forgotten writes, so it does not vote. Requests fail where the other nodes are no majority. All files are kept.',
     advice:
-      'Start any nodes that are down. If all are running and this error stays, stop the cluster, and put the newest folders back; the nodes then warn once more of an older copy. If those are gone, delete the file outdated.json in the folders of just enough restored nodes for a majority. With three replicas, that is one node: two could outvote the newer one. The newer node then leads, and writes that it lacks are lost. Regions that were created after the backup still have no majority.',
+      'Start any nodes that are down, and check the network. If all nodes reach each other and this error stays, stop the cluster, and put the newest folders back; the nodes then warn once more of an older copy. If those are gone, delete the file outdated.json in the folders of just enough restored nodes for a majority. With three replicas, that is one node: two could outvote the newer one. The newer node then leads, and writes that it lacks are lost. Regions that were created after the backup still have no majority.',
   },
   'node-was-outdated': {
     title:

@@ -14,6 +14,7 @@ export const en = {
   outdated: {
     asking: 'It has not compared {groups} with the other nodes yet.',
     silent: 'For {groups}, it needs an answer from node {nodes}.',
+    rejoining: 'For {groups}, it must reach the other nodes, so that they elect a leader without it.',
     minority: 'For {groups}, later writes are on node {nodes}, but the nodes with current data are no majority.',
     kept: 'No node had newer data for {groups}. If there were writes after this copy was made, they are lost.',
   },

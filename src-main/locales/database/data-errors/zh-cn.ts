@@ -14,6 +14,7 @@ export const zhCN: Texts<typeof en> = {
   outdated: {
     asking: '它还没有与其他节点比较{groups}。',
     silent: '对于{groups}，它需要节点 {nodes} 的应答。',
+    rejoining: '对于 {groups}，它必须能访问其他节点，以便它们在没有它的情况下选出 leader。',
     minority: '对于{groups}，较新的写入在节点 {nodes} 上，但数据最新的节点不足多数。',
     kept: '没有节点保存着{groups}的更新数据，因此备份之后的写入（如有）已经丢失。',
   },

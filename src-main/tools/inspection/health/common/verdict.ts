@@ -307,8 +307,9 @@ function findCoordinatorProblems({ overview, connectionError }: Evidence): Found
 
 /** Finds the running coordinators that their leader does not reach, unless a fault of their own explains that. */
 function findCutOffCoordinators({ overview: { coordinators, conditions } }: Evidence): FoundProblem[] {
+  // While the others have a leader, a restored coordinator rejoins as soon as it reaches them.
   const faultyNodes = conditions.flatMap((each) =>
-    'nodes' in each && conditionSeverity[each.kind] === 'error' ? each.nodes : [],
+    'nodes' in each && conditionSeverity[each.kind] === 'error' && each.kind !== 'node-outdated' ? each.nodes : [],
   )
   const addresses = coordinators
     .flatMap(({ isCutOff, serverAddress }) => (isCutOff === true ? serverAddress : []))
