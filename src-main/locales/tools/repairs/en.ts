@@ -3,6 +3,7 @@ export const en = {
   stores: 'store {ids} | stores {ids}',
   start: 'Start or resume {stores}, or repair the network.',
   storeFirst: 'Repair store {store} first, as described above.',
+  coordinatorFirst: 'Repair the disk of the coordinator first, and then check again.',
   missingFirst: 'A store lacks its replica. Follow the advice for the missing replica first.',
   leaderFirst: 'No replica can be copied or changed while region {region} has no leader. See the advice for that.',
   notReached: 'The replica cannot catch up while its leader does not reach it. Check the network between their stores.',

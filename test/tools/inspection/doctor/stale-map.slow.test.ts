@@ -63,3 +63,18 @@ it('still reports the loss of a region that was being merged', async () => {
   const loss = findings.find(({ problem }) => problem === 'region-on-no-store')
   expect(loss).toMatchObject({ regionIds: [regionId, otherId], steps: [{ action: 'restore-backup' }] })
 })
+
+it('does not blame the network if a wiped store waits for a coordinator whose disk hangs', async () => {
+  const cluster = await TestCluster.start()
+  const { client, simulated, host } = cluster
+  await cluster.createRegion()
+  await cluster.put('ada', 'blue')
+  await cluster.run(simulated.loseDisk(20_003))
+  await cluster.run(client.clock.sleep(5_000))
+  simulated.machine(COORDINATOR).disk.faults.add({ fault: { kind: 'hang' } })
+  await cluster.run(host.startNode(20_003))
+  await cluster.run(client.clock.sleep(60_000))
+  const findings = await cluster.run(runDoctor(client, client.clock))
+  expect(findings.map(({ problem }) => problem)).toContain('missing-replica')
+  expect(findings.flatMap(({ steps }) => steps.map(({ action }) => action))).toEqual(['repair-disk'])
+})

@@ -143,9 +143,8 @@ function brokenStoreFirst(storeIds: readonly number[], { conditions }: AdviceCon
   return store === undefined ? undefined : say(text('repairs.storeFirst', { store: String(store) }))
 }
 
-/** A quick check has no differences, but knows if a coordinator cannot write to its disk. */
-const mayMapBeStale = (storeIds: readonly number[], { differences, conditions }: AdviceContext): boolean =>
-  showsUnrecordedChange(differences, storeIds) ||
+/** Without its disk, a leading coordinator can neither have replicas created nor record that they were removed. */
+const hasStalledCoordinator = ({ conditions }: AdviceContext): boolean =>
   conditions.some(
     (each) =>
       (each.kind === 'node-disk-hangs' || each.kind === 'node-disk-slow') &&
@@ -159,7 +158,8 @@ function explainAbsence(storeIds: readonly number[], place: ProblemPlace, contex
   const state = storeIds.length > 0 ? regionOf(place, context)?.state : undefined
   const brokenAdvice = brokenStoreFirst(storeIds, context)
   if (brokenAdvice !== undefined) return brokenAdvice
-  if (state === 'REGION_MERGING' && mayMapBeStale(storeIds, context))
+  if (storeIds.length > 0 && hasStalledCoordinator(context)) return say(text('repairs.coordinatorFirst'))
+  if (state === 'REGION_MERGING' && showsUnrecordedChange(context.differences, storeIds))
     return say(text('repairs.merging', { region: String(place.regionId) }))
   const sentence = text('repairs.notCreated', { stores: storeList(storeIds, context) })
   return state === 'REGION_NEW' ? say(sentence, stepsFor('repair-network', storeIds)) : undefined
