@@ -4,6 +4,8 @@ export const en = {
   start: 'Start or resume {stores}, or repair the network.',
   storeFirst: 'Repair store {store} first, as described above.',
   coordinatorFirst: 'Repair the disk of the coordinator first, and then check again.',
+  returned:
+    'Store {store} answers, but the coordinators still call it offline. It may just have returned, so check again. If this stays, check its network.',
   missingFirst: 'A store lacks its replica. Follow the advice for the missing replica first.',
   leaderFirst: 'No replica can be copied or changed while region {region} has no leader. See the advice for that.',
   notReached: 'The replica cannot catch up while its leader does not reach it. Check the network between their stores.',

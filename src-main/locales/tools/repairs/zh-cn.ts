@@ -6,6 +6,8 @@ export const zhCN: Texts<typeof en> = {
   start: '请启动或唤醒 {stores}，或恢复网络。',
   storeFirst: '请先按上述建议修复 Store {store}。',
   coordinatorFirst: '请先修复 Coordinator 的磁盘，然后再次检查。',
+  returned:
+    'Store {store} 有应答，但 Coordinator 仍认为它离线。它可能刚刚恢复，请再次检查。如果问题依旧，请检查它的网络。',
   missingFirst: '有 Store 缺少副本。请先按“缺少副本”的建议处理。',
   leaderFirst: 'Region {region} 没有 leader 时，无法复制或变更副本。请参见该问题的建议。',
   notReached: 'leader 联系不上该副本时，它无法追上。请检查两者所在 Store 之间的网络。',

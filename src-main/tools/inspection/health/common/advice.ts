@@ -56,6 +56,8 @@ interface AdvisedStore {
   readonly type?: string
   readonly raftAddress: string
   readonly answers: boolean
+  /** Whether the coordinators call the store OFFLINE, although it answers. */
+  readonly isUnheard?: boolean
   readonly isLeaving: boolean
   readonly regionCount: number
 }
@@ -170,7 +172,7 @@ const restoreRegion: Rule = (place, context) => {
   return explainAbsence(storeIds, place, context) ?? { steps: stepsFor('restore-backup', storeIds) }
 }
 
-/** Returns the advice for the stores of a place that are broken or down, if there are any. */
+/** Returns the advice for the stores of a place that are broken, are down or were down just now, if there are any. */
 function storesFirst(place: ProblemPlace, context: AdviceContext): Advice | undefined {
   const { storeIds = [] } = regionOf(place, context) ?? {}
   const brokenAdvice = brokenStoreFirst(storeIds, context)
@@ -182,7 +184,9 @@ function storesFirst(place: ProblemPlace, context: AdviceContext): Advice | unde
   if (leftId !== undefined) return reviveStore({ storeId: leftId }, context)
   if (silentIds.length > 0)
     return say(text('repairs.start', { stores: storeList(silentIds, context) }), stepsFor('start-node', silentIds))
-  return undefined
+  const cutOffIds = storesWithFault(context.conditions, 'node-cut-off')
+  const returnedId = storeIds.find((id) => storeOf(id, context)?.isUnheard === true && !cutOffIds.includes(id))
+  return returnedId === undefined ? undefined : say(text('repairs.returned', { store: String(returnedId) }))
 }
 
 /** Applies a rule only if no store of the region is broken or down, or lacks its replica. */
