@@ -169,6 +169,26 @@ describe('a restored store', () => {
     expect(await cluster.get('ada')).toBe('old')
   })
 
+  it('creates a new replica that was ordered while an old one of that region waited', async () => {
+    const cluster = await Cluster.withRow()
+    const { client, host, regionId } = cluster
+    const restore = await cluster.changeAfterBackup()
+    await cluster.run(client.regions.setStores(regionId, [S1, S3], { wait: true }))
+    await restore(S2)
+    await cluster.startExcept(S2)
+    await cluster.run(host.faults.disconnectLink(S1, S2))
+    await cluster.run(host.startNode(S2))
+    const countReplicas = async () => (await client.inspection.node(`127.0.0.1:${S2}`).regionInfo([])).length
+    await cluster.until(async () => (await countReplicas()) === 0)
+    await cluster.pass(200)
+    await cluster.run(client.regions.setStores(regionId, STORES))
+    await cluster.pass(500)
+    await cluster.run(host.faults.reconnectAll())
+    await cluster.pass(60_000)
+    expect(await cluster.run(countReplicas())).toBe(1)
+    expect(await cluster.run(client.inspection.jobs())).toEqual([])
+  })
+
   it('ends the outage after two folders were moved away by mistake', async () => {
     const cluster = await Cluster.withRow()
     const putBack = await cluster.backUp()

@@ -7,6 +7,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { KeyedQueue, Semaphore } from '#base/queues'
 import { shortageOf } from '#database/engine/engine-errors'
 import { membersOf } from '#database/model/peer'
+import { peerOn } from '#database/model/region'
 import type { RegionCommand, CommandType } from '#database/model/region-command'
 import { dingoError, errnoOf, fromErrorMessage } from '#database/rpc/errors/dingo-error'
 import { checkNonNegativeInteger } from '#database/rpc/messages/int64'
@@ -260,7 +261,7 @@ export class RegionController {
         },
       )
     }
-    const isFinished = finishedCommand !== undefined && !hasFailed
+    const isFinished = finishedCommand !== undefined && !hasFailed && !this.#mustCreateAgain(command)
     // A repeated command means that its sender missed the result, for example in a crash, so report it again.
     if (isFinished) report(regionId)
     if (this.#pendingCommands.has(id) || isFinished) {
@@ -270,6 +271,15 @@ export class RegionController {
       })
     }
     handlerOf(command).validate(command, this.#context)
+  }
+
+  /** A store with a restored folder skips or undoes some creations, so its journal does not show whether the replica exists. */
+  #mustCreateAgain(command: RegionCommand): boolean {
+    const { outdated, meta, storeId } = this.#context
+    const { regionId } = command
+    if (command.type !== 'CMD_CREATE' || outdated?.waits(regionId) !== false) return false
+    const incarnation = peerOn(command.region, storeId)?.incarnation
+    return meta.regions.find(regionId) === undefined && !meta.regions.isDeleted(regionId, incarnation)
   }
 
   #enqueue(pendingCommand: PendingCommand): void {
