@@ -103,7 +103,7 @@ const regionOf = ({ regionId = 0 }: ProblemPlace, { regions }: AdviceContext) =>
 const storeList = (storeIds: readonly number[], { list }: AdviceContext): Text =>
   text('repairs.stores', { ids: list(storeIds.map(String)), count: storeIds.length })
 
-/** Whether a store was drained or removed. The coordinators cannot tell which, and a removed store can never start again. */
+/** Whether a store was drained or removed. The coordinators do not know which, and a removed store can never start again. */
 const hasLeft = (storeId: number | undefined, context: AdviceContext): boolean =>
   context.hasOwnNodes && storeOf(storeId, context)?.isLeaving === true
 
