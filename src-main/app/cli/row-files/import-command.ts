@@ -241,7 +241,9 @@ async function importFile(
     refusedRowPrinter.flush(options.texts('null'))
     const needsHint = hasExistingKey && !options.flag('json')
     if (needsHint && writeOptions.replaces) {
-      context.output.note('If the missing fields should become NULL, add --replace-with-short-rows.')
+      context.output.note(
+        'If the file is complete, add --replace-with-short-rows. Any missing fields then become NULL.',
+      )
     } else if (needsHint && 'indexId' in table) {
       context.output.note(
         'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
