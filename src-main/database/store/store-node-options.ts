@@ -77,8 +77,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly lostWrites?: { readonly loggedReplicas: () => Promise<readonly StoredReplica[]> } | undefined
   /** The members that wait because the node's folder is older than its last run. It is absent for a current folder. */
   readonly outdated?: OutdatedMembers | undefined
-  /** The regions whose replicas here have committed entries that their leaders lack. The store never deletes these. */
-  readonly diverged?: { has(regionId: number): boolean } | undefined
+  /** The regions whose replicas here may be the only copy of committed writes. They take no part in Raft, and are never deleted. */
+  readonly diverged?: { has(regionId: number): boolean; add(regionId: number): void } | undefined
   /** Called for a region whose replica is lost, and cannot be restored. */
   readonly onReplicaLost?: ((region: Region) => void) | undefined
   /** Called when a request finds a stored key or value that cannot be decoded. */

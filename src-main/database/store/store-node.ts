@@ -141,7 +141,6 @@ export class StoreNode {
       requests: this.#requests,
       scans: this.#scans,
       elections: this.#elections,
-      differences: this.consistency.differences,
       forget,
       isLost,
       sendDueReport,

@@ -63,7 +63,6 @@ class Cluster extends TestCluster {
         }),
       )
     await this.run(Promise.all(nodes.map((node) => node.start())))
-    await this.pass(20_000)
     return nodes
   }
 
@@ -74,6 +73,11 @@ class Cluster extends TestCluster {
   remove(nodeId: number, name: string): Promise<void> {
     const { name: folder, disk } = this.simulated.machine(nodeId)
     return this.run(disk.remove(`/cluster/${folder}/${name}`))
+  }
+
+  async commitIndex(storeId: number, regionId: number) {
+    const [status] = await this.run(this.client.inspection.node(`127.0.0.1:${storeId}`).raftStatus([regionId]))
+    return status?.raftStatus?.committedIndex
   }
 
   async doctor() {
@@ -250,7 +254,7 @@ describe('a restore that the workspace cannot notice', () => {
     'is reported by the replica with the lost writes, which keeps them (%i later writes)',
     async (laterWrites) => {
       const { cluster, putBack } = await diverge(laterWrites)
-      expect((await cluster.doctor()).text).toContain('Store 20001 has committed writes that the cluster has lost')
+      expect((await cluster.doctor()).text).toContain('Store 20001 may have the only copy of committed writes')
       for (let count = 0; count < 20; count += 1) await cluster.put('alan', 'later')
       await cluster.run(cluster.host.stop())
       await cluster.startExcept()
@@ -268,17 +272,13 @@ describe('a restore that the workspace cannot notice', () => {
 
   it.each(['a removal', 'a merge', 'a restore of its own folder'])('keeps that replica despite %s', async (change) => {
     const { cluster } = await diverge(0)
-    const positions = async () => {
-      const statuses = await cluster.run(cluster.client.inspection.node(`127.0.0.1:${S1}`).raftStatus([diverged]))
-      return statuses.map(({ raftStatus }) => raftStatus?.committedIndex)
-    }
     const { regions } = cluster.client
     const [diverged = 0, other = 0] = await cluster.run(
       Promise.all(
         ['ada', 'zoe'].map(async (key) => (await regions.scan({ start: keyOf(key), end: keyOf(`${key}z`) }))[0]?.id),
       ),
     )
-    const before = await positions()
+    const before = await cluster.commitIndex(S1, diverged)
     if (change === 'a removal') await cluster.run(regions.setStores(diverged, [S2, S3]))
     if (change === 'a merge') await cluster.run(Promise.allSettled([regions.merge(diverged, other)]))
     if (change === 'a restore of its own folder') {
@@ -287,43 +287,79 @@ describe('a restore that the workspace cannot notice', () => {
       await cluster.startExcept()
     }
     await cluster.pass(120_000)
-    expect(before).toEqual([expect.any(BigInt)])
-    expect(await positions()).toEqual(before)
+    expect(before).toEqual(expect.any(BigInt))
+    expect(await cluster.commitIndex(S1, diverged)).toEqual(before)
   })
 
-  it.each([false, true])(
-    'is found by the rows if both histories have the same terms (removal: %s)',
-    async (removes) => {
-      const cluster = await Cluster.withRow()
-      const restore = await cluster.changeAfterBackup(S3)
-      await restore(S2)
-      await cluster.run(cluster.simulated.hideRestore(S2))
-      await cluster.startExcept(S1)
-      for (let count = 0; count < 20; count += 1) await cluster.put('alan', String(count))
-      for (const nodeId of [S2, S3, ...COORDINATORS]) await cluster.run(cluster.host.killNode(nodeId))
-      const byHand = new Cluster(cluster.simulated)
-      await byHand.startByHand(...COORDINATORS, S2, S3)
-      expect((await byHand.doctor()).problems).not.toContain('rows-differ')
-      const [newest] = await byHand.startByHand(S1)
-      const { problems, text } = await byHand.doctor()
-      expect(problems).toEqual(['rows-differ'])
-      expect(text).toContain('may have the only copy of later writes')
-      expect(text).not.toContain('remove-replica')
-      const { regions, inspection } = byHand.client
-      if (removes) await byHand.run(regions.setStores(cluster.regionId, [S2, S3]))
-      await byHand.pass(120_000)
-      expect(await byHand.run(inspection.node(`127.0.0.1:${S1}`).regionInfo([]))).toHaveLength(1)
-      expect((await byHand.doctor()).problems).toContain('rows-differ')
+  /** As in `diverge`, but S1 is still down, and has missed so much that the logs will match. The nodes are started by hand. */
+  async function divergeInEqualTerms() {
+    const workspace = await Cluster.withRow()
+    const restore = await workspace.changeAfterBackup(S3)
+    await restore(S2)
+    await workspace.run(workspace.simulated.hideRestore(S2))
+    await workspace.startExcept(S1)
+    for (let count = 0; count < 20; count += 1) await workspace.put('alan', String(count))
+    for (const nodeId of [S2, S3, ...COORDINATORS]) await workspace.run(workspace.host.killNode(nodeId))
+    const cluster = new Cluster(workspace.simulated)
+    const stores = (await cluster.startByHand(...COORDINATORS, S2, S3)).slice(-2)
+    await cluster.pass(20_000)
+    expect((await cluster.doctor()).problems).not.toContain('rows-differ')
+    return { cluster, stores, regionId: workspace.regionId }
+  }
 
-      // The advice gives up that replica.
-      await newest?.kill()
-      cluster.simulated.machine(S1).replaceDisk()
-      await byHand.startByHand(S1)
-      await byHand.pass(60_000)
-      await byHand.run(regions.checkConsistency(keyOf('ada')))
-      expect((await byHand.doctor()).problems).toEqual([])
-    },
-  )
+  it.each(['follows', 'leads', 'is removed'])('is found by the rows, which a replica keeps if it %s', async (role) => {
+    const { cluster, regionId } = await divergeInEqualTerms()
+    const { regions } = cluster.client
+    let [newest] = await cluster.startByHand(S1)
+    await cluster.pass(3_000)
+    if (role === 'leads') await cluster.run(regions.transferLeadership(regionId, S1))
+    await cluster.pass(20_000)
+    const before = await cluster.commitIndex(S1, regionId)
+    await cluster.put('ada', 'later')
+    await newest?.kill()
+    ;[newest] = await cluster.startByHand(S1)
+    await cluster.pass(20_000)
+    const { problems, text } = await cluster.doctor()
+    if (role === 'is removed') await cluster.run(regions.setStores(regionId, [S2, S3]))
+    await cluster.pass(120_000)
+    expect(await cluster.commitIndex(S1, regionId)).toBe(before ?? 'a known index')
+    expect(problems).toEqual(expect.arrayContaining(['node-diverged', 'rows-differ']))
+    expect(text).not.toContain('remove-replica')
+    expect((await cluster.doctor()).problems).toContain('node-diverged')
+
+    // The advice gives up that replica.
+    await newest?.kill()
+    cluster.simulated.machine(S1).replaceDisk()
+    await cluster.startByHand(S1)
+    await cluster.pass(80_000)
+    await cluster.run(regions.checkConsistency(keyOf('ada')))
+    expect((await cluster.doctor()).problems).toEqual([])
+  })
+
+  it.each(['ab', 'm'])('is found by the rows after a split at %s that comes before the check', async (key) => {
+    const { cluster } = await divergeInEqualTerms()
+    await cluster.startByHand(S1)
+    await cluster.pass(2_000)
+    await cluster.run(cluster.client.regions.split(keyOf(key), { wait: true }))
+    await cluster.pass(60_000)
+    expect((await cluster.doctor()).problems).toContain('node-diverged')
+  })
+
+  it('keeps both histories if only two replicas are compared, and compares again when the user asks', async () => {
+    const { cluster, stores } = await divergeInEqualTerms()
+    await stores[1]?.kill()
+    const [newest] = await cluster.startByHand(S1)
+    await cluster.pass(60_000)
+    expect((await cluster.doctor()).text).toMatch(/20001[^"]*20002 may have the only copy.*Move no folder yet/)
+    for (const store of [newest, stores[0]]) await store?.kill()
+    for (const storeId of [S1, S2]) await cluster.remove(storeId, 'diverged.json')
+    await cluster.startByHand(S3)
+    await cluster.pass(12_000)
+    await cluster.startByHand(S1, S2)
+    await cluster.pass(60_000)
+    expect((await cluster.doctor()).text).toContain('Store 20001 may have the only copy')
+    expect(await cluster.get('alan')).toBe('19')
+  })
 
   it('is not suspected because of a longer log that was never committed', async () => {
     const cluster = await Cluster.withRow()

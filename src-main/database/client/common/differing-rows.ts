@@ -56,7 +56,13 @@ export function describeDifferingRows({ differences: [first, ...others] }: Pick<
 
 function repairOf({ regionId, replicas, isUnconfirmed, mayBeRestore }: DifferingRow) {
   if (isUnconfirmed) return { advice: [text('rowComparison.unconfirmed')], steps: [] }
-  if (mayBeRestore) return { advice: [text('rowComparison.afterRestore'), text('rowComparison.giveUp')], steps: [] }
+  if (mayBeRestore) {
+    const tieAdvice = replicas.length === 2 ? [text('rowComparison.tie')] : []
+    return {
+      advice: [...tieAdvice, text('rowComparison.chooseHistory'), text('rowComparison.mixedHistory')],
+      steps: [],
+    }
+  }
   const [suspect, ...otherSuspects] = replicas.filter(({ isSuspect }) => isSuspect)
   const isClear = suspect !== undefined && otherSuspects.length === 0
   const repair = isClear ? replicaReplacement(regionId, suspect.storeId, ownNodeNames) : undefined

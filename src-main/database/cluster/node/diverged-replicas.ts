@@ -1,3 +1,4 @@
+import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -12,7 +13,7 @@ import { describeGroups } from './known-faults'
 const DIVERGED_FILE_NAME = 'diverged.json'
 
 /**
- * The replicas of a node that have committed entries which their leaders lack. They may be the only copy of acknowledged
+ * The replicas of a node whose committed entries or rows differ from those of their groups. They may be the only copy of acknowledged
  * writes. The list is a file, because the proof disappears when the leader's log grows or is compacted. Only the user removes it.
  */
 export class DivergedReplicas {
@@ -21,6 +22,9 @@ export class DivergedReplicas {
   readonly #onWarning: (error: SandboxError) => void
   readonly #regionIds = new Set<number>()
   readonly #writeQueue = new SerialQueue()
+  readonly #addEmitter = new Emitter<number>()
+  /** Fires with the region id of each replica that is added. */
+  readonly onAdd = this.#addEmitter.event
   #savedCount = 0
 
   constructor(disk: Disk, directory: string, onWarning: (error: SandboxError) => void) {
@@ -45,7 +49,9 @@ export class DivergedReplicas {
 
   /** Adds a replica, warns of it, and saves the list in the background. */
   add(regionId: number): void {
+    if (this.has(regionId)) return
     this.#regionIds.add(regionId)
+    this.#addEmitter.fire(regionId)
     const description = text('dataErrors.diverged', { groups: describeGroups([regionId]) })
     this.#onWarning(
       new SandboxError('REPLICAS_DIFFER', description, {

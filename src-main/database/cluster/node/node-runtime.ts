@@ -281,6 +281,7 @@ export class NodeRuntime implements RunnableNode {
     const raftManager = this.#createRaftManager(network, rawEngine, diverged)
     this.#parts.raftManager = raftManager
     this.#probe.follow(raftManager)
+    diverged.onAdd((regionId) => raftManager.find(regionId)?.markDiverged())
     this.#cleanups.push(() => raftManager.close())
     const outdated =
       outdatedRecord &&

@@ -273,6 +273,11 @@ export class RaftCore {
     }
   }
 
+  /** Makes this member a follower that knows no leader. Its term and vote stay, so this is safe at any time. */
+  stepDown(): void {
+    this.#convertToFollower('asked')
+  }
+
   /** Makes this member a follower. If it was the leader, it reports `reason` for stepping down. */
   #convertToFollower(reason?: StepDownReason): Follower {
     const wasLeader = this.isLeader

@@ -117,7 +117,7 @@ const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set<MessageType>(['Reque
  * It may vote again once its log has an entry of a leader elected without it: that leader has all committed entries.
  */
 export class DataLossGuard {
-  /** Whether the member has committed entries that its leader lacks. It then takes no part in its group, so that they survive. */
+  /** Whether the member's committed data differs from that of its group. It then takes no part in the group, so that the data survives. */
   hasDiverged = false
   readonly #log: Pick<RaftLogStore, 'term' | 'lastIndex'>
   #lostBeforeTerm: number | undefined

@@ -243,6 +243,8 @@ export class RaftNodeManager {
       node.startTicking()
       this.#nodes.set(regionId, node) // @stage raftManager.add
       this.#tickSchedule.add(node)
+      // The owner could not find the node while it was opening.
+      if (diverged?.has(regionId) === true) node.markDiverged()
       if (storeLog.failure !== undefined) node.fail(storeLog.failure)
       this.#events.fire({ regionId, event: { kind: 'opened' } })
       return node

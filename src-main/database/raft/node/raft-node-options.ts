@@ -84,7 +84,7 @@ export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
    * must be the same at every later start. See {@link DataLossGuard}.
    */
   readonly lostBeforeTerm?: number | undefined
-  /** The regions whose members on this node have committed entries that their leaders lack. The owner keeps them across restarts. */
+  /** The regions whose members on this node have diverged; see `RaftNode.markDiverged`. The owner keeps them across restarts. */
   readonly diverged?: { has(regionId: number): boolean; add(regionId: number): void } | undefined
   readonly settings?: Partial<RaftSettings>
   /** The batcher that coalesces the heartbeats of all groups. Without it, each heartbeat is a separate message. */

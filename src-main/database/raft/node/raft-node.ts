@@ -151,10 +151,8 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     try {
       const refusal = core.receive(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
       if (message.type === 'Heartbeat' && message.from === core.leader) this.#heartbeatCount++
-      if (refusal === 'LOGS_DIVERGED') {
-        dataLoss.hasDiverged = true
-        this.parts.diverged?.add(this.regionId)
-      } else if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
+      if (refusal === 'LOGS_DIVERGED') this.markDiverged()
+      else if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
       if (message.type === 'InstallSnapshot') {
         // Run the loop at once, because the state machine must not get the entries that the snapshot replaces.
         this.run()
@@ -163,6 +161,16 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     } catch (error) {
       this.fail(error)
     }
+  }
+
+  /** Takes this member out of its group, because its committed data differs from that of the others and must survive. */
+  markDiverged(): void {
+    const { core, dataLoss, diverged, outbox } = this.parts
+    if (dataLoss.hasDiverged) return
+    dataLoss.hasDiverged = true
+    this.changeCore(() => core.stepDown())
+    outbox.stop(core)
+    diverged?.add(this.regionId)
   }
 
   /** Warns about a dropped message, once per term. A message for a former member, or a reply from one, is normal. */

@@ -78,6 +78,19 @@ export const areSameVersions = (versions: ReadonlyArray<Plain<VersionDigest> | u
   areEqual(versions.map((version) => version?.key ?? noBytes)) &&
   areEqual(versions.map((version) => version?.checksum ?? noBytes))
 
+/** Returns whether two replicas on the same raw engine differ, so that the choice of engines does not explain a difference. */
+export const differsOnOneEngine = ({ replicas }: RowDifference): boolean =>
+  replicas.some((one) =>
+    replicas.some((other) => one.engine === other.engine && !areSameVersions([one.version, other.version])),
+  )
+
+/** Returns whether a restore can have caused a difference, and no majority of the compared replicas has this store's version. */
+export function mayHaveOnlyCopy(storeId: number, { mayBeRestore, replicas }: RowDifference): boolean {
+  const own = replicas.find((replica) => Number(replica.storeId) === storeId)
+  if (!mayBeRestore || own === undefined) return false
+  return 2 * replicas.filter(({ version }) => areSameVersions([version, own.version])).length <= replicas.length
+}
+
 /** Returns whether two differences divide the same stores into the same groups. Their keys may differ, because writes continue. */
 export const doSameReplicasDiffer = (left: RowDifference, right: RowDifference): boolean =>
   groupsOf(left) === groupsOf(right)

@@ -1,9 +1,23 @@
+// Raft gives all replicas the same commands, but cannot know whether their raw engines have stored them. A consistency check
+// finds out, as those of TiKV and CockroachDB do:
+//
+// 1. The leader appends an entry that changes nothing.
+// 2. When a replica applies that entry, it takes a snapshot of its raw engine, and continues with the next entry.
+// 3. The leader asks all replicas for the checksums of their snapshots, one page at a time. If those of a page differ, it asks
+//    for the page's versions, and finds the first key that differs.
+// 4. After a difference, the leader repeats these steps, because one wrong read must not get a replica replaced.
+// 5. The replicas fetch the result from the leader, save it, and close their snapshots.
+//
+// The snapshots must be equal byte for byte, because only log entries change the stored rows: garbage collection and splits are
+// entries, too, and an expired value stays until it is collected. A replica without a snapshot at that entry is not compared.
+
 import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { KeyedQueue } from '#base/queues'
 import { requestCancelled } from '#database/engine/engine-errors'
-import { rangeContains } from '#database/model/key-range'
+import { rangeContains, rangesOverlap } from '#database/model/key-range'
 import type { Peer } from '#database/model/peer'
+import { removableStates } from '#database/model/replica'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { messageOf } from '#database/rpc/messages/plain'
@@ -17,24 +31,12 @@ import {
   type ComputeChecksumRequest,
 } from '#proto/sandbox/consistency_pb'
 import { requireRegionById } from '../inspection/node-service'
-// Raft gives all replicas the same commands, but cannot know whether their raw engines have stored them. A consistency check
-// finds out, as those of TiKV and CockroachDB do:
-//
-// 1. The leader appends an entry that changes nothing.
-// 2. When a replica applies that entry, it takes a snapshot of its raw engine, and continues with the next entry.
-// 3. The leader asks all replicas for the checksums of their snapshots, one page at a time. If those of a page differ, it asks
-//    for the page's versions, and finds the first key that differs.
-// 4. After a difference, the leader repeats these steps, because one wrong read must not get a replica replaced.
-// 5. The replicas fetch the result from the leader, save it, and close their snapshots.
-//
-// The snapshots must be equal byte for byte, because only log entries change the stored rows: garbage collection and splits are
-// entries, too, and an expired value stays until it is collected. A replica without a snapshot at that entry is not compared.
 import { checkNotDiverged } from '../region/restore-check'
 import { storageContext } from '../storage'
 import type { StoreContext } from '../store-node-options'
 import { callPeer } from './call-peer'
 import { CheckSnapshot } from './check-snapshot'
-import { compareSnapshots, doSameReplicasDiffer } from './compare-snapshots'
+import { compareSnapshots, differsOnOneEngine, doSameReplicasDiffer, mayHaveOnlyCopy } from './compare-snapshots'
 import { KnownDifferences } from './known-differences'
 import { digestOfVersion } from './snapshot-page'
 
@@ -73,7 +75,7 @@ export class ConsistencyChecker {
 
   constructor(context: StoreContext) {
     this.#context = context
-    this.differences = new KnownDifferences(context.meta, context.storeId)
+    this.differences = new KnownDifferences(context.meta)
   }
 
   /** Takes the snapshot for a check. Call it from `EngineListener.checkReached`. */
@@ -102,8 +104,8 @@ export class ConsistencyChecker {
       difference === undefined ? first : await this.#compareReplicas(regionId, key, signal)
     if (difference !== undefined) {
       const isConfirmed = result.difference !== undefined && doSameReplicasDiffer(difference, result.difference)
-      const hasOneEngine = new Set(difference.replicas.map(({ engine }) => engine)).size === 1
-      const mayBeRestore = isConfirmed && hasOneEngine && this.#context.settings?.mayMissRestores === true
+      const mayBeRestore =
+        isConfirmed && differsOnOneEngine(difference) && this.#context.settings?.mayMissRestores === true
       result.difference = { ...(result.difference ?? difference), isUnconfirmed: !isConfirmed, mayBeRestore }
     }
     this.#resultEmitter.fire(result)
@@ -201,6 +203,14 @@ export class ConsistencyChecker {
     // A late result must not replace that of a newer check.
     if (result === undefined || snapshot?.logIndex !== Number(result.logIndex)) return
     this.#releaseSnapshot(regionId)
+    const { storeId, meta, diverged } = this.#context
+    if (result.difference !== undefined && mayHaveOnlyCopy(storeId, result.difference)) {
+      // The region may have been split or merged during the check.
+      const affected = meta
+        .list()
+        .filter(({ state, range }) => !removableStates.has(state) && rangesOverlap(range, snapshot.range))
+      for (const { id } of affected) diverged?.add(id)
+    }
     await this.differences.record(snapshot.range, result)
   }
 

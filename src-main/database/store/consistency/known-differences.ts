@@ -4,9 +4,6 @@ import { encodeRange } from '#database/engine/mvcc/version-codec'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { peerOn } from '#database/model/region'
 import { removableStates } from '#database/model/replica'
-import { dingoError } from '#database/rpc/errors/dingo-error'
-import { text } from '#locales/database/text'
-import { Errno } from '#proto/dingodb/error_pb'
 import { RowDifferencesSchema, type CheckResult, type RowDifference } from '#proto/sandbox/consistency_pb'
 import { decodeRecord } from '../meta/meta-storage'
 import type { StoreMetaManager } from '../meta/store-meta-manager'
@@ -22,12 +19,10 @@ const stillDiffers = ({ replicas }: RowDifference): boolean => !areSameVersions(
  */
 export class KnownDifferences {
   readonly #meta: StoreMetaManager
-  readonly #storeId: bigint
   readonly #writeQueue = new SerialQueue()
   #differences: readonly RowDifference[] = []
 
-  constructor(meta: StoreMetaManager, storeId: number) {
-    this.#storeId = BigInt(storeId)
+  constructor(meta: StoreMetaManager) {
     this.#meta = meta
   }
 
@@ -48,25 +43,6 @@ export class KnownDifferences {
     return this.#mapToCurrentRegions().filter(stillDiffers)
   }
 
-  /**
-   * Refuses the deletion of a replica that may have the only copy of writes which a restore has lost.
-   * @throws SandboxError DINGODB_ERROR EREGION_STATE
-   */
-  checkDeletable(regionId: number): void {
-    if (!this.list().some((each) => Number(each.regionId) === regionId && this.#isOnlyCopy(each))) return
-    throw dingoError(Errno.EREGION_STATE, text('rowComparison.onlyCopy', { region: String(regionId) }), {
-      advice: text('dataErrors.divergedAdvice'),
-      details: { regionId },
-    })
-  }
-
-  /** Whether a restore can have caused the difference, and no majority has this store's version. */
-  #isOnlyCopy({ mayBeRestore, replicas }: RowDifference): boolean {
-    const own = replicas.find(({ storeId }) => storeId === this.#storeId)
-    if (!mayBeRestore || own === undefined) return false
-    return 2 * replicas.filter(({ version }) => areSameVersions([version, own.version])).length <= replicas.length
-  }
-
   /** Returns the saved differences whose keys this store still has, without the replicas that were removed. */
   #mapToCurrentRegions(): readonly RowDifference[] {
     if (this.#differences.length === 0) return []
@@ -75,8 +51,7 @@ export class KnownDifferences {
     return this.#differences.flatMap((difference) => {
       const region = regions[ranges.findIndex((range) => rangeContains(range, difference.key))]
       if (region === undefined) return []
-      const isKept = this.#isOnlyCopy(difference)
-      const replicas = difference.replicas.filter(({ storeId }) => isKept || peerOn(region, Number(storeId)))
+      const replicas = difference.replicas.filter(({ storeId }) => peerOn(region, Number(storeId)))
       return [{ ...difference, regionId: BigInt(region.id), replicas }]
     })
   }

@@ -1,12 +1,15 @@
 import type { Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { isEmptyRange, rangesOverlap, subtractRange, type KeyRange } from '#database/model/key-range'
 import type { Peer } from '#database/model/peer'
 import { peerOn } from '#database/model/region'
 import type { Replica } from '#database/model/replica'
+import { keyRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/database/text'
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
 import type { StoreContext } from '../store-node-options'
 import { callPeer } from './call-peer'
+import { mayHaveOnlyCopy } from './compare-snapshots'
 import type { KnownDifferences } from './known-differences'
 
 const CHECK_TIMEOUT_MS = 120_000
@@ -27,11 +30,12 @@ export class PeriodicChecks {
   readonly #unchangedRegionIds = new Set<number>()
   /** The regions that get a check of all their replicas, even if periodic checks are off. */
   readonly #recheckRegionIds = new Set<number>()
-  /** The regions whose replica here is still to be compared with another one, even if periodic checks are off. */
-  readonly #uncheckedRegionIds = new Set<number>()
-  #isPeriodic = false
-  #timer: Timer | undefined
+  /** The keys that are still to be compared since the start, even if periodic checks are off. Region ids would miss a split. */
+  #uncheckedRanges: readonly KeyRange[] = []
+  #periodicTimer: Timer | undefined
+  #recheckTimer: Timer | undefined
   #isRoundRunning = false
+  #isPeriodicRoundDue = false
 
   constructor(context: StoreContext, differences: KnownDifferences) {
     this.#context = context
@@ -40,8 +44,7 @@ export class PeriodicChecks {
 
   /** Starts a round every `intervalMs`, unless the last one is still running. With 0, there are no rounds. */
   start(intervalMs = 0): void {
-    this.#isPeriodic = intervalMs > 0
-    if (this.#isPeriodic) this.#startRounds(intervalMs)
+    if (intervalMs > 0) this.#periodicTimer ??= this.#startRounds(intervalMs, true)
   }
 
   /**
@@ -49,19 +52,21 @@ export class PeriodicChecks {
    * unnoticed, two histories can have the same indexes and terms, so only their rows show the loss.
    */
   checkAllOnce(): void {
-    for (const { id } of this.#context.meta.list()) this.#uncheckedRegionIds.add(id)
-    if (this.#uncheckedRegionIds.size > 0) this.#startRounds(RECHECK_INTERVAL_MS)
+    const replicas = this.#context.meta.list()
+    this.#uncheckedRanges = replicas.map(({ range }) => range).filter((range) => !isEmptyRange(range))
+    if (this.#uncheckedRanges.length > 0) this.#recheckTimer ??= this.#startRounds(RECHECK_INTERVAL_MS, false)
   }
 
   /** Checks a region whose differing replica was removed. As a leader, that replica may have copied its rows to a new one. */
   recheck(regionId: number): void {
     this.#recheckRegionIds.add(regionId)
-    this.#startRounds(RECHECK_INTERVAL_MS)
+    this.#recheckTimer ??= this.#startRounds(RECHECK_INTERVAL_MS, false)
   }
 
-  #startRounds(intervalMs: number): void {
-    if (this.#stopController.signal.aborted) return
-    this.#timer ??= this.#context.env.clock.setRepeatingTimer(intervalMs, () => {
+  #startRounds(intervalMs: number, isPeriodic: boolean): Timer | undefined {
+    if (this.#stopController.signal.aborted) return undefined
+    return this.#context.env.clock.setRepeatingTimer(intervalMs, () => {
+      this.#isPeriodicRoundDue ||= isPeriodic
       if (this.#isRoundRunning) return
       this.#isRoundRunning = true
       void this.#runRound().finally(() => (this.#isRoundRunning = false))
@@ -75,7 +80,8 @@ export class PeriodicChecks {
 
   /** Cancels the running check, and starts no more. */
   stop(): void {
-    this.#timer?.cancel()
+    this.#periodicTimer?.cancel()
+    this.#recheckTimer?.cancel()
     this.#stopController.abort()
   }
 
@@ -83,15 +89,16 @@ export class PeriodicChecks {
   async #runRound(): Promise<void> {
     const { env, meta, diverged } = this.#context
     const { signal } = this.#stopController
+    const isPeriodic = this.#isPeriodicRoundDue
+    this.#isPeriodicRoundDue = false
     const differingRegionIds = new Set(this.#differences.list().map(({ regionId }) => Number(regionId)))
     for (const region of meta.list()) {
       const leader = peerOn(region, region.leaderStoreId)
       if (leader === undefined || region.peers.length < 2 || signal.aborted) continue
-      const isDue =
-        this.#recheckRegionIds.has(region.id) ||
-        this.#uncheckedRegionIds.has(region.id) ||
-        (this.#isPeriodic && !this.#unchangedRegionIds.has(region.id))
-      if (!isDue || differingRegionIds.has(region.id) || diverged?.has(region.id) === true) continue
+      const isDue = this.#recheckRegionIds.has(region.id) || (isPeriodic && !this.#unchangedRegionIds.has(region.id))
+      const isUnchecked = this.#uncheckedRanges.some((range) => rangesOverlap(range, region.range))
+      const isWanted = isUnchecked || (isDue && !differingRegionIds.has(region.id))
+      if (!isWanted || diverged?.has(region.id) === true) continue
       // Mark the region before the check, so that a write during the check causes another one.
       this.#unchangedRegionIds.add(region.id)
       const startedAtMs = env.clock.monotonicMs()
@@ -112,8 +119,14 @@ export class PeriodicChecks {
     const { result } = await callPeer(this.#context, leader, checkConsistency, { regionId, key: range.start }, options)
     const { comparedStoreIds = [], skipped, difference } = result ?? {}
     if (skipped?.length === 0) this.#recheckRegionIds.delete(regionId)
-    if (comparedStoreIds.length < 2 || !comparedStoreIds.includes(BigInt(storeId))) this.markChanged(regionId)
-    else this.#uncheckedRegionIds.delete(regionId)
+    const isCompared = comparedStoreIds.length >= 2 && comparedStoreIds.includes(BigInt(storeId))
+    if (!isCompared) this.markChanged(regionId)
+    // Such a replica is checked until it has equal rows or is marked as diverged.
+    const isInDoubt = difference !== undefined && (difference.isUnconfirmed || mayHaveOnlyCopy(storeId, difference))
+    if (isCompared && !isInDoubt) {
+      const checkedRange = keyRangeOf(result?.range)
+      this.#uncheckedRanges = this.#uncheckedRanges.flatMap((each) => subtractRange(each, checkedRange))
+    }
     if (difference !== undefined) {
       const errorText = text('rowComparison.warning', { region: String(regionId) })
       onWarning(new SandboxError('REPLICAS_DIFFER', errorText, { details: { regionId } }))

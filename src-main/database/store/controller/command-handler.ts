@@ -5,7 +5,6 @@ import type { StageName } from '#database/tracing/common/stages'
 import type { RequestTrace } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { KnownDifferences } from '../consistency/known-differences'
 import type { FirstElection } from '../region/first-election'
 import type { RequestsInFlight } from '../service/requests-in-flight'
 import type { ScanSessions } from '../service/scan-sessions'
@@ -19,7 +18,6 @@ export interface RegionCommandContext extends StoreContext {
   readonly requests: RequestsInFlight
   readonly scans: ScanSessions
   readonly elections: FirstElection
-  readonly differences: KnownDifferences
   /** Drops everything kept in memory about a deleted region. */
   readonly forget: (regionId: number) => void
   /** Sends a report that is due, even while a debugger has paused the clock. */

@@ -124,7 +124,6 @@ const deleteRegion: RegionCommandHandler = {
       )
     }
     checkNotDiverged(context, regionId)
-    context.differences.checkDeletable(regionId)
     // A pending creation runs first. After "not found", the coordinator would consider the region deleted.
     if (!context.isPending(regionId, 'CMD_CREATE')) validateDestroy(command, requireReplica(command, context))
   },
@@ -151,7 +150,6 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
   // Skip the removal if an earlier run has done it without reporting it, or if this is a newer incarnation.
   if (region !== undefined && region.incarnation <= (incarnation ?? Infinity)) {
     checkNotDiverged(context, regionId)
-    context.differences.checkDeletable(regionId)
     validateDestroy(command, region) // @stage region.validateDestroy
     await stage(command, 'region.updateMeta')
     // This state refuses all requests. NEW, ORPHAN and TOMBSTONE serve none anyway.

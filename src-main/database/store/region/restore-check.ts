@@ -119,7 +119,7 @@ export async function canRestoreFromPeers(
 }
 
 /**
- * Refuses work on a replica that has committed entries which its leader lacks.
+ * Refuses work on a replica that has diverged from its group.
  * @throws SandboxError DINGODB_ERROR EREGION_STATE
  */
 export function checkNotDiverged({ diverged }: Pick<StoreNodeOptions, 'diverged'>, regionId: number): void {

@@ -58,12 +58,11 @@ export const en = {
     advice: 'If no other problem is listed, delete the folder with the old files to clear this warning.',
   },
   'node-diverged': {
-    title:
-      '{nodes} has committed writes that the cluster has lost | {nodes} have committed writes that the cluster has lost',
+    title: '{nodes} may have the only copy of committed writes | {nodes} may have the only copy of committed writes',
     effect:
-      'Another node has forgotten them, probably because its folder was restored, and the others have continued without them. The replicas with these writes take no part in Raft, and are never overwritten or deleted.',
+      'Another node has probably forgotten them in a restore of its folder, and the cluster has continued without them. The replicas that differ take no part in Raft, and are never overwritten or deleted.',
     advice:
-      'No command can join the two histories. Export the tables, stop the nodes, and copy their folders. If you still have the newest folder of the restored node, you can put it back. Then keep the two of three nodes that agree: delete diverged.json in their folders, and move the third folder away. That gives up the writes which only the third node has.',
+      'No command can join the two histories. Export the tables, stop the nodes, and copy their folders. If you still have the newest folder of the restored node, you can put it back. Then keep the two of three nodes that agree: delete diverged.json in their folders, and move the third folder away. That gives up the writes which only the third node has, including its tables without other replicas.',
   },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',

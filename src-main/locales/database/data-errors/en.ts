@@ -18,7 +18,8 @@ export const en = {
     minority: 'For {groups}, later writes are on node {nodes}, but the nodes with current data are no majority.',
     kept: 'No node had newer data for {groups}. If there were writes after this copy was made, they are lost.',
   },
-  diverged: 'For {groups}, this node has committed writes that the leader lacks, and keeps its replica unchanged.',
+  diverged:
+    'For {groups}, the committed data of this node differs from that of the others, so it keeps its replica unchanged.',
   divergedAdvice: 'Run "doctor", which explains how to choose between the two histories.',
   oldFiles: 'The old files are in {directory}.',
   mayLackRows: 'These tables may have lost rows: {tables}.',

@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
     minority: '对于{groups}，较新的写入在节点 {nodes} 上，但数据最新的节点不足多数。',
     kept: '没有节点保存着{groups}的更新数据，因此备份之后的写入（如有）已经丢失。',
   },
-  diverged: '对于{groups}，该节点有 leader 缺少的已提交写入，因此保持其副本不变。',
+  diverged: '对于{groups}，该节点已提交的数据与其他节点不一致，因此保持其副本不变。',
   divergedAdvice: '请运行“doctor”，它会说明如何在两段历史之间做出选择。',
   oldFiles: '旧文件在 {directory} 中。',
   mayLackRows: '这些表可能丢失了行：{tables}。',

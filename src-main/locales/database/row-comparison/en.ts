@@ -17,10 +17,12 @@ export const en = {
   afterRestore:
     'If any node was restored from a backup, copy the folders of the stores first: the replica that differs may have the only copy of later writes.',
   restoreEffect:
-    'A node was restored from an older copy, or a raw engine has lost or changed a write. What a read returns depends on which store leads.',
-  giveUp:
-    'No command can join two histories. To save both, make each store the leader with "region transfer", and export the table. To give up the replica that differs, stop its store, move its folder away, start it, and run "region compare --rows".',
-  onlyCopy: 'This store keeps its replica of region {region}, because its rows differ from those of the others.',
+    'A node was restored from an older copy, or a raw engine has lost or changed a write. So the majority may be wrong.',
+  chooseHistory:
+    'No command can determine which rows are right. Follow the advice for the store that may have the only copy of committed writes, and then run "region compare --rows" to clear this error.',
+  tie: 'Move no folder yet: only two replicas were compared. If there is a third, start its store first, and then restart the two without their diverged.json.',
+  mixedHistory:
+    'The replica that differs may have applied some writes of the others before the check. If you keep it, compare its rows with your export.',
   noMajority: 'No command can determine which replica is right. Find that out, and replace the others.',
   unconfirmed: 'A second check did not confirm this difference. Compare the rows again before you replace a replica.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',

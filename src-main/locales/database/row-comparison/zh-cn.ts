@@ -13,10 +13,11 @@ export const zhCN: Texts<typeof en> = {
   others: '至少还有 {count} 个 Region 也不一致。',
   repair: '要修复此 Region，请先移除该副本：“{remove}”。再添加一个新副本：“{add}”。',
   afterRestore: '如果有节点曾从备份恢复，请先复制各 Store 的文件夹：不一致的那个副本可能是后续写入仅存的一份。',
-  restoreEffect: '有节点从较旧的备份恢复，或某个底层引擎丢失或改变了写入。读取的结果取决于哪个 Store 是 leader。',
-  giveUp:
-    '没有命令能合并两段历史。要同时保存两者，请用“region transfer”让各 Store 依次成为 leader，并分别导出该表。要放弃不一致的副本，请停止其 Store，移走它的文件夹，再启动它，然后运行“region compare --rows”。',
-  onlyCopy: '此 Store 保留 Region {region} 的副本，因为它的行与其他副本不一致。',
+  restoreEffect: '有节点从较旧的备份恢复，或某个底层引擎丢失或改变了写入。因此多数派也可能是错的。',
+  chooseHistory:
+    '没有命令能判断哪些行是正确的。请先按建议处理可能保存着已提交写入唯一副本的 Store，再运行“region compare --rows”清除此错误。',
+  tie: '先不要移走任何文件夹：只对比了两个副本。如果还有第三个副本，请先启动它的 Store，再删除这两个 Store 的 diverged.json 并重启它们。',
+  mixedHistory: '不一致的副本在检查之前可能已应用了其他副本的部分写入。如果保留它，请将它的行与导出的数据核对。',
   noMajority: '没有命令能判断哪个副本是正确的。请自行查明，并替换其余副本。',
   unconfirmed: '第二次检查未能确认此差异。请先再次对比各行，再决定是否替换副本。',
   lasts: '此错误会一直显示，直到完成修复，或再次对比时各行已经一致。',

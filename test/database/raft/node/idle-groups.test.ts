@@ -99,6 +99,17 @@ describe('quiescent groups', () => {
     expect(sent.length).toBeLessThanOrEqual(10 * STORES.length * (STORES.length - 1))
   })
 
+  it('replace a leader that has diverged, which takes no more entries', async () => {
+    const { clock, leaderOf } = await quiescentGroups()
+    const diverged = leaderOf(1)
+    const { log } = diverged?.coreStatus() ?? {}
+    diverged?.markDiverged()
+    expect(leaderOf(1)).toBeUndefined()
+    await clock.advance(2 * FAILOVER_MS)
+    expect(leaderOf(1)?.isReady).toBe(true)
+    expect(diverged?.coreStatus().log).toEqual(log)
+  })
+
   it('delete their snapshots, and start again without them', async () => {
     const { simulation, clock, nodesOf, areQuiescent, start } = await quiescentGroups()
     const snapshots = (id: number) =>

@@ -1,7 +1,8 @@
 import { create } from '@bufbuild/protobuf'
 import { expect, it } from 'vitest'
-import { compareSnapshots } from '#database/store/consistency/compare-snapshots'
-import { ComputeChecksumResponseSchema } from '#proto/sandbox/consistency_pb'
+import { messageOf } from '#database/rpc/messages/plain'
+import { compareSnapshots, differsOnOneEngine } from '#database/store/consistency/compare-snapshots'
+import { ComputeChecksumResponseSchema, RowDifferenceSchema } from '#proto/sandbox/consistency_pb'
 
 it('stops reading when only one replica is left to compare', async () => {
   const readFamilies = new Set<string>()
@@ -12,4 +13,15 @@ it('stops reading when only one replica is left to compare', async () => {
   })
   expect(outcome).toMatchObject({ comparedStoreIds: [1], skipped: [{ storeId: 2 }], difference: undefined })
   expect([...readFamilies]).toEqual(['data'])
+})
+
+it.each([
+  [['level', 'level', 'memory'], true],
+  [['memory', 'level', 'level'], false],
+])('suspects a restore if the first of %j differs: %s', (engines, expected) => {
+  const replicas = engines.map((engine, position) => ({
+    engine,
+    ...(position > 0 && { version: { key: Uint8Array.of(1) } }),
+  }))
+  expect(differsOnOneEngine(messageOf(RowDifferenceSchema, { replicas }))).toBe(expected)
 })

@@ -6,8 +6,8 @@ import type { NodeId } from './node-id'
  */
 export type VoteRefusal = 'already-voted' | 'has-leader' | 'log-behind' | 'old-term'
 
-/** The reason why a leader steps down. `removed` means that it is no longer a voter. */
-export type StepDownReason = 'newer-term' | 'no-quorum' | 'removed'
+/** The reason why a leader steps down. `removed` means that it is no longer a voter, and `asked` that its driver wants it to. */
+export type StepDownReason = 'newer-term' | 'no-quorum' | 'removed' | 'asked'
 
 /**
  * An election, a vote, or another change outside normal replication. These are rare, so a driver can report them for
