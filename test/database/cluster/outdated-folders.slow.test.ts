@@ -350,7 +350,9 @@ describe('a restore that the workspace cannot notice', () => {
     await stores[1]?.kill()
     const [newest] = await cluster.startByHand(S1)
     await cluster.pass(60_000)
-    expect((await cluster.doctor()).text).toMatch(/20001[^"]*20002 may have the only copy.*Move no folder yet/)
+    expect((await cluster.doctor()).text).toMatch(
+      /20001[^"]*20002 may have the only copy.*read that advice first.*third folder.*Move no folder yet/,
+    )
     for (const store of [newest, stores[0]]) await store?.kill()
     for (const storeId of [S1, S2]) await cluster.remove(storeId, 'diverged.json')
     await cluster.startByHand(S3)

@@ -62,7 +62,7 @@ export const en = {
     effect:
       'Another node has probably forgotten them in a restore of its folder, and the cluster has continued without them. The replicas that differ take no part in Raft, and are never overwritten or deleted.',
     advice:
-      'No command can join the two histories. Export the tables, stop the nodes, and copy their folders. If you still have the newest folder of the restored node, you can put it back. Then keep the two of three nodes that agree: delete diverged.json in their folders, and move the third folder away. That gives up the writes which only the third node has, including its tables without other replicas.',
+      'No command can join the two histories. If different rows are also reported, read that advice first. Export the tables, stop the nodes, and copy their folders. If you still have the newest folder of the restored node, you can put it back. Then keep the two of three nodes that agree: delete diverged.json in their folders, and move the third folder away. That gives up the writes which only the third node has, including its tables without other replicas.',
   },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',

@@ -20,7 +20,7 @@ export const en = {
     'A node was restored from an older copy, or a raw engine has lost or changed a write. So the majority may be wrong.',
   chooseHistory:
     'No command can determine which rows are right. Follow the advice for the store that may have the only copy of committed writes, and then run "region compare --rows" to clear this error.',
-  tie: 'Move no folder yet: only two replicas were compared. If there is a third, start its store first, and then restart the two without their diverged.json.',
+  tie: 'Move no folder yet: only two replicas were compared. If there is a third, start its store first. Then stop the two, copy their folders, and start them without their diverged.json.',
   mixedHistory:
     'The replica that differs may have applied some writes of the others before the check. If you keep it, compare its rows with your export.',
   noMajority: 'No command can determine which replica is right. Find that out, and replace the others.',

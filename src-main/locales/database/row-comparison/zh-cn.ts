@@ -16,7 +16,7 @@ export const zhCN: Texts<typeof en> = {
   restoreEffect: '有节点从较旧的备份恢复，或某个底层引擎丢失或改变了写入。因此多数派也可能是错的。',
   chooseHistory:
     '没有命令能判断哪些行是正确的。请先按建议处理可能保存着已提交写入唯一副本的 Store，再运行“region compare --rows”清除此错误。',
-  tie: '先不要移走任何文件夹：只对比了两个副本。如果还有第三个副本，请先启动它的 Store，再删除这两个 Store 的 diverged.json 并重启它们。',
+  tie: '先不要移走任何文件夹：只对比了两个副本。如果还有第三个副本，请先启动它的 Store。然后停止这两个 Store，复制它们的文件夹，删除 diverged.json 后再启动。',
   mixedHistory: '不一致的副本在检查之前可能已应用了其他副本的部分写入。如果保留它，请将它的行与导出的数据核对。',
   noMajority: '没有命令能判断哪个副本是正确的。请自行查明，并替换其余副本。',
   unconfirmed: '第二次检查未能确认此差异。请先再次对比各行，再决定是否替换副本。',
