@@ -92,7 +92,7 @@ export const en = {
     advice: 'Check the disk. Then delete the folder with the old files to clear this warning.',
   },
   'node-unchecked': {
-    title: '{nodes} cannot tell whether it has lost writes | {nodes} cannot tell whether they have lost writes',
+    title: '{nodes} does not know whether it has lost writes | {nodes} do not know whether they have lost writes',
     effect: 'The store did not stop cleanly, and its raw engine may skip a damaged log without an error.',
     advice: 'Check the latest rows of the listed tables. Then stop and start the store to clear this warning.',
   },
