@@ -5,7 +5,7 @@
 export interface VoteChip {
   readonly storeId: number
   readonly name: string
-  readonly state: 'yes' | 'no' | 'coming' | 'open'
+  readonly state: 'yes' | 'no' | 'open'
 }
 
 defineProps<{ chips: readonly VoteChip[]; label?: string; needs: string }>()
@@ -65,11 +65,6 @@ defineProps<{ chips: readonly VoteChip[]; label?: string; needs: string }>()
   border: 1.5px solid var(--color-text);
   background: var(--color-text);
   color: var(--color-surface);
-}
-
-.coming {
-  border-color: var(--color-done-by-person);
-  color: var(--color-done-by-person);
 }
 
 .no {

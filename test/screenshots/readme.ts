@@ -21,7 +21,7 @@ export async function filmLive(page: Page): Promise<void> {
     await live.headlineSays(/looks up who leads/)
     await page.getByRole('radiogroup').getByText('Inside a store').click()
     await page.getByText('RawRocksEngine').waitFor()
-    await live.stepUntil(/proposes a new log entry/, () => film.take(STEP_MS))
+    await live.stepUntil(/adds the write to its log/, () => film.take(STEP_MS))
     await film.take(END_MS)
     await page.getByRole('radiogroup').getByText('Cluster').click()
     await live.stepUntil(/^Written in/, () => film.take(STEP_MS))

@@ -1,6 +1,8 @@
 import { create } from '@bufbuild/protobuf'
 import { requestContextOf } from '#database/client/regions/region-route'
 import type { StepKind } from '#database/tracing/breakpoint'
+import type { InsideStops } from '#database/tracing/common/inside-stops'
+import { shownStep, type ShownStep } from '#database/tracing/common/shown-step'
 import type { StageName } from '#database/tracing/common/stages'
 import type { PausedOperation, TraceView } from '#database/tracing/tracing-views'
 import { ContextSchema, StoreService } from '#proto/dingodb/store_pb'
@@ -103,6 +105,23 @@ export class SteppedCluster extends TestCluster {
     const isStage = (event: TraceView['stages'][number]) => event.stage === stage && event.endedAtMs > 0
     await this.until(() => isKnown() && this.controller.trace(traceId).stages.filter(isStage).length >= count)
     return this.controller.trace(traceId)
+  }
+
+  /** Returns the step that the user sees. */
+  shownStep(traceId: string): ShownStep | undefined {
+    const progress = this.controller.progressOf(traceId)
+    return progress && shownStep({ ...progress, ...this.controller.trace(traceId) })
+  }
+
+  /** Presses "Next step" until a paused request shows its result, and returns the steps that the user has seen. */
+  async stepThrough(traceId: string, inside?: InsideStops): Promise<readonly ShownStep[]> {
+    await this.nextPause(traceId)
+    const steps: ShownStep[] = []
+    for (let step = this.shownStep(traceId); step !== undefined; step = this.shownStep(traceId)) {
+      if (steps.push(step) > 200) throw new Error(`The request stays at ${step.kind}.`)
+      await this.run(this.controller.advance(traceId, [], undefined, inside))
+    }
+    return steps
   }
 
   /** Waits for the next paused stage. */

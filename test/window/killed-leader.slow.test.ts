@@ -46,7 +46,7 @@ it.for(['worker', 'process'])(
         return live.headline.innerText()
       }
       // The second sentence follows only if the steps have ended too early. The story then shows where.
-      await expect.poll(stepOn, POLL).toMatch(/the next leader has committed your entry|^S\d leads\./)
+      await expect.poll(stepOn, POLL).toMatch(/your entry is committed|^S\d leads\./)
       const story = await storyOf(live)
       const [, winner, term] = /^(S\d) leads term (\d+)/m.exec(story.join('\n')) ?? []
       const order = [

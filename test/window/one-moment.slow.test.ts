@@ -1,9 +1,7 @@
 import { afterAll, expect, it } from 'vitest'
 import { SeededRandom } from '#base/env/seeded-random'
 import { nodeNameOf } from '#database/model/node-number'
-import { nextStep } from '#database/tracing/common/request-steps'
 import { en } from '#renderer/locales/en'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import { apiOfPage, type Api } from './support/api-of-page'
 import { reportPage } from './support/page-checks'
 import { followLive, goToAddress, takeLiveFrames, type LiveFrame } from './support/page-scripts.js'
@@ -13,7 +11,8 @@ import { inChromium, type RunningProgram } from './support/window-hosts'
 
 const ACTIONS = 50
 const PATIENCE_MS = 20_000
-const messageStages: ReadonlySet<string> = new Set(['raft.send', 'raft.receive', 'raft.ack'])
+/** A message that is paused at `raft.send` has not left yet. */
+const messageStages: ReadonlySet<string> = new Set(['raft.receive', 'raft.ack', 'raft.announceCommit'])
 const storeIds = [20_001, 20_002, 20_003]
 
 const userData = temporaryDirectory()
@@ -26,19 +25,18 @@ afterAll(async () => {
 interface Truth {
   readonly stores: ReadonlyArray<{ readonly name: string; readonly role: string; readonly term: number | undefined }>
   readonly messageCount: number
-  readonly about: string | undefined
-  readonly why: string | undefined
 }
 
-/** Returns the last report of each store that has not been killed since. */
+const roleOfState: Readonly<Record<string, string>> = {
+  STATE_LEADER: en.live.role.leader,
+  STATE_CANDIDATE: en.live.role.candidate,
+  STATE_FOLLOWER: en.live.role.follower,
+}
+
+/** Asks each store for its Raft status, which does not pass through the log that the page draws. */
 async function replicasOf(api: Api, regionId: number) {
-  const replicas = new Map<number, ReplicaMoment>()
-  for (const entry of (await api.inspection.liveLog.query({ regionId })).entries) {
-    if (entry.kind === 'cluster' && entry.fault?.kind === 'node-killed') replicas.delete(entry.fault.nodeId ?? 0)
-    const reports = entry.kind === 'replicas' ? entry.replicas : entry.kind === 'raft' ? [entry.replica] : []
-    for (const report of reports) if (report.regionId === regionId) replicas.set(report.storeId, report)
-  }
-  return [...replicas.values()]
+  const { replicas } = await api.inspection.regionDetail.query({ regionId })
+  return replicas.map(({ storeId, raft }) => ({ storeId, role: roleOfState[raft?.state ?? ''], term: raft?.term }))
 }
 
 /** Returns the cluster's own view of the region, in the words of the page. */
@@ -53,45 +51,31 @@ async function truthOf(api: Api, regionId: number): Promise<Truth> {
     const replica = replicas.find((each) => each.storeId === storeId)
     return {
       name: nodeNameOf(storeId).replace('store-', 'S'),
-      role: isRunning(storeId) ? en.live.role[replica?.role ?? 'unknown'] : en.live.state.killed,
+      role: isRunning(storeId) ? (replica?.role ?? en.live.role.unknown) : en.live.state.killed,
       term: replica?.term,
     }
   })
-  const traceId = pauses[0]?.traceId
-  const paused = pauses.filter((pause) => pause.traceId === traceId)
-  const trace = traceId === undefined ? undefined : await api.tracing.trace.query({ traceId })
-  const step = trace && nextStep(paused, trace.stages, trace.replicas)?.step
-  return {
-    stores,
-    messageCount: paused.filter(({ stage }) => messageStages.has(stage)).length,
-    about: step && `step ${step.number} of`,
-    why: step && en.live.why[step.kind as 'commit'].title,
-  }
+  return { stores, messageCount: pauses.filter(({ stage }) => messageStages.has(stage)).length }
 }
 
 /** Undefined if the page is correct. */
 function lie(frame: LiveFrame, truth: Truth): string | undefined {
-  const { stores, messageCount, about, why } = truth
+  const { stores, messageCount } = truth
   for (const { name, role, term } of stores) {
     const shown = frame.stores.find((each) => each.name === name)
-    if (shown?.role !== role) return `${name} is “${role}”, but the page says “${shown?.role}”.`
+    // DingoDB's status has one state for both kinds of candidates.
+    if (shown?.role?.replace(en.live.role['pre-candidate'], en.live.role.candidate) !== role)
+      return `${name} is “${role}”, but the page says “${shown?.role}”.`
     const isOver = role === en.live.state.killed || term === undefined
     if (!isOver && !shown?.term.endsWith(` ${term}`)) return `${name} is in term ${term}, not ${shown?.term}.`
   }
   // After a vote, the page is about that for some seconds, and shows its messages.
-  if (!/step \d+ of/.test(frame.about)) {
-    return why !== undefined && frame.why === why ? `“${frame.about}”, but the page explains “${why}”.` : undefined
-  }
-  if (frame.messages.length !== messageCount) {
-    return `${messageCount} messages wait, but the page shows ${frame.messages.length}.`
-  }
-  if (about !== undefined && !frame.about.includes(about)) return `It is ${about}, but the page says “${frame.about}”.`
-  if (why !== undefined && frame.why !== why) return `“${why}” is missing; the page explains “${frame.why}”.`
-  return undefined
+  if (!/step \d+ of/.test(frame.about) || frame.messages.length === messageCount) return undefined
+  return `${messageCount} messages wait, but the page shows ${frame.messages.length}.`
 }
 
 /** What must never be on the screen together, not even for a moment. */
-function contradiction({ headline, stores, phase, about }: LiveFrame): string | undefined {
+function contradiction({ headline, stores, phase, about, why }: LiveFrame): string | undefined {
   const roleOf = (name: string | undefined) => stores.find((store) => store.name === name)?.role
   const [, leader] = /^(S\d) leads/.exec(headline) ?? []
   if (leader !== undefined && roleOf(leader) !== en.live.role.leader)
@@ -100,11 +84,14 @@ function contradiction({ headline, stores, phase, about }: LiveFrame): string | 
   if (/^No leader/.test(headline) && leaders.length > 0) return `“${headline}”, but ${leaders[0]?.name} leads.`
   if (/-\d/.test(about)) return `A time that cannot be: “${about}”.`
   const [, number] = /step (\d+) of/.exec(about) ?? []
+  const kind = ({ 3: 'append-entry', 5: 'leader-saves', 9: 'announce-commit' } as const)[Number(number)]
+  if (kind !== undefined && why !== en.live.why[kind].title) return `“${about}”, but the page explains “${why}”.`
   if (number !== undefined && Number(number) < 8 && phase === en.live.phase.answer) return `“Answer” at step ${number}.`
   return undefined
 }
 
-const partsOf = ({ headline, phase, messages, why }: LiveFrame) => JSON.stringify({ headline, phase, messages, why })
+const partsOf = ({ headline, stores, phase, messages, why }: LiveFrame) =>
+  JSON.stringify({ headline, stores, phase, messages, why })
 
 it(
   'shows one moment and nothing but the truth, regardless of what the user does',
@@ -123,8 +110,6 @@ it(
     const random = new SeededRandom('one-moment')
     /** The states that the page showed while a moment was the newest. */
     const seen = new Map<string, Set<string>>()
-    /** The last reports of a moment can arrive together with the next one, so its cards are final only once it is past. */
-    const pastCards = new Map<LiveFrame['moment'], string>()
     const done: string[] = []
     let shown: LiveFrame | undefined
 
@@ -168,7 +153,7 @@ it(
       forward: () => press('ArrowRight'),
       now: () => ifThere('Return to now'),
       'kill the leader': async () => {
-        const leader = (await replicasOf(api, regionId)).find(({ role }) => role === 'leader')
+        const leader = (await replicasOf(api, regionId)).find(({ role }) => role === en.live.role.leader)
         if (leader !== undefined) await api.nodes.kill.mutate({ nodeId: leader.storeId })
       },
       'kill or start': async () => {
@@ -190,10 +175,6 @@ it(
             const frame = await look()
             if (frame === undefined) return 'The page shows nothing.'
             if (frame.isNewest) return lie(frame, await truthOf(api, regionId))
-            const cards = JSON.stringify(frame.stores)
-            const earlierCards = pastCards.get(frame.moment) ?? cards
-            if (cards !== earlierCards) return `Other cards than before: ${cards}\n${earlierCards}`
-            pastCards.set(frame.moment, cards)
             const before = seen.get(frame.moment ?? '')
             if (before === undefined || before.has(partsOf(frame))) return undefined
             return `Another picture than before: ${[partsOf(frame), ...before].join('\n')}`

@@ -85,6 +85,7 @@ function stateAfter(entries: readonly LiveEntry[], traceIds: ReadonlySet<string>
         ({ regionId, storeId }) => (regionId !== entry.regionId || isDown(storeId)) && storeId !== entry.storeId,
       )
     else if (entry.kind === 'cluster') changes.set(entry.kind, { ...entry, fault: undefined })
+    else if (entry.kind === 'row') changes.set(`row ${entry.row.regionId} ${entry.row.storeId}`, entry)
     else if (entry.kind === 'lesson') changes.set(entry.kind, entry)
     else if (entry.kind === 'request') {
       const { summary, stages } = entry.request

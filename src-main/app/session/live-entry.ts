@@ -1,6 +1,6 @@
 import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
 import type { RequestProgress } from '#database/tracing/tracing-views'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import type { HistoryEvent } from './cluster-history'
 
@@ -17,6 +17,7 @@ export type LiveChange =
   /** The last states of the replicas that have changed without a Raft event. They take effect together. */
   | { readonly kind: 'replicas'; readonly replicas: readonly ReplicaMoment[] }
   | { readonly kind: 'raft'; readonly replica: ReplicaMoment }
+  | { readonly kind: 'row'; readonly row: RowMoment }
   /** A node, a link or a disk has changed. A `fault` with the id of an earlier one adds links to it. */
   | {
       readonly kind: 'cluster'

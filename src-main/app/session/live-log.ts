@@ -7,7 +7,7 @@ import type { CausedEvent } from '#database/tracing/events/event-source'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { RequestProgress } from '#database/tracing/tracing-views'
 import type { TableNames } from '#tools/inspection/keys/key-view'
-import { replicaMoment, type ReplicaMoment } from '#tools/inspection/regions/live-region'
+import { replicaMoment, rowMoment, type ReplicaMoment, type RowMoment } from '#tools/inspection/regions/live-region'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { BoundedLog } from './bounded-log'
 import type { ClusterHistory, HistoryEvent } from './cluster-history'
@@ -46,8 +46,11 @@ export class LiveLog {
   readonly #subscriberCounts = new Map<number, number>()
   /** For each paused request, the function that ends the watch of its region. */
   readonly #requestWatches = new Map<string, () => void>()
+  /** For each watched region, the key of the request that was last stepped or chosen there. */
+  readonly #rowKeys = new Map<number, string>()
   /** The changes that are being collected. Only the last state of a replica is converted for the page. */
   readonly #changedReplicas = new Map<string, () => ReplicaMoment>()
+  readonly #changedRows = new Map<string, () => RowMoment>()
   readonly #changedTraceIds = new Set<string>()
   readonly #loggedStages = new WeakSet<StageEvent>()
   /** The faults that the history has just made of the current event. */
@@ -74,7 +77,7 @@ export class LiveLog {
   /** Follows the cluster that the session has opened, until it closes. */
   follow(cluster: FollowedCluster): void {
     this.#followed = cluster
-    cluster.host.watchRegions([...this.#subscriberCounts.keys()])
+    this.#updateWatch()
     cluster.controller.onProgress(({ traceId, isMove }) => {
       if (isMove) this.#appendRequest(traceId)
       else if (this.#log.hasRequest(traceId)) this.#collect(() => this.#changedTraceIds.add(traceId))
@@ -114,6 +117,10 @@ export class LiveLog {
         if (body.event !== undefined) return this.#appendNews({ kind: 'raft', replica: convert() })
         return this.#collect(() => this.#changedReplicas.set(`${body.regionId} ${nodeId}`, convert))
       }
+      case 'row':
+        return this.#collect(() =>
+          this.#changedRows.set(`${body.regionId} ${nodeId}`, () => rowMoment(nodeId, body, this.#parts.tables)),
+        )
       case 'missing':
         return this.#append({ kind: 'unknown', storeId: nodeId })
       case 'node':
@@ -142,10 +149,13 @@ export class LiveLog {
     this.#timer?.cancel()
     this.#timer = undefined
     const replicas = [...this.#changedReplicas.values()].map((convert) => convert())
+    const rows = [...this.#changedRows.values()].map((convert) => convert())
     const traceIds = [...this.#changedTraceIds]
+    this.#changedRows.clear()
     this.#changedReplicas.clear()
     this.#changedTraceIds.clear()
     if (replicas.length > 0) this.#append({ kind: 'replicas', replicas })
+    for (const row of rows) this.#append({ kind: 'row', row })
     for (const traceId of traceIds) {
       // A request that moves is not drawn until it has come to rest.
       if (this.#followed?.controller.progressOf(traceId)?.isMoving === false) this.#appendRequest(traceId)
@@ -172,6 +182,8 @@ export class LiveLog {
     this.#appendCollected()
     if (request !== undefined) {
       const stages = request.stages.filter((stage) => !this.#loggedStages.has(stage) || !this.#log.hasRequest(traceId))
+      // A late stage of an earlier request must not take the watch from the present one.
+      if (isReopened || request.isMoving || stages.some(({ nodeId }) => nodeId === 0)) this.#watchRow(request)
       for (const stage of stages) this.#loggedStages.add(stage)
       this.#append({ kind: 'request', request: { ...request, stages }, isReopened })
     }
@@ -195,13 +207,28 @@ export class LiveLog {
       this.#subscriberCounts.delete(regionId)
       this.#append({ kind: 'unknown', regionId })
     }
-    if (count === 0 || count === delta) this.#followed?.host.watchRegions([...this.#subscriberCounts.keys()])
+    if (count === 0 || count === delta) this.#updateWatch()
+  }
+
+  #watchRow({ summary: { regionId }, rowKey }: RequestProgress): void {
+    if (regionId === undefined || rowKey === undefined || this.#rowKeys.get(regionId) === rowKey) return
+    this.#rowKeys.set(regionId, rowKey)
+    this.#updateWatch()
+  }
+
+  #updateWatch(): void {
+    const rows = [...this.#rowKeys].flatMap(([regionId, key]) =>
+      this.#subscriberCounts.has(regionId) ? { regionId, key } : [],
+    )
+    this.#followed?.host.watchRegions([...this.#subscriberCounts.keys()], rows)
   }
 
   #clear(): void {
     this.#followed = undefined
     for (const traceId of this.#requestWatches.keys()) this.#watchWhilePaused(traceId, undefined)
     this.#changedReplicas.clear()
+    this.#changedRows.clear()
+    this.#rowKeys.clear()
     this.#cluster = NO_CLUSTER
     this.#log = this.#newLog()
   }

@@ -154,7 +154,8 @@ export async function awaitTable(
 const isReady = ({ leader, status }: RangeDistribution): boolean =>
   status?.state !== RegionState.REGION_NEW && addressOf(leader) !== undefined
 
-const regionIdIn = ({ id }: RangeDistribution): number => toNumber(id?.entityId ?? 0n, 'The id of a region')
+/** Returns the id of a region that the coordinators list for a table. */
+export const regionIdIn = ({ id }: RangeDistribution): number => toNumber(id?.entityId ?? 0n, 'The id of a region')
 
 /** Options for dropping a table or a vector table. */
 export interface DropTableOptions extends DeletionOptions {

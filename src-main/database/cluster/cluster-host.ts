@@ -30,6 +30,7 @@ import type { RawEngineSpec } from './engines/user-engine'
 import { nodeConfigs } from './node-configs'
 import type { NodeIsolation } from './node/containers/node-handle'
 import type { NodeConfig, NodeRole } from './node/node-config'
+import type { Watched } from './node/node-events'
 import type { NodeStatus } from './node/node-status'
 import { TraceListeners } from './trace-listeners'
 import type { TraceableNodes, TraceableNodesListener } from './traceable-nodes'
@@ -67,7 +68,7 @@ export class ClusterHost implements TraceableNodes {
   readonly #options: ClusterOptions
   readonly #stores: ClusterStores
   readonly #isolation: NodeIsolation
-  #watchedRegionIds: readonly number[] = []
+  #watched: Watched = { regionIds: [], rows: [] }
   #isStarting = false
   /** The reason why restored coordinators elect no leader. After a failed start, no node is left for `doctor` to ask. */
   #startObstacle: SandboxError | undefined
@@ -288,10 +289,10 @@ export class ClusterHost implements TraceableNodes {
     return this.#traceListeners.add(listener)
   }
 
-  /** Lets the replicas of these regions, and of no others, report each change to the {@link log}. */
-  watchRegions(regionIds: readonly number[]): void {
-    this.#watchedRegionIds = regionIds
-    for (const node of this.#nodes.values()) void node.trace({ kind: 'watch', regionIds })
+  /** Lets the replicas of these regions, and of no others, report each change to the {@link log}, and these rows. */
+  watchRegions(regionIds: readonly number[], rows: Watched['rows'] = []): void {
+    this.#watched = { regionIds, rows }
+    for (const node of this.#nodes.values()) void node.trace({ kind: 'watch', regionIds, rows })
   }
 
   /** Stops all stores and then the coordinators. The workspace stays locked, and {@link start} may follow. */
@@ -361,7 +362,7 @@ export class ClusterHost implements TraceableNodes {
         return undefined
       },
       log: this.log,
-      watchedRegionIds: () => this.#watchedRegionIds,
+      watched: () => this.#watched,
       onPauses: (hasPauses) => this.#traceListeners.setHasPauses(nodeId, hasPauses),
       onWarning: (error) => {
         // Stores can be up before the coordinators. If these never answer, the start itself fails and says so.

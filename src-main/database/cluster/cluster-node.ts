@@ -11,7 +11,7 @@ import { shortEngineTitle } from './engines/user-engine'
 import type { NodeHandle, NodeIsolation, NodeHandleListener } from './node/containers/node-handle'
 import type { LinkRule } from './node/containers/node-link'
 import type { NodeConfig } from './node/node-config'
-import type { NodeCommand } from './node/node-events'
+import type { NodeCommand, Watched } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
 import { blockingModulesOf, needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
@@ -33,7 +33,7 @@ export interface ClusterNodeParts {
   readonly onWarning: (error: SandboxError) => void
   readonly onStoreRequest: OnStoreRequest
   readonly log: EventLog<LoggedEvent>
-  readonly watchedRegionIds: () => readonly number[]
+  readonly watched: () => Watched
   /** Receives whether any stage is paused on the node. */
   readonly onPauses: (hasPauses: boolean) => void
 }
@@ -232,8 +232,8 @@ export class ClusterNode {
     const run = this.#newRun(blockingEngines)
     this.#currentRun = run
     this.#setState('starting')
-    const { log, watchedRegionIds, diskDelayMs } = this.#parts
-    const events = { incarnation: this.#incarnation, causes: log.program.causes(), regionIds: watchedRegionIds() }
+    const { log, watched, diskDelayMs } = this.#parts
+    const events = { incarnation: this.#incarnation, causes: log.program.causes(), ...watched() }
     const config = {
       ...this.#config,
       startsWithAll,

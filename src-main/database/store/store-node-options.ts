@@ -81,6 +81,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly diverged?: { has(regionId: number): boolean; add(regionId: number): void } | undefined
   /** Called for a region whose replica is lost, and cannot be restored. */
   readonly onReplicaLost?: ((region: Region) => void) | undefined
+  /** Is called after each batch of writes to a region. */
+  readonly onWritten?: ((regionId: number) => void) | undefined
   /** Called when a request finds a stored key or value that cannot be decoded. */
   readonly onDataError?: ((error: SandboxError) => void) | undefined
   /** Whether the raw engine refuses to read some keys. The store then refuses writes, because applying one may read them. */

@@ -21,6 +21,7 @@ import { RegionStatsCollector } from './heartbeat/region-stats-collector'
 import { StoreHeartbeat } from './heartbeat/store-heartbeat'
 import { StoreReporter, type ReportScope } from './heartbeat/store-report'
 import { StoreMetrics } from './inspection/store-metrics'
+import { readStoredRow, type StoredRow } from './inspection/stored-row'
 import { StoreMetaManager } from './meta/store-meta-manager'
 import type { StoreReplicas } from './meta/store-region-meta'
 import { DeletedRegionSweeper } from './region/deleted-region-sweeper'
@@ -94,6 +95,7 @@ export class StoreNode {
       ...reportRegionEvents(this.meta, { report, onChanged, onFailed }),
       written: (regionId) => {
         this.#periodicChecks.markChanged(regionId)
+        options.onWritten?.(regionId)
       },
       checkReached: (regionId, logIndex) => {
         this.consistency.takeSnapshot(regionId, logIndex)
@@ -183,6 +185,13 @@ export class StoreNode {
   rawEngineOfKey(key: Uint8Array): RawEngine {
     const region = this.meta.list().find(({ range }) => !isPlaceholderRange(range) && rangeContains(range, key))
     return region === undefined ? this.options.rawEngine : this.storage.rawEngineOf(region)
+  }
+
+  /** Reads a row for the diagram. Returns undefined if the region lacks the key, or has an added Engine, whose caches a read would change. */
+  async readRow(regionId: number, key: Uint8Array): Promise<StoredRow | undefined> {
+    const region = this.meta.list().find(({ id }) => id === regionId)
+    if (region === undefined || region.addedEngine !== undefined || !rangeContains(region.range, key)) return undefined
+    return readStoredRow(this.storage, region, key)
   }
 
   /** Registers the store's services on its ports. Call it once. Until the node has started, they return EREGION_UNAVAILABLE. */

@@ -3,7 +3,7 @@ import type { MessageAction } from './breakpoint'
 /** A stage that is paused, or that waits for an earlier paused stage of the same operation. */
 export interface QueuedStage {
   readonly pauseId: string
-  /** The trace that the stage belongs to, or undefined if it is untraced. */
+  /** The trace in whose queue the stage waits, or undefined if it pauses by itself. */
   readonly traceId: string | undefined
   readonly regionId: number | undefined
   /**

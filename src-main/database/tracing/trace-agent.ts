@@ -4,7 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isUnanswered, remainingStops, type AgentCommand, type TracingEvent, type StepTarget } from './agent-messages'
 import type { MessageAction, StopMode, TraceRule } from './breakpoint'
 import { BreakpointMatcher, keyMatches } from './breakpoint-matcher'
-import type { StageName } from './common/stages'
+import { messageStages, type StageName } from './common/stages'
 import { stageId, partStages } from './common/trace-order'
 import type { EventReporter } from './events/event-source'
 import { PausedStages } from './paused-stages'
@@ -34,7 +34,6 @@ export interface TraceAgentOptions {
 }
 
 const NO_RULE: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
-const messageStages: ReadonlySet<StageName> = new Set<StageName>(['raft.send', 'raft.receive', 'raft.ack'])
 const partStageNames: ReadonlySet<StageName> = new Set<StageName>(partStages)
 
 /** The time spent paused, by the node's clock. Overlapping pauses count once. */
@@ -221,19 +220,24 @@ export class TraceAgent implements TraceProbe {
     })
     const sequence = this.#sequence
     const stopAt = () => this.#decidePause(subject, stage, description)
-    const traceId = subject.operation?.traceId
+    // The leader applies and answers while the news of its commit is on its way, so that stage pauses outside the queue.
+    const traceId = stage === 'raft.announceCommit' ? undefined : subject.operation?.traceId
     // A stage that queues after a paused one checks the breakpoints only when it is next, because each check counts a hit.
     const breakpointId = traceId !== undefined && this.#pauses.isPaused(traceId) ? '' : stopAt()
     let resumed: Promise<MessageAction> | undefined
     if (breakpointId !== undefined) {
       const pausedFromMs = this.#options.nodeClock.monotonicMs()
-      resumed = this.#pause(breakpointId, traceId, messageStages.has(stage), stopAt, buildEvent(startedAtMs, {})).then(
-        (action) => {
-          heldMs = clock.monotonicMs() - monotonicStartMs
-          this.#addPausedTime(subject.operation, pausedFromMs)
-          return action
-        },
-      )
+      resumed = this.#pause(
+        breakpointId,
+        traceId,
+        messageStages.includes(stage),
+        stopAt,
+        buildEvent(startedAtMs, {}),
+      ).then((action) => {
+        heldMs = clock.monotonicMs() - monotonicStartMs
+        this.#addPausedTime(subject.operation, pausedFromMs)
+        return action
+      })
     }
     let hasLeft = false
     return {
@@ -329,11 +333,13 @@ function stopsHere(target: StepTarget, traceId: string, nodeId: number, stage: S
   // Without Raft, the write is both commit and apply.
   const isPlainWrite = stage === 'rawEngine.write' && !hasEntry
   switch (target.at) {
-    case 'stage':
     case 'each':
       return !partStageNames.has(stage)
+    // These targets are used up, and the request would run to its end beside a paused announcement.
+    case 'stage':
+      return !partStageNames.has(stage) && stage !== 'raft.announceCommit'
     case 'part':
-      return true
+      return stage !== 'raft.announceCommit'
     case 'commit':
       return stage === 'raftNode.commit' || isPlainWrite
     case 'apply':

@@ -1,7 +1,7 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from './breakpoint'
 import type { InsideStops } from './common/inside-stops'
-import type { StepReplicas } from './common/request-steps'
+import type { RequestStep, StepReplicas } from './common/request-steps'
 import type { OperationName, StageName } from './common/stages'
 import type { StageEvent } from './stage-event'
 
@@ -87,6 +87,17 @@ export interface StepChoices {
   readonly inside: InsideStops | undefined
 }
 
+/** The step that the user has last taken. `shownStep` says what came of it. */
+export interface TakenStep {
+  readonly step: RequestStep
+  /** The stages that the step has resumed, in order. */
+  readonly stageIds: readonly string[]
+  /** The stage `raftNode.commit`, if the step has led to one. */
+  readonly commitId?: string | undefined
+  /** Whether the step has resumed only one layer's stage, for the view "Inside a store". */
+  readonly isOneStage: boolean
+}
+
 /** The state of a request as of the last event in the log. */
 export interface RequestProgress extends Pick<TraceView, 'summary' | 'stages' | 'replicas'> {
   readonly pauses: readonly PausedOperation[]
@@ -94,6 +105,12 @@ export interface RequestProgress extends Pick<TraceView, 'summary' | 'stages' | 
   readonly isMoving: boolean
   /** The choices with which the user has last advanced the request. */
   readonly choices: StepChoices | undefined
+  /** The last step. It is undefined at a breakpoint, and once the user has finished the request. */
+  readonly taken?: TakenStep | undefined
+  /** The stages that never ran, because their node ended while they were paused. */
+  readonly abandonedIds?: readonly string[] | undefined
+  /** The store key of the request's first row, in hex. It is known only for the requests of this program. */
+  readonly rowKey?: string | undefined
 }
 
 /** The debugger's API for the page and the command line. */
@@ -121,10 +138,10 @@ export interface TracingControl {
    */
   step(pauseId: string, kind: StepKind): Promise<void>
   /**
-   * Lets a request that pauses at each stage run to its next step (database/tracing/common/request-steps.ts).
+   * Takes the next step of a paused request (database/tracing/common/request-steps.ts). After the last step, it shows the result.
    * @param keepPausedIds the stages that must stay paused, such as messages that the user delays
    * @param regionId the region that the user follows while a table is created or deleted
-   * @param inside if set, the request also stops at every stage on the shown store
+   * @param inside if set, the request also stops in every layer of the shown store
    * @throws SandboxError TRACE_NOT_FOUND
    */
   advance(traceId: string, keepPausedIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void>

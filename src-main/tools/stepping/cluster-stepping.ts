@@ -1,9 +1,11 @@
 import { create } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
+import { bytesToHex } from '#base/bytes/hex'
 import type { Clock, Random } from '#base/env'
 import { FreezableClock } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient, type ClusterClientOptions, type VectorTable } from '#database/client/cluster-client'
+import { regionIdIn } from '#database/client/table-calls'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { PlainData } from '#database/cluster/plain-data'
 import type { TraceableNodes } from '#database/cluster/traceable-nodes'
@@ -55,6 +57,8 @@ export class ClusterStepping {
   readonly #describeKey: ClusterSteppingOptions['describeKey']
   readonly #nodes: TraceableNodes
   readonly #disposers: ReadonlyArray<() => void>
+  readonly #clock: Clock
+  #pollingClient: ClusterClient | undefined
   #closePromise: Promise<void> | undefined
 
   constructor(options: ClusterSteppingOptions) {
@@ -75,6 +79,7 @@ export class ClusterStepping {
     this.client = new ClusterClient({ clock: clientClock, coordinators, channels, random })
     this.#describeKey = options.describeKey
     this.#nodes = nodes
+    this.#clock = clock
     this.controller = new TraceController({
       clock,
       random,
@@ -183,13 +188,16 @@ export class ClusterStepping {
     await this.controller.close()
     for (const dispose of this.#disposers) dispose()
     await this.client.close()
+    await this.#pollingClient?.close()
   }
 
   async #executeRequest(request: ComposedRequest, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
     const table = parseTableOperation(request)
     if (table !== undefined) {
       onRouted({ regionId: undefined, key: table.name })
-      await traceTableRequest(trace, { name: table.name, keys: [] }, () => table.run(this.client, trace))
+      await traceTableRequest(trace, { name: table.name, keys: [] }, () =>
+        table.run(this.client, trace, (this.#pollingClient ??= this.#openClient({ clock: this.#clock }))),
+      )
       return
     }
     await this.#runRowOperation(parseComposedOperation(request), trace, onRouted)
@@ -198,25 +206,30 @@ export class ClusterStepping {
   /** Runs a traced operation on rows, and reports its key and region as each becomes known. */
   async #runRowOperation(operation: ComposedOperation, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
     const key = () => this.#describeKey(operation.firstKey)
+    const rowKey = trace.operation.startsWith('Vector') ? undefined : bytesToHex(operation.firstKey)
     onRouted({ regionId: undefined, key: key() })
     await runComposed(this.client, operation, trace, ({ id: regionId, leader }) => {
       const leaderId = this.#nodes.nodes().find(({ serverAddress }) => serverAddress === leader)?.nodeId
-      onRouted({ regionId, key: key(), leaderId })
+      onRouted({ regionId, key: key(), leaderId, rowKey })
     })
   }
 }
 
-/** The time limit for creating or dropping a table. It is long because every new region must elect a leader. */
+/** The time limit for creating a table. It is long because every new region must elect a leader. */
 const TABLE_TIMEOUT_MS = 600_000
+
+/** The wait for a deletion includes the user's pauses, so it has no practical limit. */
+const DELETION_WAIT_MS = 7 * 24 * 3_600_000
 
 /** A parsed request to create or drop a table. */
 export interface TableOperation {
   readonly name: string
   /**
    * Sends the request, and resolves when the table is usable or dropped.
+   * @param pollingClient a client whose clock keeps running, so that it notices a deletion while the last store is paused
    * @throws the error of TableClient
    */
-  run(client: ClusterClient, trace: RequestTrace): Promise<void>
+  run(client: ClusterClient, trace: RequestTrace, pollingClient: ClusterClient): Promise<void>
 }
 
 /**
@@ -233,8 +246,12 @@ export function parseTableOperation({ operation, json }: ComposedRequest): Table
   if (operation === 'DropTable') {
     return {
       name,
-      run: (client, { traceId }) =>
-        client.tables.drop(name, { schema, traceId, wait: true, timeoutMs: TABLE_TIMEOUT_MS }),
+      async run(client, { traceId }, pollingClient) {
+        const table = await client.tables.get(name, { schema })
+        const regionIds = (await client.tables.regions(table)).map(regionIdIn)
+        await client.tables.drop(table, { traceId })
+        await pollingClient.regions.awaitDeletion('table', regionIds, { timeoutMs: DELETION_WAIT_MS })
+      },
     }
   }
   const partitions = data.optional('partitions')?.integer(1, MAX_PARTITIONS)

@@ -32,15 +32,22 @@ export const steps = {
     'ask-unlock': 'Your program asks the leader to remove the other locks',
     'ask-rollback': 'Your program asks the leader to remove its locks',
     'meet-lock': 'The row is locked: your program asks about that transaction',
-    check: '{node} checks the request',
+    check: '{node} checks the region, its epoch and the key',
     'append-entry': '{node} adds the write to its log',
     'send-entry': '{node} sends the entry to {followers}',
     'send-again': '{node} sends the entry to {store}, which has not confirmed it',
     'leader-saves': '{node} saves the entry to its own disk',
-    'follower-saves': '{node} adds the entry to its log',
-    'follower-confirms': '{node} confirms that it has saved the entry',
+    'follower-appends': '{node} adds the entry to its log',
+    'follower-confirms': '{node} saves the entry, and confirms it',
     commit: 'A majority has saved the entry: {node} commits it',
-    'commit-all': 'A majority has saved the commit: all rows of the transaction have changed',
+    'count-confirmation': '{node} counts the confirmation of {store}',
+    'announce-commit': '{node} sends the news of the commit to the followers',
+    'learn-commit': '{node} learns that the entry is committed',
+    'others-learn': 'The other replicas learn that the change is committed',
+    'lose-message': 'The message from {store} to {node} is lost',
+    'futile-message': 'The message from {store} changes nothing on {node}',
+    'cannot-continue': '{node} cannot carry out the request',
+    'commit-all': 'A majority has saved the entry: {node} commits the transaction',
     'leader-applies': '{node} writes the row into its raw engine',
     'leader-locks': '{node} writes the new value and a lock, unless it finds a conflict',
     'prove-leadership': '{node} checks whether it still leads',
@@ -52,7 +59,7 @@ export const steps = {
     answer: 'You get your answer',
     'no-answer': 'You get no answer',
     fail: 'You get an error',
-    'others-finish': '{node} saves the entry, too',
+    'others-finish': '{node} saves and confirms the entry, too',
     'followers-apply': '{node} writes the row into its raw engine, too',
     'followers-lock': '{node} also writes the value and the lock, unless it finds a conflict',
     'plan-change': 'The coordinators check the change and save it as a job',
@@ -64,7 +71,7 @@ export const steps = {
     'catch-up': 'The new replica gets the data',
     'send-snapshot': '{node} sends a snapshot',
     'hand-over': '{node} tries to hand over its leadership',
-    'take-over': '{node} asks the others for their votes',
+    'take-over': '{node} is asked to lead, and holds an election',
     split: '{node} splits the region in its own records',
     freeze: 'The replicas stop accepting requests',
     unfreeze: 'The replicas accept requests again',
@@ -79,6 +86,28 @@ export const steps = {
     'update-map': 'The coordinators update the region map',
     'finish-change': 'The change is done',
     'give-up-change': 'The coordinators give up on the change',
+  },
+  whyEnding: {
+    'row-differs': {
+      title: 'Why is there no effect?',
+      text: 'A store checks the condition only when it applies the write, after all earlier writes. By then, the row had another value.',
+    },
+    'row-missing': {
+      title: 'Why is there no effect?',
+      text: 'A store checks the condition only when it applies the write, after all earlier writes. By then, the row did not exist.',
+    },
+    committed: {
+      title: 'Does your program know?',
+      text: 'No. To your program, a lost answer looks like a lost request. It must read the row to find out.',
+    },
+    lost: {
+      title: 'Is a promise broken?',
+      text: 'No. The write was only in the memory of one store, and was never confirmed. Your program can send it again.',
+    },
+    replaced: {
+      title: 'Is a promise broken?',
+      text: 'No. The entry was never committed or confirmed. A store that still has it replaces it with the entry of the new leader.',
+    },
   },
   why: {
     ...tableSteps.why,
@@ -108,7 +137,7 @@ export const steps = {
     },
     check: {
       title: 'Which checks are made?',
-      text: 'Does this store lead the region, does the key belong to it, and does your program know the current epoch of the region? If not, the request is refused and sent again to the right store.',
+      text: 'Does this store have the region, does the key belong to it, and does your program know the current epoch of the region? Whether the store leads is checked later, in the engine.',
     },
     'append-entry': {
       title: 'Why a log?',
@@ -126,7 +155,7 @@ export const steps = {
       title: 'When is the entry safe?',
       text: 'Not yet. One disk can fail, so the leader waits until a majority of the stores has saved the entry.',
     },
-    'follower-saves': {
+    'follower-appends': {
       title: 'Why a majority?',
       text: 'A leader commits its entry when more than half of the stores have it on disk. A new leader needs the votes of more than half, so at least one of its voters has the entry.',
     },
@@ -137,6 +166,34 @@ export const steps = {
     commit: {
       title: 'What does committed mean?',
       text: 'A majority of the stores has the entry on disk, so every later leader will have it, too.',
+    },
+    'count-confirmation': {
+      title: 'Why count?',
+      text: 'The leader keeps track of how far each log goes. It commits an entry of its term as soon as more than half of the stores have saved it.',
+    },
+    'announce-commit': {
+      title: 'Why another message?',
+      text: 'Only the leader counts the confirmations, so a follower cannot see the majority itself. Under load, the news travels with the next entries.',
+    },
+    'learn-commit': {
+      title: 'What does that change?',
+      text: 'Until now, this store had to expect that another leader replaces the entry. Now it may change its row.',
+    },
+    'others-learn': {
+      title: 'What does that change?',
+      text: 'The entry can no longer be replaced, so each replica may now apply it.',
+    },
+    'lose-message': {
+      title: 'Does the sender notice?',
+      text: 'Not at once. The leader finds out from the reply to a later message, and sends what is missing.',
+    },
+    'futile-message': {
+      title: 'Why does nothing change?',
+      text: 'The store is down or cut off, or it has no use for the message: it lacks an earlier entry, has this one already, or knows a newer term.',
+    },
+    'cannot-continue': {
+      title: 'What stops it?',
+      text: 'The store does not lead the region, or its log or raw engine has reported an error.',
     },
     'commit-all': {
       title: 'Why all rows at once?',
@@ -164,7 +221,7 @@ export const steps = {
     },
     'engine-stage': {
       title: 'What is this stage?',
-      text: 'The author of the Engine has marked this stage, and its work has not begun. “Code” shows its line, and “Data” shows its input.',
+      text: 'The author of the Engine has marked this stage. “Code” shows its line, and “Data” shows its input and result.',
     },
     refuse: {
       title: 'Why is it refused?',

@@ -33,15 +33,22 @@ export const steps: Texts<typeof en> = {
     'ask-unlock': '你的程序请 leader 清除其余的锁',
     'ask-rollback': '你的程序请 leader 清除自己的锁',
     'meet-lock': '这一行已被锁定：你的程序查询那个事务的状态',
-    check: '{node} 检查请求',
+    check: '{node} 检查 Region、epoch 和 key',
     'append-entry': '{node} 把这次写入加入日志',
     'send-entry': '{node} 把日志条目发给 {followers}',
     'send-again': '{node} 把条目发给尚未确认的 {store}',
     'leader-saves': '{node} 把条目保存到自己的磁盘',
-    'follower-saves': '{node} 把条目加入日志',
-    'follower-confirms': '{node} 确认已保存该条目',
+    'follower-appends': '{node} 把条目加入日志',
+    'follower-confirms': '{node} 保存该条目，并发出确认',
     commit: '多数 Store 已保存该条目：{node} 提交它',
-    'commit-all': '多数 Store 已保存这次提交：事务的所有行都已修改',
+    'count-confirmation': '{node} 计入 {store} 的确认',
+    'announce-commit': '{node} 把提交的消息发给各 follower',
+    'learn-commit': '{node} 得知该条目已提交',
+    'others-learn': '其他副本得知该变更已提交',
+    'lose-message': '{store} 发给 {node} 的消息丢失',
+    'futile-message': '{store} 的消息没有改变 {node}',
+    'cannot-continue': '{node} 无法执行该请求',
+    'commit-all': '多数 Store 已保存该条目：{node} 提交事务',
     'leader-applies': '{node} 把数据写入底层引擎',
     'leader-locks': '如果没有冲突，{node} 把新值和锁写入底层引擎',
     'prove-leadership': '{node} 检查自己是否仍是 leader',
@@ -53,7 +60,7 @@ export const steps: Texts<typeof en> = {
     answer: '你收到应答',
     'no-answer': '你没有收到应答',
     fail: '你收到错误',
-    'others-finish': '{node} 也保存该条目',
+    'others-finish': '{node} 也保存并确认该条目',
     'followers-apply': '{node} 也把数据写入底层引擎',
     'followers-lock': '如果没有冲突，{node} 也写入新值和锁',
     'plan-change': 'Coordinator 检查这次更改，并保存为任务',
@@ -65,7 +72,7 @@ export const steps: Texts<typeof en> = {
     'catch-up': '新副本正在接收数据',
     'send-snapshot': '{node} 发送快照',
     'hand-over': '{node} 尝试移交领导权',
-    'take-over': '{node} 请其他 Store 投票',
+    'take-over': '{node} 收到接任请求，发起选举',
     split: '{node} 在自己的记录中分裂 Region',
     freeze: '副本停止接受请求',
     unfreeze: '副本重新接受请求',
@@ -80,6 +87,28 @@ export const steps: Texts<typeof en> = {
     'update-map': 'Coordinator 更新 Region 映射表',
     'finish-change': '更改已完成',
     'give-up-change': 'Coordinator 放弃这次更改',
+  },
+  whyEnding: {
+    'row-differs': {
+      title: '为什么没有生效？',
+      text: 'Store 在应用写入时才检查条件，即在所有更早的写入之后。那时该行已是另一个值。',
+    },
+    'row-missing': {
+      title: '为什么没有生效？',
+      text: 'Store 在应用写入时才检查条件，即在所有更早的写入之后。那时该行不存在。',
+    },
+    committed: {
+      title: '你的程序知道吗？',
+      text: '不知道。对程序来说，应答丢失和请求丢失没有区别。它必须读取该行才能确定。',
+    },
+    lost: {
+      title: '这违背承诺了吗？',
+      text: '没有。这次写入只在一个 Store 的内存中，从未得到确认。你的程序可以重新发送。',
+    },
+    replaced: {
+      title: '这违背承诺了吗？',
+      text: '没有。该条目从未提交，也从未得到确认。仍保有它的 Store 会用新 leader 的条目替换它。',
+    },
   },
   why: {
     ...tableSteps.why,
@@ -106,7 +135,7 @@ export const steps: Texts<typeof en> = {
     },
     check: {
       title: '检查什么？',
-      text: '此 Store 是不是该 Region 的 leader？key 是否属于该 Region？你的程序知道的 Region epoch 是否最新？如果不是，请求会被拒绝，再发往正确的 Store。',
+      text: '该 Store 是否有这个 Region，key 是否属于它，你的程序是否知道 Region 当前的 epoch？该 Store 是否为 leader，稍后才在引擎中检查。',
     },
     'append-entry': {
       title: '为什么要有日志？',
@@ -124,7 +153,7 @@ export const steps: Texts<typeof en> = {
       title: '什么时候条目才算安全？',
       text: '现在还不算。一块磁盘可能损坏，所以 leader 要等到多数 Store 都保存了该条目。',
     },
-    'follower-saves': {
+    'follower-appends': {
       title: '为什么需要多数派？',
       text: '超过半数的 Store 把条目写入磁盘后，leader 才提交自己的条目。新的 leader 需要超过半数的选票，所以投票给它的 Store 中至少有一个有该条目。',
     },
@@ -135,6 +164,34 @@ export const steps: Texts<typeof en> = {
     commit: {
       title: '“已提交”是什么意思？',
       text: '多数 Store 已把条目写入磁盘，所以之后的每个 leader 都会有它。',
+    },
+    'count-confirmation': {
+      title: '为什么要计数？',
+      text: 'leader 记录每份日志的进度。一旦超过半数的 Store 保存了它本 term 的条目，它就提交该条目。',
+    },
+    'announce-commit': {
+      title: '为什么还要一条消息？',
+      text: '只有 leader 统计确认，follower 自己看不到多数。有负载时，这个消息随后续条目一起发送。',
+    },
+    'learn-commit': {
+      title: '这改变了什么？',
+      text: '在此之前，该 Store 无法排除条目被另一个 leader 替换。现在它可以修改自己的行了。',
+    },
+    'others-learn': {
+      title: '这改变了什么？',
+      text: '该条目不会再被替换，因此每个副本现在都可以应用它。',
+    },
+    'lose-message': {
+      title: '发送方会察觉吗？',
+      text: '不会立即察觉。leader 从后续消息的回复中发现问题，再补发缺少的内容。',
+    },
+    'futile-message': {
+      title: '为什么没有变化？',
+      text: '该 Store 未运行或已断开，或者用不上这条消息：它缺少更早的条目、已有该条目，或已知更新的 term。',
+    },
+    'cannot-continue': {
+      title: '是什么阻止了它？',
+      text: '该 Store 不是这个 Region 的 leader，或者它的日志或底层引擎报告了错误。',
     },
     'commit-all': {
       title: '为什么所有行同时改变？',
@@ -162,7 +219,7 @@ export const steps: Texts<typeof en> = {
     },
     'engine-stage': {
       title: '这是什么阶段？',
-      text: '这个阶段由 Engine 的作者标记，此时还没有开始执行。“代码”显示它所在的行，“数据”显示它的输入。',
+      text: '这个阶段由该 Engine 的作者标记。“代码”显示它所在的行，“数据”显示它的输入和结果。',
     },
     refuse: {
       title: '为什么被拒绝？',

@@ -9,7 +9,7 @@ export const variants = {
       },
     },
   },
-  /** Compare-and-set and put-if-absent. A step is shown before the store has checked the condition. */
+  /** Compare-and-set and put-if-absent. */
   conditional: {
     step: {
       'leader-applies': '{node} checks the condition, and changes the row only if it is met',
@@ -27,6 +27,15 @@ export const variants = {
       answer: {
         title: 'What does the answer say?',
         text: 'Whether the condition was met. If it was not, the row stays as it was.',
+      },
+    },
+  },
+  missingRow: {
+    step: { refuse: '{node} answers that the row does not exist' },
+    why: {
+      refuse: {
+        title: 'Why an error?',
+        text: 'The request expected a value, but there is no row to compare it with. As in DingoDB, that is an error, and nothing has changed.',
       },
     },
   },
@@ -108,18 +117,14 @@ export const variants = {
   /** RaftKvEngine with one replica. */
   oneLog: {
     step: {
-      commit: '{node} has saved the entry, and commits it',
-      'commit-all': '{node} has saved the commit: all rows of the transaction have changed',
+      commit: '{node} saves the entry, and commits it',
+      'commit-all': '{node} saves the entry, and commits the transaction',
       'replicate-change': '{node} adds the change to its log',
     },
     why: {
       'append-entry': {
         title: 'Why a log for one replica?',
         text: 'The region uses Raft, so it can get more replicas later. After a crash, the store applies the log again.',
-      },
-      'leader-saves': {
-        title: 'When is the entry safe?',
-        text: 'As soon as it is on this disk. The region has no other replica to wait for.',
       },
       commit: {
         title: 'What does committed mean?',

@@ -31,6 +31,15 @@ export const variants: Texts<typeof en> = {
       },
     },
   },
+  missingRow: {
+    step: { refuse: '{node} 应答：该行不存在' },
+    why: {
+      refuse: {
+        title: '为什么是错误？',
+        text: '请求期望某个值，却没有可比较的行。与 DingoDB 一样，这算作错误，并且没有任何改动。',
+      },
+    },
+  },
   lostLeader: {
     step: {},
     why: {
@@ -99,18 +108,14 @@ export const variants: Texts<typeof en> = {
   },
   oneLog: {
     step: {
-      commit: '{node} 已保存该条目，并提交它',
-      'commit-all': '{node} 已保存这次提交：事务的所有行都已修改',
+      commit: '{node} 保存该条目并提交',
+      'commit-all': '{node} 保存该条目，并提交事务',
       'replicate-change': '{node} 把这次更改写入日志',
     },
     why: {
       'append-entry': {
         title: '只有一个副本，为什么还要日志？',
         text: '这个 Region 使用 Raft，所以以后可以增加副本。崩溃之后，Store 会重新应用日志。',
-      },
-      'leader-saves': {
-        title: '什么时候条目才算安全？',
-        text: '写入这块磁盘就安全了。这个 Region 没有其他副本需要等待。',
       },
       commit: { title: '“已提交”是什么意思？', text: '唯一的副本已把条目写入磁盘，所以重启之后条目仍然存在。' },
       'prove-leadership': { title: '它要问谁？', text: '不需要问其他 Store。Region 唯一的副本只需要自己的一票。' },

@@ -50,6 +50,7 @@ export const en = {
     raft: {
       send: 'sends the entry to {peer}',
       receive: 'receives the entry from {peer}',
+      announceCommit: 'announces the commit to {peer}',
       ack: 'confirms the entry to {peer}',
       createPeer: 'creates the replica',
       initPeer: 'starts the replica',

@@ -46,6 +46,7 @@ export const zhCN: Texts<typeof en> = {
     raft: {
       send: '把条目发给 {peer}',
       receive: '收到 {peer} 发来的条目',
+      announceCommit: '通知 {peer} 条目已提交',
       ack: '向 {peer} 确认该条目',
       createPeer: '创建副本',
       initPeer: '启动副本',

@@ -125,7 +125,7 @@ export const en = {
     prefix: 'Key starts with',
     prefixHint: 'The key as stored. Empty: any key.',
     message: 'Type of message',
-    messageHint: 'For raft.send, raft.receive and raft.ack.',
+    messageHint: 'For raft.send, raft.receive, raft.ack and raft.announceCommit.',
     condition: 'Condition',
     conditionHint:
       "Example: index > 10 && node == 'S2'. Names: stage, node, region, operation, key, index, term, message, peer.",

@@ -123,7 +123,7 @@ export const zhCN: Texts<typeof en> = {
     prefix: 'key 的开头',
     prefixHint: '按存储的 key 填写，留空表示任意。',
     message: '消息类型',
-    messageHint: '用于 raft.send、raft.receive 和 raft.ack。',
+    messageHint: '用于 raft.send、raft.receive、raft.ack 和 raft.announceCommit。',
     condition: '条件',
     conditionHint:
       "例如 index > 10 && node == 'S2'。可用名称：stage、node、region、operation、key、index、term、message、peer。",

@@ -1,7 +1,4 @@
-import { operationNames, type OperationName, type StageName } from '#database/tracing/common/stages'
-
-/** The stages where messages can be dropped, delayed or duplicated. */
-export const messageStages: readonly StageName[] = ['raft.send', 'raft.receive', 'raft.ack']
+import { operationNames, type OperationName } from '#database/tracing/common/stages'
 
 const mostUsed: readonly OperationName[] = ['KvPut', 'KvGet', 'KvBatchPut', 'KvBatchGet']
 

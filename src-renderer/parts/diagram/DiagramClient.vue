@@ -59,6 +59,7 @@ const centreX = computed(() => layout.you.x + layout.you.width / 2)
   </p>
   <ClientCard
     class="you"
+    :data-marked="request.isMarked || undefined"
     :style="{ ...column, top: `${layout.you.y}px` }"
     :name="request.name"
     :text="request.text"

@@ -54,6 +54,8 @@ const { t } = useI18n()
 .message {
   position: absolute;
   top: 0;
+  display: flex;
+  border-radius: 14px;
   left: 0;
   transition: transform var(--motion-message) ease-out;
 }

@@ -6,6 +6,7 @@ import { useRovingTabindex } from '#renderer/ui/move-focus'
 import { storeHue } from '#renderer/ui/store-hue'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import {
+  CARD,
   layOutFittedDiagram,
   layOutDiagram,
   linkBetween,
@@ -46,8 +47,6 @@ const {
 }>()
 const emit = defineEmits<{ split: [storeIds: readonly number[]] }>()
 
-/** The height of a large card. */
-const LARGE_CARD_PX = 150
 /** The height in px that the client's card gains when its state needs a second line. */
 const STATE_LINE_PX = 18
 
@@ -60,7 +59,7 @@ const layout = computed(() => {
   return (isFitted ? layOutFittedDiagram : layOutDiagram)(storeIds, { width: width.value, height: height.value })
 })
 const storeBoxes = computed(() => layout.value.storeBoxes)
-const isSmall = computed(() => (storeBoxes.value[0]?.height ?? 0) < LARGE_CARD_PX)
+const isSmall = computed(() => (storeBoxes.value[0]?.height ?? 0) < CARD.height)
 const logWidth = computed(() => (storeBoxes.value[0]?.width ?? 0) - (isSmall.value ? 24 : 32))
 const columns = computed(() => logColumns(replicas, logWidth.value))
 const canvasStyle = computed(() => {
@@ -241,6 +240,7 @@ function endPartitionLine(): void {
             v-for="message in shownMessages"
             :key="message.id"
             :text="message.text"
+            :data-marked="message.isMarked || undefined"
             :box="message.box"
             :colour="message.colour"
             :mark="message.mark"
@@ -262,11 +262,18 @@ function endPartitionLine(): void {
   user-select: none;
 }
 
+/* The one thing that the shown step has changed. */
+.stage :deep([data-marked]) {
+  outline: 2px solid var(--color-done-by-person);
+  outline-offset: 1.5px;
+  box-shadow: 0 0 14px 7px color-mix(in srgb, var(--color-done-by-person) 32%, transparent);
+}
+
 .scroller {
   flex: 1;
 
   /* As long as the tools remain visible below it. */
-  min-height: min(var(--min-height), 100vh - 280px);
+  min-height: min(var(--min-height), 100vh - 260px);
 }
 
 @media (max-width: 599px), (max-height: 479px) {

@@ -8,15 +8,15 @@ import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { LogColumn } from './log-columns'
 
 /** Draws the newest entries of a replica's log as tiles, aligned with those of the other replicas. */
-const { replica, columns, ownIndex, ownTerm, isSaving } = defineProps<{
+const { replica, columns, ownIndex, ownTerm } = defineProps<{
   replica: ReplicaMoment
   columns: readonly LogColumn[]
   /** The log index of the user's request. */
   ownIndex: number | undefined
   /** The term of the entry at `ownIndex`. A later leader can put another one at its index. */
   ownTerm?: number | undefined
-  /** Whether this store is about to save the entry at `ownIndex`. */
-  isSaving: boolean
+  /** The index of the entry that the shown step has changed. */
+  markedIndex?: number | undefined
   /** The indexes of the entries that another log has too. They are drawn less prominently. */
   equal?: ReadonlySet<number> | undefined
 }>()
@@ -37,18 +37,29 @@ const snapshotTile = computed(() => {
   return { count: coveredColumns.length, span: coveredColumns.flatMap(widthsOf).length, number, title, text }
 })
 
+const entryAt = (index: number) => replica.entries.find((entry) => entry.index === index)
+
+/** The width in px from which the entries of a term have room for the word "term". */
+const TERM_LABEL_PX = 42
+
+/** Returns the label above the first shown entry of a term. A line continues it over the other entries of that term. */
+function termLabelOf(index: number, term: number): string {
+  const ofTerm = columns.filter((column) => entryAt(column.index)?.term === term)
+  if (ofTerm[0]?.index !== index) return ''
+  return ofTerm.some(({ width }) => width >= TERM_LABEL_PX) ? t('live.termOfEntries', { term }) : String(term)
+}
+
 const tiles = computed(() =>
-  columns.slice(snapshotTile.value?.count ?? 0).map(({ index, entry: columnEntry, isThin, hasLabel, hasNumber }) => {
+  columns.slice(snapshotTile.value?.count ?? 0).map(({ index, isThin, hasLabel, hasNumber }) => {
     const number = hasNumber ? index : ''
-    const found = replica.entries.find((entry) => entry.index === index)
-    const isOwn = index === ownIndex && (found === undefined || found.term === (ownTerm ?? found.term))
-    const entry = found ?? (isOwn && isSaving ? columnEntry : undefined)
+    const entry = entryAt(index)
+    const isOwn = index === ownIndex && (entry === undefined || entry.term === (ownTerm ?? entry.term))
     // The log has this entry, but the store has not reported its content yet.
     if (entry === undefined && index <= replica.lastIndex)
       return { index, isThin, number, state: 'unreported' } as const
     if (entry === undefined)
       return { index, isThin, number, isOwn, state: 'missing', title: t('live.entryState.missing') } as const
-    const isSaved = found !== undefined && index <= replica.savedIndex
+    const isSaved = index <= replica.savedIndex
     const state = isSaved && index <= replica.committedIndex ? 'committed' : isSaved ? 'saved' : 'saving'
     const showsRow = hasRow(entry) && entry.rowCount === undefined
     return {
@@ -57,6 +68,8 @@ const tiles = computed(() =>
       number,
       isOwn,
       state,
+      termLabel: termLabelOf(index, entry.term),
+      stateWord: isOwn && !isThin ? t(`live.entryWord.${state}`) : undefined,
       isOdd: entry.term % 2 === 1,
       isDeleted: hasRow(entry) && entry.value === undefined,
       text: !hasLabel ? '' : showsRow ? (entry.key ?? '') : label(entry),
@@ -92,9 +105,13 @@ function gapLabelAfter(index: number): string {
     </li>
     <template v-for="tile in tiles" :key="tile.index">
       <li :aria-label="tile.title">
+        <span v-if="tile.termLabel !== undefined" class="of-term quiet nowrap" :class="{ first: tile.termLabel }">{{
+          tile.termLabel
+        }}</span>
         <Tooltip :text="tile.title ?? ''">
           <span
             class="entry stack"
+            :data-marked="tile.index === markedIndex || undefined"
             :class="[
               tile.state,
               {
@@ -112,7 +129,7 @@ function gapLabelAfter(index: number): string {
             ></span
           >
         </Tooltip>
-        <small class="quiet">{{ tile.number }}</small>
+        <small class="quiet nowrap" :data-state="tile.stateWord">{{ tile.number }}</small>
       </li>
       <li v-if="gapLabelAfter(tile.index)" :aria-label="gapLabelAfter(tile.index)">
         <Tooltip :text="gapLabelAfter(tile.index)"><span class="entry gap stack quiet">⋯</span></Tooltip>
@@ -124,7 +141,23 @@ function gapLabelAfter(index: number): string {
 
 <style scoped>
 li {
+  position: relative;
+  padding-top: var(--term-height, 19px);
   text-align: center;
+}
+
+.of-term {
+  position: absolute;
+  inset: 0 0 auto -4px;
+  height: calc(var(--term-height, 19px) - 4px);
+  border-bottom: 1px solid color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+  font-size: max(10.5px, var(--text-least));
+  line-height: calc(var(--term-height, 19px) - 6px);
+  text-align: left;
+}
+
+.of-term.first {
+  left: 1px;
 }
 
 .unreported {
@@ -133,7 +166,7 @@ li {
 
 .entry {
   place-items: center;
-  height: 34px;
+  height: var(--entry-height, 34px);
   padding: 0 1px;
   border: 1.5px solid transparent;
   border-radius: 7px;
@@ -213,7 +246,8 @@ i {
 }
 
 .own.committed {
-  background: var(--color-done-by-person-surface);
+  background: var(--color-done-by-person);
+  color: var(--color-surface);
 }
 
 .equal {
@@ -232,9 +266,14 @@ i {
 small {
   display: flex;
   justify-content: center;
-  margin-top: 3px;
+  margin-top: var(--index-gap, 4px);
   font-size: max(10.5px, var(--text-least));
   font-variant-numeric: tabular-nums;
-  line-height: 15px;
+  line-height: 12px;
+}
+
+small[data-state]::after {
+  content: attr(data-state);
+  margin-left: 5px;
 }
 </style>

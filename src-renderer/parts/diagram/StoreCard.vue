@@ -1,14 +1,15 @@
 <script setup lang="ts">
-import { Check, Crown, HardDrive, Snail, X } from '@lucide/vue'
+import { Check, Crown, HardDrive, Lock, Snail, X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
+import type { StepMark } from '#renderer/services/live/request-moment'
 import { formatCount } from '#renderer/ui/format'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { storeHue } from '#renderer/ui/store-hue'
 import VoteChips, { type VoteChip } from '#renderer/ui/VoteChips.vue'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
 import type { LogColumn } from './log-columns'
 import LogEntries from './LogEntries.vue'
 
@@ -18,7 +19,7 @@ export interface StoreLine {
   readonly mark?: 'disk' | 'yes' | 'no'
 }
 
-/** The card of one store with its replica of the region. A click opens the store's menu. */
+/** The card of one store with the two places where a write lives: the Raft log and the raw engine. A click opens the store's menu. */
 const {
   ordinal,
   replica,
@@ -26,6 +27,7 @@ const {
   state,
   reason,
   votes,
+  engine,
   isSmall = false,
 } = defineProps<{
   name: string
@@ -51,8 +53,11 @@ const {
   columns: readonly LogColumn[]
   ownIndex: number | undefined
   ownTerm?: number | undefined
-  /** Whether the store is about to save the entry of the user's request. */
-  isSaving?: boolean
+  /** The store's raw engine, with the row of the user's request. */
+  engine?: { readonly name: string | undefined; readonly row: RowMoment['text'] } | undefined
+  /** The part that the shown step has changed. In the log, that is the entry `markedIndex`, by default the last one. */
+  mark?: StepMark['part'] | undefined
+  markedIndex?: number | undefined
   isSmall?: boolean
   /** The side that the store is on, while the user draws a line through the network. */
   group: 0 | 1 | undefined
@@ -71,6 +76,12 @@ const role = computed(() => {
   if (state !== 'running') return t(`live.state.${state}`)
   if (!hasRaft) return t('live.role.only')
   return t(`live.role.${replica?.role ?? 'unknown'}`)
+})
+const rowText = computed(() => {
+  // The raw engine is not synced, so only its next start shows what it has kept.
+  if (isDown.value || engine?.row === undefined) return undefined
+  const { key, value } = engine.row
+  return t(value === undefined ? 'live.engine.noRow' : 'live.engine.row', { key, value })
 })
 /** The dash pattern of the ring that shows a candidate's share of the votes. The ring's circumference is 107. */
 const ringDashArray = computed(() => {
@@ -108,6 +119,23 @@ const ringDashArray = computed(() => {
         t(isDown && replica.role === 'leader' ? 'live.ledTerm' : 'live.term', { term: replica.term })
       }}</span>
     </header>
+    <div class="about-log row small quiet">
+      <b v-if="replica" class="rigid" :class="{ crowded: votes || line.mark === 'yes' || line.mark === 'no' }">{{
+        t('live.raftLog')
+      }}</b>
+      <footer class="shrinkable" :data-marked="mark === 'status' || undefined">
+        <VoteChips v-if="votes" v-bind="votes" />
+        <p v-else class="row" :class="{ refusal: line.mark === 'no' }" :title="line.text">
+          <component
+            :is="markIcons[line.mark]"
+            v-if="line.mark"
+            :class="line.mark"
+            :size="14"
+            aria-hidden="true"
+          /><span class="one-line">{{ line.text }}</span>
+        </p>
+      </footer>
+    </div>
     <LogEntries
       v-if="replica"
       class="log"
@@ -115,16 +143,28 @@ const ringDashArray = computed(() => {
       :columns
       :own-index="ownIndex"
       :own-term="ownTerm"
-      :is-saving="isSaving"
+      :marked-index="mark === 'log' ? (markedIndex ?? replica.lastIndex) : undefined"
     />
-    <footer class="small quiet">
-      <VoteChips v-if="votes" v-bind="votes" />
-      <p v-else class="row" :class="{ refusal: line.mark === 'no' }">
-        <component :is="markIcons[line.mark]" v-if="line.mark" :size="14" aria-hidden="true" /><span class="one-line">{{
-          line.text
-        }}</span>
-      </p>
-    </footer>
+    <div v-if="replica || !hasRaft" class="engine row small quiet" :data-marked="mark === 'row' || undefined">
+      <b class="one-line">{{ engine?.name ?? t('live.engine.name') }}</b>
+      <span
+        v-if="rowText"
+        class="stored one-line"
+        :class="{ absent: engine?.row?.value === undefined }"
+        :title="rowText"
+        >{{ rowText }}</span
+      >
+      <span
+        v-if="rowText && engine?.row?.isLocked"
+        class="locked flex rigid by-user"
+        role="img"
+        :aria-label="t('live.engine.locked')"
+        ><Lock :size="13"
+      /></span>
+      <span v-if="replica && !isDown" class="applied at-end rigid nowrap">{{
+        t('live.engine.applied', { index: replica.appliedIndex })
+      }}</span>
+    </div>
     <span v-if="epoch !== undefined" class="epoch nowrap">{{ t('live.client.epoch', { epoch }) }}</span>
     <span v-if="diskFault" class="slow-disk person inline-row gap-1 nowrap">
       <HardDrive :size="13" aria-hidden="true" />{{ t(`live.brokenDisk.${diskFault}`) }}
@@ -233,13 +273,47 @@ header {
   font-weight: 620;
 }
 
-.log {
-  margin-top: 13px;
+.about-log b,
+.engine b {
+  color: var(--color-text);
+  font-weight: 600;
+}
+
+/* A large card has a line for the name of the log, and one below it for its status. */
+.about-log {
+  display: contents;
+}
+
+.about-log b {
+  margin-top: 7px;
+  line-height: 16px;
 }
 
 footer {
-  margin-top: auto;
+  order: 1;
+  margin-top: 4px;
+  border-radius: 6px;
   line-height: 20px;
+}
+
+.engine {
+  order: 2;
+  gap: 8px;
+  margin: auto -8px -5px;
+  padding: 0 8px;
+  border-radius: 7px;
+  background: var(--color-canvas);
+  line-height: 26px;
+}
+
+.engine b {
+  flex: none;
+  max-width: 45%;
+}
+
+.stored:not(.absent) {
+  color: var(--color-done-by-person);
+  font-weight: 650;
 }
 
 footer p {
@@ -256,7 +330,11 @@ footer svg {
 }
 
 .tight {
-  padding: 11px 12px 10px;
+  --term-height: 15px;
+  --entry-height: 29px;
+  --index-gap: 2px;
+
+  padding: 7px 12px 6px;
 }
 
 .tight header {
@@ -280,16 +358,38 @@ footer svg {
   margin: -5px 0 -5px -3px;
 }
 
-.tight .log {
-  margin-top: 8px;
+.tight .about-log {
+  display: flex;
+  gap: 8px;
+  margin-top: 1px;
 }
 
-.tight .log:empty {
+.tight .about-log > * {
   margin-top: 0;
 }
 
 .tight footer {
+  flex: 1;
+}
+
+.tight :is(.crowded, .disk) {
+  display: none;
+}
+
+.tight .engine {
+  margin: auto -6px -1px;
+  padding: 0 6px;
+  line-height: 20px;
+}
+
+.tight :is(.about-log, .engine) {
   font-size: max(11.5px, var(--text-least));
+}
+
+@container card (max-width: 240px) {
+  .stored ~ .applied {
+    display: none;
+  }
 }
 
 /* Fingers need more room than the badge has. */

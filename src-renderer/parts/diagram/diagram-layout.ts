@@ -46,17 +46,19 @@ export interface DiagramLayout extends DiagramSize {
 }
 
 /** The sizes of a store's card, in px. */
-const CARD = { small: 236, smallHeight: 124, max: 320, height: 150 }
+export const CARD = { small: 236, smallHeight: 134, max: 320, height: 200 }
 /** The minimum sizes of a layout with two rows. Gaps are between cards that are side by side. */
 const WIDE = { card: 232, margin: 16, gap: 16, wantedGap: 40, top: 24, bottom: 14, height: 424 }
 /** The minimum sizes on a phone. Messages between cards that are side by side pass below them. */
-const TIGHT = { card: 128, margin: 8, gap: 20, wantedGap: 20, top: 12, bottom: 46, height: 360 }
+const TIGHT = { card: 128, margin: 8, gap: 20, wantedGap: 20, top: 12, bottom: 46, height: 380 }
 /** The sizes of a ring layout. Its client card is wider, so that it needs fewer lines. */
-const RING_LAYOUT = { ...WIDE, card: 200, wantedGap: 136, top: 14, bottom: 4, you: { y: 40, width: 200 } }
+const RING_LAYOUT = { ...WIDE, card: 200, wantedGap: 136, top: 10, bottom: 4, you: { y: 40, width: 200 } }
 const MIN_LARGE_CARD_WIDTH = 280
+/** The height of a diagram from which two rows of large cards leave room for messages. */
+const MIN_LARGE_HEIGHT = 560
 const MAX_MARGIN = 32
 const MAX_GAP = 190
-const GAP_Y = 14
+const GAP_Y = 10
 const MESSAGE_WIDTH = 170
 const MESSAGE_HEIGHT = 44
 const CLIENT_CARD = { x: 32, width: 168, height: 90 }
@@ -98,7 +100,10 @@ export function layOutDiagram(storeIds: readonly number[], availableSize: Diagra
     minSizes.card,
     storeIds.length > 3 ? CARD.small : CARD.max,
   )
-  const card = { width: cardWidth, height: cardWidth < MIN_LARGE_CARD_WIDTH ? CARD.smallHeight : CARD.height }
+  const card = {
+    width: cardWidth,
+    height: cardWidth < MIN_LARGE_CARD_WIDTH || height < MIN_LARGE_HEIGHT ? CARD.smallHeight : CARD.height,
+  }
   const rowHeight = rows === 1 ? 0 : (height - minSizes.bottom - card.height - minSizes.top) / (rows - 1)
   const hasRoomAbove = cardWidth >= MIN_LARGE_CARD_WIDTH || (rows === 2 && minSizes === WIDE)
   /** Returns the left edge of a card. The last of three rows is narrower, so that all links remain visible. */
@@ -133,7 +138,7 @@ export function layOutDiagram(storeIds: readonly number[], availableSize: Diagra
 }
 
 /** The minimum sizes of a diagram that shrinks instead of scrolling. Rows are `rowHeight` apart. */
-const FITTED = { width: 580, card: 208, narrowCard: 180, margin: 10, rowHeight: 170 }
+const FITTED = { width: 580, card: 208, narrowCard: 180, margin: 10, rowHeight: 180 }
 
 /**
  * Lays out the diagram so that all of it is visible, however small the space is. When it has to shrink, it uses at most

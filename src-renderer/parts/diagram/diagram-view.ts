@@ -40,6 +40,8 @@ export interface DiagramRequest {
   readonly state: string
   /** Whether the response violates an invariant. */
   readonly isWrong?: boolean
+  /** Whether the shown step is the client's. */
+  readonly isMarked?: boolean
   /** The request's calls, one for each store. */
   readonly calls: readonly DiagramCall[]
   /** Whether the client asks the coordinator. It is set only while the client looks up the leader. */
@@ -66,5 +68,7 @@ export interface DiagramMessageView {
   readonly text: string
   readonly mark: 'request' | 'yes' | 'no'
   readonly isKept: boolean
+  /** Whether the shown step has sent the message. */
+  readonly isMarked?: boolean
   readonly actions: readonly MenuItem[]
 }

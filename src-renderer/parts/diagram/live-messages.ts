@@ -2,18 +2,20 @@ import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import type { NodeNames } from '#database/model/node-names'
 import { engineOfRequest } from '#database/tracing/common/request-engine'
-import { isRead, type RequestStep } from '#database/tracing/common/request-steps'
+import { isRead } from '#database/tracing/common/request-steps'
+import type { ShownStep } from '#database/tracing/common/shown-step'
 import { stageTitle, type OperationName } from '#database/tracing/common/stages'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { voteRefusalOf } from '#renderer/services/live/scene'
+import { proposedVotersOf } from '#renderer/services/live/traced-changes'
+import { isDeletion, methodOf, tracedKeyOf, writtenValueOf } from '#renderer/services/live/traced-values'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatList, formatSeconds } from '#renderer/ui/format'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import { useDecisionMessages } from '../regions/use-decision-messages'
+import { useStageSentence } from './stage-sentence'
 import { stepTextId } from './step-text-ids'
-import { proposedVotersOf } from './traced-changes'
-import { isDeletion, methodOf, tracedKeyOf, writtenValueOf } from './traced-values'
 import type { ElectionReason } from './use-election-reasons'
 import { useTracedRows } from './use-traced-rows'
 
@@ -34,6 +36,7 @@ export function useLiveMessages(names?: NodeNames) {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
   const rowFormatter = useTracedRows()
+  const { stageHeadline } = useStageSentence()
   const { reasonOf } = useDecisionMessages()
   function nameOf(nodeId: number): string {
     if (names !== undefined && nodeId !== 0) return names.short(nodeId)
@@ -103,16 +106,25 @@ export function useLiveMessages(names?: NodeNames) {
     }
   }
 
-  function stepText({ kind, nodeId, peerId = 0, storeIds }: RequestStep, request?: RequestMoment): string {
+  /** Returns the sentence of a step. */
+  function stepText(step: ShownStep, request: RequestMoment): string {
+    const { kind, nodeId, peerId = 0, storeIds, stage } = step
+    if (step.isAhead) return t('live.stepAhead', { step: stageHeadline(stage, request.stages) })
+    if (step.isOneStage) return stageHeadline(stage, request.stages)
     if (storeIds) return t(stepTextId(kind, request), { stores: listOf(storeIds.map(nameOf)) }, storeIds.length)
-    // In a merge, the stage belongs to the target region, and only its cause names the source.
-    const region = request?.stage?.cause.parameters['regionId'] ?? request?.stage?.regionId
-    const method = request?.stage ? methodOf(request.stage) : request?.summary.operation
-    const voters = request && listOf(proposedVotersOf(request).map(nameOf))
-    const engine = request && engineOfRequest(request.stages)
-    const name = request?.stage && stageTitle(request.stage)
-    const nodes = { node: nameOf(nodeId), store: nameOf(peerId) }
-    return t(stepTextId(kind, request), { ...nodes, region, method, voters, engine, name })
+    const receivers = request.messages.filter(({ from, content }) => from === nodeId && content === 'entry')
+    if (kind === 'send-entry' && receivers.length === 0) return t('live.sendsInVain', { node: nameOf(nodeId) })
+    return t(stepTextId(kind, request), {
+      node: nameOf(nodeId),
+      store: nameOf(peerId),
+      followers: listOf([...new Set(receivers.map(({ to }) => to))].sort((one, other) => one - other).map(nameOf)),
+      // In a merge, the stage belongs to the target region, and only its cause names the source.
+      region: stage.cause.parameters['regionId'] ?? stage.regionId,
+      method: methodOf(stage),
+      voters: listOf(proposedVotersOf(request).map(nameOf)),
+      engine: engineOfRequest(request.stages),
+      name: stageTitle(stage),
+    })
   }
 
   /** Returns the name of an operation such as a split, or an empty text for one that reads or writes a row. */

@@ -1,11 +1,13 @@
 import { isWithoutRaft } from '#database/tracing/common/request-engine'
 import { hasLostLeader, isRead, isUnconfirmed, type RequestStepKind } from '#database/tracing/common/request-steps'
-import type { TextId } from '#locales/text'
+import { caseOf } from '#database/tracing/common/stage-case'
+import type { StageName } from '#database/tracing/common/stages'
+import { steps } from '#renderer/locales/live/steps-en'
 import { variants } from '#renderer/locales/live/variants-en'
 import type { Messages } from '#renderer/locales/messages'
 import { hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
-import { memberRoundOf } from './traced-changes'
-import { isConditional, isDeletion } from './traced-values'
+import { memberRoundOf } from '#renderer/services/live/traced-changes'
+import { hasMissedRow, isConditional, isDeletion } from '#renderer/services/live/traced-values'
 
 type Variant = keyof typeof variants
 
@@ -15,8 +17,9 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   const isReading = isRead(summary.operation) || step?.phase === 'read-rows'
   const round = memberRoundOf(request)
   const matchingVariants: Variant[] = round === undefined ? [] : [round]
-  if (request.stage?.cause.id === 'causes.raft.commitEarlier') matchingVariants.push('earlierTerm')
+  if (caseOf(request.stage) === 'earlier-term') matchingVariants.push('earlierTerm')
   if (keeping === 'added') matchingVariants.push('added')
+  if (hasMissedRow(request)) matchingVariants.push('missingRow')
   if (isConditional(summary.operation)) matchingVariants.push('conditional')
   if (hasLostLeader(request.stages)) matchingVariants.push('lostLeader')
   if (isUnconfirmed(request.stages)) matchingVariants.push('unconfirmed')
@@ -38,25 +41,28 @@ export function stepTextId(kind: RequestStepKind, request: RequestMoment | undef
   return variant === undefined ? `live.step.${kind}` : `live.variant.${variant}.step.${kind}`
 }
 
-/** The explanation of each stage, keyed by cause because a batch without a log entry has a different cause. */
-const explanationByCause: Readonly<Partial<Record<TextId, keyof Messages['stageSentence']['why']>>> = {
-  'causes.storage.write': 'chooseEngine',
-  'causes.storage.read': 'chooseEngine',
-  'causes.engine.asyncWrite': 'timestamp',
-  'causes.engine.route': 'findGroup',
-  'causes.log.sync': 'sync',
-  'causes.engine.rawWrite': 'batch',
-  'causes.closure.run': 'wayBack',
-  'causes.storage.writeCallback': 'wayBack',
+/** The explanations of the stages that are shown by themselves, in their usual case. */
+const explanationByStage: Readonly<Partial<Record<StageName, keyof Messages['stageSentence']['why']>>> = {
+  'storage.kvPut': 'chooseEngine',
+  'storage.kvGet': 'chooseEngine',
+  'engine.asyncWrite': 'timestamp',
+  'raftManager.route': 'findGroup',
+  'log.sync': 'sync',
+  'rawEngine.write': 'batch',
+  'closure.run': 'wayBack',
+  'storage.writeCallback': 'wayBack',
 }
 
-/** Returns the id of the title or the text that explains the present step of a request. */
+/** Returns the id of the title or the text that explains the present step of a request, or its ending. */
 export function explanationTextId(request: RequestMoment, part: 'title' | 'text'): string {
-  const stageExplanation =
-    request.inside?.isOneStage === true && request.stage && explanationByCause[request.stage.cause.id]
+  const { step, ending = 'done' } = request
+  if (step === undefined) {
+    if (!hasEnded(request)) return `live.why.running.${part}`
+    return ending in steps.whyEnding ? `live.whyEnding.${ending}.${part}` : `live.why.done.${part}`
+  }
+  const { kind, stage, isOneStage, isAhead } = step
+  const stageExplanation = (isOneStage || isAhead) && caseOf(stage) === 'usual' && explanationByStage[stage.stage]
   if (stageExplanation) return `stageSentence.why.${stageExplanation}.${part}`
-  if (request.step === undefined) return `live.why.${hasEnded(request) ? 'done' : 'running'}.${part}`
-  const { kind } = request.step
   const variant = variantFor('why', kind, request)
   return variant === undefined ? `live.why.${kind}.${part}` : `live.variant.${variant}.why.${kind}.${part}`
 }

@@ -106,11 +106,11 @@ export function useDiagram(
     return { mark: 'no', text: t('live.line.refuses', { store, why }) }
   }
 
-  function logLine({ lastIndex: last, savedIndex, committedIndex, appliedIndex }: ReplicaMoment): StoreLine {
+  function logLine({ lastIndex: last, savedIndex, committedIndex }: ReplicaMoment): StoreLine {
     const missingEntryCount = targetLastIndex.value - last
     if (missingEntryCount > 0) return { text: t('live.line.behind', { count: missingEntryCount }, missingEntryCount) }
     if (savedIndex < last) return { text: t('live.line.saving', { index: last }) }
-    if (appliedIndex < committedIndex) return { text: t('live.line.applying', { index: committedIndex }) }
+    if (last > 0 && committedIndex >= last) return { mark: 'disk', text: t('live.line.committed', { index: last }) }
     return last === 0 ? { text: t('live.line.empty') } : { mark: 'disk', text: t('live.line.saved', { index: last }) }
   }
 

@@ -66,7 +66,6 @@ async function toggleDrawer(): Promise<void> {
         <FailureBoundary><slot name="aside" /></FailureBoundary>
       </aside>
     </div>
-    <FailureBoundary><slot name="below" /></FailureBoundary>
   </section>
 </template>
 

@@ -83,14 +83,7 @@ function roleOf(card: Card): string {
               <Crown v-if="card.state === 'running' && card.replica?.role === 'leader'" :size="13" aria-hidden="true" />
               {{ roleOf(card) }}
             </span>
-            <LogEntries
-              v-if="card.replica"
-              :replica="card.replica"
-              :columns
-              :own-index="undefined"
-              :is-saving="false"
-              :equal
-            />
+            <LogEntries v-if="card.replica" :replica="card.replica" :columns :own-index="undefined" :equal />
             <span class="quiet small">{{ card.line.text }}</span>
           </template>
           <span v-else class="quiet">{{ t('lab.noReplica') }}</span>

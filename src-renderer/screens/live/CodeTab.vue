@@ -6,10 +6,11 @@ import { stageTitle } from '#database/tracing/common/stages'
 import { causingStage, stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
 import { useSelectedStage } from '#renderer/parts/debugger/use-selected-stage'
+import { useStageSentence } from '#renderer/parts/diagram/stage-sentence'
+import CodePanel from './code/CodePanel.vue'
 import { useStageCode } from './code/use-stage-code'
-import { useStageSentence } from './stage-sentence'
 
-/** Explains the function whose lines `CodePanel` shows. */
+/** Shows and explains the function that does the work of a stage. */
 const { stage } = defineProps<{ stage: StageEvent }>()
 
 const { t } = useI18n()
@@ -26,6 +27,7 @@ const caller = computed(() => causingStage(stage, stages.value))
       <p class="prose">{{ t('stageCode.sentence', { headline: stageHeadline(stage, stages) }) }}</p>
       <p v-if="driver" class="prose">{{ t('stageCode.driver', { name: driver.name }) }}</p>
     </template>
+    <CodePanel :stage />
     <dl class="stack">
       <dt class="quiet">{{ t('live.fact.stage') }}</dt>
       <dd class="mono breaks">{{ stageTitle(stage) }}</dd>
@@ -47,7 +49,8 @@ const caller = computed(() => causingStage(stage, stages.value))
 
 <style scoped>
 .code-tab {
-  gap: 14px;
+  flex: 1;
+  gap: 10px;
 }
 
 dl {

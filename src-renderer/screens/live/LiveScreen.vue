@@ -6,9 +6,8 @@ import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch 
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute, useRouter } from 'vue-router'
 import { isChangeOperation } from '#database/tracing/common/change-steps'
-import { shownPhasesOf } from '#database/tracing/common/request-phases'
 import { isRead } from '#database/tracing/common/request-steps'
-import { followedRegionOf, tableJobKindOf, tablePhasesOf } from '#database/tracing/common/table-steps'
+import { tableJobKindOf } from '#database/tracing/common/table-steps'
 import TraceError from '#renderer/parts/debugger/TraceError.vue'
 import { provideBreakpointCommand } from '#renderer/parts/debugger/use-breakpoint'
 import { clearSelectionOnStep, useSelectedStage } from '#renderer/parts/debugger/use-selected-stage'
@@ -26,6 +25,7 @@ import { openForLesson } from '#renderer/services/lessons'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { isAfterRequest } from '#renderer/services/live/moment'
 import { hasEnded } from '#renderer/services/live/request-moment'
+import { regionOfRequest } from '#renderer/services/live/traced-changes'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -33,9 +33,9 @@ import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { createEscapeHandler } from '#renderer/ui/overlays/escape'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
+import CallProgress from './CallProgress.vue'
 import ChangePicture from './change/ChangePicture.vue'
 import { useKnownRanges } from './change/use-known-ranges'
-import CodePanel from './code/CodePanel.vue'
 import IdleAside from './IdleAside.vue'
 import { recordStoreContents, useInsideStore } from './inside/inside-store'
 import { linkedPart } from './inside/store-parts'
@@ -80,6 +80,8 @@ provideBreakpointCommand(() => stage.value)
 const isSplitting = ref(false)
 const isDrawerOpen = ref(false)
 const isNarrow = useMediaQuery(NARROW_WINDOW_QUERY)
+/** Whether the diagram still fits beside a wide column of code. */
+const isWide = useMediaQuery('(min-width: 1280px)')
 const stopSplitting = createEscapeHandler(
   () => isSplitting.value,
   () => (isSplitting.value = false),
@@ -96,17 +98,12 @@ const liveRequest = useLiveRequest(
 )
 /** The request as it was at the shown moment. */
 const shownRequest = computed(() => live.shown?.request)
-/** The request's region. A transaction can span regions, so it uses the region of its first row. */
-const regionOfRequest = computed(() => {
-  const { summary, stages = [] } = live.requests.get(traceId.value ?? '') ?? {}
-  if (tableJobKindOf(stages) !== undefined) return followedRegionOf(stages)
-  const firstValidation =
-    summary?.operation === 'Transaction' ? stages.find(({ stage }) => stage === 'service.validate') : undefined
-  return firstValidation?.regionId ?? summary?.regionId
-})
-const isTableJob = computed(() => tableJobKindOf(live.requests.get(traceId.value ?? '')?.stages ?? []) !== undefined)
+const latestRequest = computed(() => live.requests.get(traceId.value ?? ''))
+const isTableJob = computed(() => tableJobKindOf(latestRequest.value?.stages ?? []) !== undefined)
 const region = useLiveRegion(
-  () => lesson.onLive?.regionId ?? (route.query['region'] === undefined ? regionOfRequest.value : undefined),
+  () =>
+    lesson.onLive?.regionId ??
+    (route.query['region'] === undefined ? latestRequest.value && regionOfRequest(latestRequest.value) : undefined),
   // The form for the next request needs a region that exists.
   () => isTableJob.value && route.query['own'] === undefined,
 )
@@ -177,10 +174,7 @@ const phases = computed(() => {
   if (at === undefined || (at.step === undefined && !hasResult.value)) return undefined
   // A request that has failed without pausing has no phase, which would show all of them as done.
   if (at.summary.error !== undefined && at.phase === undefined) return undefined
-  const hasRead = at.stages.some(({ stage }) => stage === 'client.txnGet')
-  const phaseNames =
-    tablePhasesOf(at.stages) ??
-    shownPhasesOf(at.summary.operation, at.keeping ?? 'replicated').filter((each) => each !== 'read-rows' || hasRead)
+  const phaseNames = at.phases
   return {
     names: phaseNames.map((phaseName) => t(`live.phase.${phaseName}`)),
     at:
@@ -203,7 +197,14 @@ const shortExplanation = computed(() => {
 
 /** Whether the request has just ended. "Next step" then stays in place, but does nothing. */
 const hasResult = computed(() => live.shown?.trigger?.kind === 'result')
-const hasSteps = computed(() => liveRequest.isPaused.value || job.isInProgress.value || hasResult.value || !live.isNow)
+const hasSteps = computed(
+  () =>
+    liveRequest.isPaused.value ||
+    shownRequest.value?.step !== undefined ||
+    job.isInProgress.value ||
+    hasResult.value ||
+    !live.isNow,
+)
 const canStep = computed(() => !live.isNow || (liveRequest.isPaused.value && !liveRequest.isStepping.value))
 /** Advances the paused request or, at a past moment, moves to the next moment. */
 const step = () => (live.isNow ? liveRequest.advance() : live.move(1))
@@ -302,7 +303,7 @@ provideCommands([
   <ScreenFrame
     v-model:drawer="isDrawerOpen"
     class="live-frame"
-    :class="{ 'with-code': showsCode }"
+    :aside-width="showsCode && isWide ? 480 : 300"
     :title="t('screen.live')"
     :aside-label="t('live.explanation')"
     flush
@@ -399,17 +400,25 @@ provideCommands([
             :columns="transaction.columns"
             :second="transaction.second"
             :state="view.request.value?.state ?? ''"
+            :is-marked="view.request.value?.isMarked === true"
+          />
+          <CallProgress
+            v-if="shownRequest && !shownLesson"
+            :request="shownRequest"
+            :is-step="live.shown?.trigger?.kind === 'step'"
           />
         </template>
         <Tools />
       </LiveDiagram>
-      <RouterLink
-        v-if="live.regionId && !live.shown?.lesson && !showsCode"
-        class="history small medium accent"
-        :to="`/regions/${live.regionId}?view=history`"
-        >{{ t('live.seeHistory') }}</RouterLink
-      >
-      <p v-if="shortExplanation" class="why quiet">{{ shortExplanation }}</p>
+      <div class="flex gap-4">
+        <p v-if="shortExplanation" class="why quiet">{{ shortExplanation }}</p>
+        <RouterLink
+          v-if="live.regionId && !live.shown?.lesson"
+          class="history at-end nowrap small medium accent"
+          :to="`/regions/${live.regionId}?view=history`"
+          >{{ t('live.seeHistory') }}</RouterLink
+        >
+      </div>
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rowActions.show" />
     <template v-if="!isEmpty || shownLesson" #aside>
@@ -435,17 +444,10 @@ provideCommands([
         </IdleAside>
       </StagesAside>
     </template>
-    <template #below>
-      <CodePanel v-if="showsCode && stage" :stage @close="tab = 'why'" />
-    </template>
   </ScreenFrame>
 </template>
 
 <style scoped>
-.with-code {
-  --code-height: clamp(130px, 25vh, 320px);
-}
-
 .live {
   display: flex;
   flex-direction: column;
@@ -480,14 +482,16 @@ provideCommands([
 }
 
 .history {
-  align-self: end;
+  align-self: start;
   margin-top: 6px;
   line-height: 24px;
 }
 
 .why {
-  min-height: 48px;
-  padding-top: 8px;
+  min-height: 42px;
+  margin-bottom: -14px;
+  padding-top: 4px;
+  line-height: 18px;
 }
 
 @media (max-width: 599px), (max-height: 479px) {

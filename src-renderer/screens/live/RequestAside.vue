@@ -6,6 +6,7 @@ import { useSelectedStage } from '#renderer/parts/debugger/use-selected-stage'
 import StageData from '#renderer/parts/debugger/variables/StageData.vue'
 import StageFacts from '#renderer/parts/debugger/variables/StageFacts.vue'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
+import { useStageSentence } from '#renderer/parts/diagram/stage-sentence'
 import { explanationTextId } from '#renderer/parts/diagram/step-text-ids'
 import SuggestionList from '#renderer/parts/diagram/SuggestionList.vue'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
@@ -13,7 +14,6 @@ import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import TabStrip from '#renderer/ui/TabStrip.vue'
 import CodeTab from './CodeTab.vue'
 import { explanationTabs, useLiveView, type ExplanationTab } from './live-view'
-import { useStageSentence } from './stage-sentence'
 
 /** Explains the selected stage, or else the step of the shown moment. The slot is for the times of the request. */
 const { request, whyIds } = defineProps<{

@@ -17,6 +17,8 @@ const { columns } = defineProps<{
   second: TransactionView['second']
   /** The state of the request. */
   state: string
+  /** Whether the shown step is the client's. */
+  isMarked?: boolean
 }>()
 
 const { t } = useI18n()
@@ -25,7 +27,13 @@ const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
 
 <template>
   <div class="picture scroll grow relative" :class="{ two: second }">
-    <ClientCard class="you" :name="second && t('live.program.first')" :text="title" :state />
+    <ClientCard
+      class="you"
+      :name="second && t('live.program.first')"
+      :text="title"
+      :state
+      :data-marked="isMarked || undefined"
+    />
     <ol class="stack">
       <li
         v-for="card in cards"
@@ -110,7 +118,7 @@ const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
 
 <style scoped>
 .picture {
-  min-height: 440px;
+  min-height: 300px;
   container-type: inline-size;
   padding: 16px 24px;
 }

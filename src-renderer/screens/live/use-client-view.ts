@@ -5,16 +5,17 @@ import { rowOfKeyText } from '#database/model/keys/store-key'
 import { requestCalls, type RequestCall } from '#database/tracing/common/request-calls'
 import { isWithoutRaft } from '#database/tracing/common/request-engine'
 import { isRead, isUnconfirmed } from '#database/tracing/common/request-steps'
+import { caseOf } from '#database/tracing/common/stage-case'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { DiagramCall, DiagramRequest } from '#renderer/parts/diagram/diagram-view'
 import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { tracedKeyOf, parseReadResult } from '#renderer/parts/diagram/traced-values'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { isAfterRequest } from '#renderer/services/live/moment'
 import { clientStateOf, hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
 import { isRunningIn } from '#renderer/services/live/scene'
+import { hasMissedRow, tracedKeyOf, parseReadResult } from '#renderer/services/live/traced-values'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
 type Call = RequestCall<StageEvent>
@@ -28,9 +29,11 @@ export function useClientView() {
   const { nameOf, requestText } = useLiveMessages()
 
   const calls = computed(() => {
-    const { summary, stages = [] } = live.shown?.request ?? {}
+    const { summary, stages = [], pausedIds = [], step } = live.shown?.request ?? {}
+    // A call or a response that waits for its step has not left yet.
+    const hasLeft = (stage: StageEvent) => step?.isTaken !== true || !pausedIds.includes(stageId(stage))
     // No calls are listed for a transaction: it has its own diagram, or calls one store several times.
-    return summary?.operation === 'Transaction' ? [] : requestCalls(stages)
+    return summary?.operation === 'Transaction' ? [] : requestCalls(stages.filter(hasLeft))
   })
   const storeOf = ({ storeId, address }: Call) =>
     storeId ?? session.view?.nodes.find(({ serverAddress }) => serverAddress === address)?.nodeId
@@ -74,18 +77,22 @@ export function useClientView() {
   /** Returns the response to draw for a call, if any. `share` is how far it has travelled, from 0 to 1. */
   function responseArrowOf(request: RequestMoment, call: Call): DiagramCall['answer'] {
     const { response } = call
-    const isRefusal = response?.cause.id === 'causes.service.respondError'
+    const isRefusal = caseOf(response) === 'error-response'
     const isLast = call === calls.value.at(-1)
     const errorTextId = isLast && isUnconfirmed(request.stages) ? 'live.client.unconfirmed' : 'live.client.refused'
-    const text = isRefusal ? t(errorTextId) : describeResponse(request, call)
+    const text = hasMissedRow(request)
+      ? t('live.client.noRow')
+      : isRefusal
+        ? t(errorTextId)
+        : describeResponse(request, call)
     if (response !== undefined && request.pausedIds.includes(stageId(response))) return { share: 0.5, text, isRefusal }
     const state = clientStateOf(request)
     // Show an earlier refusal only while it explains the retry, or in a lesson, which discusses both responses.
     if (!isLast && request.step?.kind !== 'find-leader' && live.shown?.lesson === undefined) return undefined
-    if (isLast && state === 'answering') return { share: 0.5, text, isRefusal }
-    const hasArrived = isRefusal ? !isLast || state === 'failed' || state === 'failing' : isLast && state === 'done'
+    if (!isRefusal && response !== undefined && state === 'running') return { share: 0.5, text, isRefusal }
+    const hasArrived = isRefusal ? !isLast || state !== 'unknown' : isLast && state === 'done'
     // Hide the label during steps on other nodes, which need the room for their own messages.
-    const showsLabel = request.step === undefined || request.step.nodeId === 0
+    const showsLabel = request.step === undefined || request.mark?.part === 'client'
     return hasArrived ? { share: 1, text: showsLabel ? text : undefined, isRefusal } : undefined
   }
 
@@ -99,12 +106,27 @@ export function useClientView() {
     return lastRelevantMoment?.trigger?.kind !== 'result'
   })
 
+  /** Whether a leader was elected after the result was shown. A lesson may still be discussing the request. */
+  const isOfFormerLeader = computed(() => {
+    const { id: shownId = 0, lesson } = live.shown ?? {}
+    const last = live.moments.findLast(
+      ({ id, trigger }) =>
+        id <= shownId &&
+        (trigger?.kind === 'result' || (trigger?.kind === 'raft' && trigger.replica.event?.kind === 'elected')),
+    )
+    return isAfterRequest(live.shown) && lesson === undefined && last?.trigger?.kind === 'raft'
+  })
+
   function callsOf(request: RequestMoment): readonly DiagramCall[] {
     // Hide the calls after the request, as another store may lead by now, unless a lesson is discussing its retries.
     const isLessonTopic = live.shown?.lesson !== undefined && calls.value.length > 1 && !isOutdated.value
     if (isAfterRequest(live.shown) && !isLessonTopic) return []
     const { leaderId } = request.replicas
-    if (calls.value.length === 0) return leaderId === undefined ? [] : [{ storeId: leaderId }]
+    if (calls.value.length === 0) {
+      const isAnswer = request.step?.isTaken === true && request.step.kind.startsWith('answer')
+      const answer = isAnswer ? { share: 1, text: t('live.client.answer'), isRefusal: false } : undefined
+      return leaderId === undefined ? [] : [{ storeId: leaderId, answer }]
+    }
     const lastCallByStore = new Map(calls.value.map((call) => [storeOf(call), call]))
     return [...lastCallByStore].flatMap(([storeId, call]) => {
       const answer = responseArrowOf(request, call)
@@ -158,10 +180,12 @@ export function useClientView() {
     request: computed<DiagramRequest | undefined>(() => {
       const request = live.shown?.request
       if (request === undefined) return describeLessonClient()
+      if (isOfFormerLeader.value) return undefined
       return {
         text: requestText(request),
         state: t(`live.requestState.${clientStateOf(request)}`),
         calls: callsOf(request),
+        isMarked: live.shown?.trigger?.kind === 'step' && request.mark?.part === 'client',
         epoch: epochs.value?.client,
         ...describeLookup(request),
       }

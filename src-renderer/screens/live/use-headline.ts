@@ -4,8 +4,6 @@ import { isChangeOperation } from '#database/tracing/common/change-steps'
 import { stepPositionOf } from '#database/tracing/common/request-phases'
 import { hasLostLeader, isRead } from '#database/tracing/common/request-steps'
 import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { rangeCommandOf } from '#renderer/parts/diagram/traced-changes'
-import { hasWrittenNothing, isDeletion, readResultOf, tracedKeyOf } from '#renderer/parts/diagram/traced-values'
 import { useElectionReasons } from '#renderer/parts/diagram/use-election-reasons'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useMsSince } from '#renderer/services/host-age'
@@ -13,12 +11,14 @@ import { useLiveStore } from '#renderer/services/live/live-store'
 import type { Moment } from '#renderer/services/live/moment'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { isRunningIn, leaderIn } from '#renderer/services/live/scene'
+import { rangeCommandOf } from '#renderer/services/live/traced-changes'
+import { isDeletion, readResultOf, tracedKeyOf } from '#renderer/services/live/traced-values'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useHistoryMessages } from '#renderer/services/messages/history-messages'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { formatBytes, formatDurationMs, formatSeconds } from '#renderer/ui/format'
-import { useStageSentence } from './stage-sentence'
+import { useLiveView } from './live-view'
 import type { LiveRegion } from './use-live-region'
 import { useTableJobMessages } from './use-table-job-messages'
 import { transactionOf } from './use-transaction'
@@ -41,7 +41,7 @@ export function useLiveHeadline(region: LiveRegion) {
   const historyText = useHistoryMessages()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveMessages()
   const tableJob = useTableJobMessages()
-  const { stageHeadline } = useStageSentence()
+  const { view } = useLiveView()
   const reasonOf = useElectionReasons(() => region.regionId.value)
 
   const runningIn = (moment: Moment) => region.storeIds.value.filter((id) => isRunningIn(moment, id))
@@ -52,14 +52,13 @@ export function useLiveHeadline(region: LiveRegion) {
   function headlineOf(moment: Moment): string {
     const { trigger, request, atMs, leaderlessSinceMs } = moment
     if (trigger?.kind === 'raft') {
+      if (trigger.isBeforeReplication === true) return t('live.event.won', { store: nameOf(trigger.replica.storeId) })
       // Count from the loss of the leader: the store's last heartbeat arrived somewhat earlier.
       const isTimeout = trigger.replica.event?.kind === 'election-timeout' && leaderlessSinceMs !== undefined
       const replica = isTimeout ? { ...trigger.replica, silentMs: runningMs(leaderlessSinceMs, atMs) } : trigger.replica
       return eventText(replica, reasonOf(trigger)) ?? ''
     }
     if (trigger?.kind === 'fault') return historyText(trigger.event)
-    if (request?.inside?.isOneStage === true && request.stage) return stageHeadline(request.stage, request.stages)
-    if (request?.step?.kind === 'send-entry') return sendingText(moment, request, request.step.nodeId)
     if (request?.step !== undefined) return stepText(request.step, request)
     // The diagram of a table job stays on screen after the job ends, so its result stays in the headline.
     if (request && tableJob.aboutText(request))
@@ -67,42 +66,26 @@ export function useLiveHeadline(region: LiveRegion) {
     return (trigger?.kind === 'result' && request && resultText(moment, request)) || idleText(moment)
   }
 
-  /**
-   * Describes the leader sending an entry, to one follower after another. It names the receivers of the drawn messages,
-   * not the followers that the client remembers.
-   */
-  function sendingText(moment: Moment, { messages, stages, entry }: RequestMoment, leaderId: number): string {
-    const now = messages.flatMap(({ from, to, isAnswer }) => (from === leaderId && !isAnswer ? to : []))
-    const wasSentTo = (id: number) =>
-      stages.some((each) => each.stage === 'raft.send' && each.peerId === id && each.entry?.index === entry?.index)
-    const otherStoreIds = runningIn(moment).filter((id) => id !== leaderId && !now.includes(id))
-    const laterReceivers = otherStoreIds.filter((id) => !wasSentTo(id))
-    const names = (ids: readonly number[]) => listOf([...new Set(ids)].sort((one, other) => one - other).map(nameOf))
-    const parameters = { node: nameOf(leaderId), followers: names(now.length > 0 ? now : otherStoreIds) }
-    if (now.length === 0 || laterReceivers.length === 0) return t('live.step.send-entry', parameters)
-    return t('live.sendsInTurn', { ...parameters, later: names(laterReceivers) })
-  }
-
   function resultText(moment: Moment, request: RequestMoment): string | undefined {
     const { summary, entry, stages } = request
     const time = formatDurationMs(summary.durationMs ?? 0, locale.value)
     const isReading = isRead(summary.operation)
-    if (summary.state === 'unknown') {
-      // Do not reveal a later commit for a transaction, which has several entries, or in a lesson, where the user finds out.
-      const mayRevealOutcome = summary.operation !== 'Transaction' && moment.lesson === undefined
-      if (mayRevealOutcome && stages.some(({ cause }) => cause.id === 'causes.raft.commitEarlier'))
-        return t('live.committedLater')
+    const store = nameOf(request.replicas.leaderId ?? 0)
+    // In a lesson, the user finds out what became of a write without an answer.
+    const ending = summary.state === 'unknown' && moment.lesson !== undefined ? 'unknown' : request.ending
+    if (ending === 'unknown')
       return t(isReading ? 'live.readUnknown' : isDeletion(request) ? 'live.deleteUnknown' : 'live.writeUnknown')
-    }
-    if (summary.error?.code === 'CLIENT_CLOSED') return t('live.programStopped')
-    if (summary.error !== undefined) {
+    if (ending === 'row-differs' || ending === 'row-missing')
+      return t(entry === undefined ? 'live.notWritten' : 'live.withoutEffect', { why: t(`live.ending.${ending}`) })
+    if (ending === 'failed' && summary.error !== undefined) {
       const { what, why } = describeError(t, summary.error)
-      return t('live.requestFailed', { why: summary.error.details['name'] === 'EENGINE_NOT_FOUND' ? why : what })
+      // The title of a store's error says only that the store refused.
+      return t('live.requestFailed', { why: summary.error.code === 'DINGODB_ERROR' ? why : what })
     }
+    if (ending !== 'done' && ending !== undefined) return t(`live.ending.${ending}`, { store })
     if (isReading) return readText(time, stages)
     if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, request)
     if (transactionOf(request) !== undefined) return t('live.transaction.done', { time })
-    if (hasWrittenNothing(request)) return t('live.notWritten')
     if (isDeletion(request)) return t('live.deleted', { time })
     // Name only the stores that have saved the entry, because a disconnected one gets it later.
     const runningStoreIds = runningIn(moment)
@@ -189,11 +172,13 @@ export function useLiveHeadline(region: LiveRegion) {
     return region.hasRaft.value && text.value !== '' && leaderIdIn(live.shown) === undefined
   })
 
-  /** Returns the request's name and step number, which is the same in all views. Lessons skip steps, and get no number. */
+  /** Returns the request's name and step number. Lessons skip steps, and get no number. */
   function describeStepPosition(moment: Moment, request: RequestMoment): string {
     const { summary, keeping = 'replicated', step, stages } = request
     const name = requestText(request)
-    if (step === undefined || moment.lesson !== undefined || hasLostLeader(stages)) return name
+    if (step === undefined || moment.lesson !== undefined || hasLostLeader(stages) || step.isAhead) return name
+    // This view also stops in each layer of a store, so the number of its steps depends on the stores that the user looks at.
+    if (view.value === 'inside') return t('live.aboutStop', { request: name, number: request.stepCount })
     const position = stepPositionOf(step, summary.operation, keeping, region.storeIds.value.length)
     return position === undefined ? name : t('live.aboutStep', { request: name, ...position })
   }

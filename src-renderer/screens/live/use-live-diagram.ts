@@ -1,20 +1,25 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { stageId } from '#database/tracing/common/trace-order'
+import { caseOf } from '#database/tracing/common/stage-case'
 import type { DiagramHeartbeat, DiagramMessageView, DiagramStore } from '#renderer/parts/diagram/diagram-view'
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import type { StoreLine } from '#renderer/parts/diagram/StoreCard.vue'
 import { useDiagram } from '#renderer/parts/diagram/use-diagram'
+import { votePhaseOf } from '#renderer/parts/diagram/vote-phases'
+import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import { useRemoveStore } from '#renderer/parts/nodes/use-remove-store'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { RequestControls } from '#renderer/services/live/request-controls'
-import { EMPTY_SCENE } from '#renderer/services/live/scene'
+import type { PausedMessage, StepMark } from '#renderer/services/live/request-moment'
+import { EMPTY_SCENE, replicasOnDisk } from '#renderer/services/live/scene'
+import { emptiedStoresOf } from '#renderer/services/live/traced-changes'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
@@ -30,6 +35,8 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const live = useLiveStore()
   const nowMs = useHostNowMs()
   const overview = useOverviewStore()
+  const session = useSessionStore()
+  const engineName = useEngineName()
   const control = useNodeControlStore()
   const showItem = useShowStoreItem()
   const { nameOf } = useLiveMessages()
@@ -38,21 +45,43 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const clientView = useClientView()
   const request = computed(() => live.shown?.request)
   const requestEntryIndex = computed(() => request.value?.entry?.index)
-  const isSaving = (storeId: number) =>
-    request.value?.step?.nodeId === storeId && /-saves$|^others-finish$/.test(request.value.step.kind)
+  /** The step of the shown moment. After a fault or a vote, the picture is about that. */
+  const step = computed(() => (live.shown?.trigger?.kind === 'step' ? request.value?.step : undefined))
+  const mark = computed((): StepMark | undefined => {
+    const { trigger, replicas } = live.shown ?? {}
+    if (trigger?.kind !== 'raft') return step.value && request.value?.mark
+    const { storeId, event, term } = trigger.replica
+    if (event?.kind !== 'elected') return { part: votePhaseOf(trigger.replica) ? 'status' : 'log', storeIds: [storeId] }
+    const updated = [...(replicas?.values() ?? [])].filter(({ entries }) => entries.at(-1)?.term === term)
+    return { part: 'log', storeIds: updated.map((replica) => replica.storeId) }
+  })
+  const markOn = (storeId: number) => (mark.value?.storeIds.includes(storeId) === true ? mark.value.part : undefined)
 
-  /** Whether a replica leads the term of the request's entry. A later leader may never get that entry. */
-  const hasProposed = (replica: ReplicaMoment | undefined) =>
-    replica?.role === 'leader' && replica.term === request.value?.entry?.term
+  /** Returns the status line for a step that changes neither a log nor a row. */
+  function stepLineOf(storeId: number): StoreLine | undefined {
+    if (step.value === undefined || markOn(storeId) !== 'status') return undefined
+    const { kind, stages, stage } = step.value
+    const hasFailed = kind === 'cannot-continue' || stages.some(({ error }) => error !== undefined)
+    if (hasFailed) return { mark: 'no', text: t('live.line.fails') }
+    if (kind === 'lose-message' || kind === 'futile-message') return { mark: 'no', text: t(`live.line.${kind}`) }
+    const isProof = kind === 'prove-leadership' && caseOf(stage) === 'usual'
+    return kind === 'check' || isProof ? { mark: 'yes', text: t(`live.line.${kind}`) } : undefined
+  }
+
+  /** Returns the raw engine of a store, with the row of the shown request. */
+  function engineOf(storeId: number): DiagramStore['card']['engine'] {
+    const title = region.tile.value?.isInMemory === true ? 'memory' : session.engineOf(storeId)
+    const row = live.shown?.rows.get(storeId)
+    return { name: title && engineName(title), row: row?.key === request.value?.rowKey ? row?.text : undefined }
+  }
 
   function lineOf(storeId: number, replica: ReplicaMoment | undefined): StoreLine {
     if (!diagram.isRunning(storeId)) return { text: t('live.line.notRunning') }
+    const stepLine = stepLineOf(storeId)
+    if (stepLine !== undefined) return stepLine
     const engine = region.tile.value?.addedEngine
     if (engine !== undefined) return { text: t('live.line.addedEngine', { engine }) }
     if (replica === undefined) return { text: t(region.hasRaft.value ? 'live.line.unknown' : 'live.line.noRaft') }
-    if (isSaving(storeId) && requestEntryIndex.value !== undefined) {
-      return { text: t('live.line.saving', { index: requestEntryIndex.value }) }
-    }
     return diagram.lineOf(replica)
   }
 
@@ -60,12 +89,25 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   function savedOnChips(replica: ReplicaMoment | undefined) {
     const entryIndex = requestEntryIndex.value
     const isMine = replica !== undefined && replica === diagram.leader.value && request.value?.step !== undefined
-    if (!isMine || entryIndex === undefined || region.storeIds.value.length < 2) return undefined
+    // The leader counts only until the entry is committed, and a later leader may have another entry at its index.
+    const isCounting = replica?.entries.some(
+      ({ index, term }) =>
+        index === entryIndex &&
+        term === request.value?.entry?.term &&
+        (index > replica.committedIndex || step.value?.kind.startsWith('commit')),
+    )
+    if (
+      !isMine ||
+      !isCounting ||
+      stepLineOf(replica.storeId) ||
+      entryIndex === undefined ||
+      region.storeIds.value.length < 2
+    )
+      return undefined
     const chips = diagram.chipsOf(diagram.voterIds.value, (storeId) => {
       const follower = replica.followers.find((each) => each.storeId === storeId)
       const index = storeId === replica.storeId ? replica.savedIndex : (follower?.savedIndex ?? 0)
-      if (index >= entryIndex) return 'yes'
-      return (live.shown?.replicas.get(storeId)?.lastIndex ?? 0) >= entryIndex ? 'coming' : 'open'
+      return index >= entryIndex ? 'yes' : 'open'
     })
     // During joint consensus, the old and the new members each need a majority.
     const isJoint = request.value?.summary.operation?.endsWith('Peer') === true
@@ -141,12 +183,16 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       isKept: false,
       actions: [],
     })
-    if (event?.kind === 'votes-requested') {
+    if (event?.kind === 'votes-requested' || momentEvent.isBeforeReplication === true) {
       // Prefer the voters of that moment, because the region's members may have changed since.
       const otherStoreIds = (momentEvent.replica.voterIds ?? region.storeIds.value).filter(
         (id) => id !== storeId && diagram.isRunning(id) && !isCut(storeId, id),
       )
-      return otherStoreIds.map((to) => messageTo(to, t('live.voteForMe', { term: event.term }), 'request'))
+      const text =
+        event?.kind === 'votes-requested'
+          ? t('live.voteForMe', { term: event.term })
+          : t('live.message.first', { term: momentEvent.replica.term })
+      return otherStoreIds.map((to) => messageTo(to, text, 'request'))
     }
     if (event?.kind !== 'vote-granted' && event?.kind !== 'vote-refused') return []
     const answer = event.kind === 'vote-granted' ? 'yes' : 'no'
@@ -159,6 +205,12 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     const text = t('live.message.entries')
     return message ? [{ id: 'lesson', ...message, share: 0.3, text, mark: 'request', isKept: false, actions: [] }] : []
   })
+
+  function messageText({ content, entry = { index: 0, term: 0, regionId: 0 } }: PausedMessage): string {
+    if (content === 'entry') return diagram.entryText(entry)
+    if (content === 'lead' || content === 'snapshot') return t(`lab.on.${content}`)
+    return t(content === 'commit' ? 'live.message.committed' : 'live.message.saved', { index: entry.index })
+  }
 
   const messages = computed<readonly DiagramMessageView[]>(() => [
     ...voteMessages.value,
@@ -173,28 +225,25 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       return {
         id: message.pauseId,
         ...message,
-        mark: message.isAnswer ? ('yes' as const) : ('request' as const),
-        text: message.isAnswer
-          ? t('live.message.saved', { index: requestEntryIndex.value ?? '' })
-          : message.content !== undefined
-            ? t(`lab.on.${message.content}`)
-            : diagram.entryText(request.value?.entry ?? { index: 0, term: 0 }),
+        mark: message.content === 'confirmation' ? ('yes' as const) : ('request' as const),
+        text: messageText(message),
+        isMarked:
+          markOn(message.from) === 'messages' &&
+          (message.content === 'commit') === (step.value?.kind === 'announce-commit'),
         actions: live.isNow ? [actionItem('deliver'), keepItem, actionItem('duplicate'), actionItem('drop')] : [],
       }
     }),
   ])
 
   const lessonStoreIds = computed(() => live.shown?.lesson?.scene?.storeIds ?? [])
-  /** The stores that have removed their replica. During a merge, the coordinators still list those replicas. */
-  const emptiedStoreIds = computed(() => {
-    const { summary, stages = [], pausedIds = [] } = request.value ?? {}
-    if (summary?.operation !== 'MergeRegion' || summary.regionId !== region.regionId.value) return []
-    const removals = stages.filter((each) => each.stage === 'region.removeSource' && !pausedIds.includes(stageId(each)))
-    return removals.map(({ nodeId }) => nodeId)
-  })
+  const emptiedStoreIds = computed(() =>
+    request.value && request.value.summary.regionId === region.regionId.value ? emptiedStoresOf(request.value) : [],
+  )
   const storeIds = computed(() => region.storeIds.value.filter((id) => !emptiedStoreIds.value.includes(id)))
+  const keptReplicas = computed(() => replicasOnDisk(live.shown ?? EMPTY_SCENE))
   const scene = () => ({
     ...(live.shown ?? EMPTY_SCENE),
+    replicas: keptReplicas.value,
     storeIds: storeIds.value,
   })
 
@@ -210,7 +259,9 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       line: lineOf(storeId, replica),
       epoch: clientView.epochOn(storeId),
       ownTerm: request.value?.entry?.term,
-      isSaving: diagram.isRunning(storeId) && (isSaving(storeId) || hasProposed(replica)),
+      engine: engineOf(storeId),
+      mark: markOn(storeId),
+      markedIndex: step.value?.stage.entry?.index ?? (step.value && requestEntryIndex.value),
       ...(savedOnChips(replica) && { votes: savedOnChips(replica) }),
     }),
   })
@@ -270,7 +321,9 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       })
     }
     if (leaderId !== undefined) suggest('kill', leaderId, () => void control.runNodeAction('kill', leaderId))
-    const messageInFlight = request.value?.messages.find(({ isAnswer }) => !isAnswer)
+    const messageInFlight = request.value?.messages.find(
+      ({ content }) => content !== 'confirmation' && content !== 'commit',
+    )
     if (messageInFlight !== undefined) {
       suggest('lose', messageInFlight.to, () => void actions.act(messageInFlight.pauseId, { kind: 'drop' }))
     }

@@ -30,9 +30,15 @@ export function useLiveRequest(
       (live.choices = { keptIds: stepChoices.keptIds, regionId: controls.followedRegionId.value, inside: inside() }),
   )
 
+  /** Whether the last step is shown. Nothing is paused any more, and "Next step" leads to the result. */
+  const isAtLastStep = computed(() => {
+    const { taken, summary } = live.requests.get(traceId() ?? '') ?? {}
+    return taken !== undefined && summary?.state !== 'running'
+  })
+
   return {
     ...controls,
     isStepping: computed(() => controls.isStepping.value || live.isMoving),
-    isPaused: computed(() => controls.isPaused.value || live.isMoving),
+    isPaused: computed(() => controls.isPaused.value || live.isMoving || isAtLastStep.value),
   }
 }

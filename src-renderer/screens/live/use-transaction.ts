@@ -25,12 +25,12 @@ const NONE = '–'
 
 /** Returns a transaction's rows. Returns undefined for other requests, and if it only writes a single row. */
 export function transactionOf(
-  { summary, stages }: RequestMoment,
+  { summary, stages, phases }: RequestMoment,
   formatRow?: TracedRowFormatter,
 ): TransactionRows | undefined {
   if (summary.operation !== 'Transaction') return undefined
   const transaction = transactionRows(stages, formatRow)
-  const hasRead = stages.some(({ stage }) => stage === 'client.txnGet')
+  const hasRead = phases.includes('read-rows')
   return transaction.rows.length > 1 || hasRead ? transaction : undefined
 }
 

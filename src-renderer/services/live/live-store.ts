@@ -153,6 +153,8 @@ export const useLiveStore = defineStore('live', () => {
     isMoving: computed(() => isMoving(story.value)),
     /** The latest state of each replica, with its heartbeats, which are not part of any moment. */
     latestReplicas: computed(() => story.value.state.replicas),
+    /** The latest state of the nodes and links, without replicas, which may belong to another region. */
+    network: computed(() => ({ ...story.value.state, replicas: new Map() })),
     receive,
     look,
     load,

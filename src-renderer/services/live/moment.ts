@@ -1,16 +1,22 @@
 import type { HistoryEvent } from '#app/session/cluster-history'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { hasEnded, type RequestMoment } from './request-moment'
 import type { Scene } from './scene'
 
 /** The event that a moment is about. */
 export type MomentEvent =
-  /** An event of the Raft group. `leaderlessSinceMs` is that of the scene before it. */
-  | { readonly kind: 'raft'; readonly replica: ReplicaMoment; readonly leaderlessSinceMs: number | undefined }
+  /** An event of the Raft group. `leaderlessSinceMs` is that of the scene before it. A won election has two moments, and
+   * `isBeforeReplication` marks the first, in which only the new leader has its first entry. */
+  | {
+      readonly kind: 'raft'
+      readonly replica: ReplicaMoment
+      readonly leaderlessSinceMs: number | undefined
+      readonly isBeforeReplication?: boolean
+    }
   /** A fault or repair of nodes, links or disks, mostly caused by the user. */
   | { readonly kind: 'fault'; readonly event: HistoryEvent }
-  /** The shown request waits for its next step. */
+  /** The shown request has taken a step. */
   | { readonly kind: 'step' }
   /** The shown request has ended. */
   | { readonly kind: 'result' }
@@ -23,6 +29,8 @@ export interface Moment extends Scene {
   readonly atMs: number
   /** The event that caused the moment, or undefined if nothing has happened for a while. */
   readonly trigger: MomentEvent | undefined
+  /** The watched row in the raw engine of each store. */
+  readonly rows: ReadonlyMap<number, RowMoment>
   /** The request that the screen shows. */
   readonly request: RequestMoment | undefined
   readonly lesson: LessonProgress | undefined

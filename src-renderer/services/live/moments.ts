@@ -11,6 +11,7 @@ import type { RequestProgress, StepChoices } from '#database/tracing/tracing-vie
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import { isOnLive } from '../stores/lesson-store'
 import { isNotableEvent, isOnlyHeartbeat, type Moment, type MomentEvent, type MomentState } from './moment'
+import { endingOf } from './request-ending'
 import { hasEnded, requestMoment, type RequestMoment } from './request-moment'
 import { EMPTY_SCENE, isLedByOther, leaderIn, sceneAfter } from './scene'
 
@@ -36,7 +37,7 @@ export interface Story {
 
 export const EMPTY_STORY: Story = {
   moments: [],
-  state: { ...EMPTY_SCENE, request: undefined, lesson: undefined },
+  state: { ...EMPTY_SCENE, rows: new Map(), request: undefined, lesson: undefined },
   requests: new Map(),
   position: 0,
   atMs: 0,
@@ -53,14 +54,20 @@ export function momentsAfter(before: Story, entry: LiveEntry, subject: Subject):
       // A mere heartbeat must not redraw the whole screen.
       return replicas.every((each) => isOnlyHeartbeat(state.replicas.get(each.storeId), each))
         ? changed
-        : refreshed(changed)
+        : withFate(refreshed(changed), subject)
     }
+    case 'row':
+      if (entry.row.regionId !== subject.regionId) return story
+      return refreshed(withState(story, { rows: new Map(state.rows).set(entry.row.storeId, entry.row) }))
     case 'raft': {
       const { replica } = entry
       if (replica.regionId !== subject.regionId) return story
       const changed = withState(story, sceneAfter(state, entry))
       if (!isWorthShowing(replica, state)) return refreshed(changed)
-      return withMoment(changed, { kind: 'raft', replica, leaderlessSinceMs: state.leaderlessSinceMs })
+      const trigger = { kind: 'raft', replica, leaderlessSinceMs: state.leaderlessSinceMs } as const
+      if (replica.event?.kind !== 'elected' || replica.followers.length === 0) return withMoment(changed, trigger)
+      const won = withMoment({ ...changed, position: entry.position - 0.5 }, { ...trigger, isBeforeReplication: true })
+      return withMoment({ ...won, position: entry.position }, trigger)
     }
     case 'cluster': {
       const changed = withState(story, sceneAfter(state, entry))
@@ -68,9 +75,12 @@ export function momentsAfter(before: Story, entry: LiveEntry, subject: Subject):
       const isSeen = state.request !== undefined || entry.regionIds?.includes(subject.regionId ?? 0) !== false
       return entry.fault !== undefined && isSeen ? withFault(changed, entry.fault) : refreshed(changed)
     }
-    case 'unknown':
-      if (entry.storeId !== undefined) return withState(story, sceneAfter(state, entry))
-      return entry.regionId === subject.regionId ? withoutNews(withState(story, sceneAfter(state, entry))) : story
+    case 'unknown': {
+      const rows = new Map([...state.rows].filter(([storeId]) => storeId !== (entry.storeId ?? storeId)))
+      const changed = withState(story, { ...sceneAfter(state, entry), rows })
+      if (entry.storeId !== undefined) return changed
+      return entry.regionId === subject.regionId ? withoutNews(changed) : story
+    }
     case 'quiet':
       return story.moments.at(-1)?.id === entry.upTo ? withoutNews(story) : story
     case 'lesson': {
@@ -104,7 +114,7 @@ const chosenTraceId = ({ state }: Story, { traceId }: Subject) => state.lesson?.
 const betweenEntries = (story: Story): Story => ({ ...story, position: (story.moments.at(-1)?.id ?? 0) + 0.25 })
 
 const withoutStep = (request: RequestMoment | undefined): RequestMoment | undefined =>
-  request && { ...request, step: undefined, inside: undefined, messages: [], pausedIds: [] }
+  request && { ...request, step: undefined, mark: undefined, messages: [], pausedIds: [] }
 
 /** Begins a moment. It replaces a last one in which nothing happened. */
 function withMoment(story: Story, trigger: MomentEvent | undefined): Story {
@@ -132,7 +142,10 @@ function refreshed(story: Story): Story {
 /** Ends the moment of a vote or a fault, so that the screen describes the region's state again. */
 function withoutNews(story: Story): Story {
   const kind = story.moments.at(-1)?.trigger?.kind
-  return kind === 'raft' || kind === 'fault' ? withMoment(story, undefined) : refreshed(story)
+  // The sentence of a step that was taken before the news may no longer fit the picture.
+  return (kind === 'raft' || kind === 'fault') && story.state.request?.step?.isTaken !== true
+    ? withMoment(story, undefined)
+    : refreshed(story)
 }
 
 /** Cutting off a store cuts its links one by one. They share a moment, unless something has happened in between. */
@@ -163,7 +176,7 @@ function withProgress(story: Story, entry: Extract<LiveEntry, { kind: 'request' 
   const stagesById = new Map(
     [...(known?.stages ?? []), ...entry.request.stages].map((stage) => [stageId(stage), stage]),
   )
-  const progress = { ...known, ...entry.request, stages: sortCausally(stagesById.values()) }
+  const progress = { ...entry.request, drawn: known?.drawn, stages: sortCausally(stagesById.values()) }
   const chosenId = chosenTraceId(story, subject)
   const isChosen = traceId === chosenId
   // Back also leads through the region's earlier requests.
@@ -187,17 +200,24 @@ function withKnown(story: Story, progress: NonNullable<ReturnType<Story['request
   return { ...story, requests: new Map(story.requests).set(progress.summary.traceId, progress) }
 }
 
+/** Draws the request again if the logs have decided the fate of a write that got no answer. */
+function withFate(story: Story, subject: Subject): Story {
+  const { request } = story.state
+  if (request?.ending !== 'unknown' || endingOf(request, story.state) === 'unknown') return story
+  return withRequest(story, request.summary.traceId, subject)
+}
+
 /** Draws a request, or none. Each new step and the result get a moment. */
 function withRequest(story: Story, traceId: string | undefined, { engine }: Subject, choices?: StepChoices): Story {
   const progress = story.requests.get(traceId ?? '')
   if (progress === undefined || progress.isMoving) return refreshed(withState(story, { request: progress?.drawn }))
-  const { drawn: previous, pauses, replicas } = progress
-  const { keptIds = [], regionId: followedRegionId, inside } = choices ?? progress.choices ?? {}
+  const { drawn: previous, replicas } = progress
+  const { keptIds = [], regionId: followedRegionId } = choices ?? progress.choices ?? {}
   const trace = { ...progress, replicas: { ...replicas, followedRegionId } }
-  const request = requestMoment(trace, pauses, keptIds, previous, { region: engine, inside })
+  const request = requestMoment(trace, previous, { region: engine, scene: story.state, keptIds })
   const changed = withState(withKnown(story, { ...progress, drawn: request }), { request })
-  const isNewStep = JSON.stringify(previous?.step) !== JSON.stringify(request.step)
-  const isNewPart = (request.inside?.part ?? 1) > (previous?.inside?.part ?? 1)
-  if (request.step !== undefined && (isNewStep || isNewPart)) return withMoment(changed, { kind: 'step' })
-  return hasEnded(request) && !hasEnded(previous) ? withMoment(changed, { kind: 'result' }) : refreshed(changed)
+  if (request.stepCount > (previous?.stepCount ?? 0)) return withMoment(changed, { kind: 'step' })
+  // In a lesson, the user finds out what became of a write.
+  const isNewResult = !hasEnded(previous) || (request.ending !== previous?.ending && story.state.lesson === undefined)
+  return hasEnded(request) && isNewResult ? withMoment(changed, { kind: 'result' }) : refreshed(changed)
 }

@@ -1,12 +1,17 @@
+// The one state of a request, folded from the log. Its step gives the sentence, and `mark` the thing that the step has changed.
+
 import { isChangeOperation } from '#database/tracing/common/change-steps'
-import { isOnShownStore, type InsideStops } from '#database/tracing/common/inside-stops'
 import { storageModeOf, type EngineOfRegion, type StorageMode } from '#database/tracing/common/request-engine'
 import { shownPhaseOf, shownPhasesOf, type ShownPhase } from '#database/tracing/common/request-phases'
-import { nextStep, type RequestStep, type StepReplicas } from '#database/tracing/common/request-steps'
+import type { RequestStep, RequestStepKind, StepReplicas } from '#database/tracing/common/request-steps'
+import { shownStep, type ShownStep } from '#database/tracing/common/shown-step'
+import { caseOf } from '#database/tracing/common/stage-case'
 import { tablePhasesOf } from '#database/tracing/common/table-steps'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { EntryIdentity, StageEvent } from '#database/tracing/stage-event'
-import type { PausedOperation, TraceSummary, TraceView } from '#database/tracing/tracing-views'
+import type { RequestProgress, TraceSummary } from '#database/tracing/tracing-views'
+import { endingOf, type RequestEnding } from './request-ending'
+import { EMPTY_SCENE, isRunningIn, type Scene } from './scene'
 
 /** A paused message on its link. */
 export interface PausedMessage {
@@ -15,19 +20,15 @@ export interface PausedMessage {
   readonly to: number
   /** The message's position on the link, from 0 at the sender to 1 at the receiver. */
   readonly share: number
-  readonly isAnswer: boolean
   readonly isKept: boolean
-  /** The kind of a special message. It is undefined for entries and their acknowledgements. */
-  readonly content?: 'lead' | 'snapshot' | undefined
+  readonly content: 'entry' | 'confirmation' | 'commit' | 'lead' | 'snapshot'
+  readonly entry: EntryIdentity | undefined
 }
 
-/** A stop in the view "Inside a store", which has several for one step. */
-export interface InsideStop {
-  readonly stageId: string
-  /** The stop's place in the step, from 1. */
-  readonly part: number
-  /** Whether the stop is one stage on the shown store. Otherwise, it is the step of another node. */
-  readonly isOneStage: boolean
+/** The thing that a step has changed or used: the client's card, the messages that these stores have sent, or a part of their cards. */
+export interface StepMark {
+  readonly part: 'client' | 'messages' | 'status' | 'log' | 'row'
+  readonly storeIds: readonly number[]
 }
 
 /** The progress of a traced request at one moment. */
@@ -35,15 +36,21 @@ export interface RequestMoment {
   readonly summary: TraceSummary
   readonly stages: readonly StageEvent[]
   readonly replicas: StepReplicas
-  /** The next step, or undefined if nothing is paused. */
-  readonly step: RequestStep | undefined
+  /** The step that has just been taken, or undefined if the request runs freely or has ended. */
+  readonly step: ShownStep | undefined
+  /** The number of steps that the user has seen so far, in any view. */
+  readonly stepCount: number
+  readonly mark: StepMark | undefined
+  /** The fate of the request, or undefined while its client waits. */
+  readonly ending: RequestEnding | undefined
+  readonly phases: readonly ShownPhase[]
   /** The latest phase that has begun, or undefined after the last one. */
   readonly phase: ShownPhase | undefined
   /** The way the region stores its rows, which determines the phases and texts. Defaults to `replicated`. */
   readonly keeping?: StorageMode
-  /** The stop within the step, if the moment was reached in the view "Inside a store". */
-  readonly inside?: InsideStop | undefined
-  /** The stage that the next step begins with, or else the last stage. */
+  /** The store key of the request's first row, in hex. */
+  readonly rowKey?: string | undefined
+  /** The main stage of the step, or else the last stage. */
   readonly stage: StageEvent | undefined
   /**
    * The request's latest log entry in its region. Transactions and membership changes have several entries, and merges
@@ -56,94 +63,151 @@ export interface RequestMoment {
 }
 
 /** The position on its link, from 0 to 1, of a message paused at each stage. */
-const messageShares: Readonly<Record<string, number>> = { 'raft.send': 0.3, 'raft.receive': 0.7, 'raft.ack': 0.3 }
+const messageShares: Readonly<Record<string, number>> = {
+  'raft.send': 0.3,
+  'raft.receive': 0.7,
+  'raft.ack': 0.3,
+  'raft.announceCommit': 0.3,
+}
 /** The last of the steps that find the leader and validate the request. A refused request repeats them. */
 const LAST_STEP_OF_CHECK = 2
 
 /** The facts that the page has in addition to the trace. */
 interface RequestContext {
   readonly region?: EngineOfRegion | undefined
-  readonly inside?: InsideStops | undefined
+  readonly scene?: Scene
+  /** The paused messages that the user is delaying. */
+  readonly keptIds?: readonly string[] | undefined
 }
 
-/**
- * Derives a request's progress from its trace, its paused operations and its previous moment.
- * @param keptIds The paused messages that the user is delaying.
- */
+/** Derives the state of a request from its progress, whose stages must be in order, and from its previous state. */
 export function requestMoment(
-  { summary, stages, replicas }: Pick<TraceView, 'summary' | 'stages' | 'replicas'>,
-  pausedOperations: readonly PausedOperation[],
-  keptIds: readonly string[],
-  previousMoment: RequestMoment | undefined,
-  { region, inside }: RequestContext = {},
+  progress: Omit<RequestProgress, 'isMoving' | 'choices'>,
+  previous: RequestMoment | undefined,
+  { region, scene = EMPTY_SCENE, keptIds = [] }: RequestContext = {},
 ): RequestMoment {
-  const undelayedPauses = pausedOperations.filter(({ pauseId }) => !keptIds.includes(pauseId))
-  const next = nextStep(undelayedPauses.length > 0 ? undelayedPauses : pausedOperations, stages, replicas)
-  const stageById = new Map(stages.map((event) => [stageId(event), event]))
-  const entries = stages.flatMap(({ entry }) => entry ?? [])
+  const { summary, stages, replicas, pauses, rowKey } = progress
+  const step = shownStep(progress, (message) => arrives(message, scene))
   const { operation } = summary
   // Other region changes add or remove replicas, so their replica count cannot determine the storage mode.
   const keepsReplicas = !isChangeOperation(operation) || operation === 'SplitRegion' || operation === 'MergeRegion'
   const keeping = keepsReplicas ? storageModeOf(stages, region) : 'replicated'
-  const tablePhases = tablePhasesOf(stages)
-  const phases = tablePhases ?? shownPhasesOf(operation, keeping)
-  // When a table is created or deleted, each stage on a store is a step already.
-  const insideStops = tablePhases === undefined ? inside : undefined
-  const firstPause = next?.paused[0]
+  const hasRead = stages.some(({ stage }) => stage === 'client.txnGet')
+  const phases =
+    tablePhasesOf(stages) ?? shownPhasesOf(operation, keeping).filter((each) => each !== 'read-rows' || hasRead)
+  const ending = endingOf(progress, scene)
+  const isNewStep = step !== undefined && identityOf(step) !== identityOf(previous?.step)
   return {
     summary,
     stages,
     replicas,
-    step: next?.step,
-    phase: next
-      ? phaseOf(next.step, shownPhaseOf(next.step.phase, operation, keeping), phases, previousMoment?.phase)
-      : summary.error && previousMoment?.phase,
+    rowKey,
+    step,
+    stepCount: (previous?.stepCount ?? 0) + (isNewStep ? 1 : 0),
+    mark: step && markOf(step),
+    // The entries that have proved a fate can leave the reports.
+    ending: ending === 'unknown' ? (previous?.ending ?? ending) : ending,
+    phases,
+    phase: step
+      ? phaseOf(step, shownPhaseOf(step.phase, operation, keeping), phases, previous?.phase)
+      : summary.error && previous?.phase,
     keeping,
-    inside: insideStops &&
-      firstPause && {
-        stageId: firstPause.stageId,
-        part: partOf(next.step, firstPause, previousMoment),
-        isOneStage: isOnShownStore(firstPause, insideStops),
-      },
-    stage: next === undefined ? stages.at(-1) : stageById.get(firstPause?.stageId ?? ''),
-    pausedIds: pausedOperations.map((pause) => pause.stageId),
-    entry: entries.findLast(({ regionId }) => regionId === (summary.regionId ?? regionId)),
-    messages: pausedOperations.flatMap(({ pauseId, stage, nodeId, stageId: id }) => {
-      const peerId = stageById.get(id)?.peerId
-      const share = messageShares[stage]
-      if (peerId === undefined || share === undefined) return []
-      const [from, to] = stage === 'raft.receive' ? [peerId, nodeId] : [nodeId, peerId]
-      const content = contentOf(stageById.get(id)?.cause.id ?? '')
-      return [{ pauseId, from, to, share, content, isAnswer: stage === 'raft.ack', isKept: keptIds.includes(pauseId) }]
-    }),
+    stage: step?.stage ?? stages.at(-1),
+    pausedIds: pauses.map((pause) => pause.stageId),
+    entry: stages.findLast(({ entry }) => entry && entry.regionId === (summary.regionId ?? entry.regionId))?.entry,
+    messages: messagesOf(progress, keptIds),
   }
 }
 
-function partOf(step: RequestStep, firstPause: PausedOperation, before: RequestMoment | undefined): number {
-  if (before?.inside === undefined || before.step?.kind !== step.kind || before.step.nodeId !== step.nodeId) return 1
-  return before.inside.stageId === firstPause.stageId ? before.inside.part : before.inside.part + 1
+/** One stage can be shown twice: while it is paused, and after it has run. */
+const identityOf = (step: ShownStep | undefined) =>
+  step && `${stageId(step.stage)} ${step.isTaken && !step.kind.startsWith('commit')}`
+
+function arrives({ stage, nodeId, peerId = 0, regionId }: StageEvent, scene: Scene): boolean {
+  if (!isRunningIn(scene, peerId) || scene.cutLinks.some(({ from, to }) => from === nodeId && to === peerId))
+    return false
+  const receiver = scene.replicas.get(peerId)
+  if (receiver === undefined || receiver.regionId !== regionId) return true
+  return stage === 'raft.ack' ? receiver.role === 'leader' : receiver.leaderId === nodeId
 }
 
-/** Classifies a message by `causeId`, the id of the text that explains its stage. */
-function contentOf(causeId: string): PausedMessage['content'] {
-  if (causeId.endsWith('Snapshot')) return 'snapshot'
-  return causeId === 'causes.raft.askToLead' || causeId === 'causes.raft.campaign' ? 'lead' : undefined
+function messagesOf(
+  { pauses, stages, taken }: Pick<RequestProgress, 'pauses' | 'stages' | 'taken'>,
+  keptIds: readonly string[],
+): readonly PausedMessage[] {
+  return pauses.flatMap(({ pauseId, stage, nodeId, stageId: id }) => {
+    const event = stages.find((each) => stageId(each) === id)
+    const share = messageShares[stage]
+    // Sending is a step of its own. At a breakpoint, the message is drawn, so that the user can lose it.
+    if (event?.peerId === undefined || share === undefined || (stage === 'raft.send' && taken !== undefined)) return []
+    const [from, to] = stage === 'raft.receive' ? [event.peerId, nodeId] : [nodeId, event.peerId]
+    return {
+      pauseId,
+      from,
+      to,
+      share,
+      content: contentOf(event),
+      entry: event.entry,
+      isKept: keptIds.includes(pauseId),
+    }
+  })
+}
+
+function contentOf(event: StageEvent): PausedMessage['content'] {
+  if (event.stage === 'raft.ack') return 'confirmation'
+  if (event.stage === 'raft.announceCommit') return 'commit'
+  return caseOf(event) === 'snapshot' ? 'snapshot' : caseOf(event) === 'hand-over' ? 'lead' : 'entry'
+}
+
+/** The steps by the part that they mark. All others mark the client, or the status line of their store. */
+const stepsByPart = {
+  messages: ['send-entry', 'send-again', 'announce-commit', 'send-snapshot', 'hand-over'],
+  log: [
+    'append-entry',
+    'leader-saves',
+    'follower-appends',
+    'follower-confirms',
+    'commit',
+    'commit-all',
+    'others-finish',
+    'learn-commit',
+    'replicate-change',
+    'leave-joint',
+    'save-change',
+    'others-learn',
+  ],
+  row: [
+    'read',
+    'leader-applies',
+    'leader-locks',
+    'followers-apply',
+    'followers-lock',
+    'split',
+    'merge',
+    'freeze',
+    'unfreeze',
+    'members',
+    'lead',
+  ],
+} satisfies Partial<Record<StepMark['part'], readonly RequestStepKind[]>>
+
+function markOf({ kind, nodeId, stages, stage, isAhead }: ShownStep): StepMark | undefined {
+  if (isAhead) return undefined
+  if (kind === 'refuse' || (nodeId === 0 && !isChangeOperation(stage.operation)))
+    return { part: 'client', storeIds: [] }
+  const part = (['messages', 'log', 'row'] as const).find((each) => stepsByPart[each].some((other) => other === kind))
+  const actorOf = (each: StageEvent) => (kind === 'others-learn' ? (each.peerId ?? 0) : each.nodeId)
+  return { part: part ?? 'status', storeIds: nodeId === 0 ? [...new Set(stages.map(actorOf))] : [nodeId] }
 }
 
 /** Whether the request has its result, and the stores have finished it, too. */
 export const hasEnded = (request: RequestMoment | undefined): boolean =>
   request?.step === undefined && ['done', 'failed', 'unknown'].includes(request?.summary.state ?? '')
 
-const clientStateByStep = { answer: 'answering', 'no-answer': 'givingUp', fail: 'failing' } as const
-
 /** Returns the request's state as its client sees it. Followers can still be paused after the response. */
-export function clientStateOf({ summary: { state, error, durationMs }, step }: RequestMoment) {
-  if (error?.code === 'CLIENT_CLOSED') return 'stopped'
-  if (state === 'held' && durationMs !== undefined) {
-    return error === undefined ? 'done' : error.code === 'CLIENT_OUTCOME_UNKNOWN' ? 'unknown' : 'failed'
-  }
-  const kind = step?.kind
-  return kind === 'answer' || kind === 'no-answer' || kind === 'fail' ? clientStateByStep[kind] : state
+export function clientStateOf({ summary: { error }, ending }: RequestMoment) {
+  if (ending === undefined || ending === 'stopped') return ending ?? 'running'
+  return error === undefined ? 'done' : error.code === 'CLIENT_OUTCOME_UNKNOWN' ? 'unknown' : 'failed'
 }
 
 /** The steps that begin a round of replication. A move replicates a snapshot and several entries in turn. */

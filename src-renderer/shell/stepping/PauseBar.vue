@@ -56,11 +56,7 @@ const requestLabel = computed(() => {
 
 const sentence = computed(() => {
   if (error.value !== undefined) return describeError(t, error.value).what
-  const { step, stage } = moment.value ?? {}
-  if (step?.kind === 'send-entry') {
-    return t('live.step.send-entry', { node: nameOf(step.nodeId), followers: nameOf(stage?.peerId ?? 0) })
-  }
-  if (step !== undefined) return stepText(step, moment.value)
+  if (moment.value?.step !== undefined) return stepText(moment.value.step, moment.value)
   const [pause] = tracing.pauses
   if (pause === undefined) return t('frame.waiting')
   return traceId.value === undefined ? t('tracing.standsAt', { node: nameOf(pause.nodeId), stage: pause.stage }) : ''

@@ -1,6 +1,6 @@
 import { computed, ref, watch } from 'vue'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import { useRequestControls, useStepChoicesStore } from '#renderer/services/live/request-controls'
+import { useRequestControls } from '#renderer/services/live/request-controls'
 import { requestMoment, type RequestMoment } from '#renderer/services/live/request-moment'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
@@ -13,7 +13,6 @@ export function usePausedRequest(isEnabled: () => boolean) {
   const tracing = useTracingStore()
   const live = useLiveStore()
   const overview = useOverviewStore()
-  const choices = useStepChoicesStore()
   const traceId = ref<string>()
   const controls = useRequestControls(() => traceId.value)
   const summary = computed(() => tracing.state?.traces.find((each) => each.traceId === traceId.value))
@@ -35,7 +34,7 @@ export function usePausedRequest(isEnabled: () => boolean) {
     const request = live.requests.get(traceId.value ?? '')
     if (request === undefined || request.isMoving) return last?.summary.traceId === traceId.value ? last : undefined
     const trace = { ...request, replicas: { ...request.replicas, followedRegionId: controls.followedRegionId.value } }
-    return requestMoment(trace, request.pauses, choices.keptIds, undefined, { region: region.value })
+    return requestMoment(trace, undefined, { region: region.value, scene: live.network })
   })
 
   async function finish(): Promise<void> {

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { nextStep } from '#database/tracing/common/request-steps'
+import { shownStep } from '#database/tracing/common/shown-step'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { keyOf, putJson } from '#test/support/raft-region'
 import { WatchedCluster } from './watched-cluster'
@@ -170,17 +170,17 @@ it('resumes a request whose breakpoint was removed before the log had its pause'
   await cluster.until(() => controller.state.traces[0]?.state === 'done')
 })
 
-it('takes the thirteen steps of a write, also if each report of a node takes two seconds', async () => {
+it('takes the sixteen steps of a write, also if each report of a node takes two seconds', async () => {
   const { controller } = cluster.stepping
   cluster.delays.delayMs = () => 2_000
   const { traceId } = await cluster.stepping.run({ operation: 'KvPut', json: putJson('ada', '2') }, { step: 'each' })
   await cluster.until(() => controller.state.pauses.length > 0)
   const numbers = []
-  for (let trace; (trace = controller.trace(traceId)).summary.state === 'held';) {
-    numbers.push(nextStep(controller.state.pauses, trace.stages, trace.replicas)?.step.number)
+  for (let step; (step = shownStep({ ...controller.progressOf(traceId)!, ...controller.trace(traceId) }));) {
+    numbers.push(step.number)
     await cluster.run(controller.advance(traceId, []))
   }
-  expect(numbers).toEqual(Array.from({ length: 13 }, (_none, at) => at + 1))
+  expect(numbers).toEqual(Array.from({ length: 16 }, (_none, at) => at + 1))
 })
 
 it('does not wait for a store that is being removed', async () => {

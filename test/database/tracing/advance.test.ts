@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { nextStep } from '#database/tracing/common/request-steps'
 import type { ComposedRequest } from '#database/tracing/tracing-views'
 import { putJson } from '#test/support/raft-region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
@@ -13,69 +12,63 @@ async function stepsOf(
   request: ComposedRequest = ada,
   phases: string[] = [],
 ): Promise<readonly string[]> {
-  const { controller } = cluster
   const { traceId } = await cluster.run(cluster.stepping.run(request, { step: 'each' }))
-  await cluster.nextPause(traceId)
-  const steps: string[] = []
-  for (;;) {
-    const { stages, replicas } = controller.trace(traceId)
-    const next = nextStep(controller.state.pauses, stages, replicas)
-    if (next === undefined) return steps
-    const { number, kind, nodeId, phase } = next.step
+  return (await cluster.stepThrough(traceId)).map(({ number, kind, nodeId, phase }) => {
     phases.push(phase)
-    steps.push(`${number} ${kind} ${nodeId === 0 ? 'client' : nodeId === cluster.leaderId ? 'leader' : 'follower'}`)
-    await cluster.run(controller.advance(traceId, []))
-  }
+    return `${number} ${kind} ${nodeId === 0 ? 'client' : nodeId === cluster.leaderId ? 'leader' : 'follower'}`
+  })
 }
 
-it('runs a write in thirteen steps, and answers before the last follower has the entry', async () => {
-  expect(await stepsOf(await SteppedCluster.withRegion())).toEqual([
-    '1 find-leader client',
-    '2 check leader',
-    '3 append-entry leader',
-    '4 send-entry leader',
-    '5 leader-saves leader',
-    '6 follower-saves follower',
-    '7 follower-confirms follower',
-    '8 commit leader',
-    '9 leader-applies leader',
-    '10 answer client',
-    '11 others-finish follower',
-    '12 followers-apply follower',
-    '13 followers-apply follower',
-  ])
+const stepsOfPut = [
+  '1 find-leader client',
+  '2 check leader',
+  '3 append-entry leader',
+  '4 send-entry leader',
+  '5 leader-saves leader',
+  '6 follower-appends follower',
+  '7 follower-confirms follower',
+  '8 commit leader',
+  '9 announce-commit leader',
+  '10 leader-applies leader',
+  '11 answer client',
+  '12 others-finish follower',
+  '13 learn-commit follower',
+  '14 followers-apply follower',
+  '15 learn-commit follower',
+  '16 followers-apply follower',
+]
+
+it('runs a write in sixteen steps, and answers before the last follower has the entry', async () => {
+  expect(await stepsOf(await SteppedCluster.withRegion())).toEqual(stepsOfPut)
 })
 
-/** Steps a write in the view inside a store. @returns the stage of each stop, by the role of its node */
-async function stopsInside(cluster: SteppedCluster, storeId: number | undefined) {
-  const { controller } = cluster
-  const { traceId } = await cluster.run(cluster.stepping.run(ada, { step: 'each' }))
-  await cluster.nextPause(traceId)
-  const stops = { client: [] as string[], leader: [] as string[], followers: [] as string[] }
-  for (;;) {
-    const { stages, replicas } = controller.trace(traceId)
-    const at = nextStep(controller.state.pauses, stages, replicas)?.paused[0]
-    if (at === undefined) return stops
-    stops[at.nodeId === 0 ? 'client' : at.nodeId === cluster.leaderId ? 'leader' : 'followers'].push(at.stage)
-    await cluster.run(controller.advance(traceId, [], undefined, { storeId }))
-  }
-}
-
-it('stops at every stage on the shown store, and at the steps of the other nodes', async () => {
+it('keeps the order of the steps if the disks are slow', async () => {
   const cluster = await SteppedCluster.withRegion()
-  const { client, leader, followers } = await stopsInside(cluster, cluster.leaderId)
-  expect(client).toEqual(['client.kvPut', 'client.result'])
-  expect(leader.join(' ')).toBe(
-    'service.validate storage.kvPut engine.asyncWrite raftManager.route raftNode.propose raft.send raft.send log.append log.sync raftNode.commit stateMachine.onApply rawEngine.write closure.run storage.writeCallback service.respond',
-  )
-  expect(followers.join(' ')).toBe('raft.receive raft.ack raft.receive stateMachine.onApply stateMachine.onApply')
+  for (const storeId of [cluster.leaderId, ...cluster.followers])
+    await cluster.run(cluster.host.faults.slowDisk(storeId, 500))
+  expect(await stepsOf(cluster)).toEqual(stepsOfPut)
 })
 
-it('stops at every stage on all stores while the view follows the request', async () => {
-  const { followers } = await stopsInside(await SteppedCluster.withRegion(), undefined)
-  const saving = ['raft.receive', 'log.append', 'log.sync', 'raft.ack']
-  const applying = ['stateMachine.onApply', 'rawEngine.write']
-  expect(followers).toEqual([...saving, ...saving, ...applying, ...applying])
+/** Steps a write in the view inside a store. @returns the stops at a single stage, and the kinds of all others */
+async function stopsInside(cluster: SteppedCluster, storeId: number | undefined) {
+  const { traceId } = await cluster.run(cluster.stepping.run(ada, { step: 'each' }))
+  const steps = await cluster.stepThrough(traceId, { storeId })
+  return steps.map(({ isOneStage, stage, kind }) => (isOneStage ? stage.stage : kind)).join(' ')
+}
+
+it('stops in every layer of the shown store, and at the steps of Raft and of the other nodes', async () => {
+  const cluster = await SteppedCluster.withRegion()
+  expect(await stopsInside(cluster, cluster.leaderId)).toBe(
+    'find-leader service.validate storage.kvPut engine.asyncWrite raftManager.route append-entry send-entry leader-saves ' +
+      'follower-appends follower-confirms commit announce-commit stateMachine.onApply rawEngine.write closure.run ' +
+      'storage.writeCallback service.respond answer others-finish learn-commit followers-apply learn-commit followers-apply',
+  )
+})
+
+it('stops in the layers of all stores while the view follows the request', async () => {
+  expect(await stopsInside(await SteppedCluster.withRegion(), undefined)).toMatch(
+    /others-finish( learn-commit stateMachine.onApply rawEngine.write){2}$/,
+  )
 })
 
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')
@@ -128,12 +121,6 @@ it('still stops at the next step after the user has stepped into a stage', async
   await cluster.nextPause(traceId)
   const [pause] = controller.state.pauses
   await cluster.run(controller.step(pause?.pauseId ?? '', 'into'))
-  await cluster.nextPause(traceId)
-  const kinds: Array<string | undefined> = []
-  while (controller.state.pauses.length > 0) {
-    const { stages, replicas } = controller.trace(traceId)
-    kinds.push(nextStep(controller.state.pauses, stages, replicas)?.step.kind)
-    await cluster.run(controller.advance(traceId, []))
-  }
+  const kinds = (await cluster.stepThrough(traceId)).map(({ kind }) => kind)
   expect(kinds).toEqual(expect.arrayContaining(['append-entry', 'send-entry', 'commit', 'answer']))
 })

@@ -39,6 +39,8 @@ describe('stages of changes of a region', () => {
       'log.append',
       'log.sync',
       'raftNode.commit',
+      'raft.announceCommit',
+      'raft.announceCommit',
       'stateMachine.onApply',
       'region.split',
       'rawEngine.write',
@@ -69,6 +71,7 @@ describe('stages of changes of a region', () => {
       'log.append',
       'log.sync',
       'raftNode.commit',
+      'raft.announceCommit',
       'stateMachine.onApply',
       'rawEngine.write',
     ])

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { storeIdsOf } from '#database/model/region'
-import { nextStep } from '#database/tracing/common/request-steps'
 import type { OperationName } from '#database/tracing/common/stages'
 import { keyOf } from '#test/support/raft-region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
@@ -28,15 +27,14 @@ async function stepsOf(
   const seen: string[] = []
   for (;;) {
     await cluster.nextStage(traceId)
-    const { stages, replicas, summary } = controller.trace(traceId)
-    const next = nextStep(controller.state.pauses, stages, replicas)
-    if (next === undefined) {
+    const { summary } = controller.trace(traceId)
+    if (controller.state.pauses.length === 0) {
       expect(summary.state).toBe('done')
       return seen
     }
-    seen.push(next.step.kind)
     await cluster.simulated.simulation.clock.advance(readMs)
     await cluster.run(controller.advance(traceId, []))
+    seen.push(cluster.shownStep(traceId)?.kind ?? '')
   }
 }
 

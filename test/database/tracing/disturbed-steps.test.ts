@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { nextStep } from '#database/tracing/common/request-steps'
 import { keyOf, putJson } from '#test/support/raft-region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 
@@ -15,10 +14,7 @@ const advance = () => cluster.run(cluster.controller.advance(traceId, []))
 const pauses = () => cluster.controller.state.pauses
 const stagesNamed = (name: string) => cluster.controller.trace(traceId).stages.filter(({ stage }) => stage === name)
 
-function shownStep() {
-  const { stages, replicas } = cluster.controller.trace(traceId)
-  return nextStep(pauses(), stages, replicas)?.step
-}
+const shownStep = () => cluster.shownStep(traceId)
 
 async function beginPut(): Promise<void> {
   const request = { operation: 'KvPut', json: putJson('ada', '1815') } as const
@@ -26,12 +22,12 @@ async function beginPut(): Promise<void> {
   await cluster.nextPause(traceId)
 }
 
-/** Takes steps until this one comes next, or nothing is paused. @returns the steps that were taken */
+/** Takes steps until this one is shown, or nothing is paused. @returns the steps that were taken */
 async function stepTo(wanted?: string): Promise<string[]> {
   const taken: string[] = []
-  for (let step = shownStep(); step !== undefined && step.kind !== wanted; step = shownStep()) {
-    taken.push(step.kind)
+  while (pauses().length > 0 && shownStep()?.kind !== wanted) {
     await advance()
+    taken.push(shownStep()?.kind ?? '')
   }
   return taken
 }
@@ -52,7 +48,7 @@ describe('a stepped put', () => {
       numbers.push(step.number)
       await advance()
     }
-    expect(numbers).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13])
+    expect(numbers).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16])
     expect(stagesNamed('raft.send')).toHaveLength(2)
   })
 
@@ -69,18 +65,29 @@ describe('a stepped put', () => {
     const ack = pauses().find(({ stage }) => stage === 'raft.ack')
     await cluster.run(cluster.controller.release(ack?.pauseId ?? '', { kind: 'drop' }))
     await pass(500)
-    expect(await stepTo('commit')).toEqual(['follower-saves', 'follower-confirms'])
+    expect(shownStep()?.kind).toBe('lose-message')
+    expect(await stepTo('commit')).toEqual(['follower-appends', 'follower-confirms', 'commit'])
+  })
+
+  it('sends a lost entry again in a step of its own, although the leader has applied it', async () => {
+    await beginPut()
+    await stepTo('answer')
+    const entry = pauses().find(({ stage }) => stage === 'raft.receive')
+    await cluster.run(cluster.controller.release(entry?.pauseId ?? '', { kind: 'drop' }))
+    await pass(500)
+    expect((await stepTo()).slice(-4)).toEqual(['futile-message', 'send-again', 'others-finish', 'followers-apply'])
   })
 
   it('is committed by a new leader through an entry of its own term (section 5.4.2)', async () => {
     await beginPut()
-    await stepTo('follower-saves')
+    await stepTo('leader-saves')
     await cluster.run(cluster.host.killNode(cluster.leaderId))
-    const saving = ['follower-saves', 'follower-confirms']
+    const saving = ['follower-appends', 'follower-confirms', 'count-confirmation']
     expect(await stepTo()).toEqual([...saving, ...saving, 'no-answer'])
     await cluster.nextPause(traceId)
     await pass(500)
-    expect(await stepTo()).toEqual(['commit', 'leader-applies', 'followers-apply'])
+    expect(shownStep()?.kind).toBe('commit')
+    expect(await stepTo()).toEqual(['announce-commit', 'leader-applies', 'learn-commit', 'followers-apply'])
     const [commit] = stagesNamed('raftNode.commit')
     const { index = 0, term = 0 } = commit?.entry ?? {}
     expect(commit?.cause).toEqual({
@@ -91,7 +98,7 @@ describe('a stepped put', () => {
 
   it('does not take the entry that replaces a lost one for its own', async () => {
     await beginPut()
-    await stepTo('follower-saves')
+    await stepTo('leader-saves')
     await cluster.run(cluster.host.killNode(cluster.leaderId))
     for (const { pauseId } of pauses().filter(({ isMessage }) => isMessage)) {
       await cluster.run(cluster.controller.release(pauseId, { kind: 'drop' }))
@@ -118,7 +125,7 @@ describe('a put whose steps are over', () => {
   it('does not wait for a new leader for ever', async () => {
     const [one = 0, other = 0] = cluster.followers
     await beginPut()
-    await stepTo('follower-saves')
+    await stepTo('leader-saves')
     await cluster.run(cluster.host.faults.disconnectLink(one, other, 'both'))
     await cluster.run(cluster.host.killNode(cluster.leaderId))
     await stepTo()

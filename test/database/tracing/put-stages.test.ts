@@ -28,6 +28,8 @@ describe('stages of operations in a cluster of three stores', () => {
       'log.append',
       'log.sync',
       'raftNode.commit',
+      'raft.announceCommit',
+      'raft.announceCommit',
       'stateMachine.onApply',
       'rawEngine.write',
       'closure.run',

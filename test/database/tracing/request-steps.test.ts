@@ -12,13 +12,13 @@ it('lets one follower confirm before the other one begins', () => {
     { stage: 'raft.receive', nodeId: 2 },
   ]
   const stages = [sent, sent, { stage: 'raft.receive', nodeId: 3 }, ...paused]
-  expect(nextStep(paused, stages, replicas)?.step).toMatchObject({ kind: 'follower-confirms', nodeId: 3, number: 7 })
+  expect(nextStep(paused, stages, replicas)?.step).toMatchObject({ kind: 'count-confirmation', nodeId: 3, number: 7.5 })
 })
 
 it('does the rest after the answer once a majority has confirmed', () => {
   const paused = [{ stage: 'raft.receive', nodeId: 2 }]
   const stages = [{ stage: 'raft.ack', nodeId: 3 }, { stage: 'raftNode.commit', nodeId: 1 }, ...paused]
-  expect(nextStep(paused, stages, replicas)?.step).toMatchObject({ kind: 'others-finish', number: 11 })
+  expect(nextStep(paused, stages, replicas)?.step).toMatchObject({ kind: 'others-finish', number: 12 })
 })
 
 it('groups the messages to all followers into one step', () => {

@@ -91,7 +91,11 @@ export const cardClaims: Claims = {
   'live.line.saved': replica(({ durable, last }, { index }) => index === last && durable >= last),
   'live.line.saving': replica(({ durable, last }, { index }) => index === last && durable < last),
   'lab.onlyInMemory': replica(({ durable, last }, { index }) => Number(index) > durable && Number(index) <= last),
-  'live.line.applying': replica(({ applied, committed }, { index }) => index === committed && applied < committed),
+  'live.line.committed': replica(
+    ({ durable, committed, last }, { index }) => index === last && Math.min(durable, committed) >= last,
+  ),
+  'live.engine.applied': replica(({ applied }, { index }) => index === applied),
+  'live.termOfEntries': ({ card, index, term }, truth) => truth.entry(card, Number(index))?.term === term,
   'live.line.ends': replica(({ last }, { index }) => index === last),
   'live.line.behind': replica(({ last }, { count }, truth) => {
     const lasts = truth.replicas.map(({ storeId }) => shownBy(truth, storeId)?.last ?? 0)

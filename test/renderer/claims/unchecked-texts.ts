@@ -23,14 +23,19 @@ export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
   live: `
     explanation you stage noTableText back readIt openInData next finish toNow
-    watchVote write read delete seeHistory tryIt splitHint slowMotion tools noData leftOut`,
+    watchVote write read delete seeHistory tryIt splitHint slowMotion tools noData leftOut raftLog engine.name aboutStop call.idle`,
+  // The label of the same tile says this in a sentence, which has a claim.
+  'live.entryWord': 'committed saved saving',
+  'live.whyEnding': `
+    row-differs.title row-differs.text row-missing.title row-missing.text committed.title committed.text
+    lost.title lost.text replaced.title replaced.text`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
     check replicate apply read answer read-rows lock commit-rows unlock plan report
     check-table plan-regions save-plan create-replicas elect delete-replicas`,
   'live.why': `
     find-leader.title ask-lock.title ask-commit.title ask-unlock.title ask-rollback.title meet-lock.title
-    check.title append-entry.title send-entry.title leader-saves.title follower-saves.title follower-confirms.title
+    check.title append-entry.title send-entry.title leader-saves.title follower-appends.title follower-confirms.title
     commit.title commit-all.title leader-locks.title leader-applies.title prove-leadership.title read.title
     refuse.title no-answer.title fail.title answer-request.title answer.title followers-lock.title done.title
     plan-change.title send-command.title check-command.title replicate-change.title leave-joint.title
@@ -38,13 +43,16 @@ export const onlyExplain = idsOf({
     hand-over.title take-over.title split.title freeze.title unfreeze.title
     merge.title members.title lead.title create-replica.title campaign.title remove-replica.title
     report-change.title decide-merge.title update-map.title finish-change.title give-up-change.title running.title
-    ask-lock.text ask-commit.text meet-lock.text check.text append-entry.text follower-saves.text
+    ask-lock.text ask-commit.text meet-lock.text check.text append-entry.text follower-appends.text
     follower-confirms.text commit-all.text prove-leadership.text read.text answer-request.text followers-apply.text
     followers-lock.text plan-change.text send-command.text check-command.text replicate-change.text leave-joint.text
     save-change.text hand-over.text freeze.text members.text lead.text create-replica.text report-change.text
+    count-confirmation.title count-confirmation.text announce-commit.title announce-commit.text learn-commit.title
+    learn-commit.text others-learn.title others-learn.text lose-message.title lose-message.text futile-message.title
+    futile-message.text cannot-continue.title cannot-continue.text
     call-engine.title engine-stage.title send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
   'live.variant': `
-    unconfirmed.why.refuse.title
+    unconfirmed.why.refuse.title missingRow.why.refuse.title missingRow.why.refuse.text
     addLearner.why.replicate-change.title addLearner.why.replicate-change.text
     changeVoters.why.replicate-change.title changeVoters.why.replicate-change.text
     confirmMembers.why.replicate-change.title confirmMembers.why.replicate-change.text
@@ -53,7 +61,7 @@ export const onlyExplain = idsOf({
     lostLeader.why.others-finish.title lostLeader.why.others-finish.text lostLeader.why.followers-apply.title
     reading.why.answer.title reading.why.no-answer.title readingFromLeader.why.find-leader.title
     deleting.why.find-leader.title deleting.why.leader-applies.title deleting.why.leader-locks.title
-    deleting.why.answer.title oneLog.why.append-entry.title oneLog.why.leader-saves.title oneLog.why.commit.title
+    deleting.why.answer.title oneLog.why.append-entry.title oneLog.why.commit.title
     oneLog.why.prove-leadership.title oneLog.why.answer.title oneLog.why.no-answer.title
     noRaft.why.find-leader.title noRaft.why.check.title noRaft.why.leader-applies.title noRaft.why.refuse.title
     noRaft.why.answer.title noRaft.why.no-answer.title memory.why.leader-applies.title memory.why.read.title

@@ -29,7 +29,14 @@ export class FakeLiveLog {
 
   /** Logs the state of a replica, with its Raft event if it has one. */
   replica(given: object): void {
-    const replica = { regionId: 80_001, atMs: 1, event: undefined, entries: [], ...given } as unknown as ReplicaMoment
+    const replica = {
+      regionId: 80_001,
+      atMs: 1,
+      event: undefined,
+      entries: [],
+      followers: [],
+      ...given,
+    } as unknown as ReplicaMoment
     this.add(replica.event ? { kind: 'raft', replica } : { kind: 'replicas', replicas: [replica] }, replica.atMs)
   }
 

@@ -215,6 +215,14 @@ describe('deleting a table step by step', () => {
     expect(progressOn(S3)).toEqual(allDone)
   })
 
+  it('answers a composed DropTable before the last store, too', async () => {
+    await cluster.run(cluster.client.tables.create({ name: 'other' }))
+    const request = { operation: 'DropTable', json: '{"name":"other"}' } as const
+    traceId = (await cluster.run(cluster.stepping.run(request, { step: 'each' }))).traceId
+    await cluster.nextPause(traceId)
+    expect((await stepTo()).slice(-3)).toEqual(['table-deleted', 'repeat-drop on S3', 'count-late'])
+  })
+
   it('shows the seven steps on the next store if the first one is killed', async () => {
     await drop()
     await stepTo('prepare-drop on S1')

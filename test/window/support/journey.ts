@@ -77,7 +77,7 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     await live.page.getByText('Time is paused on all nodes').waitFor()
     const headlines = await live.stepUntil(/^Written in/)
     expect(headlines.join('\n')).toMatch(
-      /checks the request[^]*adds the write to its log[^]*sends the entry to S\d, then to S\d[^]*confirms[^]*commits[^]*You get your answer/,
+      /checks the region[^]*adds the write to its log[^]*sends the entry to S\d and S\d[^]*confirms[^]*commits[^]*You get your answer/,
     )
     await live.page.getByText('Time is paused on all nodes').waitFor({ state: 'detached' })
   })
@@ -99,14 +99,9 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     await variables.getByText('contains the key').first().waitFor()
     await page.getByRole('tab', { name: 'Code' }).click()
     await page.locator('.code-panel [aria-current] code').waitFor()
-    const columns = await page.evaluate<number>(`{
-      const line = document.querySelector('.code-panel [aria-current] code')
-      const pen = new OffscreenCanvas(1, 1).getContext('2d')
-      const { fontSize, fontFamily } = getComputedStyle(line)
-      pen.font = fontSize + ' ' + fontFamily
-      line.getBoundingClientRect().width / pen.measureText('0').width
-    }`)
-    expect(columns).toBeGreaterThanOrEqual(90)
+    const column = page.getByRole('complementary', { name: 'Explanation' })
+    const [whole, code] = await Promise.all([column.boundingBox(), column.locator('.code-panel').boundingBox()])
+    expect(code?.height).toBeGreaterThan((whole?.height ?? Infinity) / 2)
     await page.getByRole('tab', { name: 'Why' }).click()
     await page.getByRole('treeitem', { selected: true }).click()
     await page.getByText('Cluster', { exact: true }).first().click()

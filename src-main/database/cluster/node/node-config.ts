@@ -5,6 +5,7 @@ import type { NodeId } from '#database/raft/core/model/node-id'
 import { remotePermissions, type RemotePermission } from '#database/rpc/node-access'
 import { readRawEngineSpec, type RawEngineSpec } from '../engines/user-engine'
 import { PlainData } from '../plain-data'
+import type { Watched } from './node-events'
 import { readNodeSettings, type NodeSettings } from './node-settings'
 
 export type NodeRole = 'store' | 'coordinator'
@@ -73,10 +74,9 @@ export interface NodeConfig {
   /** The delay that is added to each sync, by default 0; see {@link RunnableNode.slowDisk}. */
   readonly diskDelayMs?: number
   /** The beginning of this run in the log of its host: its incarnation, the causes of its start, and the watched regions. */
-  readonly events?: {
+  readonly events?: Watched & {
     readonly incarnation: number
     readonly causes: readonly number[]
-    readonly regionIds: readonly number[]
   }
 }
 

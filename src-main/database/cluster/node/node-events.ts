@@ -1,4 +1,5 @@
 import type { RaftEvent } from '#database/raft/core/model/event'
+import type { StoredRow } from '#database/store/inspection/stored-row'
 import type { AgentCommand, TracingEvent } from '#database/tracing/agent-messages'
 import type { LogEvent } from '#database/tracing/events/event-log'
 import type { CausedEvent, Causes } from '#database/tracing/events/event-source'
@@ -9,6 +10,7 @@ import type { LeaderChange } from './leader-changes'
 export type NodeEvent =
   | TracingEvent
   | ReplicaReport
+  | RowReport
   | { readonly kind: 'leaders'; readonly changes: readonly LeaderChange[] }
   | LogEvent
 
@@ -23,8 +25,26 @@ export type NodeCommand =
   | AgentCommand
   /** Asks for an event `mark` with these causes. */
   | { readonly kind: 'mark'; readonly causes: Causes }
-  /** Replaces the regions whose replicas are reported. */
-  | { readonly kind: 'watch'; readonly regionIds: readonly number[] }
+  /** Replaces the replicas and rows that are reported. */
+  | ({ readonly kind: 'watch' } & Watched)
+
+/** The regions whose replicas report each change, and the rows that they report, too. */
+export interface Watched {
+  readonly regionIds: readonly number[]
+  readonly rows: readonly WatchedRow[]
+}
+
+/** A row of a region, with its store key in hex. */
+export interface WatchedRow {
+  readonly regionId: number
+  readonly key: string
+}
+
+/** A watched row after a change, with the beginning of its value. `row` is undefined if it can no longer be read. */
+export interface RowReport extends WatchedRow {
+  readonly kind: 'row'
+  readonly row: StoredRow | undefined
+}
 
 /** A watched replica right after a change. */
 export interface ReplicaReport {

@@ -8,6 +8,7 @@ import { reportLeaderChanges } from './leader-changes'
 import type { NodeConfig } from './node-config'
 import type { NodeCommand, NodeEvent, NodeReport } from './node-events'
 import { ReplicaReporter } from './replica-reporter'
+import { RowReporter } from './row-reporter'
 import { TracingLock } from './step/tracing-lock'
 
 /** The one way in which a node reports: its stages, pauses, replicas and leaders all become events of one source. */
@@ -17,6 +18,7 @@ export class NodeProbe {
   readonly agent: TraceAgent
   /** Takes the commands of the host and of remote clients. */
   readonly lock: TracingLock
+  readonly rows = new RowReporter((report) => this.events.report(report))
   readonly #clock: Env['clock']
   readonly #replicas: ReplicaReporter
   #isStopping = false
@@ -29,7 +31,7 @@ export class NodeProbe {
     reportToHost: (report: NodeReport) => void,
   ) {
     const { nodeId, name: nodeName, settings } = config
-    const { incarnation = Math.floor(clock.wallTimeMs()), causes = [], regionIds = [] } = config.events ?? {}
+    const { incarnation = Math.floor(clock.wallTimeMs()), causes = [], regionIds = [], rows = [] } = config.events ?? {}
     const [key = 0] = causes
     this.#clock = clock
     this.events = new EventSource({
@@ -51,7 +53,7 @@ export class NodeProbe {
     })
     this.lock = new TracingLock({ agent: this.agent, execute: (command) => this.#execute(command), reportToHost })
     this.#replicas = new ReplicaReporter(settings.raft.tickMs, (report) => this.events.report(report))
-    this.#execute({ kind: 'watch', regionIds })
+    this.#execute({ kind: 'watch', regionIds, rows })
     this.#execute({ kind: 'mark', causes })
   }
 
@@ -61,6 +63,9 @@ export class NodeProbe {
   /** Reports the events of the node's Raft groups. Call it before the first one opens. */
   follow(manager: RaftNodeManager): void {
     this.#replicas.follow(manager)
+    manager.onEvent(({ regionId, event: { kind } }) => {
+      if (kind === 'snapshot-installed' || kind === 'role-changed') this.rows.noteWrite(regionId)
+    })
     reportLeaderChanges(manager, this.#clock, (changes) => this.events.reportNow({ kind: 'leaders', changes }))
   }
 
@@ -71,8 +76,10 @@ export class NodeProbe {
   }
 
   #execute(command: NodeCommand): void {
-    if (command.kind === 'watch') this.#replicas.watch(command.regionIds)
-    else if (command.kind === 'mark') {
+    if (command.kind === 'watch') {
+      this.#replicas.watch(command.regionIds)
+      this.rows.watch(command.rows)
+    } else if (command.kind === 'mark') {
       // Commands come only from the node's owner, so they need no key.
       this.events.observe([this.events.key, ...command.causes.slice(1)])
       this.events.reportNow({ kind: 'mark' })

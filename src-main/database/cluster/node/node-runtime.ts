@@ -294,6 +294,7 @@ export class NodeRuntime implements RunnableNode {
       raftManager,
       network,
       probe: this.#probe.agent,
+      onWritten: (regionId) => this.#probe.rows.noteWrite(regionId),
       listener: this.#listener,
       faults: this.#faults,
       files: this.#fileChecks,
@@ -346,6 +347,7 @@ export class NodeRuntime implements RunnableNode {
     await this.#serve(ports.raft, raft, 0)
     this.#cleanups.push(() => roleNode.stop())
     await roleNode.start()
+    this.#probe.rows.follow(roleNode)
     if (this.#fileChecks !== undefined) await this.#fileChecks.onNodeStarted(rawEngine, roleNode.regions?.list() ?? [])
     this.#throwIfKilled()
     await this.#serve(ports.server, server, this.#config.settings.stopGraceMs)

@@ -43,6 +43,8 @@ export interface RoleNode {
   regionsWithoutRaft?(): ReadonlySet<number>
   /** Returns the raw engine that stores this key. A coordinator has only one engine, and lacks this method. */
   rawEngineOfKey?(key: Uint8Array): RawEngine
+  /** Reads a row in the raw engine of a store. A coordinator lacks this method. */
+  readonly readRow?: StoreNode['readRow']
   /** The regions of a store. A coordinator has none. */
   readonly regions?: StoreNode['regions']
   /** The RPC metrics of a store. A coordinator has none. */
@@ -62,6 +64,7 @@ export interface RoleNodeParts {
   readonly raftManager: RaftNodeManager
   readonly network: NodeNetwork
   readonly probe: TraceProbe
+  readonly onWritten?: (regionId: number) => void
   readonly listener: NodeListener
   readonly faults: KnownFaults
   readonly files?: FileChecks | undefined
@@ -136,6 +139,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     outdated: parts.outdated,
     diverged: parts.diverged,
     hasLostKeys: parts.hasLostKeys,
+    onWritten: parts.onWritten,
     onReplicaLost: (region) => parts.files?.recordLostRegion(region),
     onDataError: (error) => {
       faults.recordError(error)

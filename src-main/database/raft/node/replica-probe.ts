@@ -76,10 +76,14 @@ export class ReplicaProbe {
   readonly #readRecord: ReadRecord | undefined
   /** The index up to which acknowledgements have already been traced. */
   #acknowledgedIndex = 0
+  /** The traced entries whose commit was last announced to each node. */
+  readonly #announcedEntries = new Map<NodeId, readonly TracedEntry[]>()
   #messageCount = 0
   readonly #links = new OrderedLinks()
   /** The commits that are paused, oldest first, by the commit index before them. */
   readonly #pausedCommits = new Map<number, Promise<void>>()
+  /** For each follower whose news of a commit is paused, the commit index before it. */
+  readonly #pausedAnnouncements = new Map<NodeId, number>()
   /** The saves that have not begun their sync, oldest first. All but the first wait for their function to be called. */
   readonly #waitingSaves = new Map<SaveRequest, (() => void) | undefined>()
   /** The trace of the membership change in flight, if any. */
@@ -137,6 +141,10 @@ export class ReplicaProbe {
    */
   #withoutPausedCommit(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): RaftPeerMessage {
     const { message } = outgoing
+    // A heartbeat overtakes a paused announcement, and must not bring its news.
+    const announced = message.type === 'Heartbeat' ? this.#pausedAnnouncements.get(message.to) : undefined
+    if (message.type === 'Heartbeat' && announced !== undefined)
+      return { ...outgoing, message: { ...message, leaderCommit: Math.min(message.leaderCommit, announced) } }
     const [oldestPause] = this.#pausedCommits
     if (oldestPause === undefined || !('leaderCommit' in message)) return outgoing
     const [leaderCommit, resumed] = oldestPause
@@ -154,7 +162,10 @@ export class ReplicaProbe {
     const to = nodeOfMember(message.to)
     const tracedEntries = this.#tracedEntriesIn(message)
     if (tracedEntries.length === 0) {
-      const stage = this.#enterAck(message, to) ?? this.#enterUntracedMessage('raft.send', message, to)
+      const stage =
+        this.#enterAck(message, to) ??
+        this.#enterUntracedMessage('raft.send', message, to) ??
+        this.#enterAnnouncement(message, to)
       return this.#deliverAfterPause(stage, () => send(outgoing))
     }
     this.#messageCount += 1
@@ -187,7 +198,12 @@ export class ReplicaProbe {
     const { type, term } = message
     const regionId = this.#regionId
     if (type === 'AppendEntries' && message.entries.length > 0) {
-      return this.#traceProbe.entries(regionId, message.prevLogIndex + 1, message.prevLogIndex + message.entries.length)
+      const { prevLogIndex, entries, to } = message
+      const unapplied = this.#traceProbe.entries(regionId, prevLogIndex + 1, prevLogIndex + entries.length)
+      if (unapplied.length > 0 || !this.#traceProbe.isStepping) return unapplied
+      // A follower notices a lost entry when it hears of the commit. In a stepped write, the leader has applied it by then.
+      const announced = this.#announcedEntries.get(nodeOfMember(to)) ?? []
+      return announced.filter((entry) => entries[entry.index - prevLogIndex - 1]?.term === entry.term)
     }
     if (type === 'TimeoutNow') {
       // A transfer of leadership ends with the first entry of the next term.
@@ -207,6 +223,22 @@ export class ReplicaProbe {
     const acknowledged = this.#entriesWithin(this.#acknowledgedIndex + 1, index)
     this.#acknowledgedIndex = index
     return acknowledged?.enter('raft.ack', () => describeMessage(message, to, text('causes.raft.ack', { to, index })))
+  }
+
+  /** Enters the stage `raft.announceCommit` if the message is the first that brings a follower the commit of a traced entry. */
+  #enterAnnouncement(message: Message, to: NodeId): OpenStage | undefined {
+    if (!this.isOn || message.type !== 'AppendEntries') return undefined
+    const [beforePausedCommit = Infinity] = this.#pausedCommits.keys()
+    const index = Math.min(message.leaderCommit, message.prevLogIndex, beforePausedCommit)
+    const announcedIndex = this.#announcedEntries.get(to)?.at(-1)?.index ?? 0
+    const entries = this.#traceProbe.entries(this.#regionId, announcedIndex + 1, index)
+    if (entries[0] === undefined) return undefined
+    this.#announcedEntries.set(to, entries)
+    const describe = () => describeMessage(message, to, text('causes.raft.announceCommit', { to, index }))
+    const stage = this.#enterForEntries(entries, 'raft.announceCommit', describe)
+    if (stage.resumed !== undefined) this.#pausedAnnouncements.set(message.to, entries[0].index - 1)
+    void stage.resumed?.then(() => this.#pausedAnnouncements.delete(message.to))
+    return stage
   }
 
   /** Enters a stage for a message without traced entries, if a debugger wants to see its type. */

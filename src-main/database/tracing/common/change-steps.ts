@@ -1,4 +1,5 @@
 import type { Text } from '#locales/text'
+import { caseOf } from './stage-case'
 import type { OperationName, StageName } from './stages'
 import type { StageData } from './table-stages'
 
@@ -18,7 +19,9 @@ const steps = {
   'send-snapshot': { phase: 'replicate', rank: 6 },
   'hand-over': { phase: 'replicate', rank: 6 },
   'take-over': { phase: 'replicate', rank: 6 },
-  commit: { phase: 'replicate', rank: 7 },
+  'count-confirmation': { phase: 'replicate', rank: 7 },
+  'announce-commit': { phase: 'replicate', rank: 7.3 },
+  'others-learn': { phase: 'replicate', rank: 7.6 },
   split: { phase: 'apply', rank: 8 },
   freeze: { phase: 'apply', rank: 8 },
   unfreeze: { phase: 'apply', rank: 8 },
@@ -41,6 +44,8 @@ export type ChangeStepKind = keyof typeof steps
 const sharedSteps: ReadonlySet<ChangeStepKind> = new Set<ChangeStepKind>([
   'catch-up',
   'save-change',
+  'count-confirmation',
+  'others-learn',
   'freeze',
   'unfreeze',
   'members',
@@ -55,9 +60,9 @@ const kindOfStage: Readonly<Partial<Record<StageName, ChangeStepKind>>> = {
   'coordinator.finishJob': 'finish-change',
   'region.reportChange': 'report-change',
   'region.unfreeze': 'unfreeze',
-  'raftNode.commit': 'commit',
+  'raft.announceCommit': 'others-learn',
   'raft.receive': 'save-change',
-  'raft.ack': 'save-change',
+  'raft.ack': 'count-confirmation',
   'raft.catchUp': 'catch-up',
   'snapshot.save': 'catch-up',
   'snapshot.install': 'catch-up',
@@ -104,8 +109,7 @@ const applySteps: Readonly<Partial<Record<OperationName, ChangeStepKind>>> = {
 }
 
 /** Whether a stage is the one in which a node receives the leader's request to take over. */
-const isTakeOver = ({ stage, cause }: StepStage): boolean =>
-  stage === 'raft.receive' && cause?.id === 'causes.raft.campaign'
+const isTakeOver = (event: StepStage): boolean => event.stage === 'raft.receive' && caseOf(event) === 'hand-over'
 
 /** Whether an operation changes tables or regions, not rows. */
 export const isChangeOperation = (operation: string | undefined): boolean =>
@@ -120,6 +124,9 @@ export interface StepStage {
   /** The name of the stage; see database/tracing/common/stages.ts. */
   readonly stage: string
   readonly nodeId: number
+  /** A traced stage is identified by its sequence number, and a paused operation by the id of its stage. */
+  readonly sequence?: number
+  readonly stageId?: string
   readonly peerId?: number | undefined
   readonly regionId?: number | undefined
   readonly operation?: string | undefined
@@ -144,7 +151,7 @@ function mergeApplyStepOf({ regionId, entry }: StepStage, passedStages: readonly
   if (passedStages.find(isCommand)?.regionId !== regionId) return 'merge'
   const proposedAt = passedStages.findIndex((each) => each.regionId === regionId && each.entry?.index === entry?.index)
   const command = (entry === undefined ? passedStages : passedStages.slice(0, proposedAt)).findLast(isCommand)
-  return command?.cause?.id === 'causes.region.cancelMerge' ? 'unfreeze' : 'freeze'
+  return caseOf(command) === 'cancelled' ? 'unfreeze' : 'freeze'
 }
 
 /**
@@ -162,19 +169,20 @@ function kindOf(event: StepStage, passedStages: readonly StepStage[]): ChangeSte
   const stage = event.stage as StageName
   const fixedKind = kindOfStage[stage]
   // Some messages carry no entries but pass through the same stages, so their cause decides.
-  const causeId = event.cause?.id ?? ''
-  if (causeId === 'causes.raft.sendSnapshot') return 'send-snapshot'
-  if (causeId === 'causes.raft.receiveSnapshot') return 'catch-up'
-  if (causeId === 'causes.raft.askToLead') return 'hand-over'
-  if (causeId === 'causes.coordinator.giveUpJob') return 'give-up-change'
-  if (isTakeOver(event)) return 'take-over'
+  if (caseOf(event) === 'snapshot') return stage === 'raft.send' ? 'send-snapshot' : 'catch-up'
+  if (caseOf(event) === 'hand-over') return stage === 'raft.send' ? 'hand-over' : 'take-over'
+  if (stage === 'coordinator.finishJob' && caseOf(event) === 'cancelled') return 'give-up-change'
+  if (stage === 'raftNode.commit') {
+    const isSent = passedStages.some((each) => each.stage === 'raft.send' && each.regionId === regionId)
+    return isSent ? 'announce-commit' : applyStepOf(event, passedStages)
+  }
   if (fixedKind !== undefined) return fixedKind
   if (stage.startsWith('coordinator.')) return 'plan-change'
   if (stage.startsWith('region.validate')) return 'check-command'
   if (applyingStages.has(stage)) return applyStepOf(event, passedStages)
   // The leader sends the commit index to the followers.
   const last = passedStages.findLast((passedStage) => passedStage.nodeId === nodeId && !isLogStage(passedStage.stage))
-  if (stage === 'raft.send' && last?.stage === 'raftNode.commit') return 'commit'
+  if (stage === 'raft.send' && last?.stage === 'raftNode.commit') return 'announce-commit'
   // A log stage is a follower's if the node received the entry. Its role cannot decide that: it may lead the other
   // region of a merge, or be elected later.
   const origin = passedStages.findLast(

@@ -1,4 +1,6 @@
 import type { Epoch } from '#database/model/epoch'
+import type { Text } from '#locales/text'
+import { caseOf } from './stage-case'
 import { isClientCall } from './stages'
 
 /** The parts of a traced stage that describe a call. */
@@ -6,7 +8,7 @@ export interface CallStage {
   readonly stage: string
   readonly nodeId: number
   readonly after: ReadonlyArray<{ readonly name: string; readonly json: string | undefined }>
-  readonly cause: { readonly id: string }
+  readonly cause: Pick<Text, 'id'>
 }
 
 /** One attempt of a client to reach a region. */
@@ -56,7 +58,7 @@ export function requestCalls<Stage extends CallStage>(stages: readonly Stage[]):
       address: route.asked,
       knowsLeader: route.leader !== undefined,
       isLookedUp: route.foundBy === 'coordinators',
-      isRepeated: startStage.cause.id === 'causes.client.routed.again',
+      isRepeated: caseOf(startStage) === 'retry',
       epoch: { confVersion: Number(route.confVersion), version: Number(route.version) },
       storeId: validateStage?.nodeId,
       storeEpoch: validateStage && comparedEpoch(validateStage),

@@ -23,10 +23,10 @@ export function shownPhasesOf(operation: string | undefined, storageMode: Storag
 /** Returns the values of `RequestStep.number` that a request passes, or undefined if their order is not fixed. */
 function stepNumbersOf(operation: string | undefined, storageMode: StorageMode, replicaCount: number) {
   if (isChangeOperation(operation) || operation === 'Transaction' || storageMode === 'added') return undefined
-  if (isRead(operation)) return isWithoutRaft(storageMode) ? [1, 2, 4, 10] : [1, 2, 3, 4, 10]
-  if (isWithoutRaft(storageMode)) return [1, 2, 9, 10]
-  if (storageMode === 'one-log') return [1, 2, 3, 5, 8, 9, 10]
-  return replicaCount === 3 ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13] : undefined
+  if (isRead(operation)) return isWithoutRaft(storageMode) ? [1, 2, 4, 11] : [1, 2, 3, 4, 11]
+  if (isWithoutRaft(storageMode)) return [1, 2, 10, 11]
+  if (storageMode === 'one-log') return [1, 2, 3, 8, 10, 11]
+  return replicaCount === 3 ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16] : undefined
 }
 
 /**

@@ -1,9 +1,8 @@
 // Groups the many stages of a traced request into the few steps that a user clicks through. Several nodes can be paused
 // at once, so each step has a rank, and `nextStep` picks the paused stages with the lowest one. That shows a concurrent
 // write in a fixed order: the leader appends, a follower confirms, the leader commits and responds, and the remaining
-// followers finish.
+// followers finish. The user sees a step after its stages have run: see shown-step.ts.
 
-import type { TextId } from '#locales/text'
 import {
   applyingStages,
   changePhases,
@@ -14,6 +13,7 @@ import {
   type StepStage,
 } from './change-steps'
 import { storageModeOf } from './request-engine'
+import { caseOf, type StageCase } from './stage-case'
 import { CUSTOM_STAGE } from './stages'
 import { tableJobKindOf, tableStepsOf, type TablePhase, type TableStepKind } from './table-steps'
 
@@ -40,10 +40,10 @@ export function phasesOf(operation: string | undefined): readonly RequestPhase[]
 }
 
 /**
- * The phase and rank of each step. `follower-saves` and `follower-confirms` belong to the majority that the response
- * waits for; the same work on the remaining followers is `others-finish`.
+ * The phase and rank of each step. Those from `follower-appends` to `count-confirmation` belong to the majority that the
+ * response waits for; the same work on the remaining followers is `others-finish`.
  */
-const stepDefinitions = {
+export const stepDefinitions = {
   'find-leader': { phase: 'find-leader', rank: 1 },
   'ask-lock': { phase: 'find-leader', rank: 1 },
   'ask-commit': { phase: 'find-leader', rank: 1 },
@@ -54,31 +54,38 @@ const stepDefinitions = {
   // Only a fault leads to this step, so it has no number of its own.
   'send-again': { phase: 'replicate', rank: 4.5 },
   'leader-saves': { phase: 'log', rank: 5 },
-  'follower-saves': { phase: 'replicate', rank: 6 },
+  'follower-appends': { phase: 'replicate', rank: 6 },
   'follower-confirms': { phase: 'replicate', rank: 7 },
+  'count-confirmation': { phase: 'replicate', rank: 7.5 },
+  // The leader commits as soon as it has counted a majority, so these two are outcomes of the step before.
   commit: { phase: 'commit', rank: 8 },
   'commit-all': { phase: 'commit', rank: 8 },
-  'leader-applies': { phase: 'apply', rank: 9 },
-  'leader-locks': { phase: 'apply', rank: 9 },
+  'announce-commit': { phase: 'commit', rank: 9 },
+  'leader-applies': { phase: 'apply', rank: 10 },
+  'leader-locks': { phase: 'apply', rank: 10 },
   'prove-leadership': { phase: 'prove', rank: 3 },
   read: { phase: 'read', rank: 4 },
   refuse: { phase: 'check', rank: 2 },
-  'answer-request': { phase: 'answer', rank: 10 },
-  answer: { phase: 'answer', rank: 10 },
-  'no-answer': { phase: 'answer', rank: 10 },
-  fail: { phase: 'answer', rank: 10 },
+  'answer-request': { phase: 'answer', rank: 11 },
+  answer: { phase: 'answer', rank: 11 },
+  'no-answer': { phase: 'answer', rank: 11 },
+  fail: { phase: 'answer', rank: 11 },
   // The response does not wait for the steps from here on.
-  'ask-unlock': { phase: 'answer', rank: 11 },
-  'ask-rollback': { phase: 'answer', rank: 11 },
-  'others-finish': { phase: 'answer', rank: 11 },
-  'followers-apply': { phase: 'answer', rank: 12 },
-  'followers-lock': { phase: 'answer', rank: 12 },
+  'ask-unlock': { phase: 'answer', rank: 12 },
+  'ask-rollback': { phase: 'answer', rank: 12 },
+  'others-finish': { phase: 'answer', rank: 12 },
+  'learn-commit': { phase: 'answer', rank: 13 },
+  'followers-apply': { phase: 'answer', rank: 14 },
+  'followers-lock': { phase: 'answer', rank: 14 },
 } as const satisfies Readonly<Record<string, { readonly phase: RequestPhase; readonly rank: number }>>
 
 export type RequestStepKind =
   | keyof typeof stepDefinitions
   | 'call-engine'
   | 'engine-stage'
+  | 'lose-message'
+  | 'futile-message'
+  | 'cannot-continue'
   | ChangeStepKind
   | TableStepKind
 
@@ -86,11 +93,11 @@ export type RequestStepKind =
 export interface RequestStep {
   readonly kind: RequestStepKind
   readonly phase: RequestPhase
-  /** The number of the step, from 1; a write to three replicas has 13. The answer is step 10, even for a read. */
+  /** The number of the step, from 1; a write to three replicas has 16. The answer is step 11, even for a read. */
   readonly number: number
   /** The node on which the step happens, or 0 for the client. */
   readonly nodeId: number
-  /** The store that is sent an entry again, or whose report about a table the coordinator applies. */
+  /** The store at the other end of the step's message, or whose report about a table the coordinator applies. */
   readonly peerId?: number | undefined
   /** The position, from 1, among the seven steps that a store takes when a table is created or deleted. */
   readonly storeStep?: number | undefined
@@ -124,7 +131,8 @@ const leaderSteps: Readonly<Record<string, keyof typeof stepDefinitions>> = {
   'raftManager.route': 'check',
   'raftNode.propose': 'append-entry',
   'raft.send': 'send-entry',
-  'raftNode.commit': 'commit',
+  'raftNode.commit': 'announce-commit',
+  'raft.announceCommit': 'learn-commit',
   'engine.newReader': 'prove-leadership',
   'rawEngine.get': 'read',
   'closure.run': 'answer',
@@ -134,8 +142,8 @@ const leaderSteps: Readonly<Record<string, keyof typeof stepDefinitions>> = {
 }
 
 const followerSteps: Readonly<Record<string, keyof typeof stepDefinitions>> = {
-  'raft.receive': 'follower-saves',
-  'raft.ack': 'follower-confirms',
+  'raft.receive': 'follower-appends',
+  'raft.ack': 'count-confirmation',
 }
 
 /** The progress of an entry before a stage. */
@@ -149,26 +157,30 @@ interface EntryProgress {
    * has already saved it.
    */
   readonly isResend: boolean
+  /** Whether the entry was sent to any follower. */
+  readonly isSent: boolean
   /** The number of other followers that have applied the entry. */
   readonly appliedFollowerCount: number
 }
 
 /** Returns the step that a stage of a read or write belongs to. `calledStoreId` is the store that the client called. */
 function stepOfStage(
-  { stage, nodeId, peerId, cause }: StepStage,
+  event: StepStage,
   calledStoreId: number | undefined,
-  { leaderId = calledStoreId, hasMajority, isResend, appliedFollowerCount }: EntryProgress,
+  { leaderId = calledStoreId, hasMajority, isResend, isSent, appliedFollowerCount }: EntryProgress,
 ): RequestStep {
+  const { stage, nodeId, peerId } = event
   const isFollower = leaderId !== undefined && nodeId !== leaderId && nodeId !== 0
-  const baseKind = stepKindOf(stage, isFollower, cause?.id)
+  const baseKind = stage === 'raftNode.commit' && !isSent ? 'leader-applies' : stepKindOf(event, isFollower)
   const isLate = hasMajority && followerSaveSteps.has(baseKind)
   const isRepeated = baseKind === 'send-entry' && (isResend || hasMajority)
   const finalKind: keyof typeof stepDefinitions = isLate ? 'others-finish' : isRepeated ? 'send-again' : baseKind
   const { phase, rank } = stepDefinitions[finalKind]
   if (finalKind === 'send-again') return { kind: finalKind, phase, number: rank, nodeId, peerId }
+  const number = rank >= stepDefinitions['learn-commit'].rank ? rank + 2 * appliedFollowerCount : rank
+  if (finalKind === 'learn-commit') return { kind: finalKind, phase, number, nodeId: peerId ?? 0, peerId: nodeId }
   // Any node can prepare the response, but the step belongs to the client, which receives it.
-  const number = finalKind === 'followers-apply' ? rank + appliedFollowerCount : rank
-  return { kind: finalKind, phase, number, nodeId: phase === 'answer' && rank === 10 ? 0 : nodeId }
+  return { kind: finalKind, phase, number, nodeId: rank === stepDefinitions.answer.rank ? 0 : nodeId }
 }
 
 /** Returns the step of a stage that only an added Engine has, or that means something else in it; otherwise undefined. */
@@ -188,31 +200,27 @@ function stepInAddedEngine(event: StepStage, stages: readonly StepStage[]): Requ
   return endsRawWrite === true ? { kind: 'leader-applies', ...place } : undefined
 }
 
-const stepOfCause: Readonly<Partial<Record<TextId, keyof typeof stepDefinitions>>> = {
-  'causes.engine.newReader.only-replica': 'read',
-  'causes.service.respondError': 'refuse',
-  'causes.client.unknown': 'no-answer',
-  'causes.client.failed': 'fail',
+const stepOfCase: Readonly<Partial<Record<StageCase, keyof typeof stepDefinitions>>> = {
+  'error-response': 'refuse',
+  'no-answer': 'no-answer',
+  failure: 'fail',
 }
 
-function stepKindOf(stage: string, isFollower: boolean, cause: TextId | undefined): keyof typeof stepDefinitions {
-  const kindOfCause = cause && stepOfCause[cause]
-  if (kindOfCause !== undefined) return kindOfCause
+function stepKindOf(event: StepStage, isFollower: boolean): keyof typeof stepDefinitions {
+  const { stage } = event
+  const kindOfCase = stepOfCase[caseOf(event)]
+  if (kindOfCase !== undefined) return kindOfCase
+  if (stage === 'engine.newReader' && caseOf(event) === 'only-replica') return 'read'
   if (applyingStages.has(stage)) return isFollower ? 'followers-apply' : 'leader-applies'
   // A client that does not know the leader may call a follower, which then passes the leader's first stages.
-  if (isFollower) return followerSteps[stage] ?? leaderSteps[stage] ?? 'follower-saves'
+  if (isFollower) return followerSteps[stage] ?? leaderSteps[stage] ?? 'follower-confirms'
   return leaderSteps[stage] ?? 'leader-saves'
 }
 
-/**
- * The steps that have another name in the request that commits a transaction. The next two tables do the same for the
- * requests that unlock and lock rows.
- */
+/** The steps that have another name in the requests that commit the rows of a transaction, and in those that lock them. */
 const commitOverrides: Readonly<Partial<Record<RequestStepKind, keyof typeof stepDefinitions>>> = {
-  commit: 'commit-all',
   answer: 'answer-request',
 }
-const unlockOverrides: typeof commitOverrides = { answer: 'answer-request' }
 const lockOverrides: typeof commitOverrides = {
   answer: 'answer-request',
   'leader-applies': 'leader-locks',
@@ -235,7 +243,7 @@ function stepInTransaction(
   if (stage === 'client.result') return step
   const isReading = operation === 'TxnGet' || stage === 'client.txnGet'
   const isCommit = operation === 'TxnCommit' || stage === 'client.commitPrimary'
-  const kindOverrides = isCommit && !isAnswered ? commitOverrides : isCommit ? unlockOverrides : lockOverrides
+  const kindOverrides = isCommit ? commitOverrides : lockOverrides
   return {
     ...step,
     phase: isAnswered ? 'unlock' : isCommit ? 'commit-rows' : isReading ? 'read-rows' : 'lock',
@@ -244,8 +252,9 @@ function stepInTransaction(
 }
 
 const followerSaveSteps: ReadonlySet<RequestStepKind> = new Set<RequestStepKind>([
-  'follower-saves',
+  'follower-appends',
   'follower-confirms',
+  'count-confirmation',
 ])
 
 /**
@@ -285,8 +294,11 @@ export function nextStep<Paused extends StepStage>(
   const followerIds = candidates.filter(({ step }) => followerSaveSteps.has(step.kind)).map(({ step }) => step.nodeId)
   const countStagesOn = (nodeId: number) => stages.filter((stage) => stage.nodeId === nodeId).length
   const [furthest] = followerIds.sort((one, other) => countStagesOn(other) - countStagesOn(one) || one - other)
-  const orderOf = ({ kind, number, nodeId }: RequestStep) =>
-    followerSaveSteps.has(kind) && nodeId !== furthest ? stepDefinitions['follower-confirms'].rank + 0.5 : number
+  const orderOf = ({ kind, number, nodeId }: RequestStep) => {
+    if (followerSaveSteps.has(kind) && nodeId !== furthest) return stepDefinitions.commit.rank
+    // A follower applies the entry before the next one learns of the commit.
+    return kind === 'learn-commit' ? number + 1.5 : number
+  }
   // If a step involves all replicas, sorting by node lets the view inside a store show them one after the other.
   candidates.sort((one, other) => one.stage.nodeId - other.stage.nodeId)
   candidates.sort((one, other) => orderOf(one.step) - orderOf(other.step) || one.step.nodeId - other.step.nodeId)
@@ -313,8 +325,9 @@ export function isUnconfirmed(stages: readonly StepStage[]): boolean {
   return own.some(({ stage }) => stage.startsWith('log.')) && !own.some(({ stage }) => stage === 'closure.run')
 }
 
+const idOf = ({ stageId, nodeId, sequence }: StepStage) => stageId ?? `${nodeId}.${sequence}`
 const isSameStage = (one: StepStage, other: StepStage): boolean =>
-  one.stage === other.stage && one.nodeId === other.nodeId && one.regionId === other.regionId
+  one.stage === other.stage && idOf(one) === idOf(other)
 
 /** Returns the progress of a stage's log entry. Transactions and clients that retry have several entries. */
 function progressOf(event: StepStage, stages: readonly StepStage[], pausedStages: readonly StepStage[]): EntryProgress {
@@ -332,6 +345,7 @@ function progressOf(event: StepStage, stages: readonly StepStage[], pausedStages
   return {
     leaderId,
     hasMajority: entryStages.some(({ stage, nodeId }) => stage === 'raftNode.commit' && nodeId === leaderId),
+    isSent: entryStages.some(({ stage }) => stage === 'raft.send'),
     isResend: wasSaved || otherSends.some(({ nodeId, peerId }) => nodeId !== event.nodeId || peerId === event.peerId),
     appliedFollowerCount: new Set(otherApplyStages.map(({ nodeId }) => nodeId)).size,
   }
@@ -339,4 +353,4 @@ function progressOf(event: StepStage, stages: readonly StepStage[], pausedStages
 
 /** Whether the client got no response, or a later leader has committed the entry. The steps then have no fixed order. */
 export const hasLostLeader = (stages: readonly StepStage[]): boolean =>
-  stages.some(({ cause }) => cause?.id === 'causes.client.unknown' || cause?.id === 'causes.raft.commitEarlier')
+  stages.some((stage) => caseOf(stage) === 'no-answer' || caseOf(stage) === 'earlier-term')

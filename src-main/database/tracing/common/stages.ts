@@ -10,6 +10,7 @@ const replicationStages = [
   'raft.receive',
   'raft.ack',
   'raftNode.commit',
+  'raft.announceCommit',
   'stateMachine.onApply',
 ] as const
 
@@ -265,6 +266,9 @@ const transactionReadStageSet: ReadonlySet<StageName> = new Set<StageName>([
   'service.respond',
   'client.result',
 ])
+
+/** The stages that handle a Raft message, which the user can also drop, delay or duplicate. */
+export const messageStages: readonly StageName[] = ['raft.send', 'raft.receive', 'raft.ack', 'raft.announceCommit']
 
 /** Whether a stage is a call from the client to a node. */
 export const isClientCall = (stage: string): boolean => stage.startsWith('client.') && stage !== 'client.result'

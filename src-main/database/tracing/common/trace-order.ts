@@ -58,7 +58,10 @@ export function causingStage(event: OrderedStage, ordered: readonly OrderedStage
   const lastStageOn = (nodeId: number) =>
     before.findLast(
       (each) =>
-        each.nodeId === nodeId && !isPart(each.stage) && (each.stage !== 'raft.send' || event.stage === 'raft.send'),
+        each.nodeId === nodeId &&
+        !isPart(each.stage) &&
+        each.stage !== 'raft.announceCommit' &&
+        (each.stage !== 'raft.send' || event.stage === 'raft.send'),
     )
   // Between its steps, such as the phases of a commit, the client waits for answers.
   if (event.nodeId === 0) return before.findLast(({ nodeId, stage }) => nodeId === 0 || stage === 'service.respond')

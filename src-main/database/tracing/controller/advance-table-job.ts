@@ -5,8 +5,7 @@ import {
   tableStepsOf,
   type TableStep,
 } from '../common/table-steps'
-import type { TracingControl } from '../tracing-views'
-import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, type Settle } from './trace-moves'
+import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, type Settle, type StepControl } from './trace-moves'
 
 const STEPS_PER_STORE = 7
 
@@ -16,24 +15,23 @@ const STEPS_PER_STORE = 7
  * @param regionId the region that the user follows; by default the first one
  */
 export async function advanceTableJob(
-  control: Pick<TracingControl, 'state' | 'trace' | 'release'>,
+  control: StepControl,
   settle: Settle,
-  traceId: string,
   regionId: number | undefined,
 ): Promise<void> {
   /** The stages that were resumed here. Nodes report that only later. */
   const releasedPauseIds = new Set<string>()
-  const tracePauses = () => control.state.pauses.filter((pause) => pause.traceId === traceId)
+  const tracePauses = control.pauses
   const pendingStops = () => {
     const unreleasedPauses = tracePauses().filter(({ pauseId }) => !releasedPauseIds.has(pauseId))
-    return tableStepsOf(unreleasedPauses, control.trace(traceId).stages, regionId)
+    return tableStepsOf(unreleasedPauses, control.trace().stages, regionId)
   }
   const [firstStop] = pendingStops()
   if (firstStop === undefined) return
   const stopsToSkip = () =>
     pendingStops().filter(({ step }) => isOfOtherRegions(step) || isPartOf(firstStop.step, step))
   const haveStoresFinished = () => {
-    const { stages } = control.trace(traceId)
+    const { stages } = control.trace()
     const finishedIds = storesAtLastStep(stages, followedRegionOf(stages, regionId))
     return (firstStop.step.storeIds ?? []).every((storeId) => finishedIds.includes(storeId))
   }
@@ -42,7 +40,7 @@ export async function advanceTableJob(
     const [nextStop] = pendingStops()
     if (nextStop !== undefined) return isExpectedSuccessor(nextStop.step, firstStop.step)
     const isOnStores = (firstStop.step.storeStep ?? firstStop.step.storeIds) !== undefined
-    return !isOnStores && control.trace(traceId).summary.state !== 'running'
+    return !isOnStores && control.trace().summary.state !== 'running'
   }
   const quietMs = () => (hasReachedNextStep() ? OTHERS_PAUSE_WITHIN_MS : REQUEST_PAUSES_WITHIN_MS)
   for (let stopsToRelease = [firstStop]; stopsToRelease.length > 0; stopsToRelease = stopsToSkip()) {
@@ -50,7 +48,7 @@ export async function advanceTableJob(
       releasedPauseIds.add(paused.pauseId)
       // A node that was killed meanwhile has nothing to resume.
       const isPaused = tracePauses().some(({ pauseId }) => pauseId === paused.pauseId)
-      if (isPaused) await control.release(paused.pauseId, { kind: 'deliver' })
+      if (isPaused) await control.release(paused.pauseId)
     }
     await settle(quietMs, () => stopsToSkip().length > 0)
   }

@@ -56,6 +56,10 @@ export class ControlledNodes {
     throw new SandboxError('PAUSED_REQUEST_NOT_FOUND', text('traceErrors.notPaused'), { details: { pauseId } })
   }
 
+  isAttached(nodeId: number): boolean {
+    return this.#connections.has(nodeId)
+  }
+
   nameOf(nodeId: number): string {
     return this.#connections.get(nodeId)?.name ?? `node ${nodeId}`
   }

@@ -7,7 +7,11 @@ import type { StageEvent } from '../stage-event'
 const CLIENT_ID = 0
 
 /** The stages after which an operation continues on another node. */
-const handOffStages: ReadonlySet<StageName> = new Set<StageName>(['raft.ack', 'coordinator.pushRegionCmd'])
+const handOffStages: ReadonlySet<StageName> = new Set<StageName>([
+  'raft.ack',
+  'raft.announceCommit',
+  'coordinator.pushRegionCmd',
+])
 const followerStages: ReadonlySet<StageName> = new Set<StageName>(['raft.receive', 'raft.ack'])
 const raftStages: ReadonlySet<StageName> = new Set<StageName>([
   'raftNode.propose',

@@ -14,9 +14,10 @@ import {
 } from '../agent-messages'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from '../breakpoint'
 import type { InsideStops } from '../common/inside-stops'
+import { nextStep } from '../common/request-steps'
 import type { OperationName } from '../common/stages'
 import { tableJobKindOf } from '../common/table-steps'
-import { sortCausally, criticalPath } from '../common/trace-order'
+import { sortCausally, criticalPath, stageId } from '../common/trace-order'
 import type { CausedEvent, EventReporter } from '../events/event-source'
 import type { StageEvent } from '../stage-event'
 import { newTraceId, TraceAgent } from '../trace-agent'
@@ -30,7 +31,7 @@ import { ControlledNodes } from './controlled-nodes'
 import { ExpiringStops } from './expiring-stops'
 import { RestartedNodes } from './restarted-nodes'
 import { stepTargetsFor } from './step-targets'
-import { TraceMoves } from './trace-moves'
+import { TraceMoves, type StepControl } from './trace-moves'
 import { observedLeaderOf, summaryOf, TraceStore, type Trace, type TraceLimits } from './trace-store'
 
 /** A callback that receives the region and the decoded key of a request once they are known. */
@@ -38,6 +39,7 @@ export type OnRouted = (route: {
   readonly regionId: number | undefined
   readonly key: string
   readonly leaderId?: number | undefined
+  readonly rowKey?: RequestProgress['rowKey']
 }) => void
 
 export interface TraceControllerOptions {
@@ -84,6 +86,8 @@ export class TraceController implements TracingControl {
   readonly #steppedTraceIds = new Set<string>()
   /** Requests of other clients whose store has stopped. No stage will show that they have ended. */
   readonly #orphanedTraces = new WeakSet<Trace>()
+  /** How often the user has resumed everything. */
+  #resumeCount = 0
   #stopsAll = false
   #isClosed = false
 
@@ -166,6 +170,7 @@ export class TraceController implements TracingControl {
     switch (body.kind) {
       case 'stage':
         this.#addStage(this.#restartedNodes.renumber(body.stage))
+        if (this.#traceStore.find(body.stage.traceId ?? '')?.choices) this.#moves.noteStage(body.stage.traceId ?? '')
         break
       case 'held':
         this.#addPause({ ...body.held, event: this.#restartedNodes.renumber(body.held.event) })
@@ -200,6 +205,9 @@ export class TraceController implements TracingControl {
       pauses,
       isMoving: this.#moves.isMoving(traceId),
       choices: trace.choices,
+      taken: trace.taken,
+      abandonedIds: trace.abandonedIds,
+      rowKey: trace.rowKey,
     }
   }
 
@@ -230,7 +238,7 @@ export class TraceController implements TracingControl {
 
   async advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void> {
     // A late click must not make a finished request pause again.
-    if (this.trace(traceId).summary.state !== 'held') return
+    if (this.trace(traceId).summary.state !== 'held') return this.#leaveLastSteps()
     // If a breakpoint or another kind of step paused the request, make it pause at every stage from now on.
     if (!this.#stepTargets.some((target) => target.traceId === traceId && target.at === 'each')) {
       const otherTargets = this.#stepTargets.filter((target) => target.traceId !== traceId)
@@ -238,12 +246,21 @@ export class TraceController implements TracingControl {
       await this.#nodes.broadcast(this.#buildConfiguration())
     }
     const isTableJob = tableJobKindOf(this.trace(traceId).stages) !== undefined
-    this.#traceStore.get(traceId).choices = { keptIds, regionId, inside }
-    await this.#moves.move(traceId, (settle) =>
-      isTableJob
-        ? advanceTableJob(this, settle, traceId, regionId)
-        : advanceRequest(this, settle, traceId, new Set(keptIds), inside),
-    )
+    const trace = this.#traceStore.get(traceId)
+    const control: StepControl = {
+      pauses: () => this.#nodes.pausedOperations.filter((pause) => pause.traceId === traceId),
+      trace: () => this.trace(traceId),
+      isRunning: (nodeId) => this.#nodes.isAttached(nodeId),
+      release: (pauseId) => this.#nodes.release(this.#nodes.requirePause(pauseId), { kind: 'deliver' }),
+    }
+    const choices = (trace.choices = { keptIds, regionId, inside })
+    await this.#moves.move(traceId, async (settle) => {
+      if (isTableJob) return advanceTableJob(control, settle, regionId)
+      const resumeCount = this.#resumeCount
+      const taken = await advanceRequest(control, settle, choices, trace.taken === undefined)
+      // The user may have finished the request meanwhile.
+      if (resumeCount === this.#resumeCount) trace.taken = taken ?? trace.taken
+    })
   }
 
   stage(traceId: string, id: string): StageEvent {
@@ -290,6 +307,7 @@ export class TraceController implements TracingControl {
     const traceStart = { operation, regionId: undefined, key: '', startedAtMs }
     const trace = this.#traceStore.begin(traceId, traceStart, { isComposed: true })
     if (step !== false) {
+      this.#leaveLastSteps()
       // A store that was cut off gets the entries of earlier requests late. They must not pause this one.
       const otherTargets = this.#stepTargets.filter((target) => this.#isRunning(target.traceId))
       this.#stepTargets = [...otherTargets, { traceId, at: step === 'each' ? 'each' : 'stage', nodeId: undefined }]
@@ -299,7 +317,8 @@ export class TraceController implements TracingControl {
       const error = thrown === undefined ? undefined : SandboxError.from(thrown).serialize()
       program.reportNow({ kind: 'ended', traceId, error })
     }
-    const onRouted: OnRouted = ({ regionId, key, leaderId }) => {
+    const onRouted: OnRouted = ({ regionId, key, leaderId, rowKey }) => {
+      trace.rowKey = rowKey
       trace.routedLeaderId = leaderId
       trace.regionId = regionId
       trace.key = key
@@ -356,7 +375,7 @@ export class TraceController implements TracingControl {
     this.#stepTargets = [...otherTargets, ...stepTargetsFor(pausedStage, kind, leaderId)]
     // All nodes must know the next stop before the operation resumes.
     await this.#nodes.broadcast(this.#buildConfiguration())
-    await this.#nodes.release(pausedStage, { kind: 'deliver' })
+    await this.#resumeAs(trace ? [trace] : [], undefined, () => this.#nodes.release(pausedStage, { kind: 'deliver' }))
   }
 
   async release(pauseId: string, action: MessageAction): Promise<void> {
@@ -366,7 +385,13 @@ export class TraceController implements TracingControl {
         details: { pauseId, action: action.kind },
       })
     }
-    await this.#nodes.release(pausedStage, action)
+    // While the user steps through a request, each message that they deliver or lose is a step.
+    const trace = this.#traceStore.find(pausedStage.event.traceId ?? '')
+    if (trace?.taken === undefined) return this.#nodes.release(pausedStage, action)
+    const { stages, replicas } = this.trace(trace.traceId)
+    const step = nextStep([pausedStage.event], stages, replicas)?.step
+    const taken = step && { step, stageIds: [stageId(pausedStage.event)], isOneStage: false }
+    await this.#resumeAs([trace], taken, () => this.#nodes.release(pausedStage, action))
   }
 
   async pause(): Promise<void> {
@@ -375,11 +400,12 @@ export class TraceController implements TracingControl {
   }
 
   async continueAll(): Promise<void> {
+    this.#resumeCount += 1
     this.#stopsAll = false
     this.#stepTargets = []
     this.#watchIdleStops()
     await this.#broadcastConfiguration()
-    await this.#nodes.broadcast({ kind: 'release-all' })
+    await this.#resumeAs(this.#traceStore.traces, undefined, () => this.#nodes.broadcast({ kind: 'release-all' }))
   }
 
   async close(): Promise<void> {
@@ -395,6 +421,26 @@ export class TraceController implements TracingControl {
     this.#states.clear()
   }
 
+  /** Resumes stages, and replaces the last step of their requests in the same move, so that no state in between is shown. */
+  async #resumeAs(traces: readonly Trace[], taken: Trace['taken'], resume: () => Promise<void>): Promise<void> {
+    let markResumed = (): void => undefined
+    const resumed = new Promise<void>((resolve) => (markResumed = resolve))
+    for (const trace of traces.filter((each) => each.taken !== undefined)) {
+      void this.#moves.move(trace.traceId, () => resumed)
+      trace.taken = taken
+    }
+    await resume().finally(markResumed)
+  }
+
+  /** Lets the requests that have nothing left to do show their results instead of their last steps. */
+  #leaveLastSteps(): void {
+    for (const trace of this.#traceStore.traces) {
+      if (trace.taken === undefined || this.#isRunning(trace.traceId) || this.#isPaused(trace.traceId)) continue
+      trace.taken = undefined
+      this.#progress.fire({ traceId: trace.traceId, isMove: true })
+    }
+  }
+
   #addStage(event: StageEvent, pause?: { readonly isPaused: boolean }): void {
     const trace = this.#traceStore.add(event, pause)
     if (trace === undefined) return
@@ -406,6 +452,10 @@ export class TraceController implements TracingControl {
     this.#moves.change(event.traceId, () => {
       this.#addStage(event, { isPaused: true })
       this.#nodes.addPause(pausedStage)
+      // Both can come without a step, and are news: a new leader commits by itself. A running step records itself afterwards.
+      const trace = this.#traceStore.find(event.traceId ?? '')
+      if (trace && (pausedStage.breakpointId !== undefined || event.stage === 'raftNode.commit'))
+        trace.taken = undefined
     })
     // The user may have removed the breakpoint while this event was on its way.
     const { breakpointId } = pausedStage
@@ -437,6 +487,10 @@ export class TraceController implements TracingControl {
   }
 
   #forgetRun(nodeId: number, atMs: number): void {
+    for (const { event } of this.#nodes.pauses()) {
+      const trace = this.#traceStore.find(event.traceId ?? '')
+      if (trace && event.nodeId === nodeId) trace.abandonedIds = [...(trace.abandonedIds ?? []), stageId(event)]
+    }
     this.#endPauses(({ event }) => event.nodeId === nodeId, atMs)
     for (const event of this.#traceStore.unreportedPauses(nodeId)) this.#addStage(event)
     this.#restartedNodes.recordEnd(nodeId)

@@ -1,10 +1,21 @@
 import { Emitter } from '#base/emitter'
 import type { Clock } from '#base/env'
+import type { PausedOperation, TraceView } from '../tracing-views'
 
 /** The time to wait for further nodes to pause, if they pause at all. */
 export const OTHERS_PAUSE_WITHIN_MS = 40
 /** The time to wait for a running request to pause again, which can take a while on a busy machine. */
 export const REQUEST_PAUSES_WITHIN_MS = 1000
+
+/** The part of the debugger that a step of one request needs. */
+export interface StepControl {
+  readonly pauses: () => readonly PausedOperation[]
+  trace(): TraceView
+  /** Whether a node runs, so that a message to it is worth waiting for. */
+  isRunning(nodeId: number): boolean
+  /** Resumes a paused stage. */
+  release(pauseId: string): Promise<void>
+}
 
 /** Resolves when the pauses of a request have not changed for `quietMs`, or as soon as `isDone` is true. */
 export type Settle = (quietMs: () => number, isDone: () => boolean) => Promise<void>
@@ -55,6 +66,11 @@ export class TraceMoves {
     if (traceId !== undefined && !this.isMoving(traceId)) void this.move(traceId)
     apply()
     if (traceId !== undefined) this.#changes.fire(traceId)
+  }
+
+  /** Notes that a stage of a request has ended, which a step may be waiting for. It begins no move. */
+  noteStage(traceId: string): void {
+    this.#changes.fire(traceId)
   }
 
   #count(traceId: string, delta: 1 | -1): void {

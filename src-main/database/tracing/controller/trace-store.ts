@@ -5,7 +5,7 @@ import { tableOperations, type OperationName, type StageName } from '../common/s
 import { stageId } from '../common/trace-order'
 import { activeMsBetween, idleSpansOf, type WallSpan } from '../common/trace-pauses'
 import type { StageEvent } from '../stage-event'
-import type { StepChoices, TraceSummary } from '../tracing-views'
+import type { RequestProgress, StepChoices, TraceSummary } from '../tracing-views'
 
 /** The limits above which old traces are evicted, or further stages dropped. */
 export interface TraceLimits {
@@ -43,6 +43,9 @@ export interface Trace {
   routedLeaderId?: number | undefined
   /** The choices with which the user has last advanced the request. */
   choices?: StepChoices
+  taken?: RequestProgress['taken']
+  abandonedIds?: RequestProgress['abandonedIds']
+  rowKey?: RequestProgress['rowKey']
   /** The detector of the operation's end. Requests composed here have none, because their client reports the end. */
   readonly endDetector: TraceEndDetector | undefined
 }

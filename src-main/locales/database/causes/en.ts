@@ -108,6 +108,8 @@ export const en = {
     send: 'The leader sends the entry to {to} before it saves the entry to its own disk.',
     receive:
       'The previous entry (index {index}, term {term}) must also be in this log. Otherwise, the follower rejects the message.',
+    announceCommit:
+      'The follower {to} may apply the entries up to index {index} only when it knows that they are committed.',
     ack: 'The log is durable up to index {index}, and the follower confirms this to the leader, {to}.',
     commit:
       'A majority has index {index} on disk, and the entry is of the leader’s own term {term}. It can no longer be lost (Raft paper, section 5.4.2).',

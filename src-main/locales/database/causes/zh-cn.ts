@@ -88,6 +88,7 @@ export const zhCN: Texts<typeof en> = {
     propose: '只有 leader 可以把命令加入日志。它为命令分配下一个 index。',
     send: 'leader 先把条目发给 {to}，然后才写入自己的磁盘。',
     receive: '前一个条目（index {index}，term {term}）也必须在这份日志里，否则 follower 会拒绝这条消息。',
+    announceCommit: 'follower（{to}）得知 index {index} 为止的条目已提交后，才能应用它们。',
     ack: '日志到 index {index} 为止已持久化，follower 向 leader（{to}）确认。',
     commit:
       '多数派已把 index {index} 写入磁盘，而且该条目属于 leader 自己的 term {term}。它不会再丢失（Raft 论文 5.4.2 节）。',

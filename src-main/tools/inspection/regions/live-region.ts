@@ -1,9 +1,11 @@
 import { create } from '@bufbuild/protobuf'
-import type { ReplicaReport, ReplicaState } from '#database/cluster/node/node-events'
+import { noBytes } from '#base/bytes/bytes'
+import { hexToBytes } from '#base/bytes/hex'
+import type { ReplicaReport, ReplicaState, RowReport, WatchedRow } from '#database/cluster/node/node-events'
 import type { RaftEvent } from '#database/raft/core/model/event'
 import { LogEntrySchema } from '#proto/sandbox/inspection_pb'
-import type { TableNames } from '../keys/key-view'
-import { summarizeLogEntry, type LogEntrySummary } from './log-entry'
+import { userKeyText, type TableNames } from '../keys/key-view'
+import { formatValue, summarizeLogEntry, type LogEntrySummary } from './log-entry'
 
 /** An event in the Raft group of a region. The node ids in it are store ids. */
 export type ReplicaEvent = RaftEvent
@@ -22,4 +24,17 @@ export function replicaMoment(storeId: number, atMs: number, report: ReplicaRepo
   const { regionId, event, silentMs, state } = report
   const entries = report.entries.map((entry) => summarizeLogEntry(create(LogEntrySchema, entry), tables))
   return { ...state, regionId, storeId, atMs, event, silentMs, entries }
+}
+
+/** A watched row in the raw engine of one store. `text` is undefined if the row cannot be read. */
+export interface RowMoment extends WatchedRow {
+  readonly storeId: number
+  readonly text: { readonly key: string; readonly value: string | undefined; readonly isLocked: boolean } | undefined
+}
+
+/** Prepares a store's report of a row for the page. */
+export function rowMoment(storeId: number, { regionId, key, row }: RowReport, tables: TableNames): RowMoment {
+  const bytes = hexToBytes(key) ?? noBytes
+  const value = row?.value && formatValue(bytes, row.value, tables)
+  return { storeId, regionId, key, text: row && { key: userKeyText(bytes, tables), value, isLocked: row.isLocked } }
 }

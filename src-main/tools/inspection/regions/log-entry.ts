@@ -68,7 +68,8 @@ function kindOf({ kind, key, isDeletion, effect }: LogEntry): LogEntrySummaryKin
   return isDeletion ? 'delete' : 'put'
 }
 
-function formatValue(key: Uint8Array, value: Uint8Array, tables: TableNames): string {
+/** Returns the beginning of a row's value as text. */
+export function formatValue(key: Uint8Array, value: Uint8Array, tables: TableNames): string {
   const text = rowTextOf({ key, value }, tables, value.length >= MAX_LOGGED_VALUE_BYTES).value
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(MAX_TEXT_BYTES))
   return read < text.length ? `${text.slice(0, read)}…` : text

@@ -1,5 +1,4 @@
 <script setup lang="ts">
-import { X } from '@lucide/vue'
 import { computedAsync } from '@vueuse/core'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -10,15 +9,13 @@ import { inBrowser } from '#renderer/services/commands/platform'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import CopyButton from '#renderer/ui/CopyButton.vue'
-import IconButton from '#renderer/ui/IconButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
 import CodeLines from './CodeLines.vue'
 import { useStageCode } from './use-stage-code'
 
-/** Shows the source code of a stage, at full width because the right column would clip most lines. */
+/** Shows the source code of a stage, in all the height that the right column has left. */
 const { stage } = defineProps<{ stage: StageEvent }>()
-defineEmits<{ close: [] }>()
 
 const { t } = useI18n()
 const client = useApiClient()
@@ -64,8 +61,8 @@ const openInEditor = ({ file, line }: StageCode) =>
 </script>
 
 <template>
-  <section class="code-panel column rigid" :aria-label="t('live.tab.code')">
-    <header class="row rigid small gap-4">
+  <section class="code-panel column" :aria-label="t('live.tab.code')">
+    <header class="row wrap rigid small">
       <button
         v-for="excerpt in excerpts"
         :key="excerpt.name"
@@ -86,10 +83,9 @@ const openInEditor = ({ file, line }: StageCode) =>
           {{ t(isOfAuthor ? 'stageCode.moreLines' : 'stageCode.wholeFunction') }}
         </button>
       </template>
-      <IconButton :icon="X" :label="t('action.close')" @click="$emit('close')" />
     </header>
     <template v-if="shownExcerpt">
-      <CodeLines class="grow" :code="shownExcerpt" />
+      <CodeLines class="lines" :code="shownExcerpt" />
       <ModalDialog v-model:open="isWhole" :title="shownExcerpt.name" wide reading>
         <CodeLines :code="shownExcerpt" />
         <template #footer>
@@ -105,13 +101,18 @@ const openInEditor = ({ file, line }: StageCode) =>
 
 <style scoped>
 .code-panel {
-  height: var(--code-height);
-  padding: 0 24px 12px;
-  border-top: 1px solid var(--color-line);
+  flex: 1;
+}
+
+.code-panel .lines {
+  flex: 1 1 0;
+  min-height: 160px;
+  max-height: none;
 }
 
 header {
-  height: 36px;
+  gap: 0 14px;
+  line-height: 26px;
 }
 
 [aria-pressed='true'] {
@@ -127,16 +128,5 @@ header {
 
 .place {
   align-self: center;
-}
-
-/* The smallest window needs its whole width for 90 characters. */
-@media (max-width: 899px) {
-  .code-panel {
-    padding: 0;
-  }
-
-  header {
-    padding: 0 12px;
-  }
 }
 </style>

@@ -105,6 +105,7 @@ const inside = useInsideStore()
 
 .box.now {
   outline: none;
+  background: var(--color-done-by-person-surface);
   box-shadow:
     0 0 0 2px var(--color-done-by-person),
     0 6px 18px color-mix(in srgb, var(--color-done-by-person) 18%, transparent);

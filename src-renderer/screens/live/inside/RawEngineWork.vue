@@ -4,11 +4,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { textOfBytes } from '#base/strings/visible-text'
 import { rowOfKeyText } from '#database/model/keys/store-key'
+import { caseOf } from '#database/tracing/common/stage-case'
 import type { StageEvent } from '#database/tracing/stage-event'
 import { batchOfStage, type BatchOperation } from '#renderer/parts/debugger/variables/raw-batch'
 import { truncateValue } from '#renderer/parts/diagram/live-messages'
-import { tracedKeyOf } from '#renderer/parts/diagram/traced-values'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
+import { tracedKeyOf } from '#renderer/services/live/traced-values'
 import type { InsideView } from './use-inside-view'
 
 /** The batch that a raw engine writes for the request, or the row that it reads. */
@@ -33,6 +34,7 @@ const stage = computed(() => {
 const isDone = computed(() =>
   view.visit.value.passedStages.some((event) => event === stage.value && event.error === undefined),
 )
+const isNow = computed(() => !isDone.value || view.visit.value.now === stage.value)
 
 function withTableName(row: string): string {
   const table = view.region.value?.tableName
@@ -50,7 +52,7 @@ function operationLine({ family, kind, key, value = '' }: BatchOperation) {
   })
   const { now } = view.visit.value
   const isWaiting = now?.stage === 'rawEngine.columnFamily' && now.cause.parameters['family'] !== family
-  return { family, text, isMarked: !isDone.value && !isWaiting }
+  return { family, text, isMarked: isNow.value && !isWaiting }
 }
 
 function describeWrite(writeStage: StageEvent) {
@@ -62,11 +64,11 @@ function describeWrite(writeStage: StageEvent) {
 
 function describeRead({ after: [found], cause }: StageEvent) {
   const { summary, stages = [] } = view.request.value ?? {}
-  if (cause.id === 'causes.engine.getTransactional') {
+  if (caseOf({ cause }) === 'transactional') {
     const lines = (['lock', 'write'] as const).map((family) => ({
       family,
       text: t(`inside.lookUp.${family}`),
-      isMarked: !isDone.value,
+      isMarked: isNow.value,
     }))
     return { title: t('inside.snapshot'), lines }
   }

@@ -5,9 +5,9 @@ import { useI18n } from 'vue-i18n'
 import { nearbyRegions } from '#database/cluster/common/nearby-regions'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import { truncateValue } from '#renderer/parts/diagram/live-messages'
-import { tracedKeyOf, writtenValueOf } from '#renderer/parts/diagram/traced-values'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
+import { tracedKeyOf, writtenValueOf } from '#renderer/services/live/traced-values'
 import { hasRow, useEntryMessages } from '#renderer/services/messages/entry-messages'
 import type { RegionInStore } from '#tools/inspection/engines/store-contents'
 import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
@@ -23,10 +23,9 @@ const MAX_SHOWN_ENTRIES = 3
 
 /** The request's log entry, and whether this store has appended and synced it. */
 const own = computed(() => {
-  const { reachedStages, passedStages, now } = view.visit.value
+  const { reachedStages, passedStages } = view.visit.value
   const entry = reachedStages.findLast((stage) => stage.entry !== undefined)?.entry ?? view.request.value?.entry
-  const isAppend = ({ stage }: { readonly stage: string }) => stage === 'log.append'
-  const isInLog = passedStages.some(isAppend) || (now !== undefined && isAppend(now))
+  const isInLog = reachedStages.some(({ stage }) => stage === 'log.append' || stage === 'raft.send')
   return entry && { ...entry, isInLog, isSaved: passedStages.some(({ stage }) => stage === 'log.sync') }
 })
 
@@ -39,10 +38,10 @@ const requestRowText = computed(() => {
   return t('logEntry.row', { key: rowOfKeyText(summary.key), value })
 })
 
-/** The id of the store whose entry arrives in the shown step, before it is appended to the log. */
+/** The id of the store whose entry arrives in the shown step. */
 const senderId = computed(() => {
   const { now } = view.visit.value
-  return now?.stage === 'raft.receive' && own.value?.isInLog === false ? now.peerId : undefined
+  return now?.stage === 'raft.receive' ? now.peerId : undefined
 })
 
 /** Returns the chips for the end of a region's log, including the request's entry once it is appended. */
@@ -101,7 +100,7 @@ const more = computed(() => (view.regionCountOf('raft') ?? 0) - regions.value.le
       }}</span>
       <span v-if="senderId !== undefined && id === own?.regionId" class="arriving row gap-1 rigid heavy by-user">
         <ArrowLeft :size="16" aria-hidden="true" />
-        <span v-if="requestRowText" class="one-line">{{ requestRowText }}</span>
+        <span v-if="requestRowText && !own.isInLog" class="one-line">{{ requestRowText }}</span>
         <StoreBadge :store-id="senderId" is-past />
       </span>
     </li>

@@ -21,12 +21,16 @@ export const isStageOfStore = ({ stage }: StageEvent): boolean => !/^(client|coo
 export const stageOfStep = (request: RequestMoment | undefined): StageEvent | undefined =>
   request?.step === undefined ? undefined : request.stage
 
+/** The step of a message belongs to its receiver, even if the stage is the sender's. */
+const actorOf = ({ step }: RequestMoment) =>
+  step?.isTaken === true && step.nodeId !== 0 ? step.nodeId : step?.stage.nodeId
+
 const regionOfStage = (stage: StageEvent | undefined) => stage?.regionId ?? stage?.entry?.regionId
 
 /** Returns the store of the shown step. For a step elsewhere, it returns the store that the request is about. */
 export function storeOfRequest(request: RequestMoment): number | undefined {
   const currentStage = stageOfStep(request)
-  if (currentStage !== undefined && isStageOfStore(currentStage)) return currentStage.nodeId
+  if (currentStage !== undefined && isStageOfStore(currentStage)) return actorOf(request)
   if (currentStage?.stage === 'coordinator.pushRegionCmd') return currentStage.peerId
   const passed = request.stages.filter((stage) => isStageOfStore(stage) && !request.pausedIds.includes(stageId(stage)))
   const validateStage = passed.findLast(({ stage }) => stage === 'service.validate')
@@ -37,7 +41,7 @@ export function storeOfRequest(request: RequestMoment): number | undefined {
 export function storeVisitOf(request: RequestMoment | undefined, storeId: number | undefined): StoreVisit {
   const { stages = [], pausedIds = [] } = request ?? {}
   const stepStage = stageOfStep(request)
-  const currentStage = stepStage?.nodeId === storeId ? stepStage : undefined
+  const currentStage = request !== undefined && actorOf(request) === storeId ? stepStage : undefined
   const storeStages = stages.filter(({ nodeId }) => nodeId === storeId)
   const isPaused = (stage: StageEvent) => pausedIds.includes(stageId(stage))
   const regionId = regionOfStage(currentStage ?? storeStages.findLast((stage) => !isPaused(stage)) ?? storeStages[0])

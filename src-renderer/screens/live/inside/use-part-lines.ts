@@ -3,12 +3,12 @@ import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import type { RequestCheckResult } from '#database/store/service/service-trace'
 import { engineTitle } from '#database/tracing/common/request-engine'
+import { caseOf, type StageCase } from '#database/tracing/common/stage-case'
 import type { StageName } from '#database/tracing/common/stages'
 import type { StageEvent } from '#database/tracing/stage-event'
-import type { TextId } from '#locales/text'
 import type { Messages } from '#renderer/locales/messages'
 import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { useStageSentence } from '../stage-sentence'
+import { useStageSentence } from '#renderer/parts/diagram/stage-sentence'
 import { partOfStage, type StorePart } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
@@ -36,19 +36,17 @@ const decisionOfStage: Readonly<Partial<Record<StageName, Decision>>> = {
   'raft.closePeer': 'closedPeer',
 }
 
-const decisionOfCause: Readonly<Partial<Record<TextId, Decision>>> = {
-  'causes.engine.asyncWrite': 'tookWrite',
-  'causes.engine.newReader.read-index': 'provedLead',
-  'causes.engine.newReader.lease': 'provedLead',
-  'causes.engine.newReader.leader': 'readsUnproved',
-  'causes.engine.newReader.local': 'readsUnproved',
-  'causes.engine.newReader.only-replica': 'readsAlone',
+const decisionOfCase: Readonly<Partial<Record<`${StageName} ${StageCase}`, Decision>>> = {
+  'engine.asyncWrite usual': 'tookWrite',
+  'engine.newReader usual': 'provedLead',
+  'engine.newReader unproved': 'readsUnproved',
+  'engine.newReader only-replica': 'readsAlone',
 }
 
 /** Returns the line of each box that the request has reached on the shown store. */
 export function usePartLines(view: InsideView) {
   const { t } = useI18n()
-  const { nameOf } = useLiveMessages()
+  const { nameOf, stepText } = useLiveMessages()
   const { stageSentence } = useStageSentence()
 
   function describeDecision(decision: Decision, { entry, peerId }: Partial<StageEvent> = {}): PartLine {
@@ -81,7 +79,7 @@ export function usePartLines(view: InsideView) {
       return { kind: 'refused', text: t('inside.refused', { error: typeof name === 'string' ? name : error.code }) }
     }
     if (stage.stage === 'service.validate') return describeChecks(stage)
-    const decision = decisionOfStage[stage.stage] ?? decisionOfCause[stage.cause.id]
+    const decision = decisionOfStage[stage.stage] ?? decisionOfCase[`${stage.stage} ${caseOf(stage)}`]
     return decision && describeDecision(decision, stage)
   }
 
@@ -99,7 +97,16 @@ export function usePartLines(view: InsideView) {
     const part = view.partOfStep.value
     const step = view.step.value
     if (part !== undefined && step !== undefined) {
-      lines.set(part, { kind: 'now', text: stageSentence(step, view.request.value?.stages ?? []) })
+      const request = view.request.value
+      const shown = request?.step
+      // A stage that has run shows its result. A step of Raft has several stages, and its own sentence.
+      const result =
+        shown?.isOneStage === true
+          ? lineOf(step)?.text
+          : request && shown?.isTaken === true
+            ? stepText(shown, request)
+            : undefined
+      lines.set(part, { kind: 'now', text: result ?? stageSentence(step, request?.stages ?? []) })
     }
     return lines
   })

@@ -64,8 +64,10 @@ export function buildStageTree(stages: readonly StageEvent[]): readonly StageTre
         if (origin === undefined) return currentParents.get(replicaKey)
         return origin.event.stage === 'raft.receive' ? origin.parent : origin
       }
+      case 'raft.announceCommit':
+        return findLastOnReplica('raftNode.commit')
       case 'stateMachine.onApply': {
-        // A follower applies the entry whenever it learns of the commit, which is not a stage.
+        // A follower can also learn of the commit from a heartbeat, which is not a stage.
         const hasCommitted = findLastOnReplica('raftNode.commit')?.event.entry?.index === entry?.index
         return hasCommitted ? currentParents.get(replicaKey) : undefined
       }

@@ -5,9 +5,9 @@ import { criticalPath, stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
 import { longestGap, stageSpans, type StageSpan } from '#renderer/parts/debugger/stage-times'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
+import { useStageSentence } from '#renderer/parts/diagram/stage-sentence'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
-import { useStageSentence } from '../stage-sentence'
 import { descendantsOf, isPartOfStage, buildStageTree, type StageTreeNode } from './stage-tree'
 
 /** One row of the Stages view. Its span includes the stages folded into it. */

@@ -295,11 +295,11 @@ const logColumnLayout = computed(() => {
 }
 
 .large-card {
-  height: 150px;
+  height: 200px;
 }
 
 .small-card {
-  height: 124px;
+  height: 134px;
 }
 
 .kept {

@@ -7,7 +7,7 @@ import { duringRequest, holdersOf, isDisturbed, storesOf } from './job-truth'
 import { areSame, ofLive, storesIn, type LiveClaim, type LiveTruth } from './live-truth'
 import type { TrueRegion } from './true-program'
 
-// A step is shown while time is paused before it, or in the middle of it. These claims look at what follows.
+// These claims hold at the beginning of a step, or in the middle of it, and look at what follows.
 
 const APPLYING = /^(?:stateMachine|rawEngine|region)\./
 

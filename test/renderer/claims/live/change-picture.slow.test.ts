@@ -129,10 +129,11 @@ describe('the picture of a split, merge or move', () => {
 
       const since = user.seen.length
       await user.begin({ kind: 'merge', regionId, targetId: regionId + 1 })
-      await user.walk('remove-replica')
-      expect(page.texts('h1, h2').join()).toContain(`removes its replica of region ${regionId}`)
+      await user.walk('merge')
       const { replicas } = await page.run(page.client.inspection.regionDetail.query({ regionId }))
       expect(replicas.find(({ fields }) => fields?.state === 'TOMBSTONE')).toMatchObject({ hasNoKeys: true })
+      await user.walk('remove-replica')
+      expect(page.texts('h1, h2').join()).toContain(`removes its replica of region ${regionId}`)
       await user.walk()
       expect(user.cuts(since)).toEqual([...counts.toReversed().map((count) => `${count} and map`), '0'])
       await page.until(() => user.regionId !== regionId)
@@ -148,7 +149,7 @@ describe('the picture of a split, merge or move', () => {
       await user.importOrders()
       const victim = role === 'leader' ? user.leader : user.followers[0]
       await user.begin({ kind: 'split', regionId: user.regionId })
-      await user.walk('split')
+      await user.walk('others-learn')
       await page.clickOn(`${rowOf(victim)} .power`)
       await page.wait(LOOK_MS)
       await user.walk()

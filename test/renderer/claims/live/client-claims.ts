@@ -56,7 +56,9 @@ export const clientClaims = ofLive({
   'live.client.unproved': ({ store }, truth) => truth.isRunning(store) && truth.isOver,
   'live.client.answer': (_said, truth) =>
     truth.calls.length > 0 && callsOf(truth)[truth.calls.length - 1]?.end?.refusal === undefined,
-  'live.client.noRow': (_said, truth) => truth.stores.some((id) => truth.replica(id)?.applied !== truth.newest),
+  'live.client.noRow': (_said, truth) =>
+    callsOf(truth).at(-1)?.end?.refusal === 'EKEY_NOT_FOUND' ||
+    truth.stores.some((id) => truth.replica(id)?.applied !== truth.newest),
 
   'live.program.waits': (_said, truth) => truth.rowNames.every((row) => truth.read(row) === truth.atRequest.read(row)),
   'live.program.wrote': ({ rows }, truth) =>

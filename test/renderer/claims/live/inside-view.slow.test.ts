@@ -88,7 +88,8 @@ describe('the view inside a store', () => {
       await user.createTable()
       await user.put('ada', 'blue')
       await user.walk(() => page.live.shown?.request?.stage?.stage === 'raft.receive')
-      expect(page.texts('.arriving').join()).toContain('ada = blue')
+      expect(page.texts('.arriving').join()).toContain(`S${user.storeIds.indexOf(user.leader) + 1}`)
+      expect(page.texts('.logs .own.unsaved').join()).toContain('ada = blue')
       expect(page.texts('[data-part=client]')).toEqual(['Clients'])
       await user.walk()
     }))
@@ -261,8 +262,10 @@ describe('the view inside a store', () => {
       await user.createTable({ replicas: 1, engine })
       for (const value of ['blue', 'red']) await user.put('ada', value, false)
       await user.put('ben', 'green')
-      await user.walk(() => user.marked === 'RawMemEngine')
+      await user.walk(() => user.marked === 'Storage')
       expect(counted()).toEqual(['1 row'])
+      await user.walk(() => user.marked === 'RawMemEngine')
+      expect(counted()).toEqual(['2 rows'])
       const storeId = page.live.shown?.request?.stage?.nodeId ?? 0
       await user.walk()
       expect(counted()).toEqual(['2 rows'])
@@ -278,7 +281,7 @@ describe('the view inside a store', () => {
     ['raft', 1],
     ['rocks', 1],
     ['memory', 1],
-  ] as const)('counts the same steps as the other views, on the engine %s with %i replicas', (engine, replicas) =>
+  ] as const)('counts each press as a step, on the engine %s with %i replicas', (engine, replicas) =>
     play(async (user) => {
       await user.createTable({ replicas, engine })
       for (const send of [
@@ -292,8 +295,7 @@ describe('the view inside a store', () => {
           announced.push(user.page.texts('.say p')[0]?.split(' · ')[1])
           return false
         })
-        const steps = [...new Set(announced)]
-        expect(steps).toEqual(steps.map((_text, at) => `step ${at + 1} of ${steps.length}`))
+        expect(announced).toEqual(announced.map((_text, at) => `step ${at + 1}`))
       }
     }),
   )
@@ -338,6 +340,8 @@ describe('the view inside a store', () => {
     const notShown = [
       // The simulation has one raw engine and one mode of reading.
       ...['rawNote.library', 'rawNote.own', 'calls', 'did.readsUnproved'],
+      // Only a breakpoint shows a read before its result.
+      'read.seeks',
       // The tables are small.
       'rowsAtLeast',
       // They last only for a moment, or need requests that Live does not offer.

@@ -47,8 +47,6 @@ const notShown = [
     (name) => `live.variant.${name}.text`,
   ),
   'live.deleteUnknown',
-  // A pause at the very stage in which a former leader answers.
-  'live.client.unconfirmed',
   // Rarer requests to a region with one replica.
   ...[
     'oneLog.step.commit-all',
@@ -61,7 +59,7 @@ const notShown = [
   // The lock of another transaction, and a scheduler that moves a leader.
   ...['live.step.meet-lock', 'live.event.electedByScheduler'],
   // Used when the page or the client lacks something that it usually knows.
-  ...['readAnswered', 'readUnknown', 'line.empty', 'client.tries', 'client.noRow'].map((name) => `live.${name}`),
+  ...['readAnswered', 'readUnknown', 'line.empty', 'client.tries'].map((name) => `live.${name}`),
 ]
 
 describe('Live and the lessons say only what is true', () => {

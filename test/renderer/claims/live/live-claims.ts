@@ -39,6 +39,10 @@ const allClaims: Claims = { ...cardClaims, ...messageClaims, ...headlineClaims, 
 /** A moment has the last report of each store, which may be so much older, in ms. */
 const REPORT_MS = 10
 
+/** The texts that say what a step has done. Their span begins with the step. step-pictures.slow.test.ts checks its effect. */
+const TELLS_STEP =
+  /^(live\.(step|why|variant)\.|live\.client\.(asked|notAsked|told|remembers|tries|again)|stageSentence\.headline)/
+
 /** Live follows a running cluster. So a text is true if it was true at some time of the span that it is about. */
 export class LiveCheck {
   readonly #from = { event: 0 }
@@ -55,7 +59,7 @@ export class LiveCheck {
       return sentences.map(({ sentence, place }) => sentence.english + moment + JSON.stringify(place))
     })
     const sets = keys.map((each) => new Set(each))
-    for (const [number, { since, until, past, regionId, sentences, isStepping }] of checked.entries()) {
+    for (const [number, { since, until, past, regionId, sentences, isStepping, takenAtMs }] of checked.entries()) {
       const eventOf = (wallMs: number) => (wallMs - program.epochMs) * MS
       for (const [at, { sentence, place }] of sentences.entries()) {
         const isIn = (other: number) => sets[other]?.has(keys[number]?.[at] ?? '') === true
@@ -64,7 +68,8 @@ export class LiveCheck {
           ? [[earlierBy(program, eventOf(past[0]), REPORT_MS), Math.min(since, eventOf(past[1] + 1))]]
           : ends.map((end) => [earlierBy(program, isStepping ? stepStart(program, end) : end, LAG_MS), end])
         for (const [from = 0, to = 0] of spans) {
-          this.#from.event = from
+          const isOfStep = takenAtMs !== undefined && TELLS_STEP.test(sentence.id)
+          this.#from.event = isOfStep ? Math.min(from, eventOf(takenAtMs - 1)) : from
           const where = past ? { ...place, shownAt: since } : place
           this.#check.check(sentence, where, new LiveTruth(program, regionId, to), source)
         }
@@ -75,7 +80,7 @@ export class LiveCheck {
 
 /** A step keeps its picture while it is taken, until the request pauses again or has had the time to do so. */
 function stepStart(program: TrueProgram, event: number): number {
-  const clickedAt = program.commands.findLast(({ at, path }) => at <= event && path === 'tracing.advance')?.at ?? event
+  const clickedAt = program.commands.findLast(({ at, path }) => at < event && path === 'tracing.advance')?.at ?? event
   return clickedAt >= earlierBy(program, event, REQUEST_PAUSES_WITHIN_MS + LAG_MS) ? clickedAt : event
 }
 

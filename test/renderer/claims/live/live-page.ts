@@ -16,7 +16,7 @@ import type { LessonProgress } from '#tools/lessons/lesson'
 import { Sentences } from '../sentences'
 import { LightLive } from './light-live'
 import type { ProgramProcess } from './program-process'
-import { isReported, readScreen, shownSpan, type LivePlace, type ShownSentence } from './read-screen'
+import { isReported, readScreen, shownSpan, stepTakenAtMs, type LivePlace, type ShownSentence } from './read-screen'
 import type { PageCall, ProgramAnswer } from './simulated-program'
 
 /** The contents of the screen over a period of time. Times are events of the truth. */
@@ -30,6 +30,8 @@ export interface Screen {
   readonly traceId?: string | undefined
   /** Whether the shown step is being taken, so that Next step is disabled. */
   readonly isStepping?: boolean
+  /** The wall time at which the shown step began to run. */
+  readonly takenAtMs?: number | undefined
   readonly sentences: readonly ShownSentence[]
 }
 
@@ -130,6 +132,11 @@ export class LivePage {
     return elements.map(({ textContent }) => this.#sentences.english(textContent).replaceAll(/\s+/g, ' ').trim())
   }
 
+  /** The messages that are drawn on the links. */
+  get messages(): readonly DiagramMessageView[] {
+    return ((this.#screen.propsOf(LiveDiagram) ?? {}) as StageProps).messages ?? []
+  }
+
   /** Clicks the first element that matches. */
   async clickOn(selector: string): Promise<void> {
     const element = this.#screen.light.root.querySelector<HTMLElement>(selector)
@@ -188,6 +195,7 @@ export class LivePage {
       until: this.#event,
       regionId,
       past: shownSpan(this.live),
+      takenAtMs: stepTakenAtMs(this.live),
       isStepping: this.live.shown?.request?.summary.state === 'held' && this.#enabledButton('live.next') === undefined,
       sentences: readScreen(this.#screen.light.root, this.#sentences, messages, { ...this.context, ownIndex }),
     })

@@ -63,6 +63,12 @@ export function shownSpan({
   return [shown.atMs, next?.atMs ?? Number.MAX_SAFE_INTEGER]
 }
 
+/** Returns the wall time in ms at which the shown step began to run, or undefined if its stages are still paused. */
+export function stepTakenAtMs({ shown }: ReturnType<typeof useLiveStore>): number | undefined {
+  const { isTaken, stages: [first] = [] } = shown?.request?.step ?? {}
+  return isTaken === true && first !== undefined ? first.startedAtMs + first.heldMs : undefined
+}
+
 /** All texts on Live, each with its place. */
 export function readScreen(
   root: Element,

@@ -76,7 +76,7 @@ describe('real rows on Live', () => {
       const { page, tableId } = user
       const { key, value } = await page.run(page.client.keyspace.encodeRow.query({ tableId, cells }))
       await user.send(putRequest({ key: key.bytes, value }))
-      await user.stepTo('follower-saves')
+      await user.stepTo('follower-appends')
       await user.node('kill', user.leader)
       await user.stepTo()
       const traceId = page.live.moments.at(-1)?.request?.summary.traceId ?? ''

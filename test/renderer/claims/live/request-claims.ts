@@ -2,11 +2,12 @@ import { retryActionFor } from '#database/client/calls/retry-policy'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Said } from '../claim'
 import { isShortFor } from '../shortened'
+import { valueAt } from '../true-run'
 import { idOf } from '../truth'
 import { duringRequest, mapOf } from './job-truth'
 import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn, type LiveClaim, type LiveTruth } from './live-truth'
 
-// A step is shown while time is paused before it. So it claims that the cluster is ready for just this.
+// The claim of a step holds at some time while the step runs. Most say that the cluster was ready for just this step.
 
 const lastCall = (truth: LiveTruth) => truth.calls.at(-1)
 const waitsFor = (truth: LiveTruth, node: unknown) =>
@@ -76,9 +77,9 @@ const deletes =
       rowsOf(truth).some((row) => truth.will((then) => then.row(row, node).value === undefined)))
 
 /** Whether all these stores are to get the newest entry from the leader. */
-const sends = ({ node, followers, later }: Said, truth: LiveTruth) =>
+const sends = ({ node, followers }: Said, truth: LiveTruth) =>
   truth.actsAsLeader(node) &&
-  storesIn([followers, later]).every((id) => id !== idOf(node) && follows(truth, id) && !truth.hasSavedOwn(id))
+  storesIn(followers).every((id) => id !== idOf(node) && follows(truth, id) && !truth.hasSavedOwn(id))
 
 const took = ({ time }: Said, truth: LiveTruth) => {
   const { traceId } = truth.request ?? {}
@@ -167,6 +168,33 @@ const isMapped = (truth: LiveTruth, region: unknown) => mapOf(truth)[Number(regi
 const commitsInLaterTerm = (truth: LiveTruth) =>
   isSafe(truth) && (truth.leader?.term ?? 0) > ((truth.ownEntry ?? truth.atRequest.leader)?.term ?? 0)
 
+const wasLost: LiveClaim = (_said, truth) =>
+  JSON.stringify(truth.command('tracing.release')?.input ?? {}).includes('drop')
+const missesRow: LiveClaim = (_said, truth) => answerOf(truth)?.refusal === 'EKEY_NOT_FOUND'
+const refuses = (truth: LiveTruth, store: unknown) =>
+  lastCall(truth)?.storeId === idOf(store) && (answerOf(truth)?.isAnswered !== true || reactionOf(truth) !== undefined)
+
+/** Whether the store's log is as it was at the last press. */
+function isUnchanged(truth: LiveTruth, store: unknown): boolean {
+  const press = truth.program.commands.findLast(({ at, path }) => at <= truth.event && path.startsWith('tracing.'))
+  const logOf = (then: LiveTruth) => `${then.replica(store)?.last} ${then.replica(store)?.committed}`
+  return logOf(truth) === logOf(truth.at(press?.at ?? 0))
+}
+
+const wroteNothing: LiveClaim = (_said, truth) =>
+  truth.isOver &&
+  Object.entries(lastCall(truth)?.rows ?? {}).every(([row, value]) => atAnswer(truth).read(row) !== value)
+
+/** No store ever commits the entry, or has the value. */
+const isLost: LiveClaim = (_said, truth) => {
+  const { index = Infinity, term } = truth.ownEntry ?? {}
+  const isCommitted = (then: LiveTruth) =>
+    then.replicas.some(({ storeId, applied }) => applied >= index && then.entry(storeId, index)?.term === term)
+  return (
+    failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && !truth.will(isCommitted) && (hasRaft(truth) || changesNothing(truth))
+  )
+}
+
 /** The steps of reads and writes, their explanations and their results. */
 export const requestClaims = ofLive({
   'live.step.find-leader': ({ method }, truth) =>
@@ -190,9 +218,34 @@ export const requestClaims = ofLive({
   'causes.raft.commit': ({ index, term }, truth) => wasAppended(truth, index, term),
   'causes.raft.commitEarlier': ({ index, term, ownIndex, ownTerm }, truth) =>
     wasAppended(truth, index, term) && wasAppended(truth, ownIndex, ownTerm) && Number(term) < Number(ownTerm),
-  'live.sendsInTurn': sends,
+  'live.sendsInVain': (_said, truth) => truth.stores.every((id) => !truth.isPausedAt('raft.receive', id)),
+  'live.stepAhead': (_said, truth) => (valueAt(truth.program.pauses, truth.event) ?? []).length > 0,
+  'live.step.count-confirmation': ({ node, store }, truth) =>
+    truth.isPausedAt('raft.ack', store) &&
+    truth.everywhere.some((there) => there.actsAsLeader(node)) &&
+    !truth.isCut(node, store),
+  'live.step.announce-commit': ({ node }, truth) =>
+    ['raft.announceCommit', 'raftNode.commit', 'raft.send'].some((stage) => truth.isPausedAt(stage, node)),
+  'live.step.learn-commit': ({ node }, truth) =>
+    truth.everywhere.some(
+      (there) =>
+        there.isRunning(node) &&
+        (there.replica(node)?.committed ?? 0) >= (there.ownEntry?.index ?? there.leader?.committed ?? Infinity),
+    ),
+  'live.step.others-learn': (_said, truth) => truth.stores.some((id) => truth.isPausedAt('raft.announceCommit', id)),
+  'live.step.lose-message': wasLost,
+  'live.line.lose-message': wasLost,
+  'live.step.futile-message': ({ node }, truth) => isUnchanged(truth, node),
+  'live.line.futile-message': ({ card }, truth) => isUnchanged(truth, card),
+  'live.step.cannot-continue': ({ node }, truth) => refuses(truth, node),
+  'live.line.fails': ({ card }, truth) => refuses(truth, card),
+  'live.line.check': ({ card }, truth) =>
+    lastCall(truth)?.storeId === card &&
+    Object.values(truth.regions(card)).some(({ version }) => version === lastCall(truth)?.version),
+  'live.line.prove-leadership': ({ card }, truth) => truth.leads(card),
+  'live.variant.missingRow.step.refuse': missesRow,
   'live.step.leader-saves': ({ node }, truth) => truth.actsAsLeader(node) && !truth.hasSavedOwn(node),
-  'live.step.follower-saves': ({ node }, truth) => follows(truth, node) && !truth.hasSavedOwn(node),
+  'live.step.follower-appends': ({ node }, truth) => follows(truth, node) && !truth.hasSavedOwn(node),
   'live.step.follower-confirms': ({ node }, truth) => follows(truth, node) && truth.hasSavedOwn(node),
   'live.step.commit': ({ node }, truth) =>
     truth.everywhere.some((each) => each.actsAsLeader(node) && each.hasMajority((id) => each.hasSavedOwn(id))),
@@ -257,7 +310,7 @@ export const requestClaims = ofLive({
     const [row, value] = Object.entries((lastCall(truth) ?? truth.nextCall)?.rows ?? {})[0] ?? []
     const names = [`Read ${row}`, `Delete ${row}`, `Write ${row}`, `Write ${row} = ${value ?? ''}`]
     const isNamed = row === undefined || names.some((name) => isShortFor(request, name))
-    const ofWrite = truth.voters.length === 1 ? 7 : 3 * truth.voters.length + 4
+    const ofWrite = truth.voters.length === 1 ? 6 : 16
     const steps = !hasRaft(truth) ? 4 : String(request).startsWith('Read') ? 5 : ofWrite
     return isNamed && count === steps && Number(number) <= Number(count)
   },
@@ -272,9 +325,12 @@ export const requestClaims = ofLive({
   'live.needs': ({ count, all }, { voters }) => all === voters.length && count === Math.floor(voters.length / 2) + 1,
 
   'live.written': took,
-  'live.notWritten': (_said, truth) =>
-    truth.isDone &&
-    Object.entries(lastCall(truth)?.rows ?? {}).every(([row, value]) => atAnswer(truth).read(row) !== value),
+  'live.notWritten': (...given) => wroteNothing(...given) && !hasRaft(given[1]),
+  'live.withoutEffect': (...given) => wroteNothing(...given) && isSafe(atAnswer(given[1])),
+  'live.ending.row-differs': (_said, truth) => truth.isDone && hasCondition(truth),
+  'live.ending.row-missing': missesRow,
+  'live.ending.lost': isLost,
+  'live.ending.replaced': isLost,
   'live.writeDone': (said, truth) =>
     took(said, truth) &&
     areSame(
@@ -299,18 +355,14 @@ export const requestClaims = ofLive({
     (lastCall(truth)?.end?.value === '' || rowsOf(truth).every((row) => !atAnswer(truth).read(row))),
   'live.readUnknown': (_said, truth) =>
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
-  'live.committedLater': (_said, truth) =>
+  'live.ending.committed': (_said, truth) =>
     failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && truth.hasMajority((id) => holders(truth).includes(id)),
   'live.writeUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.deleteUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.requestFailed': (_said, truth) => isFailure(truth.request?.error),
-  'live.programStopped': (_said, truth) => failsWith(truth, 'CLIENT_CLOSED'),
+  'live.ending.stopped': (_said, truth) => failsWith(truth, 'CLIENT_CLOSED'),
 
   'live.requestState.running': (_said, truth) => !truth.isOver,
-  'live.requestState.held': (_said, truth) => !truth.isOver,
-  'live.requestState.answering': getsAnswer,
-  'live.requestState.givingUp': ends(isUnknown),
-  'live.requestState.failing': ends(isFailure),
   'live.requestState.done': (_said, truth) => truth.isDone,
   'live.requestState.failed': (_said, truth) => isFailure(truth.request?.error),
   'live.requestState.stopped': (_said, truth) => failsWith(truth, 'CLIENT_CLOSED'),
@@ -327,8 +379,29 @@ const othersRead: LiveClaim = ({ column = {} }, truth) =>
 /** With those that it will send. */
 const callsOf = (truth: LiveTruth) => truth.program.calls.filter(({ traceId }) => traceId === truth.request?.traceId)
 
+/** The store's replica in some region has got this much further since the last call began. */
+const hasAdvanced =
+  (field: 'last' | 'durable' | 'committed' | 'applied'): LiveClaim =>
+  ({ card }, truth) =>
+    !hasRaft(truth) ||
+    truth.everywhere.some(
+      (there) => (there.replica(card)?.[field] ?? 0) > (there.at(lastCall(truth)?.at ?? 0).replica(card)?.[field] ?? 0),
+    )
+const isCalled: LiveClaim = ({ card }, truth) => lastCall(truth)?.storeId === card
+
 /** The picture of a transaction. */
 export const transactionClaims = ofLive({
+  'live.call.checked': isCalled,
+  'live.call.proved': isCalled,
+  'live.call.read': isCalled,
+  'live.call.unsaved': hasAdvanced('last'),
+  'live.call.saved': hasAdvanced('durable'),
+  'live.call.committed': hasAdvanced('committed'),
+  'live.call.applied': hasAdvanced('applied'),
+  'live.call.message.entry': ({ card, store }, truth) =>
+    truth.isPausedAt('raft.receive', card) || truth.isPausedAt('raft.send', store),
+  'live.call.message.confirmation': ({ store }, truth) => truth.isPausedAt('raft.ack', store),
+  'live.call.message.commit': ({ store }, truth) => truth.isPausedAt('raft.announceCommit', store),
   'live.transaction.transfer': ({ amount, from, to }, truth) =>
     callsOf(truth).some(({ method, rows, at }) => {
       const read = (row: unknown) =>

@@ -38,6 +38,7 @@ const scenesOfUser = {
     const { leader } = user
     await user.node('kill', leader)
     await user.awaitLeader(leader)
+    expect(user.page.texts('.you')).toEqual([])
     await user.repair()
     await user.put('ben', 'red')
     await user.stepTo('refuse')
@@ -79,6 +80,24 @@ const scenesOfUser = {
     await user.do(page.client.writeLoad.stop.mutate())
   },
 
+  async 'a write whose entry is lost after the answer, and one that outlasts its leader'(user: User) {
+    const { page } = user
+    await user.createTable()
+    await user.put('ada', 'blue')
+    await user.stepTo('answer')
+    page.click('live.suggest.lose')
+    await page.wait(LOOK_MS)
+    await user.stepTo()
+    const { leader, regionId, followers } = user
+    await user.do(page.client.tracing.setMode.mutate({ mode: 'non-stop' }))
+    await user.put('ben', 'red')
+    await user.stepTo('check')
+    await user.do(page.client.nodes.makeLeader.mutate({ regionId, nodeId: followers[0] ?? 0 }))
+    await user.awaitLeader(leader)
+    await user.stepTo('cannot-continue')
+    expect(page.headline).toMatch(/cannot carry out the request/)
+  },
+
   async 'a leader that is killed during a write'(user: User) {
     await user.createTable()
     const { leader } = user
@@ -98,17 +117,17 @@ const scenesOfUser = {
     const { page } = user
     await user.createTable()
     await user.put('ada', 'blue')
-    await user.stepTo('follower-saves')
+    await user.stepTo('follower-appends')
     await user.node('kill', user.leader)
     await user.stepTo()
     await page.until(() => page.live.isNow && page.live.shown?.request?.step?.kind === 'commit')
     await page.wait(LOOK_MS)
     expect(page.headline).toMatch(/commits an entry of its own term, and yours with it/)
-    expect(page.texts('header').join()).not.toContain('of 13')
+    expect(page.texts('header').join()).not.toContain('of 16')
     expect(page.live.shown?.request?.phase).toBe('commit')
     await user.selectStage()
     await user.stepTo()
-    expect(page.headline).toMatch(/the next leader has committed your entry/)
+    expect(page.headline).toMatch(/your entry is committed/)
   },
 
   async 'a leader that is cut off, and votes with a longer but older log'(user: User) {
@@ -188,6 +207,29 @@ const scenesOfUser = {
     await user.stepTo()
   },
 
+  async 'a transfer, in which each step marks its store and changes no other'(user: User) {
+    const { page } = user
+    await user.createTable({ namespace: 'x' })
+    for (const row of ['anna', 'ben']) await user.put(row, '100', false)
+    await user.show(
+      page.client.tracing.transfer.mutate({ from: await user.key('anna'), to: await user.key('ben'), amount: 30 }),
+    )
+    const stores = () => page.texts('.call-progress .store')
+    while (page.live.shown?.request?.step !== undefined) {
+      const before = stores()
+      page.click('live.next')
+      await page.wait(LOOK_MS)
+      if (page.live.shown?.request?.step === undefined) break
+      expect(page.texts('[data-marked]'), page.headline).not.toEqual([])
+      // The client's next call begins with stores that wait.
+      if (page.headline.includes('our program')) continue
+      const changed = stores().filter((text) => !before.includes(text))
+      expect(changed, page.headline).toEqual(page.texts('.store[data-marked]'))
+      for (const text of changed) expect(page.headline).toContain(text.slice(0, 2))
+    }
+    expect(page.headline).toMatch(/^Committed in/)
+  },
+
   async 'a deletion in a transaction'(user: User) {
     await user.createTable({ namespace: 'x' })
     await user.put('ada', 'blue', false)
@@ -205,6 +247,29 @@ const scenesOfUser = {
     ] as const) {
       await user.send(replaceRequest({ key: await user.key('ada'), expected, value: bytesOf(value) }))
       await user.stepTo()
+    }
+    expect(user.page.headline).toBe('Committed without effect, because the row was not as the request expected.')
+    await user.send(replaceRequest({ key: await user.key('ben'), expected: bytesOf('red'), value: bytesOf('blue') }))
+    await user.stepTo()
+    expect(user.page.headline).toBe('Committed without effect, because the row does not exist.')
+  },
+
+  async 'writes that are lost with their leader'(user: User) {
+    await user.createTable()
+    for (const [step, ending] of [
+      ['append-entry', /^Lost with S/],
+      ['leader-saves', /^Lost with its leader/],
+    ] as const) {
+      const { leader, page } = user
+      await user.put(step, 'blue')
+      await user.stepTo('append-entry')
+      await user.cutOff(leader)
+      await user.stepTo(step)
+      await user.node('kill', leader)
+      await user.stepTo()
+      await page.until(() => ending.test(page.headline))
+      await user.awaitLeader(leader)
+      await user.repair()
     }
   },
 
@@ -247,14 +312,14 @@ const scenesOfUser = {
     await user.show(page.client.regions.step.mutate({ kind: 'split', regionId, key: 'm' }))
     await user.do(page.client.tracing.continueAll.mutate(), 3_000)
     await user.show(page.client.regions.step.mutate({ kind: 'merge', regionId, targetId: regionId + 1 }))
-    await user.stepTo('report-change')
+    await user.stepTo('freeze')
     await user.node('kill', leader)
     await user.stepTo()
     const steps = page.live.moments.flatMap(({ trigger, request }) =>
       trigger?.kind === 'step' ? request?.step?.kind : [],
     )
     expect(steps.slice(steps.lastIndexOf('check-command') + 1).join(' ')).toBe(
-      'replicate-change save-change commit unfreeze report-change update-map give-up-change',
+      'replicate-change save-change commit announce-commit others-learn unfreeze report-change update-map give-up-change',
     )
   },
 
@@ -326,6 +391,8 @@ const scenesOfUser = {
   async 'a region in memory'(user: User) {
     await user.createTable({ replicas: 1, engine: 'memory' })
     await user.stepThroughRow()
+    await user.send(replaceRequest({ key: await user.key('ada'), expected: bytesOf('red'), value: bytesOf('blue') }))
+    await user.stepTo()
   },
 
   async 'reads from a region whose only store is down'(user: User) {

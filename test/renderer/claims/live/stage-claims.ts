@@ -29,6 +29,10 @@ const entryOn = ({ sender, receiver, index }: Said, truth: LiveTruth) =>
     .findLast((each) => each.index === Number(index))
 const carries = (said: Said, truth: LiveTruth) => waits(said, truth) && entryOn(said, truth) !== undefined
 
+/** The card may have shortened the name. */
+const rowsNamed = ({ key, card }: Said, truth: LiveTruth) =>
+  [key, ...truth.rowNames.filter((name) => areSameText(key, name))].map((name) => truth.row(name, card))
+
 const hasLoad = (truth: LiveTruth) => truth.command('writeLoad.start', 'writeLoad.stop')?.path === 'writeLoad.start'
 
 const hasRegions = (truth: LiveTruth) =>
@@ -79,22 +83,17 @@ export const stageClaims = ofLive({
   'live.line.unknown': isAsked,
   'live.state.failed': ({ card }, truth) => truth.node(card)?.state === 'failed',
   'live.line.empty': ({ card }, truth) => (truth.replica(card)?.last ?? 0) === 0,
-  // During a step, the card shows what its store is about to do.
   'live.line.saving': ({ card, index }, truth) =>
-    // A simulated disk can save an entry within one event.
-    !truth.at(truth.event - 1).hasSaved(card, Number(index)) &&
-    ((truth.replica(card)?.last ?? 0) >= Number(index) || truth.isPausedAt('raft.receive', card)),
+    // A simulated disk can save an entry within one event, also one that replaces a saved entry.
+    (!truth.at(truth.event - 1).hasSaved(card, Number(index)) ||
+      truth.at(truth.event - 1).entry(card, Number(index))?.term !== truth.entry(card, Number(index))?.term) &&
+    (truth.replica(card)?.last ?? 0) >= Number(index),
   'logEntry.about.put': ({ card, index, term, row }, truth) => {
-    const isComing = Number(index) > (truth.replica(card)?.last ?? 0) && truth.isPausedAt('raft.receive', card)
-    const stores = isComing ? truth.stores : [card]
-    return stores
-      .map((id) => truth.entry(id, Number(index)))
-      .filter((entry) => entry?.term === term)
-      .some((entry) =>
-        entry?.rowCount === undefined
-          ? areSameText(row, `${entry?.key ?? ''} = ${entry?.value ?? ''}`)
-          : row === `${entry.rowCount.toLocaleString('en')} rows`,
-      )
+    const entry = truth.entry(card, Number(index))
+    if (entry === undefined || entry.term !== term) return false
+    return entry.rowCount === undefined
+      ? areSameText(row, `${entry.key ?? ''} = ${entry.value ?? ''}`)
+      : row === `${entry.rowCount.toLocaleString('en')} rows`
   },
   // A store that has restarted does not know that yet.
   'live.entryState.committed': ({ card, index }, truth) =>
@@ -107,7 +106,8 @@ export const stageClaims = ofLive({
       (then) => count === then.newest - (truth.replica(card)?.last ?? 0),
     ),
   'live.snapshot.short': ({ card, index }, truth) => truth.replica(card)?.first === Number(index) + 1,
-  'live.entryState.missing': ({ card, index }, truth) => (truth.replica(card)?.last ?? 0) < Number(index),
+  'live.entryState.missing': ({ card, index }, truth) =>
+    (truth.replica(card)?.[truth.isRunning(card) ? 'last' : 'durable'] ?? 0) < Number(index),
   'live.slowDisk': ({ card, delay }, truth) => diskDelay(truth, card) === Number(delay),
 
   'live.message.row': (said, truth) => {
@@ -123,6 +123,15 @@ export const stageClaims = ofLive({
   'lab.on.snapshot': (said, truth) =>
     waits(said, truth) && truth.will((then) => then.received(said['receiver'], 'InstallSnapshot').length > 0),
   'live.message.entry': carries,
+  'live.message.committed': ({ sender, index }, truth) =>
+    truth.isPausedAt('raft.announceCommit', sender) &&
+    truth.everywhere.some((there) => (there.replica(sender)?.committed ?? 0) >= Number(index)),
+  'live.message.first': ({ sender, term }, truth) => truth.actsAsLeader(sender) && truth.replica(sender)?.term === term,
+  'live.event.won': ({ store }, truth) => truth.actsAsLeader(store),
+  'live.engine.row': ({ value, ...said }, truth) =>
+    rowsNamed(said, truth).some((row) => row.value !== undefined && areSameText(value, row.value)),
+  'live.engine.noRow': ({ key, card }, truth) => truth.row(key, card).value === undefined,
+  'live.engine.locked': ({ card }, truth) => truth.rowNames.some((name) => truth.row(name, card).lock !== undefined),
   'live.message.entries': (said, truth) =>
     waits(said, truth) && truth.leads(said['sender']) && !truth.hasSaved(said['receiver']),
   'live.message.saved': ({ sender, index }, truth) =>

@@ -67,7 +67,6 @@ export const variantClaims = ofLive({
   'live.variant.oneLog.step.commit-all': onlyLogHasSaved,
   'live.variant.oneLog.step.replicate-change': hasOneLog,
   'live.variant.oneLog.why.append-entry.text': hasOneLog,
-  'live.variant.oneLog.why.leader-saves.text': hasOneLog,
   'live.variant.oneLog.why.commit.text': onlyLogHasSaved,
   'live.variant.oneLog.why.prove-leadership.text': hasOneLog,
   'live.variant.oneLog.why.answer.text': onlyLogHasSaved,

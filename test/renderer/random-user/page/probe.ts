@@ -3,7 +3,7 @@ import type { App, ComponentPublicInstance } from 'vue'
 import type { DiagramMessageView } from '#renderer/parts/diagram/diagram-view'
 import type { useLiveStore } from '#renderer/services/live/live-store'
 import type { useLabStore } from '#renderer/services/stores/lab-store'
-import { readScreen, shownSpan, type LivePlace } from '#test/renderer/claims/live/read-screen'
+import { readScreen, shownSpan, stepTakenAtMs, type LivePlace } from '#test/renderer/claims/live/read-screen'
 import { keysInHex, misplacedLabels, visibleTexts } from './label-checks'
 import { beginLockstep, realFrame, takeTurn, whileLoading } from './lockstep'
 // Reads and operates the page for the random user. This script runs in the built page, before the page's own.
@@ -90,6 +90,7 @@ function readLive(place: LivePlace) {
   return {
     regionId: live.regionId ?? 0,
     past: shownSpan(live),
+    takenAtMs: stepTakenAtMs(live),
     traceId: live.shown?.request?.summary.traceId,
     step: live.isNow ? live.shown?.request?.step?.kind : undefined,
     isStepping: live.shown?.request?.summary.state === 'held' && find({ text: 'live.next' }) === undefined,

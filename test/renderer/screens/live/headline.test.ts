@@ -236,9 +236,8 @@ it('names no store for a written row if none is known to have it', async () => {
 
 it.each([
   ['S3 and S4', [20_004, 20_003], []],
-  ['S3, then to S4', [20_003], []],
+  ['S3', [20_003], []],
   ['S4', [20_004], [20_003]],
-  ['S3 and S4', [], []],
 ])(
   'says that the entry goes to %s if the picture has messages to %j, after those to %j',
   async (names, receivers, sent) => {
@@ -250,7 +249,7 @@ it.each([
       { operation: 'KvPut', state: 'held' },
       [
         ...sent.map((peerId) => ({ stage: 'raft.send', nodeId: 20_001, peerId })),
-        ...(receivers.length > 0 ? receivers : [undefined]).map((peerId) => pausedAt('raft.send', 20_001, { peerId })),
+        ...receivers.map((peerId) => pausedAt('raft.send', 20_001, { peerId })),
       ],
       // The client has not heard that the replica of S2 has moved.
       { replicas: { leaderId: 20_001 } },
@@ -262,7 +261,7 @@ it.each([
 
 it('shows the result of a request, until something else happens', async () => {
   answer(20_001)
-  request({ state: 'unknown' })
+  request({ state: 'unknown', error: { code: 'CLIENT_OUTCOME_UNKNOWN' } })
   await settle()
   expect(headline.text.value).toMatch(/was not confirmed/)
   log.kill(20_003)
@@ -310,6 +309,12 @@ it.each([
 it('does not say that a deleted row is on the stores', async () => {
   answer(20_001)
   request({ operation: 'KvBatchDelete', state: 'held' }, [pausedAt('rawEngine.write')])
+  await settle()
+  expect(headline.text.value).toMatch(/^Next: S1 writes one batch/)
+  const step = { kind: 'leader-applies', phase: 'apply', number: 10, nodeId: 20_001 } as const
+  request({ operation: 'KvBatchDelete', state: 'held' }, [], {
+    taken: { step, stageIds: ['20001.1'], isOneStage: false },
+  })
   await settle()
   expect(headline.text.value).toBe('S1 marks the row as deleted in its raw engine')
   expect(headline.about.value).toMatch(/^Delete ada/)

@@ -100,9 +100,7 @@ it('agrees with each step about the answer', async () => {
   const { screen, showRequest } = await mountScreen()
   for (const [stage, summary, state] of [
     [atCommit, {}, 'waiting for the answer'],
-    [pausedAt('client.result', 0), {}, 'gets its answer'],
-    [pausedAt('client.result', 0, { cause: { id: 'causes.client.unknown', parameters: {} } }), {}, 'stops waiting'],
-    [pausedAt('client.result', 0, { cause: { id: 'causes.client.failed', parameters: {} } }), {}, 'gets an error'],
+    [pausedAt('client.result', 0), {}, 'waiting for the answer'],
     [pausedAt('log.append', 20_003), { durationMs: 4 }, 'has its answer'],
     [
       pausedAt('rawEngine.write', 20_003),

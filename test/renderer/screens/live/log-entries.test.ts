@@ -28,10 +28,10 @@ function replicaOf(entries: readonly LogEntrySummary[], ends: Partial<ReplicaMom
 }
 
 /** Returns the texts on the tiles of the first replica. */
-function tilesOf(replicas: readonly ReplicaMoment[], own: { ownIndex?: number; isSaving?: boolean } = {}) {
+function tilesOf(replicas: readonly ReplicaMoment[], own: { ownIndex?: number } = {}) {
   const [replica = replicaOf([])] = replicas
   const columns = logColumns(replicas, 288)
-  const props = { replica, columns, ownIndex: own.ownIndex, isSaving: own.isSaving ?? false }
+  const props = { replica, columns, ownIndex: own.ownIndex }
   const log = mount(LogEntries, { props, global: { plugins: [new FakeApi().plugin()] } })
   return log.findAll('li').map((tile) => {
     const entry = tile.get('.entry')
@@ -93,11 +93,10 @@ describe('the log of a store', () => {
     expect(tilesOf([leader], { ownIndex: 8 }).at(-1)).toBe(own)
   })
 
-  it('leaves room for entries that this store lacks, and shows the one that it is saving', () => {
+  it('leaves room for entries that this store lacks, also for the entry of the user', () => {
     const behind = replicaOf(log.slice(0, 3))
     expect(tilesOf([behind, replicaOf(log)]).at(-1)).toBe('7 |  | missing | missing here')
-    const saving = tilesOf([behind, replicaOf(log)], { ownIndex: 7, isSaving: true }).at(-1)
-    expect(saving).toBe('7 | ada = blue | saving own | Entry 7: ada = blue, not on disk yet')
+    expect(tilesOf([behind, replicaOf(log)], { ownIndex: 7 }).at(-1)).toBe('7 |  | missing own | missing here')
   })
 
   it('shows the locked row of a transaction, and only a word for its commit', () => {

@@ -192,14 +192,14 @@ describe('after a fault', () => {
     expect(page.view.request.value?.calls).toEqual([])
   })
 
-  it('keeps the entry that only the killed leader had, and does not mark its replacement', async () => {
+  it('keeps the entry that only the killed leader had saved, and does not mark its replacement', async () => {
     const ended = (traceId: string, stages: readonly object[]) => {
       useLiveStore().look({ regionId, traceId })
       log.request({ traceId, state: 'unknown', key: 'lesson/ada' }, stages)
       return vi.advanceTimersByTimeAsync(100)
     }
     const entries = [{ index: 1, term: 2, kind: 'put', key: 'ada', value: 'green' }]
-    await report(first, { role: 'leader', entries, savedIndex: 0, committedIndex: 0 })
+    await report(first, { role: 'leader', entries, savedIndex: 1, committedIndex: 0 })
     log.cluster(someSession({ [first]: 'killed' }))
     await report(second, { role: 'leader', term: 3, entries: [{ index: 1, term: 3, kind: 'term-start' }] })
     await ended('write', [{ stage: 'log.append', nodeId: first, entry: { regionId, index: 1, term: 2 } }])

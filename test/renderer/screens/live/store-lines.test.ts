@@ -51,16 +51,16 @@ it('says how far each log is', () => {
   const saving = replica(S3, 7, { savedIndex: 6 })
   const applying = replica(S2, 7, { appliedIndex: 6 })
   expect(linesOf([replica(S1, 7), applying, saving])).toEqual([
-    'Entry 7 is on disk',
-    'Applying entry 7',
-    'Saving entry 7 to disk',
+    'Entry 7 is committed',
+    'Entry 7 is committed',
+    'Entry 7 is not saved',
   ])
   expect(linesOf([replica(S1, 7), replica(S2, 5)])[1]).toBe('2 entries behind')
 })
 
 it('does not count entries that only a replaced leader has', () => {
   const lines = linesOf([replica(S1, 9, { term: 2 }), replica(S2, 7, { role: 'leader' }), replica(S3, 6)])
-  expect(lines.slice(1)).toEqual(['Entry 7 is on disk', '1 entry behind'])
+  expect(lines.slice(1)).toEqual(['Entry 7 is committed', '1 entry behind'])
 })
 
 it('says who votes for the candidate, who refuses and why', () => {

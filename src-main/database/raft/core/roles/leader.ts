@@ -75,7 +75,7 @@ export class Leader {
     const n = reachedByMajority(membership, this.#matchIndexOf)
     if (n <= log.commitIndex || log.termAt(n) !== currentTerm) return
     log.commitUpTo(n) // @stage raftNode.commit
-    for (const follower of this.#followers.values()) follower.announceCommit()
+    for (const follower of this.#followers.values()) follower.announceCommit() // @stage raft.announceCommit
   }
 
   /**

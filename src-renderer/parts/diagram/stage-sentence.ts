@@ -1,35 +1,38 @@
 import { useI18n } from 'vue-i18n'
 import { storageModeOf } from '#database/tracing/common/request-engine'
-import { stageTitle } from '#database/tracing/common/stages'
+import { caseOf, type StageCase } from '#database/tracing/common/stage-case'
+import { stageTitle, type StageName } from '#database/tracing/common/stages'
 import type { StageEvent } from '#database/tracing/stage-event'
-import type { TextId } from '#locales/text'
 import type { Messages } from '#renderer/locales/messages'
-import { methodOf } from '#renderer/parts/diagram/traced-values'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
+import { methodOf } from '#renderer/services/live/traced-values'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
 type SentenceOverride = keyof Messages['stageSentence']['instead']
 
-const sentenceOfCause: Readonly<Partial<Record<TextId, SentenceOverride>>> = {
-  'causes.engine.newReader.only-replica': 'openReader',
-  'causes.engine.newReader.leader': 'openReader',
-  'causes.engine.newReader.local': 'openReader',
-  'causes.service.respondError': 'sendError',
-  'causes.client.failed': 'getError',
-  'causes.client.unknown': 'getNothing',
-  'causes.raft.sendSnapshot': 'sendSnapshot',
-  'causes.raft.receiveSnapshot': 'receiveSnapshot',
-  'causes.raft.askToLead': 'askToLead',
-  'causes.raft.campaign': 'askedToLead',
+const sentenceOfCase: Readonly<Partial<Record<`${StageName} ${StageCase}`, SentenceOverride>>> = {
+  'engine.newReader only-replica': 'openReader',
+  'engine.newReader unproved': 'openReader',
+  'engine.newReader added-engine': 'openReader',
+  'service.respond error-response': 'sendError',
+  'client.result failure': 'getError',
+  'client.result no-answer': 'getNothing',
+  'raft.send snapshot': 'sendSnapshot',
+  'raft.receive snapshot': 'receiveSnapshot',
+  'raft.send hand-over': 'askToLead',
+  'raft.receive hand-over': 'askedToLead',
+  'raft.send untraced': 'sendMessage',
+  'raft.receive untraced': 'receiveMessage',
 }
 
 /** Whether an earlier message between the same two nodes had the same entry. */
 function isRepeated(event: StageEvent, stages: readonly StageEvent[]): boolean {
   return stages.some(
-    ({ cause, nodeId, peerId, sequence, regionId, entry }) =>
-      cause.id === event.cause.id &&
+    ({ stage, cause, nodeId, peerId, sequence, regionId, entry }) =>
+      stage === event.stage &&
+      caseOf({ cause }) === 'usual' &&
       nodeId === event.nodeId &&
       peerId === event.peerId &&
       sequence < event.sequence &&
@@ -39,13 +42,11 @@ function isRepeated(event: StageEvent, stages: readonly StageEvent[]): boolean {
 }
 
 function sentenceOverrideOf(event: StageEvent, stages: readonly StageEvent[]): SentenceOverride | undefined {
-  const { stage, cause, operation } = event
-  if (cause.id === 'causes.raft.send' && isRepeated(event, stages)) return 'sendAgain'
-  if (cause.id === 'causes.raft.receive' && isRepeated(event, stages)) return 'receiveAgain'
-  if (cause.id === 'causes.raft.message') return stage === 'raft.receive' ? 'receiveMessage' : 'sendMessage'
-  if (cause.id === 'causes.engine.added' && stage === 'engine.newReader') return 'openReader'
+  const { stage, operation } = event
   if (operation?.includes('Delete') === true && stage === 'engine.asyncWrite') return 'passDelete'
-  return sentenceOfCause[cause.id]
+  if (caseOf(event) !== 'usual') return sentenceOfCase[`${stage} ${caseOf(event)}`]
+  if (stage === 'raft.send' && isRepeated(event, stages)) return 'sendAgain'
+  return stage === 'raft.receive' && isRepeated(event, stages) ? 'receiveAgain' : undefined
 }
 
 /** Provides functions that describe a stage in a short sentence. They need all stages to identify the engine. */

@@ -1,6 +1,8 @@
 import { nodeOfMember } from '#database/model/member-id'
+import { followedRegionOf, tableJobKindOf } from '#database/tracing/common/table-steps'
+import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
+import type { RequestMoment } from './request-moment'
 
 const roundOfStage = {
   'raft.addLearner': 'addLearner',
@@ -49,4 +51,18 @@ interface RangeCommand {
 export function rangeCommandOf(stages: readonly StageEvent[]): RangeCommand {
   const check = stages.find(({ stage }) => stage === 'region.validateSplit' || stage === 'region.validateMerge')
   return datumOf(check, 'command') ?? {}
+}
+
+/** Returns the stores that have removed their replica of a merged region. The coordinators still list those replicas. */
+export const emptiedStoresOf = ({ stages, pausedIds }: RequestMoment): readonly number[] =>
+  stages.flatMap((each) =>
+    each.stage === 'region.removeSource' && !pausedIds.includes(stageId(each)) ? each.nodeId : [],
+  )
+
+/** Returns the region in which a request is shown. A transaction can span regions, and has that of its first row. */
+export function regionOfRequest({ summary, stages }: Pick<RequestMoment, 'summary' | 'stages'>): number | undefined {
+  if (tableJobKindOf(stages) !== undefined) return followedRegionOf(stages)
+  const firstCall =
+    summary.operation === 'Transaction' ? stages.find(({ stage }) => stage === 'service.validate') : undefined
+  return firstCall?.regionId ?? summary.regionId
 }

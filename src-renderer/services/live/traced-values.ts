@@ -1,5 +1,5 @@
 import type { StageDatum, StageEvent } from '#database/tracing/stage-event'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
+import type { TraceView } from '#database/tracing/tracing-views'
 
 interface ReadResult {
   /**
@@ -29,7 +29,7 @@ export const isConditional = (operation: string | undefined): boolean =>
   /(?:PutIfAbsent|CompareAndSet)$/.test(operation ?? '')
 
 /** Whether the response to a conditional write says that its condition was false for every row. */
-export function hasWrittenNothing({ summary, stages }: Pick<RequestMoment, 'summary' | 'stages'>): boolean {
+export function hasWrittenNothing({ summary, stages }: Pick<TraceView, 'summary' | 'stages'>): boolean {
   if (!isConditional(summary.operation)) return false
   const result = stages.findLast(({ stage }) => stage === 'client.result')?.before[0]
   if (result?.json === undefined) return result?.length === 0
@@ -37,6 +37,11 @@ export function hasWrittenNothing({ summary, stages }: Pick<RequestMoment, 'summ
   // A truncated list ends with a text.
   return (response.key_states ?? [response.key_state ?? false]).every((state) => state === false)
 }
+
+/** Whether a store has answered a conditional write with the error that its row does not exist. */
+export const hasMissedRow = ({ summary, stages }: Pick<TraceView, 'summary' | 'stages'>): boolean =>
+  isConditional(summary.operation) &&
+  [summary, ...stages].some(({ error }) => error?.details['name'] === 'EKEY_NOT_FOUND')
 
 interface RowRequest {
   readonly key?: string
@@ -72,7 +77,7 @@ export const methodOf = ({ before, operation }: StageEvent): string | undefined 
   /(\w+)Request$/.exec(before[0]?.type ?? '')?.[1] ?? operation
 
 /** Whether the request does nothing but delete rows. */
-export function isDeletion({ summary: { operation }, stages }: Pick<RequestMoment, 'summary' | 'stages'>): boolean {
+export function isDeletion({ summary: { operation }, stages }: Pick<TraceView, 'summary' | 'stages'>): boolean {
   if (operation !== 'Transaction') return operation === 'KvBatchDelete' || operation === 'KvDeleteRange'
   return firstRequest(stages, 'client.prewrite').mutations?.every(({ op }) => op === 'Delete') === true
 }

@@ -1,0 +1,235 @@
+// Compares the drawn page before and after each press of "Next step". The truth comes from the Raft cores, logs and raw
+// engines of the simulated nodes, and not from the log of events that the page draws.
+
+import { afterAll, expect, it } from 'vitest'
+import { deleteRequest } from '#tools/stepping/common/composed-request'
+import { idOf } from '../truth'
+import type { LivePage } from './live-page'
+import { LivePlayer } from './live-player'
+import { LiveTruth } from './live-truth'
+import { LOOK_MS, User } from './user'
+
+const player = new LivePlayer()
+afterAll(() => player.close())
+
+/** The last index of each state in a log, and the row `ada`. A store that is down has only `last` and `saved`. */
+type Card = Readonly<Partial<Record<'last' | 'saved' | 'committed' | 'applied' | 'row', unknown>>>
+type Picture = ReturnType<typeof pictureOf>
+
+function pictureOf(page: LivePage) {
+  const marks = ['you', 'message'].filter((name) => page.texts(`.${name}[data-marked]`).length > 0)
+  const cards: Record<string, Card> = {}
+  for (const at of page.texts('.stage article').keys()) {
+    const name = `S${at + 1}`
+    const texts = (selector: string) => page.texts(`.stage article:nth-of-type(${at + 1})${selector}`)
+    const lastOf = (...states: string[]) =>
+      Math.max(0, ...states.flatMap((state) => texts(` .entry.${state} ~ small`)).map(Number))
+    for (const [part, selector] of Object.entries({ log: '.entry', engine: '.engine', status: 'footer' }))
+      if (texts(` ${selector}[data-marked]`).length > 0) marks.push(`${name} ${part}`)
+    const [row] = texts(' .stored')
+    cards[name] = {
+      last: lastOf('saving', 'saved', 'committed'),
+      saved: lastOf('saved', 'committed'),
+      ...(texts('.down').length === 0 && {
+        committed: lastOf('committed'),
+        applied: Number(/\d+/.exec(texts(' .applied').join())),
+      }),
+      ...(row !== undefined && { row: texts(' .locked').length > 0 ? `${row}, locked` : row }),
+    }
+  }
+  const messages = page.messages.map(({ from, to, text }) => ({ from, to, text }))
+  // The next press happens at this very event.
+  return { event: page.event - 1, regionId: page.live.regionId ?? 0, sentence: page.headline, cards, marks, messages }
+}
+
+function trueCard(truth: LiveTruth, store: string, hasRow: boolean): Card {
+  const { last, durable = 0, committed = 0, applied } = truth.replica(store) ?? {}
+  if (!truth.isRunning(store)) return { last: durable, saved: durable }
+  const { value, lock } = truth.row('ada', store)
+  const row = `${value === undefined ? 'no row ada' : `ada = ${value}`}${lock ? ', locked' : ''}`
+  return { last, saved: durable, committed: Math.min(committed, durable), applied, ...(hasRow && { row }) }
+}
+
+/** For each sentence, the marked part and all that changes, on the store that it names. `others` are the followers. */
+const meanings: ReadonlyArray<readonly [sentence: RegExp, mark: string, changes: string]> = [
+  [/^(You get|Your program|Kv\w+: your program)/, 'you', ''],
+  [/(S\d) (checks|counts)/, 'status', ''],
+  [/changes nothing on (S\d)/, 'status', ''],
+  [/(S\d) adds the (write|delete|entry) to its log/, 'log', 'last'],
+  [/(S\d) sends the (entry to|news of the commit)/, 'message', ''],
+  [/(S\d) saves the entry/, 'log', 'saved'],
+  [/(S\d) (saves and confirms the entry|adds the change to its log)/, 'log', 'last saved'],
+  [/(S\d) (commits|learns that the entry is committed)/, 'log', 'committed'],
+  [/(S\d) reads the row/, 'engine', ''],
+  [/(S\d) (writes the|also writes|marks the row)/, 'engine', 'applied row'],
+  [/The (other) replicas save/, 'log', 'last saved'],
+  [/The (other) replicas learn/, 'log', 'committed'],
+  [/(S\d) splits the region/, 'engine', 'applied'],
+  [/(S\d) (starts its replica|asks for votes in the new region)/, 'status', ''],
+  // These happen outside the logs. change-picture.slow.test.ts checks their own picture.
+  [/^The (?:coordinators|stores report|change is done)/, '', ''],
+]
+
+const changesBetween = (before: Picture, after: Picture) =>
+  Object.entries(after.cards).flatMap(([name, card]) =>
+    Object.entries(card).flatMap(([part, value]) =>
+      value === before.cards[name]?.[part as keyof Card] ? [] : `${name} ${part}`,
+    ),
+  )
+
+/** A follower gets an entry or a commit only from a message that was drawn, and has left its link. */
+function expectMessagesFor(before: Picture, after: Picture, leaderId: number | undefined): void {
+  const countTo = ({ messages }: Picture, store: string) => messages.filter(({ to }) => to === idOf(store)).length
+  for (const [store = '', part] of changesBetween(before, after).map((change) => change.split(' '))) {
+    if (idOf(store) !== leaderId && (part === 'last' || part === 'committed'))
+      expect(countTo(after, store), `messages to ${store} at "${after.sentence}"`).toBe(countTo(before, store) - 1)
+  }
+}
+
+function expectStep(before: Picture, after: Picture, truth: LiveTruth): void {
+  const { sentence, marks, cards } = after
+  const [pattern, mark = '', changes = ''] = meanings.find(([each]) => each.test(sentence)) ?? []
+  expect(pattern, `the meaning of "${sentence}"`).toBeDefined()
+  const [, named = ''] = pattern?.exec(sentence) ?? []
+  const stores = named === 'other' ? Object.keys(cards).filter((name) => !truth.leads(name)) : [named]
+  const onStores = (parts: string) =>
+    stores.flatMap((store) => (parts.match(/\w+/g) ?? []).map((part) => `${store} ${part}`))
+  expect(changesBetween(before, after), sentence).toEqual(onStores(changes))
+  if (mark !== '') expect(marks, sentence).toEqual(mark === 'you' || mark === 'message' ? [mark] : onStores(mark))
+  if (mark === 'message') expect(after.messages.length, sentence).toBeGreaterThan(before.messages.length)
+  expectMessagesFor(before, after, truth.leader?.storeId)
+}
+
+/** A user who remembers each picture, and which ones a press has led to. */
+class Watcher extends User {
+  readonly pictures: Picture[] = []
+  readonly presses: Array<readonly [before: Picture, after: Picture]> = []
+
+  look(): Picture {
+    this.pictures.push(pictureOf(this.page))
+    return this.pictures.at(-1)!
+  }
+
+  /** Presses "Next step" until the result is shown, but at most `count` times. */
+  async press(count = 100): Promise<void> {
+    const { page } = this
+    const { live } = page
+    for (let left = count; left > 0; left--) {
+      await page.until(() => live.isNow && !live.isMoving && live.shown?.request?.summary.state !== 'running')
+      if (live.shown?.request?.step === undefined) return
+      const before = this.look()
+      const id = live.shown?.id
+      await page.until(() => live.isNow && page.click('live.next'))
+      // The first picture of a step must already have its effect.
+      await page.until(() => live.shown?.id !== id && live.isNow)
+      if (live.shown?.trigger?.kind === 'step' && live.moments.at(-2)?.id === id)
+        this.presses.push([before, this.look()])
+    }
+  }
+}
+
+/** Plays a scene on a table with the row `ada`, checks all pictures, and returns the sentences of its presses. */
+async function watch(play: (user: Watcher) => Promise<void>, { stores = 3, table = {}, hasRow = true } = {}) {
+  let user!: Watcher
+  const falseSentences = await player.use('pictures', stores, async (page) => {
+    user = new Watcher(page, stores)
+    await user.createTable(table)
+    await user.put('ada', 'red', false)
+    await play(user)
+  })
+  const program = await player.truth()
+  const truthAt = ({ regionId, event }: Picture) => new LiveTruth(program, regionId, event)
+  for (const picture of user.pictures) {
+    expect(Object.keys(picture.cards)).toHaveLength(stores)
+    for (const [store, card] of Object.entries(picture.cards))
+      expect(card, `${store} at "${picture.sentence}"`).toEqual(trueCard(truthAt(picture), store, hasRow))
+  }
+  for (const [before, after] of user.presses) expectStep(before, after, truthAt(after))
+  expect(falseSentences).toBe('')
+  return user.presses.map(([, { sentence }]) => sentence)
+}
+
+it.each([
+  [3, 15],
+  [5, 23],
+])('shows what each step of a put, a get and a delete says, on %i stores', async (stores, pressesOfWrite) => {
+  const play = async (user: Watcher) => {
+    await user.put('ada', 'blue')
+    await user.press()
+    await user.get('ada')
+    await user.press()
+    await user.send(deleteRequest(await user.key('ada')))
+    await user.press()
+  }
+  expect(await watch(play, { stores })).toHaveLength(2 * pressesOfWrite + 4)
+})
+
+it('shows what each step of a transaction says', async () => {
+  const play = async (user: Watcher) => {
+    await user.put('ada', 'blue')
+    await user.press()
+  }
+  expect((await watch(play, { table: { namespace: 'x' } })).join()).toMatch(/and a lock.*commits the transaction/)
+})
+
+it('shows what each step of a split says', async () => {
+  const play = async (user: Watcher) => {
+    await user.show(user.page.client.regions.step.mutate({ kind: 'split', regionId: user.regionId, key: 'm' }))
+    await user.page.until(() => user.page.click('changePicture.showLogs'))
+    await user.page.wait(LOOK_MS)
+    await user.press()
+  }
+  expect((await watch(play, { hasRow: false })).filter((each) => each.includes('splits the region'))).toHaveLength(3)
+})
+
+it('changes no log during an election, until the winner sends its first entry', async () => {
+  await watch(async (user) => {
+    const { page, leader } = user
+    await user.node('kill', leader)
+    const killId = page.live.shown?.id
+    let before = user.look()
+    await user.awaitLeader(leader)
+    user.look()
+    page.live.show(killId)
+    await page.wait(LOOK_MS)
+    const sentences: string[] = []
+    while (!page.live.isNow) {
+      page.click('live.next')
+      await page.wait(1)
+      const after = pictureOf(page)
+      const store = after.sentence.slice(0, 2)
+      const changes = changesBetween(before, after)
+      if (after.sentence.includes('has won'))
+        expect([changes, after.marks]).toEqual([[`${store} last`], [`${store} log`]])
+      else if (after.sentence.includes('leads term'))
+        expect(after.marks).toEqual([...new Set(changes.map((each) => `${each.slice(0, 2)} log`))])
+      else expect([changes, after.marks], after.sentence).toEqual([[], [`${store} status`]])
+      expectMessagesFor(before, after, user.leader)
+      sentences.push(after.sentence)
+      before = after
+    }
+    expect(sentences.join()).toMatch(/has not heard.*votes for S.*has won.*leads term/)
+  })
+})
+
+it.each(Array.from({ length: 16 }, (_none, at) => at + 1))(
+  'shows what became of a put whose leader is killed at step %i',
+  async (step) => {
+    await watch(async (user) => {
+      const { page, leader } = user
+      await user.put('ada', 'blue')
+      await user.press(step - 1)
+      await user.node('kill', leader)
+      user.look()
+      await user.press()
+      await user.awaitLeader(leader)
+      await user.press()
+      const isLost = step === 2 || step === 3
+      const rows = Object.values(user.look().cards).flatMap(({ row }) => row ?? [])
+      expect(rows).toEqual(Array(2).fill(isLost ? 'ada = red' : 'ada = blue'))
+      page.live.show(page.live.moments.findLast(({ trigger }) => trigger?.kind === 'result')?.id)
+      await page.wait(1)
+      expect(page.headline).toMatch(isLost ? /^Lost with S/ : step === 1 || step > 10 ? /^Written/ : /is committed/)
+    })
+  },
+)
