@@ -9,6 +9,7 @@ export function useClusterCloseWarning(): ComputedRef<string | undefined> {
   return computed(() => {
     const { phase = 'closed', workspace } = session.view ?? {}
     if (phase === 'closed' || session.remote !== undefined) return undefined
+    if (session.isLesson) return t('newCluster.closesLesson')
     return workspace?.name === undefined
       ? t('newCluster.closesTemporary')
       : t('newCluster.closes', { name: workspace.name })

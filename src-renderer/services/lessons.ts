@@ -1,6 +1,8 @@
-import { watch, type Ref } from 'vue'
+import { until } from '@vueuse/core'
+import { nextTick, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
+import { useRouter, type RouteLocationRaw } from 'vue-router'
+import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import type { LabChallenge } from '#tools/lab/common/lab-challenges'
 import type { LessonProgress, LessonSummary, LessonText } from '#tools/lessons/lesson'
 import { runAction } from './commands/run-command'
@@ -14,25 +16,31 @@ export function useLessonText(): (text: LessonText) => string {
   return ({ en, zh }) => (locale.value === 'zh-CN' ? zh : en)
 }
 
-/** Returns a function that labels the start button of a lesson that must add stores. It yields undefined for others. */
-export function useAddStoresText(): (lesson: LessonSummary | undefined) => string | undefined {
-  const { t } = useI18n()
+/**
+ * Returns a function that starts a lesson, or ends the lesson if it gets no id. It resolves when the page shows the
+ * right cluster, because the change of cluster would cancel an earlier navigation.
+ */
+export function useSwitchLesson(): (lessonId?: string) => Promise<void> {
+  const { lessons } = useApiClient()
   const session = useSessionStore()
-  return (lesson) => {
-    const runningStoreCount = session.view?.topology?.stores
-    const count = runningStoreCount === undefined || lesson === undefined ? 0 : lesson.stores - runningStoreCount
-    return count > 0 ? t('learn.addStores', { count }, count) : undefined
+  return async (lessonId) => {
+    await (lessonId === undefined ? lessons.stop.mutate() : lessons.start.mutate({ lessonId }))
+    await session.load()
+    // An earlier event may have overtaken the response.
+    await until(() => session.isLesson && !session.isRunning).toBe(false)
+    await nextTick()
   }
 }
 
 /** Returns a function that stops the current lesson and opens a challenge in the Lab. */
 export function useOpenChallenge(): (challenge: LabChallenge) => Promise<boolean> {
   const { t } = useI18n()
-  const { lab, lessons } = useApiClient()
+  const { lab } = useApiClient()
+  const switchLesson = useSwitchLesson()
   const router = useRouter()
   return ({ exampleId }) =>
     runAction(t('learn.challenges.title'), async () => {
-      await lessons.stop.mutate()
+      await switchLesson()
       await lab.openExample.mutate({ exampleId })
       await router.push('/lab')
     })
@@ -63,17 +71,24 @@ const viewOfPicture: Readonly<Partial<Record<LessonSummary['picture'], string>>>
 export const screenOfLesson = (lesson: Pick<LessonSummary, 'picture'> | undefined): string =>
   routeOfPicture[lesson?.picture ?? 'stores']
 
+/** Returns the screen and the view that show a lesson's picture. */
+export function routeOfLesson(lesson: Pick<LessonSummary, 'picture'> | undefined): RouteLocationRaw {
+  const view = lesson && viewOfPicture[lesson.picture]
+  return { name: screenOfLesson(lesson), query: view ? { view } : {} }
+}
+
 /** Returns a function that starts a lesson and opens its screen. A notice reports any failure. */
 export function useStartLesson(): (lessonId: string) => Promise<boolean> {
   const { t } = useI18n()
-  const { lessons } = useApiClient()
+  const switchLesson = useSwitchLesson()
   const router = useRouter()
   const lessonStore = useLessonStore()
   return (lessonId) =>
     runAction(t('learn.lessons'), async () => {
-      await lessons.start.mutate({ lessonId })
       const lesson = lessonStore.lessons.find((each) => each.lessonId === lessonId)
-      const view = lesson && viewOfPicture[lesson.picture]
-      await router.push({ name: screenOfLesson(lesson), query: view ? { view } : {} })
+      // All screens start afresh with the lesson's cluster.
+      if (lesson?.lab === undefined && !(await mayDiscardAll())) return
+      await switchLesson(lessonId)
+      await router.push(routeOfLesson(lesson))
     })
 }

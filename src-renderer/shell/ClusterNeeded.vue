@@ -27,6 +27,7 @@ void workspaces.load()
 <template>
   <ScreenFrame :title="t(`screen.${screen}`)">
     <LoadingNote v-if="session.view === undefined" :text="t('shell.askingSession')" />
+    <EmptyState v-else-if="session.isLesson" :title="t('learn.inLesson')" :text="t('learn.inLessonText')" />
     <EmptyState v-else-if="session.view.phase === 'starting'" :title="t('shell.starting')" :text="progressText" />
     <template v-else>
       <ErrorCard v-if="error" :error />

@@ -11,9 +11,9 @@ import { screenOf } from './screens'
 const route = useRoute()
 const session = useSessionStore()
 const screen = computed(() => screenOf(route.path))
-const isClusterMissing = computed(
-  () => screen.value?.needsCluster === true && !['running', 'closing'].includes(session.view?.phase ?? ''),
-)
+/** The user's cluster stays visible while it closes, but a lesson's cluster makes way at once. */
+const hasCluster = computed(() => session.isRunning || (session.view?.phase === 'closing' && !session.isLesson))
+const isClusterMissing = computed(() => screen.value?.needsCluster === true && !hasCluster.value)
 
 const keepAliveKey = ref(0)
 watch(

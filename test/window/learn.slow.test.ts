@@ -131,3 +131,17 @@ it('takes lesson 3 with the keyboard alone, and shows all its stores in a small 
   }
   expect(cardCount).toBeGreaterThan(0)
 })
+
+it("shows the user's cluster again when the user leaves a lesson for the tour", async (context) => {
+  const { page, button, reaches, tableNames } = await smallWindowAt(context, '/learn')
+  await button('Start: Inside a store').click()
+  await button('Continue to Storage').waitFor()
+  await button(/^Cluster: Lesson cluster/).waitFor()
+  await page.locator('[data-part][aria-current=step]', { hasText: 'StoreService' }).waitFor()
+  expect(await tableNames()).toEqual(['lesson'])
+  await page.evaluate(goToAddress, '/learn?view=design')
+  await button('Show me: statement 9').click()
+  await reaches(9)
+  await page.locator('[data-pointed]', { hasText: 'before g' }).waitFor()
+  expect(await tableNames()).not.toContain('lesson')
+})

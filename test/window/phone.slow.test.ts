@@ -52,7 +52,7 @@ describe('the website on a phone', () => {
     await page.getByRole('link', { name: 'Learn' }).tap()
     await tapButton(page, 'Screens')
     await page.getByRole('link', { name: 'Live' }).tap()
-    // Until the lesson has deleted its table, Live shows that one.
+    // Until the lesson has deleted its cluster, Live does not show the user's table.
     await page.getByRole('main').getByText('people, keys before g').first().waitFor()
     await tapButton(page.getByRole('main'), 'Write a row, step by step')
     // The list keeps it, also if the headline is soon about something else.

@@ -17,7 +17,7 @@ const PATIENCE_MS = 60_000
 /** Those on Stores need RocksDB. */
 const offered = lessons.filter(({ picture }) => picture !== 'storage').map(({ lessonId }) => lessonId)
 /**
- * Lessons that follow each other. These use what differs on the website: cut links, a new store, a second client and the Lab's
+ * Lessons that follow each other. These use what differs on the website: cut links, a fourth store, a second client and the Lab's
  * worker. The website's journey kills a store.
  */
 const courses = isThorough

@@ -7,6 +7,7 @@ import { openMemoryEngine } from '#database/cluster/engines/open-memory-engine'
 import { InlineNodeHandle } from '#database/cluster/node/containers/inline-node-handle'
 import { createNodeFactory } from '#database/cluster/node/node-runtime'
 import { program } from '#database/cluster/program'
+import { sweepEphemeralWorkspaces } from '#database/cluster/workspace/ephemeral-workspaces'
 import { LocalNetwork } from '#database/rpc/local/local-network'
 import type { Machine } from '../session/machine'
 import { memoryOfTab } from './memory-of-tab'
@@ -52,6 +53,7 @@ export function createTabMachine({ disk, notKept }: BrowserDisk): Machine {
     rpc: network.transport('page'),
     openHost: (options) =>
       ClusterHost.open({ ...options, env, engine: options.engine ?? 'memory', isolation: 'inline' }, parts),
+    sweepTemporaryClusters: () => sweepEphemeralWorkspaces(disk, () => Promise.resolve()),
     engines: [{ name: 'memory', package: null, version: program.version, load: () => Promise.resolve() }],
     hostMetrics: () => ({ residentBytes: 0, heapUsedBytes: 0, cpuMs: 0 }),
     startLabThread,

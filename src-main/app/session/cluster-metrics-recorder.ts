@@ -40,7 +40,7 @@ export class ClusterMetricsRecorder {
   readonly #sampleEmitter = new Emitter<MetricsSample>()
   readonly onSample = this.#sampleEmitter.event
   readonly #unsubscribeFromSession: () => void
-  readonly #heatByClient = new WeakMap<object, StoreCounts>()
+  readonly #recordsByClient = new WeakMap<object, Pick<SamplingRun, 'samples' | 'heat'>>()
   #watcherCount = 0
   /** The samples of the latest run, which remain after the cluster has closed. */
   #samples: MetricsSamples | undefined
@@ -94,13 +94,15 @@ export class ClusterMetricsRecorder {
   #startSampling(): void {
     const meter = new EventLoopDelayMeter(this.#parts.clock)
     meter.start()
-    const samples = new MetricsSamples(this.#createReading(meter, new Map()))
-    this.#samples = samples
     const { clock, session } = this.#parts
     const { client } = session.running()
-    // Reuse the client's heat map: the local cluster may have kept running while a remote one was shown.
-    const heat = this.#heatByClient.get(client) ?? new StoreCounts(clock.wallTimeMs(), clock)
-    this.#heatByClient.set(client, heat)
+    // The cluster may have kept running while the Lab's or a lesson's cluster was shown.
+    const { samples, heat } = this.#recordsByClient.get(client) ?? {
+      samples: new MetricsSamples(this.#createReading(meter, new Map())),
+      heat: new StoreCounts(clock.wallTimeMs(), clock),
+    }
+    this.#recordsByClient.set(client, { samples, heat })
+    this.#samples = samples
     this.#currentRun = { meter, samples, heat, isQuiet: false, timer: undefined }
     this.#scheduleNext(this.#currentRun, 0)
   }

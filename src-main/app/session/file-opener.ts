@@ -28,7 +28,7 @@ const MAX_TEXT_BYTES = 64 * 1024 * 1024
 
 export interface FileOpenerParts {
   readonly disk: Pick<Disk, 'readFile' | 'status'>
-  readonly session: Pick<Session, 'view' | 'closeOverlay'>
+  readonly session: Pick<Session, 'view' | 'closeOverlay' | 'closeLesson'>
   readonly savedClusters: Pick<SavedClusters, 'open'>
   readonly lab: Pick<Lab, 'open'>
   readonly workbench: Pick<Workbench, 'openFile'>
@@ -104,8 +104,9 @@ export class FileOpener {
    */
   async #expectNoTemporaryCluster(): Promise<void> {
     const { session } = this.#parts
-    // Close the Lab's simulated cluster first: while it is shown, `session.view` describes it instead of the open one.
+    // While the Lab's or a lesson's cluster is shown, `session.view` describes it instead of the open one.
     await session.closeOverlay()
+    await session.closeLesson()
     const { phase, remote, workspace } = session.view
     if (phase === 'closed' || remote !== undefined || workspace?.directory !== undefined) return
     throw new SandboxError('CLUSTER_ALREADY_OPEN', text('sessionErrors.temporaryOpen'), {

@@ -58,6 +58,8 @@ export class LiveLog {
   #log: BoundedLog
   #followed: FollowedCluster | undefined
   #cluster = NO_CLUSTER
+  /** Whether a lesson is still creating its table. The first election of that table is not part of the lesson. */
+  #isPreparingLesson = false
   /** The wall time of the latest event. */
   #atMs = 0
   #timer: Timer | undefined
@@ -102,7 +104,10 @@ export class LiveLog {
 
   /** Logs the progress of a lesson, after everything that the lesson has done. */
   addLesson(lesson: LessonProgress | undefined): void {
+    // The lesson may kill a store before a page has subscribed. The watch lingers until then.
+    if (lesson?.regionId !== undefined) this.subscribe(lesson.regionId)()
     this.#followed?.host.log.announce({ kind: 'mark' }, () => {
+      this.#isPreparingLesson = lesson !== undefined && (lesson.regionId ?? lesson.traceId) === undefined
       if (lesson?.traceId !== undefined) this.openRequest(lesson.traceId, false)
       this.#append({ kind: 'lesson', lesson })
     })
@@ -114,7 +119,8 @@ export class LiveLog {
       case 'replica': {
         if (!this.#subscriberCounts.has(body.regionId)) return
         const convert = () => replicaMoment(nodeId, atMs, body, this.#parts.tables)
-        if (body.event !== undefined) return this.#appendNews({ kind: 'raft', replica: convert() })
+        if (body.event !== undefined && !this.#isPreparingLesson)
+          return this.#appendNews({ kind: 'raft', replica: convert() })
         return this.#collect(() => this.#changedReplicas.set(`${body.regionId} ${nodeId}`, convert))
       }
       case 'row':

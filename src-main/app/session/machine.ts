@@ -24,6 +24,8 @@ export interface Machine {
    * @throws the errors of ClusterHost.open
    */
   openHost(options: Omit<ClusterOptions, 'env' | 'entries'>): Promise<ClusterHost>
+  /** Deletes the temporary clusters that a crashed program has left, such as a lesson's. A simulation has none. */
+  readonly sweepTemporaryClusters?: () => Promise<void>
   readonly engines: readonly RawEngineEntry[]
   /** Returns the current memory use and processor time of the process. */
   hostMetrics(): ProcessMetrics

@@ -5,8 +5,9 @@ import { resolveRealPath } from '#base/env/real/real-path'
 import { rawEngines } from '#database/cluster/engines/raw-engines'
 import { readProcessMetrics } from '#database/cluster/process-metrics'
 import { describeRuntime, type HostKind } from '#database/cluster/program'
-import { defaultThreads, openRealCluster } from '#database/cluster/real-cluster-parts'
+import { defaultThreads, killLeftoverProcesses, openRealCluster } from '#database/cluster/real-cluster-parts'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { sweepEphemeralWorkspaces } from '#database/cluster/workspace/ephemeral-workspaces'
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { createEngineRunner } from '#tools/workbench/process/engine-runner'
@@ -31,6 +32,7 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
     processId: process.pid,
     rpc: grpcTransport,
     openHost: (options) => openRealCluster({ ...options, env, entries }),
+    sweepTemporaryClusters: () => sweepEphemeralWorkspaces(env.disk, (folders) => killLeftoverProcesses(env, folders)),
     engines: rawEngines,
     hostMetrics: readProcessMetrics,
     startLabThread: (listener) => startNodeThread(program('lab-worker'), listener),

@@ -22,6 +22,8 @@ export interface OpenCluster {
   warnings: readonly SessionWarning[]
   /** A promise that resolves when opening has succeeded or failed. It never rejects. */
   readonly opened: Promise<void>
+  /** A promise that resolves when the nodes have started, or have failed to. It never rejects. */
+  started?: Promise<void>
   /** A promise that resolves when the cluster has closed. It is set when closing begins. */
   ending?: Promise<void>
   needsExampleTable?: boolean

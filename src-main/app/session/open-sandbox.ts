@@ -12,7 +12,7 @@ import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-c
 import { ClusterScheduling } from '#tools/inspection/changes/cluster-scheduling'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { keyViewOf } from '#tools/inspection/keys/key-view'
+import { keyViewOf, type TableNames } from '#tools/inspection/keys/key-view'
 import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
@@ -38,8 +38,9 @@ import { openPreferences, type PreferenceFile } from './preferences'
 import { FileLog, logDefect, logSession, type ProgramLog } from './program-log'
 import { RecentWorkspaces } from './recent-workspaces'
 import { SavedClusters } from './saved-clusters'
-import { Session } from './session'
+import { Session, type SessionParts } from './session'
 import { SessionStepping } from './session-stepping'
+import { keepUserTableNames, shownLogs, type ClusterLogs } from './shown-logs'
 import { suspendLeaderBalancing } from './suspend-leader-balancing'
 import { CallRecorder } from './workbench/call-recorder'
 import { EngineCalls } from './workbench/engine-calls'
@@ -64,7 +65,7 @@ export interface SandboxOptions {
 const MAX_WATCH_RESPONSE_BYTES = 128 * 1024 * 1024
 
 /** All services of the program, which the API exposes to pages. */
-export interface Sandbox {
+export interface Sandbox extends ClusterLogs {
   readonly env: Env
   readonly host: Machine['host']
   readonly runtime: Machine['runtime']
@@ -88,8 +89,6 @@ export interface Sandbox {
   readonly vectors: ClusterVectors
   readonly metrics: ClusterMetricsRecorder
   readonly heat: ClusterHeat
-  readonly history: ClusterHistory
-  readonly liveLog: LiveLog
   /** Suspends leader balancing, except in a remote cluster, until the returned function is called. */
   readonly keepLeaders: () => () => void
   readonly overviewWatch: OverviewPoller
@@ -125,10 +124,10 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     },
   })
   const { clock, random } = env
-  const secrets = nodeFolderSecrets(env.disk, () => session.hosted().host.nodes())
+  const secrets = nodeFolderSecrets(env.disk, () => session.runningHosts.flatMap((host) => host.nodes()))
   const engines = createRawEngineRegistry(machine.engines)
   const fallbackEngineParts = { disk: env.disk, engines, warn: (error: SandboxError) => session.warn(error) }
-  const session: Session = new Session({
+  const sessionParts: SessionParts = {
     clock,
     random,
     disk: env.disk,
@@ -153,7 +152,14 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       tables.createExample()
     },
     workspacesDirectory: join(userDataDirectory, 'sandboxes'),
+  }
+  const lessonSession = new Session({
+    ...sessionParts,
+    // In a lesson, no region may split, move or change its leader by itself.
+    openHost: (clusterOptions) => sessionParts.openHost({ ...clusterOptions, schedulers: 'off' }),
   })
+  const session: Session = new Session({ ...sessionParts, lessonSession })
+  const sweep = machine.sweepTemporaryClusters?.().catch((thrown: unknown) => session.warn(SandboxError.from(thrown)))
   logSession(session, log)
   const shutdown = new AbortController()
   const ownEngines = await TrustedCode.open({
@@ -205,14 +211,20 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     () => stepping.running().client,
     () => (session.view.remote === undefined ? stepping.running() : undefined),
   )
+  const userTables = keepUserTableNames(session, reader)
   session.onChange(({ phase }) => {
     if (phase !== 'closed') return
     // Drop the caches, which can be as large as the cluster's metadata.
     for (const service of [reader, regionRows, tables]) service.clearCache()
   })
   const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics: machine.hostMetrics })
-  const history = new ClusterHistory(session)
-  const liveLog = new LiveLog({ clock, random: random.fork('live'), session, history, tables: reader.lastNames })
+  const recordLogs = (source: Session, name: string, tableNames: TableNames) => {
+    const history = new ClusterHistory(source)
+    const parts = { clock, random: random.fork(name), session: source, history, tables: tableNames }
+    return { history, liveLog: new LiveLog(parts) }
+  }
+  const userLogs = recordLogs(session, 'live', userTables)
+  const lessonLogs = recordLogs(lessonSession, 'lesson', reader.lastNames)
   const stepping = new SessionStepping({
     session,
     startTracing: ({ host, createChannels }) => {
@@ -224,6 +236,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
         createChannels,
         describeKey: (key) => keyViewOf(key, reader.lastNames).text,
       })
+      const { liveLog } = session.view.isLesson ? lessonLogs : userLogs
       liveLog.follow({ host, controller: cluster.controller })
       return cluster
     },
@@ -242,19 +255,20 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     lab,
     disk: resources.disk,
     directory: resources.lessonsDirectory,
-    open: () => {
-      const { host } = session.hosted()
-      const lessonClient = stepping.running().openRetryingClient()
+    open: async (stores) => {
+      // The load belongs to the cluster that is shown, and the user could not stop it during the lesson.
+      writeLoad.stop()
+      await session.openLesson(stores)
+      const cluster = stepping.running()
+      const client = cluster.openRetryingClient()
       return {
         clock,
-        get tracing() {
-          return stepping.running().controller
-        },
-        client: lessonClient,
-        openProgram: () => stepping.running().openRetryingClient(),
-        host,
-        watch: () => stepping.watch(),
-        close: () => lessonClient.close(),
+        tracing: cluster.controller,
+        client,
+        openProgram: () => cluster.openRetryingClient(),
+        host: lessonSession.hosted().host,
+        watch: () => cluster.controller.watch(),
+        close: () => client.close().finally(() => session.closeLesson()),
       }
     },
   })
@@ -272,16 +286,14 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
   }
   const finish = (id: string) => void preferences.finishLesson(id).catch(onError)
   lessons.onProgress((progress) => {
-    liveLog.addLesson(progress)
+    // The lesson changes its tables with its own client, and the page must show them at once.
+    if (progress?.regionId !== undefined) reader.invalidateTables()
+    lessonLogs.liveLog.addLesson(progress)
     if (progress?.state === 'done') finish(progress.lessonId)
   })
   lab.onChange(createChallengeJudge({ act: (position, texts) => lab.act(position, texts), onSolved: finish, onError }))
-  let wasRunning = false
-  session.onChange(({ phase }) => {
-    const isRunning = phase === 'running'
-    if (!isRunning) void lessons.abandon()
-    else if (!wasRunning) void lessons.clusterOpened()
-    wasRunning = isRunning
+  lessonSession.onChange(({ phase }) => {
+    if (phase === 'closing') lessons.clusterClosing().catch(onError)
   })
   const writer = () => (session.view.remote === undefined ? stepping.running().client : session.running().client)
   const stopLogging = onListenerError((thrown) => logDefect(log, thrown, 'listener'))
@@ -324,8 +336,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
     metrics,
     heat: new ClusterHeat({ reader, metrics, lastHour }),
-    history,
-    liveLog,
+    ...shownLogs(session, userLogs, lessonLogs),
     keepLeaders: () =>
       suspendLeaderBalancing(clock, () => {
         const { phase, remote } = session.view
@@ -340,7 +351,14 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
           : lastHour.recordCheck(() => session.remote().check()),
       readOverview: () => overviews.read(),
       onTableJob: (listener) => tables.onJob(listener),
-      onLeaderChange: (listener) => session.onClusterEvent(({ body }) => body.kind === 'leaders' && listener()),
+      onLeaderChange: (listener) => {
+        const unsubscribers = [session, lessonSession].map((source) =>
+          source.onClusterEvent(({ body }) => body.kind === 'leaders' && listener()),
+        )
+        return () => {
+          for (const unsubscribe of unsubscribers) unsubscribe()
+        }
+      },
     }),
     stepping,
     writeLoad,
@@ -357,9 +375,9 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       const closeSteps = [
         () => workbench.close(),
         () => lab.close(),
-        () => lessons.abandon(),
         () => stepping.close(),
         () => session.close(),
+        async () => sweep,
         () => preferences.settled(),
         () => log.close(),
       ]

@@ -7,7 +7,7 @@ import { steppedRegionIds } from '#tools/stepping/stepped-regions'
 import type { HostedCluster, Session } from './session'
 
 export interface SessionSteppingParts {
-  readonly session: Pick<Session, 'view' | 'onChange' | 'hosted'>
+  readonly session: Pick<Session, 'view' | 'onChange' | 'hosted' | 'runningHosts'>
   startTracing(cluster: HostedCluster): ClusterStepping
 }
 
@@ -23,6 +23,8 @@ export class SessionStepping {
   readonly #unsubscribeFromSession: () => void
   readonly #states = new Emitter<TracingState>()
   readonly onState = this.#states.event
+  /** The stepping of each running cluster. A cluster that is not shown keeps its breakpoints, but they pause nothing. */
+  readonly #steppingByHost = new Map<HostedCluster['host'], ClusterStepping>()
   #watcherCount = 0
   #currentCluster: SteppedCluster | undefined
 
@@ -54,7 +56,7 @@ export class SessionStepping {
   /** Stops tracing and resumes all paused requests. */
   async close(): Promise<void> {
     this.#unsubscribeFromSession()
-    await this.#stopTracing()
+    await this.#stopTracingExcept([])
   }
 
   /**
@@ -77,17 +79,34 @@ export class SessionStepping {
 
   /** Moves tracing to the session's current cluster, if that has changed. */
   #onSessionChange(): void {
-    const { session, startTracing } = this.#parts
+    const { session } = this.#parts
     const { phase, remote } = session.view
     const cluster = phase === 'running' && remote === undefined ? session.hosted() : undefined
-    if (cluster?.host === this.#currentCluster?.host) return
     // Paused requests would keep nodes from stopping.
-    void this.#stopTracing()
+    void this.#stopTracingExcept(session.runningHosts)
+    if (cluster?.host === this.#currentCluster?.host) return
+    this.#leaveCurrentCluster()
     if (cluster === undefined) return
-    const stepping = startTracing(cluster)
-    stepping.controller.onState((state) => this.#states.fire(state))
+    const stepping = this.#steppingByHost.get(cluster.host) ?? this.#startTracing(cluster)
     const stopWatching = this.#watcherCount > 0 ? stepping.controller.watch() : undefined
     this.#currentCluster = { host: cluster.host, stepping, stopWatching }
+  }
+
+  #startTracing(cluster: HostedCluster): ClusterStepping {
+    const stepping = this.#parts.startTracing(cluster)
+    this.#steppingByHost.set(cluster.host, stepping)
+    stepping.controller.onState((state) => {
+      if (stepping === this.#currentCluster?.stepping) this.#states.fire(state)
+      else if (state.pauses.length > 0) resumeHidden(stepping)
+    })
+    return stepping
+  }
+
+  #leaveCurrentCluster(): void {
+    const { stepping, stopWatching } = this.#currentCluster ?? {}
+    this.#currentCluster = undefined
+    stopWatching?.()
+    if (stepping !== undefined) resumeHidden(stepping)
   }
 
   #updateWatch(): void {
@@ -100,9 +119,18 @@ export class SessionStepping {
     }
   }
 
-  async #stopTracing(): Promise<void> {
-    const cluster = this.#currentCluster
-    this.#currentCluster = undefined
-    await cluster?.stepping.close()
+  async #stopTracingExcept(keptHosts: Session['runningHosts']): Promise<void> {
+    const endedClusters = [...this.#steppingByHost].filter(([host]) => !keptHosts.includes(host))
+    for (const [host] of endedClusters) {
+      this.#steppingByHost.delete(host)
+      if (host === this.#currentCluster?.host) this.#currentCluster = undefined
+    }
+    await Promise.all(endedClusters.map(([, stepping]) => stepping.close()))
   }
+}
+
+/** Resumes a cluster that no page shows, because its clients must not wait for the user. */
+function resumeHidden({ controller }: ClusterStepping): void {
+  // If this fails, the controller resumes everything a few seconds after its last debugger has left.
+  controller.continueAll().catch(() => undefined)
 }

@@ -60,6 +60,8 @@ export interface WriteLoadView {
 export interface SessionView {
   /** The cluster, if this program does not run it. The fields about nodes and the workspace are then empty. */
   readonly remote: RemoteClusterView | undefined
+  /** Whether a lesson's temporary cluster has taken the place of the user's cluster. */
+  readonly isLesson?: true
   /** The cluster's phase. It serves clients only while `running`. See `progress` while `starting`, and `error` when `closed`. */
   readonly phase: 'closed' | 'starting' | 'running' | 'closing'
   readonly workspace: WorkspaceReference | undefined

@@ -1,5 +1,6 @@
 import { Emitter } from '#base/emitter'
 import type { Clock, Disk, Random } from '#base/env'
+import { assert } from '#base/errors/assert'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterControl } from '#database/cluster/cluster-control'
@@ -47,6 +48,8 @@ export interface SessionParts {
   readonly startsAfter?: Promise<void> | undefined
   /** The folder for new workspaces, as an absolute path in the system's notation. */
   readonly workspacesDirectory: string
+  /** The session of the lessons' temporary clusters. While it has a cluster, this session shows that cluster. */
+  readonly lessonSession?: Session
 }
 
 const MAX_WARNINGS = 100
@@ -70,6 +73,14 @@ export class Session {
   constructor(parts: SessionParts) {
     this.#parts = parts
     this.#view = sessionViewOf(this.#openCluster, this.#lastError)
+    parts.lessonSession?.onChange(() => this.#publishView())
+  }
+
+  /** The hosts of the local clusters that serve clients, whether they are shown or not. */
+  get runningHosts(): readonly ClusterControl[] {
+    return [this.#openCluster, this.#lessonCluster].flatMap((cluster) =>
+      cluster?.phase === 'running' ? (cluster.host ?? []) : [],
+    )
   }
 
   get view(): SessionView {
@@ -123,6 +134,7 @@ export class Session {
    */
   async open(request: TrustedOpenRequest): Promise<void> {
     if (this.#overlay !== undefined) await this.closeOverlay()
+    if (this.#openCluster === undefined && this.#lessonCluster !== undefined) await this.closeLesson()
     const existingCluster = this.#openCluster
     if (existingCluster !== undefined) throw alreadyOpenError(existingCluster)
     const { promise: opened, resolve: markOpened } = deferred()
@@ -140,7 +152,7 @@ export class Session {
         if (cluster.ending === undefined) this.#clusterEvents.fire(event)
       })
       // `#startNodes` reports failures through the view.
-      void this.#startNodes(cluster, host)
+      cluster.started = this.#startNodes(cluster, host)
     } catch (thrown) {
       // If the cluster is already closing, `close` ends it.
       if (cluster.ending === undefined) this.#markClosed(SandboxError.from(thrown))
@@ -189,12 +201,37 @@ export class Session {
     await overlay.remote?.close()
   }
 
-  /** Stops the cluster gracefully, even while it is starting. May be called twice. */
-  close(): Promise<void> {
+  /**
+   * Starts a temporary cluster, and shows it until {@link closeLesson}. The open cluster keeps running meanwhile.
+   * @throws SandboxError CLUSTER_NOT_RUNNING while the open cluster starts or closes; the errors of starting a cluster
+   */
+  async openLesson(stores: number): Promise<void> {
+    const { lessonSession } = this.#parts
+    assert(lessonSession !== undefined, 'this session can show lessons')
+    await this.closeOverlay()
+    if ((this.#openCluster?.phase ?? 'running') !== 'running') throw notRunningError(this.#openCluster)
+    const topology = { coordinators: 1, stores }
+    // Free ports keep the user's clients away, even while a node of the user's cluster is down.
+    await lessonSession.open({ where: { kind: 'ephemeral' }, topology, engine: undefined, basePort: 0 })
+    await this.#lessonCluster?.started
+    await this.closeOverlay()
+    const { phase, error } = lessonSession.view
+    if (error !== undefined) throw SandboxError.deserialize(error)
+    if (phase !== 'running') throw new SandboxError('CANCELLED', text('sessionErrors.closedBeforeOpen'))
+  }
+
+  /** Stops and deletes the lesson's cluster, if there is one, and shows the open cluster again. */
+  async closeLesson(): Promise<void> {
+    await this.#parts.lessonSession?.close()
+  }
+
+  /** Stops the cluster gracefully, even while it is starting, and a lesson's cluster too. May be called twice. */
+  async close(): Promise<void> {
     // Start closing synchronously if possible, so that other callers see the phase `closing`.
-    return this.#overlay === undefined
-      ? this.#closeOpenCluster()
-      : this.closeOverlay().then(() => this.#closeOpenCluster())
+    if (this.#overlay !== undefined) await this.closeOverlay()
+    const closings = [this.#closeOpenCluster(), this.closeLesson()]
+    await Promise.allSettled(closings)
+    await Promise.all(closings)
   }
 
   #closeOpenCluster(): Promise<void> {
@@ -243,8 +280,9 @@ export class Session {
 
   /** Publishes the state of the write load, or undefined when the load has ended. */
   showWriteLoad(load: WriteLoadView | undefined): void {
-    if (this.#openCluster === undefined) return
-    this.#openCluster.writeLoad = load
+    const cluster = this.#lessonCluster ?? this.#openCluster
+    if (cluster === undefined) return
+    cluster.writeLoad = load
     this.#publishView()
   }
 
@@ -398,12 +436,18 @@ export class Session {
     return [...warnings.slice(1 - MAX_WARNINGS), { atMs: this.#parts.clock.wallTimeMs(), nodeId, warning }]
   }
 
+  get #lessonCluster(): OpenCluster | undefined {
+    const { lessonSession } = this.#parts
+    return lessonSession && lessonSession.#openCluster
+  }
+
   get #shownCluster(): OpenCluster | undefined {
-    return this.#overlay ?? this.#openCluster
+    return this.#overlay ?? this.#lessonCluster ?? this.#openCluster
   }
 
   #publishView(): void {
-    this.#view = sessionViewOf(this.#shownCluster, this.#lastError)
+    const isLesson = this.#lessonCluster !== undefined
+    this.#view = { ...sessionViewOf(this.#shownCluster, this.#lastError), ...(isLesson && { isLesson }) }
     this.#changes.fire()
   }
 }

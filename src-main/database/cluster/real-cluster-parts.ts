@@ -61,10 +61,7 @@ export function realClusterParts({
     },
     createChannels: () => new GrpcChannels({ env }),
     nodeDisk: () => env.disk,
-    async killLeftoverProcesses(nodeDirectories) {
-      const processes = { holderOf: lockHolder, kill: killProcess }
-      await Promise.all(nodeDirectories.map((directory) => endLeftoverProcess(env, processes, directory)))
-    },
+    killLeftoverProcesses: (nodeDirectories) => killLeftoverProcesses(env, nodeDirectories),
   }
 }
 
@@ -78,4 +75,13 @@ function killProcess(pid: number): void {
   } catch {
     // It has just ended, or belongs to another user. The caller checks.
   }
+}
+
+/** Kills the processes that an earlier program has left in these node folders. */
+export async function killLeftoverProcesses(
+  env: ClusterOptions['env'],
+  nodeDirectories: readonly string[],
+): Promise<void> {
+  const processes = { holderOf: lockHolder, kill: killProcess }
+  await Promise.all(nodeDirectories.map((directory) => endLeftoverProcess(env, processes, directory)))
 }

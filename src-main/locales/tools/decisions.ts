@@ -50,7 +50,7 @@ const en = {
     'no-other-store': 'no other running store can take a replica of region {region}',
   },
   calm: 'Nothing to do: no region is too large, and replicas and leaders are spread evenly over the stores.',
-  resting: 'The schedulers pause while you have breakpoints, step through a request or take a lesson.',
+  resting: 'The schedulers pause while you have breakpoints or step through a request, or because a setting says so.',
   off: 'The schedulers are off.',
 }
 
@@ -102,7 +102,7 @@ const zhCN: typeof en = {
     'no-other-store': '没有其他运行中的 Store 可以接收 Region {region} 的副本',
   },
   calm: '暂时不需要更改：没有过大的 Region，副本和 leader 也均匀分布在各个 Store 上。',
-  resting: '你设有断点、正在单步执行请求或正在上课时，调度会暂停。',
+  resting: '你设有断点、正在单步执行请求或设置了暂停时，调度会暂停。',
   off: '调度已关闭。',
 }
 

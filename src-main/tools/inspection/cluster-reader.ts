@@ -254,6 +254,23 @@ export class ClusterReader {
     this.#namedPartitions.clear()
   }
 
+  /** Clears the caches for another cluster. Returns the present {@link lastNames}, which `restore` brings back. */
+  setNamesAside(): TableNames & { readonly restore: () => void } {
+    const catalogue = this.#lastCatalogue
+    const namedPartitions = new Map(this.#namedPartitions)
+    const tableOfPartition = (id: number) => catalogue?.tableOfPartition(id) ?? namedPartitions.get(id)
+    this.clearCache()
+    return {
+      tableOfPartition,
+      vectorTableOfPartition: (id) => tableOfPartition(id)?.vectors,
+      restore: () => {
+        this.clearCache()
+        this.#lastCatalogue = catalogue
+        for (const [id, table] of namedPartitions) this.#namedPartitions.set(id, table)
+      },
+    }
+  }
+
   /** Invalidates all caches except {@link lastNames}, so that the next calls read everything again. */
   invalidateAll(): void {
     this.invalidateTables()

@@ -100,20 +100,6 @@ export class LabLesson implements LessonEnvironment {
     return text
   }
 
-  /** Does nothing, because a lesson in the Lab pauses no requests. */
-  resume(): Promise<void> {
-    return Promise.resolve()
-  }
-
-  end(): Promise<void> {
-    return Promise.resolve()
-  }
-
-  /** Does nothing: the run stays open, because the user may want to explore it. */
-  leave(): Promise<void> {
-    return Promise.resolve()
-  }
-
   /** Returns the recorded states of a store's replica of the first region. */
   async #readReplicaStates({ name }: LabBranch, store: string): Promise<readonly RecordedReplica[]> {
     const { regions, clusters } = await this.#lab.recording(name)

@@ -7,10 +7,8 @@ import { isTransactionalKey } from '#database/model/keys/store-key'
 import { storeNumber } from '#database/model/node-number'
 import { storeIdsOf } from '#database/model/region'
 import type { StorageEngineName } from '#database/model/rows/table-description'
-import { PAUSE_UNTIL_SETTING } from '#database/model/scheduling'
 import { text } from '#locales/tools/text'
 import type { Transfer } from '../stepping/transfers'
-import { LESSON_TABLE_COMMENT } from './common/lesson-table'
 import { lessonFailed, type LessonFailure } from './lesson-failure'
 import { lessonStoreRoles, type LessonStoreRole } from './lesson-file'
 
@@ -20,10 +18,7 @@ export interface LessonClusterParts {
   readonly client: ClusterClient
   /** Opens another client, which the lesson may stop at any time. */
   readonly openProgram: () => ClusterClient
-  readonly host: Pick<
-    ClusterControl,
-    'nodes' | 'startNode' | 'stopNode' | 'killNode' | 'faults' | 'addStore' | 'repairAll'
-  >
+  readonly host: Pick<ClusterControl, 'nodes' | 'startNode' | 'stopNode' | 'killNode' | 'faults'>
 }
 
 /** The contents of a lesson's table. */
@@ -36,15 +31,13 @@ export const MAX_REPLICAS = 3
 const LEADER_TIMEOUT_MS = 30_000
 const CATCH_UP_TIMEOUT_MS = 30_000
 const STATE_TIMEOUT_MS = 1_000
-/** The longest duration of a lesson. If the program exits during one, the schedulers resume after this time. */
+/** The time limit for a request that stays paused while the user reads. */
 const MAX_LESSON_MS = 30 * 60_000
 
 /** Creates a lesson's table, and operates on it and on the stores of its region. Rows are named by their keys. */
 export class LessonCluster {
   readonly #parts: LessonClusterParts
   readonly #signal: AbortSignal
-  /** The name for the lesson's table, chosen so that no existing table has it. */
-  #unusedTableName = TABLE_NAME
   #table: DefinedTable | undefined
   /** The table and region on each engine, only in a lesson that compares engines. */
   readonly #tablesByEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
@@ -56,8 +49,6 @@ export class LessonCluster {
   /** A running store without a replica of the region. */
   #spareStoreId: number | undefined
   #transferClient: ClusterClient | undefined
-  /** The last creation, split or move, which may still be paused. */
-  #lastRegionChange: Promise<unknown> = Promise.resolve()
   /** The node that the lesson has disconnected from all other nodes. */
   #disconnectedNodeId: number | undefined
 
@@ -77,36 +68,11 @@ export class LessonCluster {
   }
 
   get tableName(): string {
-    return this.#table?.name ?? this.#unusedTableName
-  }
-
-  /**
-   * Repairs all faults, adds stores until `storeCount` are running, removes old lesson tables and pauses the
-   * schedulers.
-   */
-  async prepare(storeCount: number): Promise<void> {
-    const { client, clock, host } = this.#parts
-    // A store that does not start is replaced by a new one.
-    await host.repairAll().catch(() => undefined)
-    while (this.#runningStores().length < storeCount) await host.addStore()
-    await removeLessonTables(client)
-    await pauseSchedulersUntil(client, clock.wallTimeMs() + MAX_LESSON_MS)
-    // After a long silence, a store takes no replica until the coordinators hear from it again.
-    await this.waitUntil('notCaughtUp', CATCH_UP_TIMEOUT_MS, async () => {
-      const registeredStores = await client.inspection.stores()
-      const onlineStoreIds = new Set(registeredStores.flatMap(({ id, state }) => (state === 'STORE_NORMAL' ? id : [])))
-      return this.#runningStores().every(({ nodeId }) => onlineStoreIds.has(nodeId))
-    })
-    this.#unusedTableName = await this.#findUnusedName(TABLE_NAME)
+    return this.#table?.name ?? TABLE_NAME
   }
 
   #runningStores() {
     return this.#parts.host.nodes().filter(({ role, state }) => role === 'store' && state === 'running')
-  }
-
-  /** Creates the table with a single region, and gives its stores their roles. Call it after {@link prepare}. */
-  create(rows: LessonRows, traceId?: string): Promise<void> {
-    return this.#trackRegionChange(this.#createAndAssignRoles(rows, traceId))
   }
 
   /** Drops the table, and waits until most of its stores have deleted it, which may take as long as the user reads. */
@@ -116,7 +82,8 @@ export class LessonCluster {
     await this.#parts.client.tables.drop(this.#table, options)
   }
 
-  async #createAndAssignRoles(rows: LessonRows, traceId: string | undefined): Promise<void> {
+  /** Creates the table with a single region, and gives its stores their roles. */
+  async create(rows: LessonRows, traceId?: string): Promise<void> {
     const { client } = this.#parts
     const replicas = Math.min(this.#runningStores().length, MAX_REPLICAS)
     const [region] = await this.#createTable(replicas, rows, traceId)
@@ -136,8 +103,8 @@ export class LessonCluster {
     assert(this.#table !== undefined && this.#regionId !== undefined, 'the lesson has its first table')
     this.#tablesByEngine.set('raft', { table: this.#table, regionId: this.#regionId })
     for (const engine of ['rocks', 'memory'] as const) {
-      const name = await this.#findUnusedName(`${TABLE_NAME}-${engine}`)
-      const table = await tables.create({ name, comment: LESSON_TABLE_COMMENT, engine, storeId: this.nodeOf('leader') })
+      const name = `${TABLE_NAME}-${engine}`
+      const table = await tables.create({ name, engine, storeId: this.nodeOf('leader') })
       const [region] = await tables.regions(table)
       this.#tablesByEngine.set(engine, { table, regionId: Number(region?.id?.entityId ?? 0) })
     }
@@ -155,8 +122,7 @@ export class LessonCluster {
     const { tables } = this.#parts.client
     this.#table = await tables.create(
       {
-        name: this.#unusedTableName,
-        comment: LESSON_TABLE_COMMENT,
+        name: TABLE_NAME,
         replicas,
         ...(rows === 'transactions' && { namespace: 'x' }),
       },
@@ -164,15 +130,6 @@ export class LessonCluster {
       traceId === undefined ? {} : { traceId, timeoutMs: MAX_LESSON_MS, signal: this.#signal },
     )
     return tables.regions(this.#table)
-  }
-
-  async #findUnusedName(baseName: string): Promise<string> {
-    const { tables, vectors } = this.#parts.client
-    const takenNames = new Set([...(await tables.list()), ...(await vectors.list())].map(({ name }) => name))
-    for (let number = 2, name = baseName; ; number++) {
-      if (!takenNames.has(name)) return name
-      name = `${baseName}-${number}`
-    }
   }
 
   /** Returns the full store key of a row in the lesson's table. */
@@ -219,17 +176,17 @@ export class LessonCluster {
   }
 
   /** Splits the region at a row. The new region gets the rows before it. */
-  split(row: string, traceId?: string): Promise<void> {
+  async split(row: string, traceId?: string): Promise<void> {
     const { regions } = this.#parts.client
-    return this.#trackRegionChange(regions.split(this.keyOf(row), { wait: true, traceId }))
+    await regions.split(this.keyOf(row), { wait: true, traceId })
   }
 
   /** Moves a replica to the store without one. */
-  move(role: LessonStoreRole, traceId: string): Promise<void> {
+  async move(role: LessonStoreRole, traceId: string): Promise<void> {
     const sourceStoreId = this.nodeOf(role)
     const storeIds = [...this.#replicaStoreIds.filter((nodeId) => nodeId !== sourceStoreId), this.nodeOf('free')]
     const { regions } = this.#parts.client
-    return this.#trackRegionChange(regions.setStores(this.#regionId ?? 0, storeIds, { wait: true, traceId }))
+    await regions.setStores(this.#regionId ?? 0, storeIds, { wait: true, traceId })
   }
 
   /** Returns whether two rows are in different regions. */
@@ -271,20 +228,6 @@ export class LessonCluster {
   async reconnect(): Promise<void> {
     this.#disconnectedNodeId = undefined
     await this.#parts.host.faults.reconnectAll()
-  }
-
-  /** Closes the transfer client and repairs all faults. Then waits for a split or move that has not ended. */
-  async repair(): Promise<void> {
-    await this.stopProgram()
-    this.#disconnectedNodeId = undefined
-    await this.#parts.host.repairAll()
-    await this.#lastRegionChange
-  }
-
-  #trackRegionChange(change: Promise<unknown>): Promise<void> {
-    // A change that has failed leaves nothing for `repair` to wait for.
-    this.#lastRegionChange = change.catch(() => undefined)
-    return change.then(() => undefined)
   }
 
   /** Waits until a connected store leads. Its role becomes `leader`, and the former leader's `other`. */
@@ -377,25 +320,5 @@ export class LessonCluster {
 }
 
 const POLL_INTERVAL_MS = 50
-
-/** Removes the lessons' tables from a cluster, and resumes its schedulers. */
-export async function cleanUpAfterLesson(client: ClusterClient): Promise<void> {
-  await pauseSchedulersUntil(client, 0).finally(() => removeLessonTables(client))
-}
-
-async function removeLessonTables({ tables }: ClusterClient): Promise<void> {
-  const isLessonTable = ({
-    name,
-    definition,
-  }: {
-    readonly name: string
-    readonly definition: { readonly comment: string }
-  }) => name.startsWith(TABLE_NAME) && definition.comment === LESSON_TABLE_COMMENT
-  for (const table of await tables.list()) if (isLessonTable(table)) await tables.drop(table)
-}
-
-/** Pauses the schedulers until a wall time, so that no region splits, moves or changes its leader automatically. */
-const pauseSchedulersUntil = ({ scheduling }: ClusterClient, wallTimeMs: number): Promise<void> =>
-  scheduling.configure({ [PAUSE_UNTIL_SETTING]: String(Math.floor(wallTimeMs)) })
 
 const textOf = (value: Uint8Array | undefined) => (value === undefined ? undefined : new TextDecoder().decode(value))

@@ -2,7 +2,7 @@ import type { LabPosition } from '../lab/lab-view'
 import type { LessonMessage, LessonProgress, LessonSearch, LessonText } from './lesson'
 import type { LessonStatement } from './lesson-file'
 
-/** The environment in which a lesson runs: the open cluster, or a run of the Lab. */
+/** The environment in which a lesson runs: a temporary cluster, or a run of the Lab. */
 export interface LessonEnvironment {
   /** The lesson's region, or undefined until the lesson has chosen it. */
   readonly regionId: number | undefined
@@ -27,9 +27,7 @@ export interface LessonEnvironment {
   /** Replaces placeholders such as `{leader}`. */
   fillPlaceholders(text: LessonText): LessonText
   /** Resumes everything that the lesson has paused. */
-  resume(): Promise<void>
-  /** Ends all pauses. The lesson's faults stay in place while the user reads the last part. */
-  end(): Promise<void>
-  /** Repairs the lesson's faults, and removes its rows. */
-  leave(): Promise<void>
+  resume?(): Promise<void>
+  /** Closes the clients that the lesson has opened. */
+  close?(): Promise<void>
 }

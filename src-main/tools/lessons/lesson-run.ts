@@ -12,32 +12,17 @@ import { valuesOf } from '../simulation/common/statements'
 import { runComposed } from '../stepping/composed-operation'
 import { tracedTransfer, type Transfer } from '../stepping/transfers'
 import { lessonParts, type LessonMessage, type LessonScene, type LessonSearch, type LessonText } from './lesson'
-import {
-  cleanUpAfterLesson,
-  LessonCluster,
-  MAX_REPLICAS,
-  type LessonClusterParts,
-  type LessonRows,
-} from './lesson-cluster'
+import { LessonCluster, MAX_REPLICAS, type LessonClusterParts, type LessonRows } from './lesson-cluster'
 import type { LessonEnvironment } from './lesson-environment'
 import { lessonFailed, type LessonFailure } from './lesson-failure'
 import type { ClusterStatement, Lesson, Placeholder, LessonStoreRole } from './lesson-file'
 import { SceneRecorder } from './scene-recorder'
-import { UserBreakpoints } from './user-breakpoints'
 
 export interface LessonRunParts extends LessonClusterParts {
   readonly clock: Clock
   readonly tracing: Pick<
     TracingControl,
-    | 'state'
-    | 'trace'
-    | 'run'
-    | 'release'
-    | 'setMode'
-    | 'addBreakpoint'
-    | 'changeBreakpoint'
-    | 'removeBreakpoint'
-    | 'continueAll'
+    'state' | 'trace' | 'run' | 'release' | 'addBreakpoint' | 'removeBreakpoint' | 'continueAll'
   > &
     Pick<TraceController, 'runWork'>
 }
@@ -59,7 +44,6 @@ export class LessonRun implements LessonEnvironment {
   readonly #comparesEngines: boolean
   /** Whether the user watches the creation of the lesson's table. */
   readonly #showsCreation: boolean
-  readonly #userBreakpoints = new UserBreakpoints()
   readonly #onTrace: () => void
   #breakpointIds: readonly string[] = []
   #traceId: string | undefined
@@ -115,16 +99,12 @@ export class LessonRun implements LessonEnvironment {
     return this.#traceId
   }
 
-  /** Suspends the user's breakpoints, and sets up the stores and the table that the lesson needs. */
+  /** Creates the tables that the lesson needs. */
   async prepare(): Promise<void> {
-    // A request that the user has left paused also pauses the stores' clocks, so they would elect no leader.
-    await this.#parts.tracing.continueAll()
-    await this.#userBreakpoints.suspend(this.#parts.tracing)
-    await this.#cluster.prepare(this.#lesson.stores)
     if (this.#showsCreation) return
     await this.#cluster.create(this.#tableKind)
     if (this.#comparesEngines) await this.#cluster.addOtherEngines()
-    // Send a warm-up read: the traced client may still know a former leader, which would refuse the first request.
+    // Send a warm-up read: the lessons assume that the user's client knows the region and its leader.
     const [row = ''] = this.#rowKeys
     const key = toBase64(this.#cluster.keyOf(row))
     const traceId = await this.#startRequestTrace(this.#tableKind === 'transactions' ? 'TxnGet' : 'KvGet', { key })
@@ -151,13 +131,8 @@ export class LessonRun implements LessonEnvironment {
     }
   }
 
-  /** Ends the lesson, and restores the user's breakpoints. */
-  async end(): Promise<void> {
-    await this.resume().finally(() => this.#userBreakpoints.restore(this.#parts.tracing))
-  }
-
-  async leave(): Promise<void> {
-    await this.#cluster.repair().finally(() => cleanUpAfterLesson(this.#parts.client))
+  close(): Promise<void> {
+    return this.#cluster.stopProgram()
   }
 
   /** Replaces placeholders such as `{leader}`. */

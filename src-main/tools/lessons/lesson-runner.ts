@@ -2,6 +2,8 @@ import { Emitter } from '#base/emitter'
 import type { Clock, Disk } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { LinkedAbortController } from '#base/linked-abort-controller'
+import { SerialQueue } from '#base/queues'
 import { joinDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/tools/text'
 import { LabLesson, type LessonLab } from './lab-lesson'
@@ -13,7 +15,6 @@ import {
   type LessonSummary,
   type LessonText,
 } from './lesson'
-import { cleanUpAfterLesson } from './lesson-cluster'
 import type { LessonEnvironment } from './lesson-environment'
 import { lessonFailed, toLessonError } from './lesson-failure'
 import { parseLesson, type Lesson, type LessonStatement } from './lesson-file'
@@ -25,13 +26,14 @@ export interface LessonRunnerParts {
   readonly directory: string
   readonly clock: Clock
   readonly lab: LessonLab
-  /** Connects a lesson to the open cluster. @throws SandboxError CLUSTER_NOT_RUNNING */
-  open(): LessonRunParts & ClusterConnection
+  /** Starts a temporary cluster with this number of stores, and connects a lesson to it. */
+  open(stores: number): Promise<LessonRunParts & ClusterConnection>
 }
 
 interface ClusterConnection {
   /** Attaches as a debugger, so that breakpoints pause requests. Returns a function that detaches. */
   watch(): () => void
+  /** Stops and deletes the cluster. */
   close(): Promise<void>
 }
 
@@ -44,8 +46,6 @@ interface ActiveLesson {
   /** Ends the current wait for the user. */
   proceed: () => void
   detachDebugger: () => void
-  /** Whether the cluster has closed, so that nothing can be repaired. */
-  isAbandoned: boolean
   /** A promise that resolves when the lesson has stopped performing steps. It never rejects. */
   completion: Promise<void>
 }
@@ -54,13 +54,13 @@ const LESSON_EXTENSION = '.lesson'
 /** The time limit for one statement, which ensures that a lesson always ends. */
 const STATEMENT_TIMEOUT_MS = 60_000
 
-/** Loads lessons, and runs one at a time, step by step, on the open cluster or in the Lab. */
+/** Loads lessons, and runs one at a time, step by step, on a temporary cluster or in the Lab. */
 export class LessonRunner {
   readonly #parts: LessonRunnerParts
   readonly #progressEmitter = new Emitter<void>()
   #activeLesson: ActiveLesson | undefined
-  /** The clean-up after the last lesson. It never rejects. */
-  #pendingCleanUp: Promise<void> = Promise.resolve()
+  /** Starts and stops take turns, so that there is at most one temporary cluster. */
+  readonly #queue = new SerialQueue()
 
   constructor(parts: LessonRunnerParts) {
     this.#parts = parts
@@ -88,16 +88,18 @@ export class LessonRunner {
   }
 
   /**
-   * Starts a lesson after stopping the current one. The new lesson repairs the cluster and adds the stores it needs.
-   * @throws SandboxError LESSON_NOT_FOUND, LESSON_SYNTAX, CLUSTER_NOT_RUNNING
+   * Starts a lesson after stopping the current one.
+   * @throws SandboxError LESSON_NOT_FOUND, LESSON_SYNTAX, and the errors of starting a cluster
    */
-  async start(lessonId: string): Promise<void> {
+  start(lessonId: string): Promise<void> {
+    return this.#queue.run(() => this.#start(lessonId))
+  }
+
+  async #start(lessonId: string): Promise<void> {
     const lesson = await this.#readLesson(lessonId)
-    await this.#pendingCleanUp
-    // This is a loop because another call may start a lesson while this one waits.
-    while (this.#activeLesson !== undefined) await this.stop()
+    await this.#stop()
     const stopController = new AbortController()
-    const { connection, environment } = this.#createEnvironment(lesson, stopController.signal)
+    const { connection, environment } = await this.#createEnvironment(lesson, stopController.signal)
     const activeLesson: ActiveLesson = {
       lesson,
       connection,
@@ -106,7 +108,6 @@ export class LessonRunner {
       progress: initialProgressOf(lesson),
       proceed: () => undefined,
       detachDebugger: connection.watch(),
-      isAbandoned: false,
       completion: Promise.resolve(),
     }
     this.#activeLesson = activeLesson
@@ -114,15 +115,15 @@ export class LessonRunner {
     activeLesson.completion = this.#performLesson(activeLesson)
   }
 
-  #createEnvironment(
+  async #createEnvironment(
     lesson: Lesson,
     signal: AbortSignal,
-  ): { readonly connection: ClusterConnection; readonly environment: LessonEnvironment } {
+  ): Promise<Pick<ActiveLesson, 'connection' | 'environment'>> {
     if (lesson.lab !== undefined) {
       const connection = { watch: () => () => undefined, close: () => Promise.resolve() }
       return { connection, environment: new LabLesson(this.#parts.lab, lesson.lab, signal) }
     }
-    const parts = this.#parts.open()
+    const parts = await this.#parts.open(lesson.stores)
     const onTrace = () => {
       if (this.#activeLesson !== undefined) this.#updateProgress(this.#activeLesson, {})
     }
@@ -141,52 +142,26 @@ export class LessonRunner {
     activeLesson.proceed()
   }
 
-  /** Ends the lesson at any point, and repairs what it broke. */
-  async stop(): Promise<void> {
+  /** Ends the lesson at any point, and deletes its cluster. */
+  stop(): Promise<void> {
+    return this.#queue.run(() => this.#stop())
+  }
+
+  /** Ends the lesson whose cluster is closing, unless it has already ended. */
+  async clusterClosing(): Promise<void> {
+    if (this.#activeLesson !== undefined && this.#activeLesson.lesson.lab === undefined) await this.stop()
+  }
+
+  async #stop(): Promise<void> {
     const activeLesson = this.#activeLesson
     if (activeLesson === undefined) return
-    this.#abortSteps(activeLesson)
-    // Resume first, because the running statement may be waiting for a paused request.
-    await activeLesson.environment.resume().catch(() => undefined)
-    await activeLesson.completion
-    await this.#cleanUpAndDisconnect(activeLesson)
-  }
-
-  /** Cleans up after a lesson whose cluster closed before it ended. Never rejects. */
-  clusterOpened(): Promise<void> {
-    return this.#queueCleanUp(async () => {
-      const { client, close } = this.#parts.open()
-      await cleanUpAfterLesson(client).finally(close)
-    })
-  }
-
-  /** Queues clean-up work and ignores its errors, because the next lesson removes any leftovers. */
-  #queueCleanUp(work: () => Promise<void>): Promise<void> {
-    return (this.#pendingCleanUp = this.#pendingCleanUp.then(work).catch(() => undefined))
-  }
-
-  /** Ends a lesson on the open cluster without repairing anything. Call it when the cluster closes. */
-  async abandon(): Promise<void> {
-    const activeLesson = this.#activeLesson
-    if (activeLesson === undefined || activeLesson.lesson.lab !== undefined) return
-    activeLesson.isAbandoned = true
-    this.#abortSteps(activeLesson)
-    await this.#cleanUpAndDisconnect(activeLesson)
-  }
-
-  #abortSteps(activeLesson: ActiveLesson): void {
-    activeLesson.stopController.abort()
-    this.#updateProgress(activeLesson, { state: 'working' })
-    activeLesson.proceed()
-  }
-
-  async #cleanUpAndDisconnect(activeLesson: ActiveLesson): Promise<void> {
-    // Another call is already closing this lesson.
-    if (this.#activeLesson !== activeLesson) return this.#pendingCleanUp
     this.#activeLesson = undefined
+    activeLesson.stopController.abort()
+    activeLesson.proceed()
     this.#progressEmitter.fire()
-    if (!activeLesson.isAbandoned) await this.#queueCleanUp(() => activeLesson.environment.leave())
-    await activeLesson.connection.close()
+    await Promise.all([activeLesson.environment.close?.(), activeLesson.connection.close()])
+    // The Lab outlasts the lesson, so a late statement could change the next run.
+    if (activeLesson.lesson.lab !== undefined) await activeLesson.completion
   }
 
   async #performLesson(activeLesson: ActiveLesson): Promise<void> {
@@ -198,8 +173,7 @@ export class LessonRunner {
     } catch (thrown) {
       const error = toLessonError(thrown)
       const failure = { state: 'failed', error: error.serialize() } as const
-      if (!activeLesson.stopController.signal.aborted)
-        this.#updateProgress(activeLesson, { ...failure, question: undefined, action: undefined })
+      this.#updateProgress(activeLesson, { ...failure, question: undefined, action: undefined })
       await this.#endPauses(activeLesson)
     } finally {
       activeLesson.detachDebugger()
@@ -221,7 +195,7 @@ export class LessonRunner {
 
   async #performStatement(activeLesson: ActiveLesson, statement: LessonStatement): Promise<void> {
     throwIfStopped(activeLesson)
-    const timeoutController = new AbortController()
+    const timeoutController = new LinkedAbortController(activeLesson.stopController.signal)
     const timeout = this.#parts.clock.sleep(STATEMENT_TIMEOUT_MS, timeoutController.signal).then(() => {
       throw lessonFailed('notAnswered')
     })
@@ -245,8 +219,8 @@ export class LessonRunner {
   }
 
   /** Resumes what the lesson has paused. It ignores errors, because the user can see any pause that remains. */
-  async #endPauses({ environment, isAbandoned }: ActiveLesson): Promise<void> {
-    if (!isAbandoned) await environment.end().catch(() => undefined)
+  async #endPauses({ environment, stopController }: ActiveLesson): Promise<void> {
+    if (!stopController.signal.aborted) await environment.resume?.().catch(() => undefined)
   }
 
   #updateProgress(active: ActiveLesson, fields: Partial<LessonProgress>): void {

@@ -64,10 +64,10 @@ export interface LessonSummary {
   readonly about: LessonText
   /** The time that a reader needs for the lesson. */
   readonly minutes: number
-  /** The number of stores that must be running, or 0 in the Lab. */
+  /** The number of stores in the lesson's cluster, or 0 in the Lab. */
   readonly stores: number
   readonly picture: LessonPicture
-  /** The id of the Lab example that the lesson uses, or undefined for a lesson on the open cluster. */
+  /** The id of the Lab example that the lesson uses, or undefined for a lesson on a cluster. */
   readonly lab: string | undefined
 }
 
@@ -87,13 +87,13 @@ export interface LessonProgress {
   readonly lessonId: string
   readonly number: number
   readonly title: LessonText
-  /** The example run in which the lesson takes place; undefined on the open cluster. */
+  /** The example run in which the lesson takes place; undefined on a cluster. */
   readonly lab: string | undefined
   readonly picture: LessonPicture
   readonly part: LessonPart
   /** The number of the current step, from 1. Each `lessons.next` begins the next one. */
   readonly step: number
-  /** The position in the Lab's run; undefined on the open cluster. */
+  /** The position in the Lab's run; undefined on a cluster. */
   readonly position: LabPosition | undefined
   /** The text that the user reads now. */
   readonly say: LessonText
@@ -107,13 +107,13 @@ export interface LessonProgress {
   readonly message: LessonMessage | undefined
   /** The search that the picture `storage` shows; undefined until the lesson has chosen its table. */
   readonly search: LessonSearch | undefined
-  /** For each row, the value that the lesson has written or read last. Set only on the open cluster. */
+  /** For each row, the value that the lesson has written or read last. Set only on a cluster. */
   readonly values?: Readonly<Record<string, string>> | undefined
-  /** The results of untraced statements, set only on the open cluster. */
+  /** The results of untraced statements, set only on a cluster. */
   readonly scene?: LessonScene | undefined
   /** The trace id of the last traced request. */
   readonly traceId: string | undefined
-  /** The lesson's state. `waiting` awaits `lessons.next`. After `done` or `failed`, `lessons.stop` repairs the cluster. */
+  /** The lesson's state. `waiting` awaits `lessons.next`. After `done` or `failed`, `lessons.stop` deletes its cluster. */
   readonly state: 'working' | 'waiting' | 'done' | 'failed'
   readonly error: SerializedSandboxError | undefined
 }

@@ -97,6 +97,7 @@ export const en = {
   clusterMenu: {
     label: 'Cluster: {name} {about}',
     none: 'No cluster',
+    lesson: 'Lesson cluster',
     temporary: 'Temporary cluster',
     local: '{count} store, local | {count} stores, local',
     inTab: '{count} store, in this tab | {count} stores, in this tab',

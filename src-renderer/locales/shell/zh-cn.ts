@@ -97,6 +97,7 @@ export const zhCN: Texts<typeof en> = {
   clusterMenu: {
     label: '集群：{name} {about}',
     none: '没有集群',
+    lesson: '课程集群',
     temporary: '临时集群',
     local: '{count} 个 Store，本机',
     inTab: '{count} 个 Store，本页内',

@@ -28,8 +28,8 @@ const createEvent = (
 /** The maximum number of region events from one comparison. More are summarized as a single event. */
 const MAX_REGION_EVENTS = 24
 
-const clusterKeyOf = ({ remote, workspace }: SessionView) =>
-  remote === undefined ? workspace?.directory : `${remote.connectionId} ${remote.savedAtMs ?? ''}`
+const clusterKeyOf = ({ remote, workspace, clusterId }: SessionView) =>
+  remote === undefined ? (workspace?.directory ?? clusterId) : `${remote.connectionId} ${remote.savedAtMs ?? ''}`
 
 /** Whether a cluster was opened between two states of the session. */
 export function isNewCluster(before: SessionView, after: SessionView): boolean {

@@ -6,7 +6,7 @@ import { nextStepCommand } from '#renderer/services/commands/command'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { useAddStoresText, useLessonText, useOpenChallenge, useStartLesson } from '#renderer/services/lessons'
+import { useLessonText, useOpenChallenge, useStartLesson } from '#renderer/services/lessons'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -32,7 +32,6 @@ const nextLesson = computed(() => lessonStore.lessons.find(({ number }) => numbe
 const shownNumber = computed(() => lessonStore.lessons.filter(({ number }) => number <= progress.number).length)
 /** The number of lessons, or 0 until their list has loaded. */
 const count = computed(() => lessonStore.lessons.length)
-const addStoresText = useAddStoresText()
 const { guess, isBusy, isReady, submitGuess, proceed, perform } = useLessonSteps(
   () => progress,
   () => canContinue,
@@ -44,7 +43,7 @@ const openChallenge = useOpenChallenge()
 const currentPartIndex = computed(() => lessonParts.indexOf(progress.part))
 const nextLessonAction = computed(() => {
   const { lessonId } = nextLesson.value ?? {}
-  const text = addStoresText(nextLesson.value) ?? t('live.lesson.nextLesson')
+  const text = t('live.lesson.nextLesson')
   return lessonId === undefined ? undefined : { text, run: () => startLesson(lessonId) }
 })
 const primaryAction = computed<{ readonly text: string; readonly run: () => Promise<unknown> }>(() => {
@@ -87,9 +86,11 @@ async function advance(): Promise<void> {
 }
 provideCommands([{ ...nextStepCommand, title: () => t('live.next'), run: advance }], () => canContinue)
 
-// Stop a finished lesson when the user leaves, because that repairs the cluster.
+// Stop a finished lesson when the user leaves, so that the next screen shows the user's own cluster.
 onDeactivated(() => {
-  if (['done', 'failed'].includes(progress.state) && !isBusy.value) void perform(() => lessons.stop.mutate())
+  // The screens are also replaced when the next lesson's cluster starts.
+  const isOver = ['done', 'failed'].includes(lessonStore.progress?.state ?? '')
+  if (isOver && !isBusy.value) void perform(() => lessons.stop.mutate())
 })
 </script>
 
@@ -137,7 +138,7 @@ onDeactivated(() => {
       </div>
     </template>
     <footer v-else class="stack gap-1">
-      <!-- Some lessons cannot succeed, for example with another raw engine. -->
+      <!-- Some lessons cannot succeed, for example if RocksDB does not load. -->
       <ActionButton
         v-if="progress.state === 'failed' && nextLessonAction"
         quiet

@@ -140,7 +140,7 @@ export function useExampleRow() {
     await (tableName === EXAMPLE_TABLE_NAME ? findExampleTable() : tables.load())
     if (tables.error !== undefined) throw new ReportedError(tables.error)
     const table = tables.tables.find((candidate) => candidate.tableId === tableId)
-    // The table is gone, as after a lesson. Use the example table, to which the Live screen is about to switch.
+    // The table is gone. Use the example table, to which the Live screen is about to switch.
     if (table === undefined && tableId !== undefined) return writeToExampleTable()
     if (table?.rowFormat !== 'key-value') return undefined
     const { segments } = await client.keyspace.line.query({ tableId: table.tableId, regionId })

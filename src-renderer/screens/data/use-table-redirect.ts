@@ -14,11 +14,11 @@ export function useTableRedirect(dataRoute: ReturnType<typeof useDataRoute>, isI
   const keyLineStore = useKeyLineStore()
   const row = useRowStore()
 
-  /** The first table that neither belongs to a lesson nor is being dropped. Those would soon disappear. */
+  /** The first table that is not being dropped. */
   const firstTable = computed(() => {
     const dropJobs = jobsStore.jobs.filter(({ kind, state }) => kind === 'drop' && state !== 'failed')
     const droppedTableIds = new Set(dropJobs.map((job) => job.tableId))
-    return tablesStore.tables.find((candidate) => !candidate.isOfLesson && !droppedTableIds.has(candidate.tableId))
+    return tablesStore.tables.find((candidate) => !droppedTableIds.has(candidate.tableId))
   })
   watch(
     [table, isInView, () => row.selectedRow, () => keyLineStore.line, firstTable],

@@ -14,7 +14,7 @@ import { useExampleRow } from '#renderer/parts/requests/example-row'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { toApiError } from '#renderer/services/connection/api-client'
-import { useAddStoresText, useLessonText, useStartLesson } from '#renderer/services/lessons'
+import { routeOfLesson, useLessonText, useStartLesson, useSwitchLesson } from '#renderer/services/lessons'
 import { useProgressText } from '#renderer/services/messages/progress-text'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
@@ -41,8 +41,8 @@ const preferences = usePreferencesStore()
 const progressText = useProgressText()
 const writeFirstRow = useExampleRow().writeToExampleTable
 const { isOffered: offersKill, kill } = useKillLeader()
+const switchLesson = useSwitchLesson()
 const startLesson = useStartLesson()
-const addStoresText = useAddStoresText()
 
 const isBusy = ref(false)
 const actionError = shallowRef<SerializedSandboxError>()
@@ -56,15 +56,14 @@ const trouble = computed(() =>
     : undefined,
 )
 const greetingText = computed(() => {
+  if (session.isLesson) return t('learn.inLessonText')
   if (phase.value === 'starting') return progressText.value
   if (phase.value !== 'running') return t(lastWorkspace.value ? 'learn.closedText' : 'learn.nothingToOpen')
   if (trouble.value) return t('learn.troubleText', { trouble: trouble.value.title.replace(/[.。]$/, '') })
   const storeCount = session.view?.topology?.stores ?? 0
-  const replicasText = storeCount >= 3 ? t('learn.threeCopies') : t('learn.oneCopy')
-  // A button that offers to add stores does not name the lesson, so the text does.
-  return addStoresText(nextLesson.value) ? `${replicasText} ${nextText.value}` : replicasText
+  return storeCount >= 3 ? t('learn.threeCopies') : t('learn.oneCopy')
 })
-/** The lesson in the URL, as in `?lesson=choose-a-leader`. It waits for a click, as lessons change the cluster. */
+/** The lesson in the URL, as in `?lesson=choose-a-leader`. It waits for a click, as lessons start a cluster. */
 const linkedLesson = computed(() => lessonStore.lessons.find(({ lessonId }) => lessonId === route.query['lesson']))
 const linkError = computed(() => {
   const { lesson } = route.query
@@ -91,7 +90,7 @@ const lastWorkspace = computed(() => workspaces.recent?.find(({ state }) => stat
 // Wait for the server's first response. Until then, the connection reports any failure.
 watch(
   () => session.view !== undefined,
-  (isKnown) => isKnown && void runAction(t('learn.lessons'), lessonStore.loadList),
+  (isKnown) => isKnown && lessonStore.lessons.length === 0 && void runAction(t('learn.lessons'), lessonStore.loadList),
   { immediate: true },
 )
 
@@ -131,7 +130,9 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
     <section class="hero relative clipped" :class="{ low: nextLesson }">
       <template v-if="phase">
         <!-- Recreated for the startup benchmark, which measures this paint. -->
-        <h2 :key="phase" elementtiming="interactive">{{ t(trouble ? 'learn.trouble' : `learn.${phase}`) }}</h2>
+        <h2 :key="phase" elementtiming="interactive">
+          {{ t(session.isLesson ? 'learn.inLesson' : trouble ? 'learn.trouble' : `learn.${phase}`) }}
+        </h2>
         <p role="status">{{ greetingText }}</p>
         <div v-if="phase === 'closed'" class="actions flex gap-2 wrap">
           <ActionButton v-if="lastWorkspace" primary large @click="workspaces.openFolder(lastWorkspace.directory)">
@@ -141,9 +142,19 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
             t('learn.newCluster')
           }}</ActionButton>
         </div>
+        <div v-else-if="session.isLesson" class="actions flex gap-2 wrap">
+          <ActionButton
+            primary
+            large
+            :disabled="!lessonStore.progress"
+            @click="router.push(routeOfLesson(lessonStore.progress))"
+            >{{ t('frame.toLesson') }}</ActionButton
+          >
+          <ActionButton large @click="runWhileBusy(switchLesson)">{{ t('live.lesson.end') }}</ActionButton>
+        </div>
         <div v-else class="actions flex gap-2 wrap">
           <ActionButton v-if="nextLesson" primary large @click="startLesson(nextLesson.lessonId)">{{
-            addStoresText(nextLesson) ?? nextText
+            nextText
           }}</ActionButton>
           <ActionButton
             :primary="!nextLesson"

@@ -4,7 +4,7 @@
 import { Check } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useAddStoresText, useLessonText, useOpenChallenge } from '#renderer/services/lessons'
+import { useLessonText, useOpenChallenge } from '#renderer/services/lessons'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -36,11 +36,9 @@ const chapters = computed(() =>
     .map((id) => ({ id, lessons: lessons.filter(({ chapter }) => chapter === id) }))
     .filter((chapter) => chapter.lessons.length > 0),
 )
-/** Whether a lesson can start. It needs a running cluster, unless the Lab simulates one for it. */
-const canStart = ({ lab }: LessonSummary) => session.isRunning || lab !== undefined
-const addStoresText = useAddStoresText()
-const startText = (lesson: LessonSummary) =>
-  addStoresText(lesson) ?? t(isDone(lesson.lessonId) ? 'learn.again' : 'learn.start')
+/** Whether a lesson can start. Its cluster cannot start while another one starts or closes. */
+const canStart = ({ lab }: LessonSummary) => session.isRunning || session.view?.phase === 'closed' || lab !== undefined
+const startText = (lesson: LessonSummary) => t(isDone(lesson.lessonId) ? 'learn.again' : 'learn.start')
 const openChallenge = useOpenChallenge()
 </script>
 
@@ -92,7 +90,7 @@ const openChallenge = useOpenChallenge()
             }}</span>
           </h3>
           <p>
-            {{ addStoresText(lesson) ? t('learn.needsStores', { count: lesson.stores }) : textOf(lesson.about) }}
+            {{ textOf(lesson.about) }}
           </p>
         </li>
       </ul>

@@ -1,4 +1,4 @@
-import { computed, reactive, ref, shallowRef, watch, type ComputedRef } from 'vue'
+import { computed, ref, shallowRef, watch, type ComputedRef } from 'vue'
 import { useRoute } from 'vue-router'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
 import { useLiveStore } from '#renderer/services/live/live-store'
@@ -48,24 +48,8 @@ export function useLiveRegion(
   const live = useLiveStore()
   const jobs = useTableJobsStore()
 
-  /** The last region of a lesson. Lessons remove their own regions, so its disappearance needs no notice. */
-  const lessonRegionId = ref<number>()
-  watch(
-    () => lesson.onLive?.regionId,
-    (id) => (lessonRegionId.value = id ?? lessonRegionId.value),
-    { immediate: true },
-  )
-  /** The tables that lessons have shown. A lesson deletes them when it ends, long before the next overview. */
-  const lessonTableIds = reactive(new Set<number | undefined>())
-  watch(
-    () => overview.overview?.tiles.find((each) => each.regionId === lessonRegionId.value)?.tableId,
-    (tableId) => tableId !== undefined && lessonTableIds.add(tableId),
-    { immediate: true },
-  )
   const isDropped = ({ state, tableId }: RegionTile) =>
-    state === 'REGION_DELETING' ||
-    jobs.drops.some((job) => job.tableId === tableId) ||
-    (lesson.onLive === undefined && lessonTableIds.has(tableId))
+    state === 'REGION_DELETING' || jobs.drops.some((job) => job.tableId === tableId)
   // Hide the regions of a dropped table, which the overview lists until most of their stores have reported.
   const tiles = computed(() => (overview.overview?.tiles ?? []).filter((each) => mayBeAbsent() || !isDropped(each)))
   const tileOf = (id: number | undefined) => tiles.value.find((candidate) => candidate.regionId === id)
@@ -109,7 +93,7 @@ export function useLiveRegion(
   const goneRegionId = computed(() => {
     // The overview of a large cluster has only the first regions.
     const hasAll = overview.overview !== undefined && overview.overview.regionCount === overview.overview.tiles.length
-    return isMissing.value && hasAll && wanted.value !== lessonRegionId.value ? wanted.value : undefined
+    return isMissing.value && hasAll && wanted.value !== lesson.onLive?.regionId ? wanted.value : undefined
   })
   const tile = computed(() => tileOf(regionId.value))
   const { titleOf } = useRegionNames()

@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, shallowRef } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import type { HistoryEvent } from '#app/session/cluster-history'
 import { useApiClient } from '../connection/api-client'
 import { useSessionStore } from './session-store'
@@ -33,6 +33,15 @@ export const useHistoryStore = defineStore('history', () => {
   function clear(): void {
     allEvents.value = []
   }
+
+  // The user's cluster and each lesson's cluster have their own events.
+  watch(
+    () => session.isLesson && session.generation,
+    () => {
+      clear()
+      void load()
+    },
+  )
 
   return { events, receive, load, clear }
 })

@@ -19,6 +19,8 @@ export const useSessionStore = defineStore('session', () => {
   const view = shallowRef<SessionView>()
   const latestRequest = new LatestRequest()
   const isRunning = computed(() => view.value?.phase === 'running')
+  /** Whether the screens show a lesson's temporary cluster instead of the user's cluster. */
+  const isLesson = computed(() => view.value?.isLesson === true)
   const remote = computed(() => view.value?.remote)
   /** Whether the connection to a remote cluster is lost, so that nothing is known about its present state. */
   const isDisconnected = computed(() => remote.value?.state === 'reconnecting')
@@ -50,6 +52,7 @@ export const useSessionStore = defineStore('session', () => {
     view,
     error: latestRequest.error,
     isRunning,
+    isLesson,
     remote,
     isDisconnected,
     neverChanges,

@@ -151,7 +151,7 @@ function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readon
       isHarmful: true,
       unavailable: () => (isClosed() ? t('shell.noCluster') : undefined),
       run: async () => {
-        if (await mayDiscardAll()) await client.session.close.mutate()
+        if (await mayDiscardAll()) await (session.isLesson ? client.lessons.stop : client.session.close).mutate()
       },
     },
   ]

@@ -9,9 +9,11 @@ import ConnectionDot from '#renderer/parts/frame/ConnectionDot.vue'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
+import { routeOfLesson, useSwitchLesson } from '#renderer/services/lessons'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
 import { useLabStore } from '#renderer/services/stores/lab-store'
+import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useRemoteConnectionsStore } from '#renderer/services/stores/remote-connections-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useWorkspacesStore } from '#renderer/services/stores/workspaces-store'
@@ -24,6 +26,8 @@ import AllowWritingDialog from '../remote/AllowWritingDialog.vue'
 
 const { t, locale } = useI18n()
 const session = useSessionStore()
+const lesson = useLessonStore()
+const switchLesson = useSwitchLesson()
 const lab = useLabStore()
 const workspaces = useWorkspacesStore()
 const connections = useRemoteConnectionsStore()
@@ -36,6 +40,7 @@ const name = computed(() => {
   if (session.view === undefined) return ''
   if (!isOpen.value) return t('clusterMenu.none')
   if (session.labEvent !== undefined) return t('lab.run')
+  if (session.isLesson) return t('clusterMenu.lesson')
   return session.remote?.name ?? session.view?.workspace?.name ?? t('clusterMenu.temporary')
 })
 const about = computed(() => {
@@ -137,6 +142,11 @@ const leaveLabItem = computed<MenuItem>(() => ({
   run: () => void runAction(t('lab.leave'), lab.leave),
 }))
 
+const lessonItems = computed<readonly MenuItem[]>(() => [
+  { id: 'lesson', label: t('frame.toLesson'), run: () => void router.push(routeOfLesson(lesson.progress)) },
+  { id: 'end', label: t('live.lesson.end'), run: () => void runAction(t('live.lesson.end'), () => switchLesson()) },
+])
+
 const items = computed<readonly MenuItem[]>(() => [
   ...(workspaces.recent ?? [])
     .filter(({ state }) => state === 'usable' || state === 'refused')
@@ -192,7 +202,10 @@ async function deleteFromDisk(): Promise<void> {
 
 <template>
   <div class="cluster-menu">
-    <DropdownMenu :label="t('clusterMenu.label', { name, about })" :items>
+    <DropdownMenu
+      :label="t('clusterMenu.label', { name, about })"
+      :items="session.isLesson && !session.remote ? lessonItems : items"
+    >
       <span class="mark stack rigid">
         <Lock v-if="session.remote?.isReadOnly" :size="16" aria-hidden="true" />
         <LockOpen v-else-if="session.remote" :size="16" aria-hidden="true" />

@@ -16,6 +16,7 @@ import { traceIdOf, useStepRequests } from '#renderer/parts/requests/step-reques
 import { freeTableName, useTableCreation } from '#renderer/parts/requests/table-creation'
 import { runAction } from '#renderer/services/commands/run-command'
 import { ReportedError, toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { useSwitchLesson } from '#renderer/services/lessons'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -44,6 +45,7 @@ export function useTourPlaces() {
   const tracing = useTracingStore()
   const live = useLiveStore()
   const lesson = useLessonStore()
+  const switchLesson = useSwitchLesson()
   const requests = useStepRequests()
   const exampleRow = useExampleRow()
   const ensureExampleTable = useExampleTable()
@@ -66,6 +68,7 @@ export function useTourPlaces() {
 
   /** Resumes the tour's request, and deletes its table, unless the user has written to it. */
   async function cleanUp(): Promise<void> {
+    if (session.isLesson) return
     const { traceId, jobId } = own.value
     own.value = { traceId: '', jobId: '' }
     if (!session.isRunning || (traceId === '' && jobId === '')) return
@@ -162,7 +165,10 @@ export function useTourPlaces() {
 
   async function open(statement: DesignStatement, move: AbortSignal): Promise<void> {
     const { place } = statement
-    if (lesson.progress !== undefined) await client.lessons.stop.mutate()
+    if (lesson.progress !== undefined) {
+      await switchLesson()
+      await Promise.all([tracing.load(), tables.load()])
+    }
     // Live would show the paused request instead, and no table can be created while time is paused.
     if (tracing.pauses.length > 0) await resumeAll()
     move.throwIfAborted()
@@ -207,13 +213,21 @@ export function useTourPlaces() {
 
   // The tour needs a local cluster to itself.
   watch(
-    () => session.view !== undefined && (!session.isRunning || session.remote !== undefined),
+    () => session.view !== undefined && !session.isLesson && (!session.isRunning || session.remote !== undefined),
     (isClusterGone) => isClusterGone && tour.end(),
     { immediate: true },
   )
   watch(
     () => lesson.progress?.lessonId,
     (lessonId) => lessonId !== undefined && tour.end(),
+  )
+
+  // A lesson that interrupts the tour hides the cluster that has the tour's table.
+  watch(
+    () => session.isLesson,
+    (isLesson) => {
+      if (!isLesson && tour.statement === undefined) tour.end()
+    },
   )
 
   return { isPreparing, error }

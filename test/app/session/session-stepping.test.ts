@@ -17,6 +17,10 @@ class SomeSession {
     return () => this.#listeners.delete(listener)
   }
 
+  get runningHosts() {
+    return this.#cluster === undefined ? [] : [this.#cluster.host]
+  }
+
   hosted(): HostedCluster {
     if (this.#cluster !== undefined) return this.#cluster
     throw new SandboxError('CLUSTER_NOT_RUNNING', 'No cluster is open.')

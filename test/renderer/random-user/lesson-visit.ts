@@ -47,7 +47,6 @@ export class LessonVisits {
     const maxStops = random.chance(1 / 3) ? random.integer(1, 5) : Infinity
     const isRight = random.chance(0.5)
     this.place = { lesson: lesson.number, isRight }
-    const earlierRegionIds = regionIdsIn(this.#program.truth)
     await window.goTo('/learn')
     await window.click({ selector: '.chapter li', choice: lessons.indexOf(lesson) })
     const stops: Stop[] = []
@@ -62,10 +61,10 @@ export class LessonVisits {
       await window.click({ selector: NEXT_BUTTONS, choice: answer })
     }
     // Many texts say what the lesson will do next, so they are true only if it continues.
-    if (stops.at(-1)?.progress.state === 'done')
-      this.#checkTexts(lesson, stops, withoutRegions(this.#program.truth, earlierRegionIds))
+    if (stops.at(-1)?.progress.state === 'done') this.#checkTexts(lesson, stops, this.#program.truth)
     await window.click({ selector: '.lesson > header button', text: 'live.lesson.(end|close)' })
-    if (!(await window.wait(PATIENCE_MS, () => this.#program.sandbox.lessons.progress === undefined)))
+    const { lessons: runner, session } = this.#program.sandbox
+    if (!(await window.wait(PATIENCE_MS, () => runner.progress === undefined && !session.view.isLesson)))
       this.#report({ rule: 'A lesson does not end', detail: lesson.lessonId })
   }
 
@@ -102,22 +101,4 @@ export class LessonVisits {
     const [regionId = 0] = truths.get('main')?.replicas.keys() ?? []
     return new LabStop({ stops: stops.map(({ progress }) => progress), regionId, truths }, number)
   }
-}
-
-const regionIdsIn = ({ regions }: TrueProgram): ReadonlySet<number> =>
-  new Set([...regions.values()].flat().flatMap(({ value }) => Object.keys(value).map(Number)))
-
-/** Copies the truth without the user's regions, because the claims of a lesson take all regions for its own. */
-function withoutRegions(truth: TrueProgram, regionIds: ReadonlySet<number>): TrueProgram {
-  const isKept = ([id]: readonly [number | string, unknown]) => !regionIds.has(Number(id))
-  const regions: TrueProgram['regions'] = new Map()
-  for (const [storeId, history] of truth.regions) {
-    const kept = history.map(({ at, value }) => ({
-      at,
-      value: Object.fromEntries(Object.entries(value).filter(isKept)),
-    }))
-    regions.set(storeId, kept)
-  }
-  const messages = truth.messages.filter(({ regionId }) => !regionIds.has(regionId))
-  return { ...truth, regions, messages, replicas: new Map([...truth.replicas].filter(isKept)) }
 }

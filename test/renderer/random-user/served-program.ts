@@ -91,7 +91,9 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     host,
     lab,
     delays,
-    truth: watch.truth,
+    get truth() {
+      return watch.truth
+    },
     /** Lets time pass without the page, until the work is done. @throws Error after a minute, or the errors of the work */
     finish: async <Result>(work: Promise<Result>): Promise<Result> => {
       let isDone = false

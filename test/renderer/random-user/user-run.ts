@@ -44,7 +44,7 @@ export class UserRun {
   readonly #liveCheck = new LiveCheck()
   #isLocal = true
   readonly #findings = new Map<string, RunFinding>()
-  readonly #screens: Array<Screen & Pick<RunFinding, 'actionCount' | 'clicks'>> = []
+  readonly #screens: Array<Screen & Pick<ServedProgram, 'truth'> & Pick<RunFinding, 'actionCount' | 'clicks'>> = []
   /** The traces that were over, with nothing left paused. */
   readonly #ended = new Set<string | undefined>()
   /** The step that Live has shown, by the pauses and the address of that time. */
@@ -141,7 +141,7 @@ export class UserRun {
         this.#report({ rule: 'The same pause has another step', detail: `${earlier}, then ${live.step}` })
     }
     const now = this.#program.clock.nowUs
-    this.#screens.push({ ...live, since: now, until: now, ...this.#position })
+    this.#screens.push({ ...live, truth, since: now, until: now, ...this.#position })
   }
 
   /** Presses F5, which must end the pause. In a browser, the key is Alt+F5. */
@@ -230,13 +230,13 @@ export class UserRun {
   async endLocalPart(): Promise<void> {
     if (!this.#isLocal) return
     this.#isLocal = false
-    const { api, clock, truth, finish } = this.#program
+    const { api, clock, finish } = this.#program
     this.#program.disconnect()
     await finish(api.nodes.repairAll())
     await finish(api.tracing.continueAll())
     await finish(clock.sleep(10_000))
     for (const screen of this.#screens)
-      for (const finding of falseSentences(this.#liveCheck, screen, truth)) this.#report(finding, screen)
+      for (const finding of falseSentences(this.#liveCheck, screen, screen.truth)) this.#report(finding, screen)
   }
 
   get #tracing() {

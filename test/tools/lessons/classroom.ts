@@ -1,14 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { ClusterClient } from '#database/client/cluster-client'
-import type { ClusterTopology } from '#database/cluster/cluster-topology'
-import type { KeyRange } from '#database/model/key-range'
-import { isTransactionalKey } from '#database/model/keys/store-key'
-import { SteppedCluster } from '#test/support/stepped-cluster'
+import { SeededRandom, type Disk } from '#base/env'
+import { SimulatedDisk } from '#base/env/simulated'
+import { openSimulatedSandbox } from '#test/renderer/claims/live/simulated-program'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { parseLesson } from '#tools/lessons/lesson-file'
-import { LessonRunner, type LessonRunnerParts } from '#tools/lessons/lesson-runner'
-import { LabInProcess } from './lab-in-process'
+import type { LessonRunnerParts } from '#tools/lessons/lesson-runner'
 
 export const lessonsDirectory = join(import.meta.dirname, '..', '..', '..', 'resources', 'lessons')
 const names = (await readdir(lessonsDirectory)).filter((name) => name.endsWith('.lesson'))
@@ -28,66 +25,66 @@ export const simulated = lessons
   .filter(({ picture }) => picture !== 'lab' && picture !== 'storage')
   .map(({ lessonId }) => lessonId)
 
-/** {@link Classroom.state} without rows of the user. */
-export const sound = {
-  down: [],
-  cutLinks: [],
-  isFrozen: false,
-  paused: [],
-  breakpoints: [],
-  rows: [],
-}
-
 /** Contains these files only. */
 export async function lessonDisk(
   sources: ReadonlyMap<string, string>,
-  disk: SteppedCluster['env']['disk'],
+  disk: Disk,
 ): Promise<Pick<LessonRunnerParts, 'disk' | 'directory'>> {
   await disk.makeDirectory('/lessons')
   for (const [name, source] of sources) await disk.replaceFile(`/lessons/${name}`, new TextEncoder().encode(source))
   return { disk, directory: '/lessons' }
 }
 
-async function countRows(client: ClusterClient, range: KeyRange): Promise<number> {
-  const keys = new Set<Uint8Array>()
-  for await (const { key } of (await client.transactions.begin()).scan(range)) keys.add(key)
-  return keys.size
-}
+type Program = Awaited<ReturnType<typeof openSimulatedSandbox<() => void>>>
 
-/** Lessons on a simulated cluster that a page looks at. */
+/** The whole program on simulated clusters, while a page is open. */
 export class Classroom {
-  readonly cluster: SteppedCluster
-  readonly runner: LessonRunner
+  readonly sandbox: Program['sandbox']
+  readonly runner: Program['sandbox']['lessons']
+  readonly clock: Program['simulation']['clock']
+  readonly userHost: Program['host']
+  readonly closePage: () => void
   /** Everything that the runner has reported. */
   readonly told: Array<LessonProgress | undefined> = []
 
-  private constructor(cluster: SteppedCluster, files: Pick<LessonRunnerParts, 'disk' | 'directory'>) {
-    this.cluster = cluster
-    const { client, host, controller, env, stepping } = cluster
-    const openProgram = () => stepping.openRetryingClient()
-    const watch = () => controller.watch()
-    const close = () => Promise.resolve()
-    const open = () => ({ clock: env.clock, client, openProgram, host, tracing: controller, watch, close })
-    this.runner = new LessonRunner({ ...files, clock: env.clock, lab: new LabInProcess(), open })
+  private constructor({ sandbox, simulation, served, host }: Program) {
+    this.userHost = host
+    this.sandbox = sandbox
+    this.runner = sandbox.lessons
+    this.clock = simulation.clock
+    this.closePage = served
     this.runner.onProgress((progress) => this.told.push(progress))
   }
 
-  static async open(topology?: ClusterTopology, sources = lessonSources): Promise<Classroom> {
-    const cluster = await SteppedCluster.start(topology)
-    return new Classroom(cluster, await cluster.run(lessonDisk(sources, cluster.env.disk)))
+  static async open(sources = lessonSources): Promise<Classroom> {
+    const { disk } = await lessonDisk(sources, new SimulatedDisk({ random: new SeededRandom(1) }))
+    return new Classroom(await openSimulatedSandbox(3, 1, ({ stepping }) => stepping.watch(), undefined, false, disk))
+  }
+
+  /** The cluster that the page shows. */
+  get shown() {
+    const until = async (isSo: () => boolean) => {
+      if (!(await this.clock.runUntil(isSo, { timeMs: 60_000 })))
+        throw new Error('The cluster did not get there within a minute.')
+    }
+    return { ...this.sandbox.session.hosted(), until, controller: this.sandbox.stepping.running().controller }
+  }
+
+  run<Result>(work: Promise<Result>): Promise<Result> {
+    return this.clock.finish(work)
   }
 
   start(lessonId: string): Promise<void> {
-    return this.cluster.run(this.runner.start(lessonId))
+    return this.run(this.runner.start(lessonId))
   }
 
   stop(): Promise<void> {
-    return this.cluster.run(this.runner.stop())
+    return this.run(this.runner.stop())
   }
 
   /** Until the lesson waits for the user or has ended. */
   async settle(): Promise<LessonProgress> {
-    await this.cluster.until(() => this.runner.progress?.state !== 'working')
+    await this.shown.until(() => this.runner.progress?.state !== 'working')
     if (this.runner.progress === undefined) throw new Error('No lesson is active.')
     return this.runner.progress
   }
@@ -97,37 +94,12 @@ export class Classroom {
     for (;;) {
       const progress = await this.settle()
       if (progress.state !== 'waiting') return progress
-      if (pauseMs > 0) await this.cluster.run(this.cluster.env.clock.sleep(pauseMs))
+      if (pauseMs > 0) await this.clock.advance(pauseMs)
       this.runner.next()
     }
   }
 
   async tableNames(): Promise<readonly string[]> {
-    return (await this.cluster.run(this.cluster.client.tables.list())).map(({ name }) => name)
-  }
-
-  /** Whether the schedulers change nothing. */
-  async isResting(): Promise<boolean> {
-    return (await this.cluster.run(this.cluster.client.scheduling.read())).isResting
-  }
-
-  /** Of the cluster, for comparison with the state before a lesson. */
-  async state() {
-    const { host, controller, client } = this.cluster
-    const tables = await this.cluster.run(client.tables.list())
-    const rows = tables.flatMap((table) =>
-      client.tables
-        .keys(table)
-        .ranges(new Uint8Array(), undefined)
-        .map((range) => (isTransactionalKey(range.start) ? countRows(client, range) : client.kv.count(range))),
-    )
-    return {
-      down: host.nodes().filter(({ state }) => state !== 'running'),
-      cutLinks: host.faults.cutLinks,
-      isFrozen: controller.state.isFrozen,
-      paused: controller.state.pauses,
-      breakpoints: controller.state.breakpoints,
-      rows: await this.cluster.run(Promise.all(rows)),
-    }
+    return (await this.run(this.shown.client.tables.list())).map(({ name }) => name)
   }
 }

@@ -43,7 +43,7 @@ describe('lessons in the Lab', () => {
   it('continues while the cluster closes, and ends when another run is opened', async () => {
     await runner.start('two-candidates')
     await settled()
-    await runner.abandon()
+    await runner.clusterClosing()
     expect(runner.progress?.state).toBe('waiting')
     await lab.openExample('1-power-cut')
     runner.next()

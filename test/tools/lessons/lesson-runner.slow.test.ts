@@ -1,11 +1,11 @@
-import { describe, expect, it, vi } from 'vitest'
-import { StoreState } from '#proto/dingodb/common_pb'
-import { putJson } from '#test/support/raft-region'
-import { Classroom, sound } from './classroom'
+import { describe, expect, it } from 'vitest'
+import { newBreakpoint } from '#test/database/tracing/tracing-harness'
+import { createRegion, keyOf, putJson } from '#test/support/raft-region'
+import { Classroom } from './classroom'
 import { shortLesson } from './short-lesson'
 
 const openShort = (change: (source: string) => string = (source) => source) =>
-  Classroom.open(undefined, new Map([['short.lesson', change(shortLesson)]]))
+  Classroom.open(new Map([['short.lesson', change(shortLesson)]]))
 
 describe('LessonRunner', () => {
   it('lists lessons by number', async () => {
@@ -15,10 +15,10 @@ describe('LessonRunner', () => {
       ['b.lesson', shortLesson],
       ['notes.txt', ''],
     ])
-    const { runner, cluster } = await Classroom.open(undefined, sources)
+    const room = await Classroom.open(sources)
     const texts = { title: { en: 'Short', zh: '短' }, about: { en: 'About it.', zh: '关于它。' } }
     const same = { chapter: 'store', minutes: 2, stores: 3, lab: undefined, picture: 'stores', ...texts }
-    expect(await cluster.run(runner.list())).toEqual([
+    expect(await room.run(room.runner.list())).toEqual([
       { lessonId: 'b', number: 1, ...same },
       { lessonId: 'a', number: 2, ...same },
     ])
@@ -59,97 +59,59 @@ describe('LessonRunner', () => {
     expect(room.told.some((each) => each?.traceId !== undefined)).toBe(true)
   })
 
-  it('waits until the coordinators know that a reconnected store is online', async () => {
+  it('lets no region move by itself', async () => {
     const room = await openShort()
-    const { cluster } = room
-    const { host, client, env } = cluster
-    const nodes = host.nodes()
-    const store = nodes.find(({ role }) => role === 'store')
-    const others = nodes.filter((node) => node !== store)
-    for (const { nodeId } of others) await cluster.run(host.faults.disconnectLink(store!.nodeId, nodeId))
-    const isOffline = async () =>
-      (await client.inspection.storeMap())?.stores.some(({ state }) => state === StoreState.STORE_OFFLINE) === true
-    while (!(await cluster.run(isOffline()))) await cluster.run(env.clock.sleep(1_000))
     await room.start('short')
+    const { settings } = await room.run(room.shown.client.scheduling.read())
+    const switches = settings.filter(({ name }) => name.startsWith('enable_'))
+    expect(new Set(switches.map(({ value }) => value))).toEqual(new Set(['off']))
+  })
+
+  it('logs its replicas without a page, and does not begin with the election of its table', async () => {
+    const room = await openShort()
+    // The second run finds the region already watched.
+    for (let run = 1; run <= 2; run++) {
+      await room.start('short')
+      await room.finish(100)
+      const kinds = room.sandbox.liveLog.read(undefined).entries.map(({ kind }) => kind)
+      expect(kinds).toContain('replicas')
+      expect(kinds).not.toContain('raft')
+    }
+  })
+
+  it('has only one temporary cluster if lessons start and stop at the same time', async () => {
+    const room = await openShort()
+    const { runner } = room
+    await room.run(Promise.all([runner.start('short'), runner.stop(), runner.start('short'), runner.start('short')]))
     expect(await room.finish()).toMatchObject({ state: 'done' })
+    expect(room.sandbox.session.runningHosts).toHaveLength(2)
   })
 
-  it('lets no region move by itself until it ends', async () => {
-    const room = await openShort()
-    await room.start('short')
-    await room.settle()
-    expect(await room.isResting()).toBe(true)
-    await room.stop()
-    expect(await room.isResting()).toBe(false)
-  })
-
-  it('removes its table and lets regions move when a cluster opens that was closed during a lesson', async () => {
-    const room = await openShort()
-    await room.start('short')
-    await room.settle()
-    await room.cluster.run(room.runner.abandon())
-    expect(await room.isResting()).toBe(true)
-    expect(await room.tableNames()).toEqual(['lesson'])
-    await room.cluster.run(room.runner.clusterOpened())
-    expect(await room.isResting()).toBe(false)
-    expect(await room.tableNames()).toEqual([])
-  })
-
-  it('begins after the last lesson has removed its table, also if the user is just ending that one', async () => {
-    const room = await openShort()
-    const { host, env } = room.cluster
-    await room.start('short')
-    while ((await room.settle()).action === undefined) room.runner.next()
-    room.runner.next()
-    // Such as a store that starts slowly.
-    vi.spyOn(host, 'repairAll').mockImplementationOnce(() => env.clock.sleep(2_000))
-    await room.cluster.run(Promise.all([room.runner.stop(), room.runner.start('short')]))
-    expect(await room.finish()).toMatchObject({ state: 'done' })
-    expect(await room.tableNames()).toEqual(['lesson'])
-    expect(await room.isResting()).toBe(true)
-  })
-
-  it('adds the stores that it needs', async () => {
-    const room = await Classroom.open({ coordinators: 1, stores: 1 })
-    await room.start('choose-a-leader')
-    expect(await room.finish()).toMatchObject({ state: 'done', error: undefined })
-    expect(room.cluster.host.topology.stores).toBe(3)
-  })
-
-  it('repairs the cluster if the user ends the lesson in the middle', async () => {
+  it('stops its cluster if the user ends the lesson while time is paused', async () => {
     const room = await Classroom.open()
     await room.start('choose-a-leader')
     await room.settle()
-    expect(room.cluster.host.nodes().filter(({ state }) => state !== 'running')).toHaveLength(1)
-    expect(room.cluster.controller.state.isFrozen).toBe(true)
+    const { host, controller } = room.shown
+    expect(controller.state.isFrozen).toBe(true)
     await room.stop()
     expect(room.told.at(-1)).toBeUndefined()
-    expect(await room.state()).toEqual(sound)
+    expect(host.nodes().filter(({ state }) => state === 'running')).toEqual([])
+    expect(room.sandbox.session.view).toMatchObject({ phase: 'running', needsRepair: false })
   })
 
-  it('removes its table and lets regions move also if a store does not start again', async () => {
-    const room = await openShort((source) => source.replace('put lesson "two words"', 'put lesson one\nstop third'))
-    const repair = vi.spyOn(room.cluster.host, 'repairAll').mockRejectedValue(new Error('The disk is full.'))
+  it('ends when the session closes, and starts without a cluster of the user', async () => {
+    const room = await openShort()
+    const { session } = room.sandbox
     await room.start('short')
-    await room.finish()
-    await room.stop().catch(() => undefined)
-    expect(repair).toHaveBeenCalled()
-    expect((await room.state()).rows).toEqual(sound.rows)
-    expect(await room.isResting()).toBe(false)
+    await room.run(session.close())
+    expect([room.told.at(-1), session.runningHosts]).toEqual([undefined, []])
+    await room.start('short')
+    expect(await room.finish()).toMatchObject({ state: 'done' })
+    await room.stop()
+    expect(session.view.phase).toBe('closed')
   })
 
-  it('ends the lesson when its cluster closes', async () => {
-    const room = await Classroom.open()
-    await room.start('choose-a-leader')
-    await room.settle()
-    const before = room.cluster.host.nodes()
-    await room.cluster.run(room.runner.abandon())
-    expect(room.told.at(-1)).toBeUndefined()
-    await room.cluster.run(room.cluster.env.clock.sleep(1_000))
-    expect(room.cluster.host.nodes()).toEqual(before)
-  })
-
-  it('stops with one sentence if an expectation fails, and repairs the cluster', async () => {
+  it('stops with one sentence if an expectation fails', async () => {
     const room = await openShort((source) =>
       source.replace('put lesson "two words"', 'put lesson one\nstop third\nexpect value lesson two'),
     )
@@ -164,8 +126,6 @@ describe('LessonRunner', () => {
     expect(() => {
       room.runner.next()
     }).toThrow(expect.objectContaining({ code: 'LESSON_NOT_WAITING' }) as Error)
-    await room.stop()
-    expect(await room.state()).toEqual(sound)
   })
 
   it('says that the cluster did not answer in time if a write times out', async () => {
@@ -182,15 +142,15 @@ describe('LessonRunner', () => {
         .replace('say zh: {leader} 是 leader。', '$&\nput lesson one')
         .replace('put lesson "two words"', 'wait copies'),
     )
-    const { host, env } = room.cluster
     await room.start('short')
+    const { host } = room.shown
     while ((await room.settle()).action === undefined) room.runner.next()
     const stores = host.nodes().filter(({ role }) => role === 'store')
     const leader = stores.find((_, index) => room.runner.progress?.action?.en === `Write to S${index + 1}`)
-    await room.cluster.run(host.pauseNode(leader!.nodeId))
+    await room.run(host.pauseNode(leader!.nodeId))
     room.runner.next()
-    await room.cluster.run(env.clock.sleep(1_500))
-    await room.cluster.run(host.resumeNode(leader!.nodeId))
+    await room.clock.advance(1_500)
+    await room.run(host.resumeNode(leader!.nodeId))
     expect(await room.finish()).toMatchObject({ state: 'done' })
   })
 
@@ -198,9 +158,9 @@ describe('LessonRunner', () => {
     const room = await Classroom.open()
     await room.start('choose-a-leader')
     await room.settle()
-    const { host } = room.cluster
+    const { host } = room.shown
     const running = host.nodes().filter(({ role, state }) => role === 'store' && state === 'running')
-    await room.cluster.run(host.killNode(running[0]!.nodeId))
+    await room.run(host.killNode(running[0]!.nodeId))
     expect(await room.finish()).toMatchObject({ error: { message: 'The stores have not chosen a leader.' } })
   })
 
@@ -213,7 +173,7 @@ describe('LessonRunner', () => {
       room.runner.next()
       progress = await room.settle()
     }
-    const stores = room.cluster.host.nodes().filter(({ role }) => role === 'store')
+    const stores = room.shown.host.nodes().filter(({ role }) => role === 'store')
     expect(stores.map(({ nodeId }) => nodeId)).toEqual(expect.arrayContaining(Object.values(progress.message ?? {})))
     expect(progress.message?.to).not.toBe(progress.message?.from)
     room.runner.next()
@@ -222,91 +182,66 @@ describe('LessonRunner', () => {
 
   it('resumes requests while it waits for the user if no page is open, and then says so', async () => {
     const room = await Classroom.open()
-    room.cluster.stopWatching()
+    room.closePage()
     await room.start('one-write')
     await room.settle()
-    expect(room.cluster.controller.state.isFrozen).toBe(true)
+    expect(room.shown.controller.state.isFrozen).toBe(true)
     expect(await room.finish(10_000)).toMatchObject({
       state: 'failed',
       error: { message: 'The request is no longer paused, so the lesson cannot continue from here.' },
     })
   })
 
-  it('runs a lesson after another one has changed the leader', async () => {
-    const room = await Classroom.open()
-    for (const lessonId of ['choose-a-leader', 'stale-epochs']) {
-      await room.start(lessonId)
-      expect(await room.finish()).toMatchObject({ lessonId, state: 'done' })
-    }
-  })
-
-  it('runs although the user has left a request paused', async () => {
-    const room = await Classroom.open()
-    const { cluster } = room
-    const request = { operation: 'KvPut', json: putJson('ada', '1815') } as const
-    const { traceId } = await cluster.run(cluster.stepping.run(request, { step: 'each' }))
-    await cluster.nextPause(traceId)
-    await room.start('no-stale-reads')
-    expect(await room.finish()).toMatchObject({ state: 'done' })
-  })
-
-  it('keeps the tables of the user, also one with the name of its own', async () => {
-    const room = await openShort()
-    const { client } = room.cluster
-    const own = await room.cluster.run(client.tables.create({ name: 'lesson' }))
-    const key = client.tables.keys(own).encode(new TextEncoder().encode('lesson'))
-    await room.cluster.run(client.kv.put(key, Uint8Array.of(1)))
-    await room.start('short')
-    expect(await room.finish()).toMatchObject({ state: 'done' })
-    expect(await room.tableNames()).toEqual(['lesson', 'lesson-2'])
-    await room.stop()
-    expect(await room.tableNames()).toEqual(['lesson'])
-    expect(await room.cluster.run(client.kv.get(key))).toEqual(Uint8Array.of(1))
-    expect(await room.state()).toEqual({ ...sound, rows: [1] })
-  })
-
-  describe('with breakpoints of the user', () => {
-    /** A breakpoint that would pause each write, and one that is off. */
-    async function withBreakpoints(room: Classroom) {
-      const { cluster } = room
-      const any = { nodeId: undefined, regionId: undefined, operation: undefined, keys: undefined, condition: '' }
-      const breakpoint = { ...any, messageType: undefined, hitCount: 1 }
-      for (const isEnabled of [true, false]) {
-        await cluster.run(cluster.controller.addBreakpoint({ ...breakpoint, stage: 'raftNode.propose', isEnabled }))
-      }
-      await cluster.run(cluster.controller.setMode('non-stop'))
-      return () => {
-        const { mode, breakpoints } = cluster.controller.state
-        return { mode, enabled: breakpoints.map(({ isEnabled }) => isEnabled) }
-      }
-    }
-    const asBefore = { mode: 'non-stop', enabled: [true, false] }
-
-    it('pauses only where the lesson wants it, and restores them at the end', async () => {
+  describe('and the user’s cluster', () => {
+    it('keeps the rows of a table on MemEngine while the lesson restarts its store', async () => {
       const room = await Classroom.open()
-      const stateOf = await withBreakpoints(room)
-      await room.start('one-write')
-      expect(await room.finish()).toMatchObject({ state: 'done', error: undefined })
-      expect(stateOf()).toEqual(asBefore)
+      const { client } = room.shown
+      await room.run(createRegion(room.userHost, client, 'memory'))
+      await room.run(client.kv.put(keyOf('ada'), Uint8Array.of(1)))
+      await room.start('three-engines')
+      expect(await room.finish()).toMatchObject({ state: 'done' })
+      await room.stop()
+      expect(await room.run(room.shown.client.kv.get(keyOf('ada')))).toEqual(Uint8Array.of(1))
     })
 
-    it('restores them if the user ends the lesson in the middle', async () => {
+    it('serves the user’s clients despite a pause and a breakpoint, which is back afterwards', async () => {
       const room = await Classroom.open()
-      const stateOf = await withBreakpoints(room)
+      const { client, controller } = room.shown
+      await room.run(createRegion(room.userHost, client))
+      await room.run(controller.addBreakpoint(newBreakpoint({ stage: 'raftNode.propose' })))
+      const request = { operation: 'KvPut', json: putJson('ada', '1815') } as const
+      const pausesWrite = async () => {
+        await room.run(room.shown.controller.run(request, { step: false }))
+        return room.clock.runUntil(() => controller.state.isFrozen, { timeMs: 5_000 })
+      }
+      expect(await pausesWrite()).toBe(true)
       await room.start('one-write')
       await room.settle()
-      expect(stateOf().mode).toBe('all-stop')
+      expect(room.shown.controller.state.isFrozen).toBe(true)
+      await room.run(client.kv.put(keyOf('ben'), Uint8Array.of(1), { timeoutMs: 500 }))
+      expect(await room.finish(10_000)).toMatchObject({ state: 'done' })
       await room.stop()
-      expect(stateOf()).toEqual(asBefore)
+      expect(controller.state.isFrozen).toBe(false)
+      expect(await pausesWrite()).toBe(true)
     })
 
-    it('restores them if the lesson fails', async () => {
-      const room = await openShort((source) => source.replace('put lesson "two words"', 'expect value lesson two'))
-      const stateOf = await withBreakpoints(room)
-      await room.start('short')
-      expect(await room.finish()).toMatchObject({ state: 'failed' })
+    it('keeps the faults and events of both clusters apart', async () => {
+      const room = await Classroom.open()
+      const { session, history, liveLog } = room.sandbox
+      const { host } = room.shown
+      const [first, second] = host.nodes().flatMap(({ role, nodeId }) => (role === 'store' ? nodeId : []))
+      const killedIds = () => history.list({}).flatMap(({ kind, nodeId }) => (kind === 'node-killed' ? nodeId : []))
+      await room.run(host.killNode(first!))
+      const { logId } = liveLog.read(undefined)
+      await room.start('two-of-three')
+      const sentLogIds = new Set<string>()
+      liveLog.onEntries((entries) => sentLogIds.add(entries.logId))
+      await room.run(host.killNode(second!))
+      expect(await room.finish()).toMatchObject({ state: 'done' })
+      expect([killedIds(), sentLogIds.size, sentLogIds.has(logId)]).toEqual([[], 1, false])
       await room.stop()
-      expect(stateOf()).toEqual(asBefore)
+      expect([killedIds(), liveLog.read(undefined).logId]).toEqual([[first, second], logId])
+      expect(session.view.nodes.map(({ state }) => state)).toEqual(['running', 'killed', 'killed', 'running'])
     })
   })
 

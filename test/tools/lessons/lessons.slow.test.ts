@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { lessonParts, type LessonText } from '#tools/lessons/lesson'
 import type { Lesson } from '#tools/lessons/lesson-file'
-import { Classroom, lessons, simulated, sound } from './classroom'
+import { Classroom, lessons, simulated } from './classroom'
 
 describe('lessons', () => {
   it('numbers lessons from 1', () => {
@@ -19,16 +19,16 @@ describe('lessons', () => {
     }
   })
 
-  it.each(simulated)('runs %s twice if the user continues at once, and leaves nothing behind', async (lessonId) => {
+  it.each(simulated)('runs %s for a fast and a slow reader, and leaves the user’s cluster alone', async (lessonId) => {
     const room = await Classroom.open()
-    for (let run = 1; run <= 2; run++) {
+    const before = room.sandbox.session.view
+    for (const readingMs of [0, 30_000]) {
       await room.start(lessonId)
-      expect(await room.finish()).toMatchObject({ part: 'keep', state: 'done', error: undefined })
+      expect(await room.finish(readingMs)).toMatchObject({ part: 'keep', state: 'done', error: undefined })
     }
     await room.stop()
-    expect(await room.state()).toEqual(sound)
-    const { client } = room.cluster
-    expect(await room.cluster.run(client.regions.list())).toEqual([])
+    expect(room.sandbox.session.view).toEqual(before)
+    expect(await room.tableNames()).toEqual([])
   })
 
   it('says what inside-the-engine needs if the engine does not report its files', async () => {

@@ -1,10 +1,13 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdir, mkdtemp, writeFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { createNativeMachine } from '#app/session/native-machine'
 import { openSandbox } from '#app/session/open-sandbox'
+import { CLUSTER_RECORD_NAME } from '#database/cluster/cluster-record'
 import { hostEnv } from '#database/cluster/host-env'
+import { makeEphemeralWorkspace } from '#database/cluster/workspace/ephemeral-workspaces'
 import { builtProgram, until } from '#test/database/cluster/real-cluster'
 import { LessonCheck } from '#test/renderer/claims/live/lesson-check'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
@@ -15,7 +18,7 @@ describe('lessons on a real cluster with RocksDB', () => {
   requireCapabilityOfAll('rocksdb')
 
   it(
-    'says truly in which files a row is, chooses another leader, and repairs nothing when the cluster or the program closes',
+    'says truly in which files a row is, chooses another leader, and deletes its folder when the lesson, the cluster or the program closes',
     { timeout: 120_000 },
     async () => {
       const userDataDirectory = await mkdtemp(join(tmpdir(), 'dingo-lessons-'))
@@ -29,15 +32,16 @@ describe('lessons on a real cluster with RocksDB', () => {
         }
         await openCluster()
         stepping.watch()
+        const shownFolder = () => dirname(session.hosted().host.nodes()[0]!.directory)
         const texts = new LessonCheck()
         const truthNow = (earlier?: FileTruth) => {
           const running = session.view.nodes.flatMap(({ name, state }) => (state === 'running' ? name : []))
-          return new FileTruth(session.view.workspace?.directory ?? '', running, earlier)
+          return new FileTruth(shownFolder(), running, earlier)
         }
         for (const lessonId of ['memory-and-disk', 'inside-the-engine', 'choose-a-leader']) {
           const lesson = allLessons.find((each) => each.lessonId === lessonId)!
-          let earlier = truthNow()
           await lessons.start(lessonId)
+          let earlier = truthNow()
           await until(() => {
             const { progress } = lessons
             if (progress?.state === 'waiting') {
@@ -51,17 +55,14 @@ describe('lessons on a real cluster with RocksDB', () => {
         }
         expect([...texts.falsehoods.values()].join('\n\n')).toBe('')
         expect(texts.met.size).toBeGreaterThan(10)
-        for (const end of [() => session.close(), close]) {
+        for (const end of [() => lessons.stop(), () => session.close(), close]) {
           if (session.view.phase === 'closed') await openCluster()
           await lessons.start('choose-a-leader')
           await until(() => lessons.progress?.state === 'waiting')
-          let isRepaired = false
-          const stop = session.onChange(({ nodes }) => {
-            isRepaired ||= nodes.some(({ state }) => state === 'starting')
-          })
+          const folder = shownFolder()
+          expect(existsSync(folder)).toBe(true)
           await end()
-          stop()
-          expect([lessons.progress, isRepaired]).toEqual([undefined, false])
+          expect([lessons.progress, existsSync(folder)]).toEqual([undefined, false])
         }
       } finally {
         await close()
@@ -69,4 +70,18 @@ describe('lessons on a real cluster with RocksDB', () => {
       }
     },
   )
+})
+
+it('deletes the folder of a lesson at the start after a crash, but not a copy of it', async () => {
+  const env = hostEnv()
+  const leftover = await makeEphemeralWorkspace(env)
+  const folders = [leftover, `${leftover}-copy`]
+  for (const folder of folders) {
+    await mkdir(join(folder, 'store-1'), { recursive: true })
+    await writeFile(join(folder, CLUSTER_RECORD_NAME), '{}')
+  }
+  const userDataDirectory = await mkdtemp(join(tmpdir(), 'dingo-lessons-'))
+  const machine = createNativeMachine({ host: 'headless', env, built: builtProgram })
+  await (await openSandbox(machine, { userDataDirectory })).close()
+  expect(folders.map((folder) => existsSync(folder))).toEqual([false, true])
 })

@@ -33,7 +33,12 @@ export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
       hub.publish({ topic: 'live', data: entriesForPage(entries, reader.lastNames) }),
     ),
     sandbox.history.onEvent((data) => hub.publish({ topic: 'history', data })),
-    sandbox.tables.onJob((data) => hub.publish({ topic: 'tableJob', data })),
+    sandbox.tables.onJob((data) => {
+      // A job of the user's cluster continues during a lesson, whose table may have the same id.
+      const { isLesson, phase } = session.view
+      if (!isLesson || (phase === 'running' && sandbox.tables.jobs().some(({ jobId }) => jobId === data.jobId)))
+        hub.publish({ topic: 'tableJob', data })
+    }),
     stepping.onState((state) => hub.publish({ topic: 'tracing', data: tracingStateForPage(state, reader.lastNames) })),
     lessons.onProgress((data) => hub.publish({ topic: 'lesson', data })),
     sandbox.workbench.onChange((data) => hub.publish({ topic: 'workbench', data })),

@@ -149,7 +149,7 @@ async function waitingReason(
 ): Promise<string | undefined> {
   if (change !== '') {
     const { isResting } = await scheduling.read({ regionId: Number(regionId), signal })
-    return isResting ? 'the schedulers pause during breakpoints, steps and lessons' : undefined
+    return isResting ? 'the schedulers pause during breakpoints and steps, or by a setting' : undefined
   }
   const rejection = rejections.find(({ reason }) => reason !== 'being-changed')
   if (rejection === undefined) return undefined

@@ -3,7 +3,6 @@ import { formatHostPort, isLoopback, parseHostPort } from '#base/strings/host-po
 import { text } from '#locales/app/text'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import type { Session } from '../session'
-import type { SessionView } from '../session-view'
 import type { RouteParts } from './cluster-route'
 import type { ConnectionSettings, ConnectionTestStep, SavedConnection } from './connection'
 import { checkSettings } from './connection-settings'
@@ -13,7 +12,7 @@ import { knownStoresFor, type KnownConnection, type SavedConnections } from './s
 
 export interface ConnectionsParts extends RouteParts {
   readonly saved: SavedConnections
-  readonly session: Pick<Session, 'show' | 'view' | 'warn' | 'remote'>
+  readonly session: Pick<Session, 'runningHosts' | 'show' | 'view' | 'warn' | 'remote'>
 }
 
 /** Saves, tests and opens connections to remote clusters. */
@@ -57,7 +56,7 @@ export class Connections {
   ): AsyncGenerator<ConnectionTestStep, void, void> {
     try {
       checkSettings(settings)
-      checkNotLocalCluster(settings, this.#parts.session.view)
+      checkNotLocalCluster(settings, this.#parts.session)
       const saved = connectionId === undefined ? undefined : await this.#parts.saved.find(connectionId)
       const knownStores = knownStoresFor(settings, saved)
       yield* testConnection(this.#parts, { ...settings, knownStores }, saved?.fingerprint ?? [], signal)
@@ -78,7 +77,7 @@ export class Connections {
     const { saved, session, clock } = this.#parts
     const connection = await saved.find(connectionId)
     // The open local cluster cannot be shown as a remote one, because the session would close it first.
-    checkNotLocalCluster(connection, session.view)
+    checkNotLocalCluster(connection, session)
     const connectionToOpen = acceptsOtherCluster ? { ...connection, fingerprint: [], knownStores: [] } : connection
     const cluster = await RemoteCluster.connect(this.#parts, connectionToOpen)
     await session.show(cluster)
@@ -127,8 +126,9 @@ export class Connections {
  */
 function checkNotLocalCluster(
   { sshHost, coordinators }: ConnectionSettings,
-  { nodes }: Pick<SessionView, 'nodes'>,
+  { view, runningHosts }: Pick<Session, 'view' | 'runningHosts'>,
 ): void {
+  const nodes = view.isLesson ? runningHosts.flatMap((host) => host.nodes()) : view.nodes
   const localAddresses = new Set(nodes.map(({ serverAddress }) => normalizeAddress(serverAddress)))
   const address = coordinators.find((each) => localAddresses.has(normalizeAddress(each)))
   if (sshHost !== undefined || address === undefined) return

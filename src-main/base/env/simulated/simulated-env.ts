@@ -25,6 +25,8 @@ export interface SimulationOptions {
   readonly drawsByTime?: boolean
   /** The wall time at the start. The default is 2026-01-01. */
   readonly epochMs?: number
+  /** The clock of another simulation, so that two clusters with the same names of nodes can run side by side. */
+  readonly clock?: SimulatedClock
   /** The latency of all disks. Default: none. */
   readonly diskLatency?: DiskLatency
   readonly trace?: (event: SimulationEvent) => void
@@ -42,7 +44,7 @@ export class Simulation {
 
   constructor(options: SimulationOptions) {
     this.#options = options
-    this.clock = new SimulatedClock(options.epochMs === undefined ? {} : { epochMs: options.epochMs })
+    this.clock = options.clock ?? new SimulatedClock(options.epochMs === undefined ? {} : { epochMs: options.epochMs })
     const { seed, drawsByTime = false } = options
     this.#rootRandom = drawsByTime ? new TimedRandom(this.clock, String(seed)) : new SeededRandom(seed)
     this.random = this.#rootRandom.fork('staging')

@@ -123,7 +123,7 @@ export class Scheduler {
     return new SchedulingSettings(this.#options.control.state, this.#options.settings.schedulers)
   }
 
-  /** Whether all schedulers are paused, because moves would hit the user's breakpoints or disturb a lesson. */
+  /** Whether all schedulers are paused, because moves would hit the user's breakpoints, or by a setting. */
   get isPaused(): boolean {
     const { probe, context } = this.#options
     return probe.pausesSchedulers || this.settings.pausedUntilMs > context.wallTimeMs()

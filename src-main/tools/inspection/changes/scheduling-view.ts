@@ -12,7 +12,7 @@ export interface SchedulingView {
   readonly limits: LimitPreset | undefined
   /** The value of each setting, by its name. */
   readonly settings: Record<string, string>
-  /** Whether scheduling pauses, because a user steps through requests or takes a lesson. */
+  /** Whether scheduling pauses, because a user steps through requests or has set a pause. */
   readonly isResting: boolean
   readonly stores: Array<{
     readonly storeId: number

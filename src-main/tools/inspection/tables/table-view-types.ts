@@ -37,8 +37,6 @@ export interface TableNode {
   readonly engine: string
   /** The number of columns. */
   readonly columns: number
-  /** Whether a lesson has created the table. */
-  readonly isOfLesson: boolean
 }
 
 /** The size of a table, summed over its regions. */

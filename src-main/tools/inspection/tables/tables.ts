@@ -35,7 +35,6 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { Errno } from '#proto/dingodb/error_pb'
 import { CreateTablesRequestSchema, ReservedSchemaIds, TableDefinitionSchema } from '#proto/dingodb/meta_pb'
-import { LESSON_TABLE_COMMENT } from '#tools/lessons/common/lesson-table'
 import type { ClusterReader } from '../cluster-reader'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import { keyViewOf, NO_TABLES, type TableNames, type TableSource } from '../keys/key-view'
@@ -131,7 +130,6 @@ const tableNode = ({
   replicas: definition.replica,
   engine: engineNameOfTable(definition),
   columns: definition.columns.length,
-  isOfLesson: definition.comment === LESSON_TABLE_COMMENT,
 })
 
 function rowFormatName(

@@ -22,7 +22,7 @@ const ORDERED_METHOD = methodName(PeerService.method.exchange)
 
 export interface SimulatedClusterOptions
   extends
-    Partial<Pick<ClusterOptions, 'topology' | 'settings'>>,
+    Partial<Pick<ClusterOptions, 'topology' | 'settings' | 'schedulers'>>,
     Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine' | 'addedEngine'> {
   /** The range of a message's latency, in ms. Default 0.2 to 0.6. */
   readonly travelMs?: readonly [min: number, max: number]
@@ -60,7 +60,12 @@ export class SimulatedCluster {
   }
 
   /** Creates the cluster and chooses its ports, without starting any node. */
-  static async open(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
+  static open(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
+    return simulation.clock.finish(SimulatedCluster.create(simulation, options))
+  }
+
+  /** Does the same as {@link open} in a simulation whose time is already passing. */
+  static async create(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
     const { travelMs = [0.2, 0.6], reorder = 0, topology, settings, hooks, onEnd, engine, addedEngine } = options
     const latency: LatencyModel = { rangeMs: travelMs, reorder, randomOf: forksOf(simulation.random.fork('network')) }
     const network = new LocalNetwork(simulation.clock, {
@@ -79,7 +84,7 @@ export class SimulatedCluster {
       nodeDisk: (name) => machineOf(simulation, name).disk,
       killLeftoverProcesses: () => Promise.resolve(),
     }
-    const pendingHost = ClusterHost.open(
+    const host = await ClusterHost.open(
       {
         env,
         directory: '/cluster',
@@ -87,10 +92,10 @@ export class SimulatedCluster {
         isolation: 'inline',
         topology,
         settings,
+        schedulers: options.schedulers,
       },
       parts,
     )
-    const host = await simulation.clock.finish(pendingHost)
     for (const { name } of host.nodes()) machineOf(simulation, name)
     return new SimulatedCluster(simulation, network, host, latency)
   }

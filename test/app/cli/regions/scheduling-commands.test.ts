@@ -106,14 +106,14 @@ it.each(['rocks', 'memory'] as const)(
   },
 )
 
-it('says that a store is not drained during a lesson', async () => {
+it('says that a store is not drained while the schedulers pause', async () => {
   const { cluster, regionId, run } = await start(4)
   const region = await cluster.run(cluster.client.regions.get(regionId))
   const leaving = shortNodeName(region.entry.peers[0]?.storeId ?? 0)
   const until = String(Math.floor(cluster.env.clock.wallTimeMs() + 20_000))
   await cluster.run(cluster.client.scheduling.configure({ schedulers_rest_until_ms: until }))
   expect((await run('drain', leaving)).stderr.split('\n')).toEqual([
-    `1 replica left on ${leaving}: the schedulers pause during breakpoints, steps and lessons`,
+    `1 replica left on ${leaving}: the schedulers pause during breakpoints and steps, or by a setting`,
     `1 replica left on ${leaving}`,
   ])
 })

@@ -70,12 +70,12 @@ describe('Live and the lessons say only what is true', () => {
   afterAll(() => player.close())
 
   // A slow reader outlasts locks and election timeouts.
-  it.each(onLive)('in $lessonId with three stores and a slow reader', async (lesson) => {
-    expect(await player.lesson(lesson, 3, 3_500)).toBe('')
+  it.each(onLive)('in $lessonId with a slow reader', async (lesson) => {
+    expect(await player.lesson(lesson, 3_500)).toBe('')
   })
 
-  it.each(onLive)('in $lessonId with five stores and a fast reader', async (lesson) => {
-    expect(await player.lesson(lesson, 5, 400)).toBe('')
+  it.each(onLive)('in $lessonId with a fast reader', async (lesson) => {
+    expect(await player.lesson(lesson, 400)).toBe('')
   })
 
   it.each(inLab)('in $lessonId, in the Lab', async (lesson) => {

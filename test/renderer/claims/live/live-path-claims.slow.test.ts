@@ -15,7 +15,6 @@ describe('Live says only what is true', () => {
     expect(
       await player.lesson(
         lessons.find(({ lessonId }) => lessonId === 'choose-a-leader')!,
-        3,
         400,
       ),
     ).toBe('')

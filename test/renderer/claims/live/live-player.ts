@@ -28,15 +28,15 @@ export class LivePlayer {
   }
 
   /** @param readingMs how long the user reads each text */
-  async lesson(lesson: Lesson, stores: number, readingMs: number): Promise<string> {
-    const { check, truth, result } = await this.#play(stores, lesson.lessonId, (page) =>
+  async lesson(lesson: Lesson, readingMs: number): Promise<string> {
+    const { check, truth, result } = await this.#play(lesson.stores, lesson.lessonId, (page) =>
       takeLesson(page, lesson, readingMs),
     )
     const texts = new LessonCheck()
     for (const { told, events } of result) {
       for (const event of events) {
         const then = new LiveTruth(truth, told.at(-1)?.regionId ?? 0, event)
-        texts.check(lesson, lessonClaims[lesson.lessonId] ?? {}, told, then, `${stores} stores, event ${event}`)
+        texts.check(lesson, lessonClaims[lesson.lessonId] ?? {}, told, then, `event ${event}`)
       }
     }
     return this.#report(check, texts)

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { expect } from 'vitest'
 import { stageTitle } from '#database/tracing/common/stages'
 import { FATAL_VALUE } from '#test/support/staged-engine'
@@ -146,6 +147,18 @@ const scenesOfUser = {
     for (const storeId of [second, ...others.slice(2)]) await user.node('kill', storeId)
     await user.do(page.client.nodes.reconnectAll.mutate())
     await user.awaitLeader(second)
+  },
+
+  async 'a store that refuses its vote because it has just started'(user: User) {
+    await user.createTable()
+    const { leader, followers } = user
+    await user.put('ada', 'blue', false)
+    await user.node('kill', leader)
+    await user.page.wait(1_200)
+    await user.do(user.page.client.nodes.stop.mutate({ nodeId: followers[0] ?? 0 }), 0)
+    await user.node('start', followers[0])
+    await user.awaitLeader(leader)
+    expect(JSON.stringify(user.page.screens)).toContain('live.event.refused.awaits-leader')
   },
 
   async 'a region without a majority'(user: User) {
@@ -469,8 +482,10 @@ export async function takeLesson(page: LivePage, { lessonId, number }: Lesson, r
   // The page gets the state of the lesson as soon as it has connected.
   await page.wait(LOOK_MS)
   await page.run(page.client.lessons.start.mutate({ lessonId }))
+  // The earlier screens showed the user's cluster.
+  page.screens.length = 0
   for (;;) {
-    const isShown = () => page.live.isNow && page.live.shown?.lesson === page.lesson
+    const isShown = () => page.live.isNow && isDeepStrictEqual(page.live.shown?.lesson, page.lesson)
     await page.until(() => page.told.length > 0 && page.lesson?.state !== 'working' && isShown())
     const since = page.event
     await page.wait(readingMs)

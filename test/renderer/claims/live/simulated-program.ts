@@ -11,7 +11,7 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { absentPart } from '#test/support/absent-part'
 import { DelayedEvents } from '#test/support/delayed-events'
 import { stagedEngine } from '#test/support/staged-engine'
-import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
+import { SimulatedCluster, type SimulatedClusterOptions } from '#tools/simulation/cluster/simulated-cluster'
 import { lessonFiles } from './lesson-files'
 import { ProgramWatch } from './program-watch'
 import type { TrueProgram } from './true-program'
@@ -31,18 +31,20 @@ export interface ProgramAnswer {
   readonly error?: SerializedSandboxError
 }
 
+type Watch = Pick<ProgramWatch, 'truth' | 'settled'>
+
 /** To the page. What happens meanwhile arrives together with the answer. */
 const TRAVEL_MS = 5
 
 /** The whole program behind the page, with its API, on a simulated cluster. Time passes only in {@link pass}. */
 export class SimulatedProgram {
   readonly #simulation: Simulation
-  readonly #watch: ProgramWatch
+  readonly #watch: Watch
   readonly #context: ApiContext
   readonly #subscriptions = new Map<number, AbortController>()
   readonly #answers: ProgramAnswer[] = []
 
-  private constructor(simulation: Simulation, watch: ProgramWatch, context: ApiContext) {
+  private constructor(simulation: Simulation, watch: Watch, context: ApiContext) {
     this.#simulation = simulation
     this.#watch = watch
     this.#context = context
@@ -126,6 +128,7 @@ export class SimulatedProgram {
 
 /**
  * Opens the program on a running simulated cluster that has no table, and watches what really happens in it.
+ * During a lesson, `watch.truth` is about the lesson's cluster.
  *
  * @param serve is called before the cluster opens, so that it misses no event
  */
@@ -135,32 +138,74 @@ export async function openSimulatedSandbox<Served>(
   serve: (sandbox: Sandbox) => Served,
   startLabThread: Machine['startLabThread'] = () => absentPart(),
   hasAddedEngine = false,
+  resourceDisk = lessonFiles,
 ) {
   const simulation = simulatedEnv({ seed })
+  const { clock } = simulation
+  const addedEngine = hasAddedEngine ? stagedEngine : undefined
+  const user = await clock.finish(createWatched(simulation, { topology: { coordinators: 1, stores }, addedEngine }))
+  const { cluster, delays } = user
+  let lesson = user
+  const shown = (): Watched => (sandbox.session.view.isLesson ? lesson : user)
+  const openHost: Machine['openHost'] = async ({ directory, topology, schedulers }) => {
+    if (directory !== undefined) return cluster.host
+    // Events count from a wall time in whole milliseconds, and the truth compares them in microseconds.
+    await clock.sleep(1 - (clock.nowUs % 1000) / 1000)
+    lesson = await createWatched(simulatedEnv({ seed: `${seed} ${clock.nowUs}`, clock }), { topology, schedulers })
+    // The click that starts the lesson comes before its cluster exists.
+    const start = user.watch.truth.commands.findLast(({ path }) => path === 'lessons.start')
+    if (start !== undefined) lesson.watch.truth.commands.push(start)
+    lesson.delays.delayMs = delays.delayMs
+    lesson.watch.nameRowsBy(sandbox.reader.lastNames)
+    return lesson.cluster.host
+  }
+  const machine = { ...machineOf(cluster, shown, resourceDisk), openHost, startLabThread }
+  const sandbox: Sandbox = await cluster.run(openSandbox(machine, { userDataDirectory: '/home' }))
+  user.watch.nameRowsBy(sandbox.reader.lastNames)
+  const served = serve(sandbox)
+  const where = { kind: 'directory', directory: '/cluster' } as const
+  await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))
+  await clock.runUntil(() => sandbox.session.view.phase === 'running')
+  let followedLesson = lesson
+  sandbox.session.onChange(({ phase, isLesson }) => {
+    shown().watch.look()
+    if (!isLesson || phase !== 'running' || followedLesson === lesson) return
+    followedLesson = lesson
+    lesson.watch.followRequests(sandbox.stepping.running().controller)
+  })
+  cluster.host.subscribe(() => void (sandbox.session.view.remote && user.watch.look()))
+  user.watch.followRequests(sandbox.stepping.running().controller)
+  const watch: Watch = {
+    get truth() {
+      return shown().watch.truth
+    },
+    settled() {
+      user.watch.settled()
+      if (shown() !== user) lesson.watch.settled()
+    },
+  }
+  return { simulation, watch, sandbox, served, delays, host: cluster.host }
+}
+
+type Watched = Awaited<ReturnType<typeof createWatched>>
+
+async function createWatched(simulation: Simulation, options: SimulatedClusterOptions) {
   const watch = new ProgramWatch(simulation, () => cluster)
-  const cluster: SimulatedCluster = await SimulatedCluster.open(simulation, {
-    topology: { coordinators: 1, stores },
-    addedEngine: hasAddedEngine ? stagedEngine : undefined,
+  const cluster: SimulatedCluster = await SimulatedCluster.create(simulation, {
+    ...options,
     hooks: (nodeId, isCurrent) => watch.hooks(nodeId, isCurrent),
     onEnd: (nodeId) => watch.ended(nodeId),
   })
   const delays = new DelayedEvents(cluster.host, cluster.env.clock)
   watch.truth.delays = delays.spans
-  const sandbox = await cluster.run(
-    openSandbox(machineOf(cluster, watch, startLabThread), { userDataDirectory: '/home' }),
-  )
-  watch.nameRowsBy(sandbox.reader.lastNames)
-  const served = serve(sandbox)
-  const where = { kind: 'directory', directory: '/cluster' } as const
-  await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))
-  await simulation.clock.runUntil(() => sandbox.session.view.phase === 'running')
-  sandbox.session.onChange(() => watch.look())
-  cluster.host.subscribe(() => void (sandbox.session.view.remote && watch.look()))
-  watch.followRequests(sandbox.stepping.running().controller)
-  return { simulation, watch, sandbox, served, delays, host: cluster.host }
+  return { cluster, watch, delays }
 }
 
-function machineOf(cluster: SimulatedCluster, watch: ProgramWatch, startLabThread: Machine['startLabThread']): Machine {
+function machineOf(
+  cluster: SimulatedCluster,
+  shown: () => Watched,
+  disk: Machine['resources']['disk'],
+): Omit<Machine, 'openHost' | 'startLabThread'> {
   const versions = { electron: null, chromium: null, node: '20.0.0', v8: '11.0' }
   return {
     host: 'headless',
@@ -169,17 +214,18 @@ function machineOf(cluster: SimulatedCluster, watch: ProgramWatch, startLabThrea
     freeThreads: 1,
     runtime: { versions, operatingSystem: 'linux', architecture: 'x64' },
     rpc: {
-      createChannels: () => watch.channels(cluster.createChannels()),
-      openStream: cluster.network.transport('host').openStream,
+      createChannels: () => shown().watch.channels(shown().cluster.createChannels()),
+      openStream: (...given) =>
+        shown()
+          .cluster.network.transport('host')
+          .openStream(...given),
     },
-    openHost: () => Promise.resolve(cluster.host),
     engines: [{ name: 'memory', package: null, version: '1.0.0', load: () => Promise.resolve() }],
     hostMetrics: () => ({ residentBytes: 0, heapUsedBytes: 0, cpuMs: 0 }),
-    startLabThread,
     createEngineRunner: () => absentPart(),
     watchCode: () => () => undefined,
     resources: {
-      disk: lessonFiles,
+      disk,
       lessonsDirectory: '/lessons',
       runsDirectory: '/lab',
       enginesDirectory: '',

@@ -89,13 +89,6 @@ describe('data screen', () => {
     expect(screen.get('.bar button').attributes('title')).toContain('has the only copy')
   })
 
-  it('does not open the table of a lesson by itself, because it soon goes', async () => {
-    const schema = { schemaId: 2, name: 'DINGO', tables: [{ ...table(1), isOfLesson: true }, table(2)] }
-    api.answers.set('tables.tree', () => [schema])
-    await open('/data')
-    expect(address()).toBe('/data/2')
-  })
-
   it('opens a table that could not be deleted', async () => {
     await open('/learn')
     useTableJobsStore(api.pinia).receive({ jobId: 'j1', kind: 'drop', tableId: 1, state: 'failed' } as TableJob)

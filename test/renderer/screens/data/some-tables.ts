@@ -7,7 +7,6 @@ export const table = (tableId: number, name = `t${tableId}`): TableNode => ({
   name,
   schema: 'DINGO',
   source: 'coordinator',
-  isOfLesson: false,
   rowFormat: 'key-value',
   indexes: [],
   partitions: 2,

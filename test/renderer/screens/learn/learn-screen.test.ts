@@ -112,17 +112,20 @@ describe('first screen', () => {
     api.answers.set('lessons.start', () => undefined)
     const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
     const starts = () => api.calls.filter(({ procedure }) => procedure === 'lessons.start').length
-    useSessionStore(api.pinia).receive(closedSession)
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'starting' })
     await flushPromises()
     await page.get('h3').trigger('click')
+    await flushPromises()
     expect(starts()).toBe(0)
     const topology = { coordinators: 3, stores: 3 }
     useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', topology })
     await flushPromises()
     await page.get('h3').trigger('click')
+    await flushPromises()
     expect(starts()).toBe(1)
     expect(page.findAll('li .start')).toHaveLength(1)
     await page.get('li button').trigger('click')
+    await flushPromises()
     expect(starts()).toBe(2)
   })
 
@@ -137,21 +140,15 @@ describe('first screen', () => {
     expect(api.router.currentRoute.value.path).toBe('/lab')
   })
 
-  it('says that a lesson adds stores to the cluster', async () => {
-    api.answers.set('lessons.list', () => [lesson, { ...lesson, lessonId: 'move-a-replica', stores: 4 }])
+  it('says during a lesson whose cluster is shown, and offers to end the lesson', async () => {
+    api.answers.set('lessons.list', () => [lesson])
+    api.answers.set('lessons.stop', () => undefined)
     const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
-    const topology = { coordinators: 3, stores: 1 }
-    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', topology })
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', isLesson: true })
     await flushPromises()
-    expect(page.findAll('li .start').map((button) => button.text())).toEqual([
-      'Add 2 stores and continue',
-      'Add 3 stores and continue',
-    ])
-    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', topology: { ...topology, stores: 3 } })
-    usePreferencesStore(api.pinia).receive({ theme: 'system', language: 'system', finishedLessons: ['one-write'] })
-    await flushPromises()
-    expect(page.get('.hero button').text()).toBe('Add a store and continue')
-    expect(page.get('.hero p').text()).toContain('Next lesson: One write')
+    expect(page.get('.hero h2').text()).toBe('The lesson has its own cluster')
+    await page.get('.hero button:last-child').trigger('click')
+    expect(api.calls.map(({ procedure }) => procedure)).toContain('lessons.stop')
   })
 
   it('says on the website why each cluster ends with the tab, and offers to delete only useless data', async () => {

@@ -2,6 +2,7 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { h, KeepAlive, shallowReactive } from 'vue'
 import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
+import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import type { LessonProgress } from '#tools/lessons/lesson'
@@ -30,12 +31,14 @@ async function open(first: Partial<LessonProgress>) {
     { render: () => h(KeepAlive, () => (props.isShown ? h(LessonAside, { progress: props.progress }) : undefined)) },
     { global: { plugins: [api.plugin()] } },
   )
+  useLessonStore(api.pinia).receive(props.progress)
   const topology = { coordinators: 1, stores: 3 }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', topology })
   await flushPromises()
   return {
     page,
-    calls: () => api.calls.map(({ procedure }) => procedure).filter((name) => name !== 'lessons.list'),
+    calls: () =>
+      api.calls.map(({ procedure }) => procedure).filter((name) => !['lessons.list', 'session.get'].includes(name)),
     async change(fields: Partial<LessonProgress>) {
       props.progress = { ...props.progress, ...fields }
       await flushPromises()
@@ -81,9 +84,9 @@ it('offers a step only once, also before the program reports what follows', asyn
   expect(calls()).toEqual(['lessons.next', 'lessons.next'])
 })
 
-it('adds a store for the next lesson, and offers challenges after the last one', async () => {
+it('starts the next lesson, and offers challenges after the last one', async () => {
   const { calls, press, change } = await open({ state: 'done', part: 'keep' })
-  await press('Add a store and continue')
+  await press('Next lesson')
   expect(calls()).toEqual(['lessons.start'])
   await change({ lessonId: 'c', number: 3 })
   await press('Challenges in the Lab')
@@ -92,10 +95,7 @@ it('adds a store for the next lesson, and offers challenges after the last one',
 
 it('lets the user continue after a lesson that has failed', async () => {
   const { page } = await open({ state: 'failed' })
-  expect(page.findAll('footer button').map((button) => button.text())).toEqual([
-    'Add a store and continue',
-    'Start again',
-  ])
+  expect(page.findAll('footer button').map((button) => button.text())).toEqual(['Next lesson', 'Start again'])
 })
 
 it('ends a lesson that is done when the user leaves its screen, but no other', async () => {

@@ -158,18 +158,6 @@ it('never shows another region while the one of a lesson is newer than the overv
   expect(useLiveStore().regionId).toBe(80_002)
 })
 
-it('stops showing the table of a lesson when the lesson ends, which deletes it', async () => {
-  await mountScreen(
-    someOverview([someTile(80_002, { tableId: 7 }), someTile(80_003, { tableId: 7 }), someTile(80_001)]),
-  )
-  const text = { en: '', zh: '' }
-  useLessonStore().receive({ lessonId: 'a', part: 'see', title: text, say: text, regionId: 80_002 } as LessonProgress)
-  await flushPromises()
-  useLessonStore().receive(undefined)
-  await flushPromises()
-  expect(useLiveStore().regionId).toBe(80_001)
-})
-
 it('shows a lesson in a cluster that has no table', async () => {
   const { screen } = await mountScreen(someOverview([]))
   const text = { en: 'You create a table.', zh: '' }

@@ -63,7 +63,10 @@ function mountStage(regionId: number, storeIds: readonly number[]) {
   return { ...parts, stage, textsOf: (selector: string) => stage.findAll(selector).map((each) => each.text()) }
 }
 
-async function showTrace(cluster: SteppedCluster, traceId: string | undefined): Promise<void> {
+async function showTrace(
+  cluster: Pick<Classroom['shown'], 'host' | 'controller' | 'until'>,
+  traceId: string | undefined,
+): Promise<void> {
   const { controller, host } = cluster
   await cluster.until(() => controller.progressOf(traceId ?? '')?.isMoving !== true)
   useSessionStore().receive({ ...someSession(), nodes: host.nodes() })
@@ -80,16 +83,16 @@ async function play<Seen>(lessonId: string, look: (page: ReturnType<typeof mount
   const room = await Classroom.open()
   await room.start(lessonId)
   const { regionId = 0 } = await room.settle()
-  const { entry } = await room.cluster.run(room.cluster.client.regions.get(regionId))
+  const { entry } = await room.run(room.shown.client.regions.get(regionId))
   const storeIds = storeIdsOf(entry)
   const page = mountStage(regionId, storeIds)
   const seen: Seen[] = []
   for (let progress = await room.settle(); progress.state === 'waiting'; progress = await room.settle()) {
     // Stages are reported with a delay.
-    await room.cluster.simulated.simulation.clock.advance(200)
+    await room.clock.advance(200)
     useLessonStore().receive(progress)
     log.add({ kind: 'lesson', lesson: progress })
-    await showTrace(room.cluster, progress.traceId)
+    await showTrace(room.shown, progress.traceId)
     seen.push(look(page))
     room.runner.next()
   }
