@@ -62,11 +62,6 @@ export class LessonCluster {
     return this.#regionId
   }
 
-  /** The stores that have a replica at the start, and one that has none. */
-  get storeIds(): readonly number[] {
-    return this.#spareStoreId === undefined ? this.#replicaStoreIds : [...this.#replicaStoreIds, this.#spareStoreId]
-  }
-
   get tableName(): string {
     return this.#table?.name ?? TABLE_NAME
   }

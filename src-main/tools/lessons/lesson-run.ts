@@ -10,13 +10,12 @@ import type { PausedOperation, TracingControl } from '#database/tracing/tracing-
 import { interpolate, placeholdersIn } from '#locales/text'
 import { valuesOf } from '../simulation/common/statements'
 import { runComposed } from '../stepping/composed-operation'
-import { tracedTransfer, type Transfer } from '../stepping/transfers'
+import { transfer as runTransfer, tracedTransfer, type Transfer } from '../stepping/transfers'
 import { lessonParts, type LessonMessage, type LessonScene, type LessonSearch, type LessonText } from './lesson'
 import { LessonCluster, MAX_REPLICAS, type LessonClusterParts, type LessonRows } from './lesson-cluster'
 import type { LessonEnvironment } from './lesson-environment'
 import { lessonFailed, type LessonFailure } from './lesson-failure'
 import type { ClusterStatement, Lesson, Placeholder, LessonStoreRole } from './lesson-file'
-import { SceneRecorder } from './scene-recorder'
 
 export interface LessonRunParts extends LessonClusterParts {
   readonly clock: Clock
@@ -36,9 +35,7 @@ const STAGE_TIMEOUT_MS = 5_000
 export class LessonRun implements LessonEnvironment {
   readonly position = undefined
   readonly #parts: LessonRunParts
-  readonly #lesson: Lesson
   readonly #cluster: LessonCluster
-  readonly #sceneRecorder: SceneRecorder
   readonly #rowKeys: readonly string[]
   readonly #tableKind: LessonRows
   readonly #comparesEngines: boolean
@@ -49,6 +46,7 @@ export class LessonRun implements LessonEnvironment {
   #traceId: string | undefined
   /** The store whose messages are paused. */
   #receiverId = 0
+  #scene: LessonScene = {}
   #pausedMessage: LessonMessage | undefined
   #valueByRow: Readonly<Record<string, string>> = {}
   /** The result of the last `find` statement. */
@@ -56,11 +54,9 @@ export class LessonRun implements LessonEnvironment {
 
   /** Creates a lesson's run. `signal` cancels every wait, and `onTrace` is called when {@link traceId} changes. */
   constructor(lesson: Lesson, parts: LessonRunParts, signal: AbortSignal, onTrace: () => void) {
-    this.#lesson = lesson
     this.#onTrace = onTrace
     this.#parts = parts
     this.#cluster = new LessonCluster(parts, signal)
-    this.#sceneRecorder = new SceneRecorder(this.#cluster, parts.client)
     const steps = lessonParts.flatMap((part) => lesson.parts[part].steps)
     const rowKeys = steps.flatMap((step) => (step.kind === 'statement' ? valuesOf(step.statement, 'KEY') : []))
     this.#rowKeys = [...new Set(rowKeys)]
@@ -68,6 +64,11 @@ export class LessonRun implements LessonEnvironment {
     this.#tableKind = has(/ transfer /) ? 'transactions' : 'pairs'
     this.#comparesEngines = has(/^use engine /)
     this.#showsCreation = has(/^trace create$/)
+    for (const step of steps) {
+      if (step.kind !== 'statement' || step.statement.form !== 'transfer AMOUNT from KEY to KEY') continue
+      const [amount, from = '', to = ''] = step.statement.values
+      this.#scene = { transfer: { amount: Number(amount), from, to } }
+    }
   }
 
   get regionId(): number | undefined {
@@ -83,7 +84,7 @@ export class LessonRun implements LessonEnvironment {
   }
 
   get scene(): LessonScene {
-    return this.#sceneRecorder.scene
+    return this.#scene
   }
 
   get search(): LessonSearch | undefined {
@@ -109,7 +110,6 @@ export class LessonRun implements LessonEnvironment {
     const key = toBase64(this.#cluster.keyOf(row))
     const traceId = await this.#startRequestTrace(this.#tableKind === 'transactions' ? 'TxnGet' : 'KvGet', { key })
     await this.#waitForTraceEnd(traceId)
-    this.#sceneRecorder.begin(this.#lesson, this.#traceView(traceId)?.stages ?? [])
   }
 
   /** Resumes everything that the lesson has paused. */
@@ -162,13 +162,13 @@ export class LessonRun implements LessonEnvironment {
       case 'trace get KEY':
         return this.#traceRequest('KvGet', { key: toBase64(cluster.keyOf(first)) })
       case 'transfer AMOUNT from KEY to KEY':
-        return this.#sceneRecorder.transfer(first, second, third)
+        return runTransfer(this.#parts.client, cluster.transfer(first, second, third))
       case 'trace transfer AMOUNT from KEY to KEY':
         return this.#traceTransfer(cluster.transfer(first, second, third), `${cluster.tableName}/${second}`)
       case 'stop program':
         return this.#stopProgram()
       case 'split at KEY':
-        return this.#sceneRecorder.split(first)
+        return this.#split(first)
       case 'trace split at KEY':
         return this.#traceRegionChange('SplitRegion', (traceId) => cluster.split(first, traceId))
       case 'trace move STORE':
@@ -225,19 +225,29 @@ export class LessonRun implements LessonEnvironment {
       case 'expect copy STORE KEY VALUE':
         return expectEqual('unexpectedValue', cluster.readFromReplica(first as LessonStoreRole, second), third)
       case 'ask STORE for KEY expecting VALUE':
-        // This read is not traced, so the screen must not show the previous trace in its place.
-        this.#traceId = undefined
-        this.#onTrace()
-        return expectEqual(
-          'unexpectedValue',
-          this.#sceneRecorder.readFromReplica(first as LessonStoreRole, second),
-          third,
-        )
+        return expectEqual('unexpectedValue', this.#ask(first as LessonStoreRole, second), third)
       case 'expect no copy STORE KEY':
         return expectEqual('unexpectedValue', cluster.readFromReplica(first as LessonStoreRole, second), undefined)
       case 'expect KEY apart from KEY':
         return expectEqual('other', cluster.areInDifferentRegions(first, second), true)
     }
+  }
+
+  /** Splits the region with the lesson's own client, so that the user's client keeps the old epoch. */
+  async #split(row: string): Promise<void> {
+    const readEpoch = async () => (await this.#parts.client.regions.get(this.regionId ?? 0)).entry.epoch
+    const knownEpoch = await readEpoch()
+    await this.#cluster.split(row)
+    this.#scene = { ...this.#scene, knownEpoch, epoch: await readEpoch() }
+  }
+
+  async #ask(role: LessonStoreRole, row: string): Promise<string | undefined> {
+    // This read is not traced, so the screen must not show the previous trace in its place.
+    this.#traceId = undefined
+    this.#onTrace()
+    const value = await this.#cluster.readFromReplica(role, row)
+    this.#scene = { ...this.#scene, read: { storeId: this.#cluster.nodeOf(role), row, value } }
+    return value
   }
 
   #placeholderValue(name: Placeholder): string {
@@ -307,7 +317,7 @@ export class LessonRun implements LessonEnvironment {
 
   #showTrace(traceId: string): void {
     this.#traceId = traceId
-    this.#sceneRecorder.followTrace()
+    this.#scene = { transfer: this.#scene.transfer }
     this.#onTrace()
   }
 

@@ -32,10 +32,8 @@ export interface LessonMessage {
   readonly to: number
 }
 
-/** The results of untraced statements, for the diagram on the Live screen. */
+/** The facts about a lesson's clients that no node reports to the log of events. */
 export interface LessonScene {
-  /** The stores that the lesson names, if one of them has no replica. */
-  readonly storeIds?: readonly number[]
   /** The region's epoch as the user's client has cached it, or undefined after the client's first traced request. */
   readonly knownEpoch?: Epoch | undefined
   /** The region's epoch after a split. */
@@ -43,13 +41,7 @@ export interface LessonScene {
   /** The user's last request, if it read one replica directly. `value` is undefined if the row is missing. */
   readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
   /** The transfer of a second program, which is not traced. */
-  readonly transfer?: {
-    readonly amount: number
-    readonly from: string
-    readonly to: string
-    /** The values of both rows, once the transfer has committed. */
-    readonly written?: readonly [from: number, to: number]
-  }
+  readonly transfer?: { readonly amount: number; readonly from: string; readonly to: string } | undefined
 }
 
 /** A lesson as the list of lessons shows it. */

@@ -20,7 +20,7 @@ export interface Transfer {
 }
 
 /**
- * Moves an amount between two rows in one transaction, and returns their new values.
+ * Moves an amount between two rows in one transaction.
  * @throws SandboxError INVALID_ARGUMENT if a row is missing or holds no integer, and the errors of
  * `TransactionClient.run`
  */
@@ -28,14 +28,13 @@ export function transfer(
   client: ClusterClient,
   { amount, from, to }: Transfer,
   overrides: TransactionOptions = {},
-): Promise<readonly [from: number, to: number]> {
+): Promise<void> {
   return client.transactions.run(
     async (transaction) => {
       const fromBalance = requireAmount(from, await transaction.get(from))
       const toBalance = requireAmount(to, await transaction.get(to))
       await transaction.put(from, encodeAmount(fromBalance - amount))
       await transaction.put(to, encodeAmount(toBalance + amount))
-      return [fromBalance - amount, toBalance + amount] as const
     },
     { ...DEFAULT_OPTIONS, ...overrides },
   )

@@ -293,7 +293,7 @@ export const en = {
     first: 'First program',
     second: 'Second program',
     waits: 'has not committed',
-    wrote: 'has committed {rows}',
+    wrote: 'has committed',
   },
   asleep: {
     name: 'asleep',

@@ -292,7 +292,7 @@ export const zhCN: Texts<typeof en> = {
     first: '第一个程序',
     second: '第二个程序',
     waits: '尚未提交',
-    wrote: '已提交 {rows}',
+    wrote: '已提交',
   },
   asleep: {
     name: '休眠',

@@ -1,5 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { nodeNameOf } from '#database/model/node-number'
 import { caseOf } from '#database/tracing/common/stage-case'
 import type { DiagramHeartbeat, DiagramMessageView, DiagramStore } from '#renderer/parts/diagram/diagram-view'
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
@@ -235,7 +236,11 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     }),
   ])
 
-  const lessonStoreIds = computed(() => live.shown?.lesson?.scene?.storeIds ?? [])
+  const lessonStoreIds = computed(() =>
+    live.shown?.lesson?.picture === 'stores' && region.storeIds.value.length > 0
+      ? [...live.shown.nodes.keys()].filter((id) => nodeNameOf(id).startsWith('store-'))
+      : [],
+  )
   const emptiedStoreIds = computed(() =>
     request.value && request.value.summary.regionId === region.regionId.value ? emptiedStoresOf(request.value) : [],
   )
@@ -266,7 +271,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     }),
   })
 
-  /** The store cards, including those of stores that a lesson names but that have no replica. */
+  /** The store cards, including the stores of a lesson's cluster that have no replica. */
   const stores = computed<readonly DiagramStore[]>(() => {
     const otherStoreIds = [...new Set([...lessonStoreIds.value, ...emptiedStoreIds.value])].filter(
       (id) => !storeIds.value.includes(id),

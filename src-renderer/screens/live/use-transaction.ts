@@ -207,11 +207,10 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
   const secondClient = computed(() => {
     const transfer = live.shown?.lesson?.scene?.transfer
     if (transfer === undefined) return undefined
-    const { amount, from, to, written } = transfer
-    const values = written?.map((value, rowIndex) => t('logEntry.row', { key: rowIndex === 0 ? from : to, value }))
+    const hasCommitted = conflictingWrites.value.size > 0 || rows.value.some(({ refused }) => refused !== undefined)
     return {
-      text: t('live.transaction.transfer', { amount, from, to }),
-      state: values === undefined ? t('live.program.waits') : t('live.program.wrote', { rows: listOf(values) }),
+      text: t('live.transaction.transfer', transfer),
+      state: t(hasCommitted ? 'live.program.wrote' : 'live.program.waits'),
     }
   })
 

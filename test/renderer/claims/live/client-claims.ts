@@ -61,10 +61,8 @@ export const clientClaims = ofLive({
     truth.stores.some((id) => truth.replica(id)?.applied !== truth.newest),
 
   'live.program.waits': (_said, truth) => truth.rowNames.every((row) => truth.read(row) === truth.atRequest.read(row)),
-  'live.program.wrote': ({ rows }, truth) =>
-    truth.once((then) =>
-      [...String(rows).matchAll(/(\w+) = (\w+)/g)].every(([, row, value]) => then.read(row) === value),
-    ),
+  'live.program.wrote': (_said, truth) =>
+    truth.once((then) => then.read('anna') === '50' && then.read('cleo') === '50'),
 
   'live.asleep.name': sleeps,
   'live.asleep.text': sleeps,

@@ -139,11 +139,11 @@ it('draws the versions of client and store, until both are the same', async () =
   ])
 })
 
-it('draws the second program, with what it has committed', async () => {
+it('draws the second program, and whether it has committed', async () => {
   const seen = await play('two-transfers', ({ transaction }) => transaction.value?.second)
-  expect(seen.slice(-3, -1)).toEqual([
+  expect([seen.at(-3), seen.at(-1)]).toEqual([
     { text: 'Transfer 50 from anna to cleo', state: 'has not committed' },
-    { text: 'Transfer 50 from anna to cleo', state: 'has committed anna = 50 and cleo = 50' },
+    { text: 'Transfer 50 from anna to cleo', state: 'has committed' },
   ])
 })
 

@@ -116,6 +116,16 @@ it('adds the other rows of a lesson, so that the sum stays the same', async () =
   expect(transaction.value?.keys).toEqual(['anna', 'ben', 'cleo'])
 })
 
+it('learns from the log that the second program of a lesson has committed', async () => {
+  const lesson = { scene: { transfer: { amount: 60, from: 'anna', to: 'cleo' } } } as LessonProgress
+  log.add({ kind: 'lesson', lesson })
+  await show(reads)
+  expect(transaction.value?.second?.state).toBe('has not committed')
+  commitOther('40')
+  await show(reads)
+  expect(transaction.value?.second?.state).toBe('has committed')
+})
+
 it('does not take a long value for another one, because log entries have only its beginning', async () => {
   const value = 'long '.repeat(20)
   const readLong = [...call('TxnGet', { key: 'anna' }, { value }), ...call('TxnGet', { key: 'ben' }, { value })]
