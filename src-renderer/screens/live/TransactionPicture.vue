@@ -56,20 +56,23 @@ const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
               needs=""
             />
           </header>
-          <p class="amounts row nowrap numbers gap-3">
+          <p class="amounts row nowrap numbers wrap">
             <b class="one-line heavy">{{ card.key }}</b>
             <template v-if="card.after !== undefined">
               <template v-if="card.before !== undefined">
-                <del class="one-line quiet">{{ card.before }}</del>
+                <component :is="card.isReplaced ? 'del' : 'span'" class="before one-line">{{ card.before }}</component>
                 <ArrowRight class="quiet rigid" :size="18" aria-hidden="true" />
               </template>
-              <ins class="one-line by-user" :class="card.state">{{ card.after }}</ins>
+              <del v-if="card.state === 'undone'" class="after one-line">{{ card.after }}</del>
+              <ins v-else class="after one-line by-user" :class="card.state">{{ card.after }}</ins>
             </template>
             <span v-else class="one-line">{{ card.before }}</span>
             <em v-if="card.state !== 'open'" class="inline-row at-end bold" :class="card.state">
-              <component :is="card.state === 'locked' ? Lock : Check" :size="13" aria-hidden="true" />{{
-                t(`live.transaction.state.${card.state}`)
-              }}
+              <component
+                :is="card.state === 'locked' ? Lock : card.state === 'undone' ? X : Check"
+                :size="13"
+                aria-hidden="true"
+              />{{ t(`live.transaction.state.${card.state}`) }}
             </em>
           </p>
           <p v-if="card.refusal" class="refusal row gap-1">
@@ -274,17 +277,23 @@ a p:last-child,
 }
 
 .amounts {
+  gap: 0 6px;
   margin: 2px 0;
   font-size: 22px;
   line-height: 34px;
 }
 
 .amounts b {
-  min-width: 48px;
+  min-width: 40px;
   font-size: 15px;
 }
 
+span.before {
+  font-weight: 680;
+}
+
 del {
+  color: var(--color-text-muted);
   font-weight: 450;
 }
 
@@ -378,10 +387,6 @@ tbody tr:last-child .now {
 @container (max-width: 440px) {
   .picture {
     padding: 12px 8px;
-  }
-
-  .amounts {
-    gap: 8px;
   }
 }
 </style>

@@ -48,6 +48,8 @@ export interface TransactionCard extends TransactionRow {
   readonly refusal: string | undefined
   /** Whether the row has a secondary lock, which points to the primary key. */
   readonly pointsToPrimary: boolean
+  /** Whether other clients no longer read `before`, because this transaction or another one has committed. */
+  readonly isReplaced: boolean
 }
 
 /** The values that other clients read at one stage of a transaction. */
@@ -146,6 +148,7 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
       refusal:
         row.refused && t('live.transaction.refused', { store: nameOf(row.refused.storeId), value: row.refused.value }),
       pointsToPrimary: row.state === 'locked' && !isPrimary(row),
+      isReplaced: row.state === 'committed' || isPrimaryCommitted.value || conflictingWrites.value.has(row.key),
     })),
   )
 
@@ -168,9 +171,10 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
     const titles = (['before', 'locked', 'decided', 'all'] as const).map((stageName) =>
       t(`live.transaction.${stageName}`, { key }),
     )
+    const cannotCommit = conflictingWrites.value.size > 0 || rows.value.some(({ state }) => state === 'undone')
     return titles.map((title, column) => {
-      // Hide later stages if a lesson asks the user to predict them, or if the transaction must restart.
-      const isHidden = column > currentColumn.value && (lesson.isGuessing || conflictingWrites.value.size > 0)
+      // Hide later stages if a lesson asks the user to predict them, or if the transaction will never reach them.
+      const isHidden = column > currentColumn.value && (lesson.isGuessing || cannotCommit)
       const own = rows.value.map(({ key: name, before, after }) =>
         isHidden ? undefined : column < 2 ? (conflictingWrites.value.get(name) ?? before) : after,
       )

@@ -98,7 +98,11 @@ export function readScreen(
       return { index: indexOf(element) }
     }
     if (tagName === 'LI' && element.querySelector('.amounts') !== null) {
-      return { rowKey: textIn(element, 'b') ?? '', before: textIn(element, 'del'), after: textIn(element, 'ins') }
+      return {
+        rowKey: textIn(element, 'b') ?? '',
+        before: textIn(element, '.before'),
+        after: textIn(element, '.after'),
+      }
     }
     if (tagName === 'TABLE') return classList.contains('numbers') ? { sums: sumsIn(element) } : candidateIn(element)
     if (tagName === 'TH' && classList.contains('now')) return { column: presentColumn(element.closest('table')) }

@@ -1,6 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { computed, nextTick } from 'vue'
+import TransactionPicture from '#renderer/screens/live/TransactionPicture.vue'
 import { useTransaction } from '#renderer/screens/live/use-transaction'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
@@ -32,11 +33,12 @@ const mutations = [
 const locks = call('TxnPrewrite', { mutations, primary_lock: 'anna' })
 const commitOf = (key: string) => call('TxnCommit', { keys: [key], commit_ts: '42' })
 
+let api: FakeApi
 let log: FakeLiveLog
 let transaction: ReturnType<typeof useTransaction>
 beforeEach(() => {
   vi.useFakeTimers()
-  const api = new FakeApi()
+  api = new FakeApi()
   log = new FakeLiveLog(api)
   const setup = () => {
     transaction = useTransaction({ storeIds: computed(() => [LEADER]) })
@@ -84,6 +86,17 @@ it('says which row decides, and what others read until then', async () => {
   expect(half.cards[1]).toBe('ben, locked, The lock says: look at the row anna.')
   const all = await show([...reads, ...locks, ...commitOf('anna'), ...commitOf('ben')])
   expect(all.others).toBe('All committed 70 80 150')
+})
+
+it.each([
+  ['no value while the rows are only locked', [], []],
+  ['both old values once the primary row is committed', commitOf('anna'), ['100', '50']],
+  ['the new values after a rollback', call('TxnBatchRollback', { keys: ['anna', 'ben'] }), ['70', '80']],
+])('strikes out %s', async (_name, stages, struckValues) => {
+  await show([...reads, ...locks, ...stages])
+  const props = { ...transaction.value!, state: '' }
+  const picture = mount(TransactionPicture, { props, global: { plugins: [api.plugin()] } })
+  expect(picture.findAll('del').map((value) => value.text())).toEqual(struckValues)
 })
 
 /** @param value as log entries have it */
