@@ -251,7 +251,8 @@ export class LessonRun implements LessonEnvironment {
   }
 
   #placeholderValue(name: Placeholder): string {
-    if (name === 'file') return this.#foundRow?.file ?? ''
+    // The picture calls 000014.sst "File 14".
+    if (name === 'file') return /[1-9]\d*/.exec(this.#foundRow?.file ?? '')?.[0] ?? ''
     if (name === 'level') return String(this.#foundRow?.level ?? 0)
     return this.#cluster.screenNameOf(name)
   }

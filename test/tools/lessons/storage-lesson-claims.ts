@@ -53,7 +53,8 @@ function hasValue(path: string): boolean {
 const stores = ['S1', 'S2', 'S3']
 const inLog = (truth: FileTruth, store: string | undefined) => truth.of(store, 'log').length > 0
 const inNoFile = (truth: FileTruth) => truth.files.length > 0 && truth.files.every((path) => path.endsWith('.log'))
-const isIn = (truth: FileTruth, file = '') => stores.some((store) => truth.of(store, 'sst').includes(basename(file)))
+const isIn = (truth: FileTruth, file = '') =>
+  stores.some((store) => truth.of(store, 'sst').includes(`${file.padStart(6, '0')}.sst`))
 
 /** For the lessons on Stores, by their ids. They need a real RocksDB. */
 export const storageLessonClaims: Readonly<Record<string, LessonClaims<FileTruth>>> = {
@@ -63,20 +64,20 @@ export const storageLessonClaims: Readonly<Record<string, LessonClaims<FileTruth
     'A flush turns': EXPLAINS,
     'Search for the row before': EXPLAINS,
     'The search ended in memory': (_named, truth) => inNoFile(truth),
-    'Your row is now in the file': ({ file, level }, truth) => isIn(truth, file) && level === '0',
+    'Your row is now in file': ({ file, level }, truth) => isIn(truth, file) && level === '0',
     'The compaction merged': ({ file, level }, truth) => isIn(truth, file) && level !== '0',
     'New rows wait': EXPLAINS,
   },
   'memory-and-disk': {
-    'You write a row.': (_named, truth) => inNoFile(truth),
+    'You write the rows': ({ leader }, truth) => inLog(truth, leader) && inNoFile(truth),
     'Three stores have your row': ({ leader, other, third }, truth) =>
       [leader, other, third].every((store) => inLog(truth, store)),
-    'Memory loses everything': (_named, truth) => stores.filter((store) => inLog(truth, store)).length >= 2,
+    'Memory loses everything': (_named, truth) => stores.every((store) => inLog(truth, store)),
     'Try it.': EXPLAINS,
     '{leader}, {other} and {third} are not running': ({ leader, other, third }, truth) =>
       [leader, other, third].every((store) => !truth.isRunning(store) && inLog(truth, store)),
     'Your row is back': (_named, truth) =>
       stores.every((store) => truth.isRunning(store) && truth.of(store, 'sst').length > 0),
-    'The log on disk': EXPLAINS,
+    'The write-ahead log brings': EXPLAINS,
   },
 }

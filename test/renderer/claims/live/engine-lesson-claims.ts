@@ -29,7 +29,10 @@ export const engineLessonClaims: LessonClaims<LiveTruth> = {
     isOn(truth, 'STORE_ENG_MEMORY') && isOnlyOn(truth, leader) && hasRead(truth, ''),
   'RocksEngine finds your row': ({ leader }, truth) =>
     isOn(truth, 'STORE_ENG_MONO_STORE') && isOnlyOn(truth, leader) && hasRead(truth, 'hello'),
-  'RaftKvEngine has your row on three': (_named, truth) =>
-    isOn(truth, 'STORE_ENG_RAFT_STORE') && truth.holders('ada').length === 3 && hasRead(truth, 'hello'),
+  'RaftKvEngine has your row on three': ({ leader }, truth) =>
+    truth.leads(leader) &&
+    isOn(truth, 'STORE_ENG_RAFT_STORE') &&
+    truth.holders('ada').length === 3 &&
+    hasRead(truth, 'hello'),
   'MemEngine loses its rows': EXPLAINS,
 }

@@ -131,7 +131,11 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
     'Your write was not confirmed': (_named, truth) => isUnknown(truth) && truth.holders('ada', 'second').length === 1,
     'Start {other}': ({ other }, truth) => is(truth, other, 'stopped'),
     'Two stores are running again': ({ third }, truth) =>
-      running(truth).length === 2 && truth.isDone && truth.read('ada') === 'third' && is(truth, third, 'stopped'),
+      running(truth).length === 2 &&
+      truth.holders('ada', 'second').length === 2 &&
+      truth.isDone &&
+      truth.read('ada') === 'third' &&
+      is(truth, third, 'stopped'),
     'Three stores survive': EXPLAINS,
   },
   'catch-up': {
@@ -168,7 +172,8 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
     '{leader} was about to answer': ({ leader }, truth) =>
       truth.holders('ada', 'blue').some((id) => id !== idOf(leader)),
     'Read the row.': EXPLAINS,
-    'The value is "blue"': ({ leader }, truth) => hasRead(truth, 'blue') && truth.leads(leader),
+    'The value is "blue"': ({ leader, other }, truth) =>
+      truth.will((then) => then.isRunning(other)) && hasRead(truth, 'blue') && truth.leads(leader),
     'Write "green" and kill': leads,
     'Again, no answer came': (_named, truth) => isUnknown(truth) && truth.calls.at(-1)?.end?.isAnswered === false,
     'The value is still "blue"': (_named, truth) =>
