@@ -43,13 +43,13 @@ it('names DingoDB on the first screen, has one main button, and finds the design
 
 /** The text of the element that each statement points at. Statement 10 shows its code. */
 const pointedTexts = [
-  /--add-engine/,
+  /RaftKvEngine.*RocksEngine.*MemEngine/s,
   /Storage/,
   /RaftKvEngine/,
   /RocksEngine/,
   /MemEngine/,
   /RawRocksEngine/,
-  /Change/,
+  /before m.*from m/s,
   /RaftNodeManager/,
   /before g.*from m/s,
   /function decodeCommand/,

@@ -21,16 +21,12 @@ export const en = {
   end: 'End the tour',
   notReached: 'The cluster did not reach this step. Check on Overview that all nodes are running, and try again.',
   section: { goal: 'Goal', architecture: 'Architecture', flows: 'The four flows', metadata: 'Metadata' },
-  ownEngine: {
-    title: 'An Engine of your own',
-    text: 'Create one from the template, close the window, and start it again with your file. Your Engine then appears above. In a clone, write “npx .” for “dingo-sandbox”.',
-    guide: 'How to write and test one',
-  },
+  ownEngine: 'Add an Engine of your own',
   statement: {
     components: {
       title: 'Parts can be replaced',
       says: 'Components do not depend on each other directly, and each can have several implementations.',
-      look: 'Each table chooses one implementation of Engine. Yours can be one of them.',
+      look: 'These cards are implementations of one interface, Engine. Each table chooses one, and the rest of the store stays the same.',
     },
     storage: {
       title: 'Storage and two layers',
@@ -60,7 +56,7 @@ export const en = {
     regions: {
       title: 'Regions',
       says: 'A region is the unit in which data is distributed and scheduled. Regions move, split and merge while they serve.',
-      look: 'Each region has one range of a table’s keys. Open “Change” to split or merge this one. A move needs a spare store.',
+      look: 'The tour splits a table of its own at the key m. Press F10 or “Next step”, and watch one range become two on each store.',
     },
     raftGroups: {
       title: 'One Raft group per region',
@@ -125,7 +121,7 @@ export const en = {
     savedRecord: {
       title: 'The saved record',
       says: 'At each change of state, the metadata is saved at once under META_REGION_ and the region’s id. Only the latest version is kept.',
-      look: 'The document saves a common.Region. Like today’s DingoDB, we save a store_internal.Region.',
+      look: 'This is the saved record. The document saves a common.Region. Like today’s DingoDB, we save a store_internal.Region.',
     },
     recordEpoch: {
       title: 'The record epoch',

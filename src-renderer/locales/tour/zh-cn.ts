@@ -23,16 +23,12 @@ export const zhCN: Texts<typeof en> = {
   end: '结束导览',
   notReached: '集群没有运行到这一步。请在“概览”中确认所有节点都在运行，然后重试。',
   section: { goal: '目标', architecture: '架构', flows: '四个流程', metadata: '元数据' },
-  ownEngine: {
-    title: '你自己的 Engine',
-    text: '用模板生成一个，关闭窗口，再带上这个文件启动，你的 Engine 就会出现在上方。在仓库目录中，用“npx .”代替“dingo-sandbox”。',
-    guide: '如何编写和测试（英文）',
-  },
+  ownEngine: '添加你自己的 Engine（英文）',
   statement: {
     components: {
       title: '组件可以替换',
       says: '各组件互不直接依赖，每个组件都可以有多种实现。',
-      look: '每张表选用 Engine 的一种实现，也可以选用你写的。',
+      look: '这些卡片是同一个接口 Engine 的不同实现。每张表选用一种，Store 的其余部分不变。',
     },
     storage: {
       title: 'Storage 与两层引擎',
@@ -62,7 +58,7 @@ export const zhCN: Texts<typeof en> = {
     regions: {
       title: 'Region',
       says: 'Region 是数据分布和调度的单位，可以在线迁移、分裂和合并。',
-      look: '每个 Region 负责表的一段 key。点开“更改”即可分裂或合并；迁移还需要一个空闲的 Store。',
+      look: '导览正在 key m 处分裂自己的一张表。按 F10 或“下一步”，看每个 Store 上的一段范围变成两段。',
     },
     raftGroups: {
       title: '每个 Region 一个 Raft 组',

@@ -1,5 +1,5 @@
 /**
- * Opens the place of each statement in the user's cluster. The four flows need a paused request, and two of them a
+ * Opens the place of each statement in the user's cluster. The flows and the split need a paused request, and some a
  * table. Each move therefore first undoes what the last one left. Moves run in turn, and one that the user has
  * overtaken stops at its next wait.
  */
@@ -73,8 +73,11 @@ export function useTourPlaces() {
     own.value = { traceId: '', jobId: '' }
     if (!session.isRunning || (traceId === '' && jobId === '')) return
     await Promise.all([tracing.load(), jobs.load()])
-    const { state } = tracing.state?.traces.find((trace) => trace.traceId === traceId) ?? {}
-    if (state === 'held' || state === 'running') await resumeAll()
+    const openTrace = () =>
+      tracing.state?.traces.find((trace) => trace.traceId === traceId && ['held', 'running'].includes(trace.state))
+    if (openTrace() !== undefined) await resumeAll()
+    // The table's regions must be settled before the tour looks for rows in them.
+    await until(() => openTrace()?.operation).not.toBe('SplitRegion', { timeout: TIMEOUT_MS })
     const createJob = jobs.jobsById.get(jobId)
     const { tableId } = (createJob && (await endOf(createJob))) ?? {}
     if (tableId === undefined) return
@@ -93,8 +96,8 @@ export function useTourPlaces() {
     return segments.length > 0
   }
 
-  /** Starts to create or to delete a table of the tour's own, step by step, and returns the trace id. */
-  async function startTableJob(kind: 'create' | 'drop', move: AbortSignal): Promise<string> {
+  /** Starts to create, split or delete a table of the tour's own, step by step, and returns the trace id. */
+  async function startTableJob(kind: 'create' | 'split' | 'drop', move: AbortSignal): Promise<string> {
     await tables.load()
     move.throwIfAborted()
     const procedure = kind === 'create' ? client.tables.createInSteps : client.tables.create
@@ -106,7 +109,8 @@ export function useTourPlaces() {
     if (ended?.error !== undefined) throw new ReportedError(ended.error)
     if (ended?.state !== 'done' || ended.tableId === undefined) throw notReached()
     await overview.load()
-    return requests.dropTable(ended.tableId)
+    if (kind === 'drop') return requests.dropTable(ended.tableId)
+    return (await client.regions.step.mutate({ kind, regionId: ended.regions[0]?.regionId ?? 0, key: 'm' })).traceId
   }
 
   /** Takes the steps of the request on Live until one of the given kinds is shown. */
@@ -157,6 +161,7 @@ export function useTourPlaces() {
         own.value.traceId = await (place.kind === 'put' ? exampleRow.writeToExampleTable() : exampleRow.read())
         return { name: 'live', query: { view: 'inside', trace: own.value.traceId } }
       case 'create':
+      case 'split':
       case 'drop':
         own.value.traceId = await startTableJob(place.kind, move)
         return { name: 'live', query: { trace: own.value.traceId } }
@@ -174,7 +179,7 @@ export function useTourPlaces() {
     move.throwIfAborted()
     // The request would only wait for a store until it times out.
     const hasStore = session.view?.nodes.some(({ role, state }) => role === 'store' && state === 'running')
-    if (!hasStore && ['put', 'get', 'create', 'drop'].includes(place?.kind ?? '')) throw notReached()
+    if (!hasStore && ['put', 'get', 'create', 'split', 'drop'].includes(place?.kind ?? '')) throw notReached()
     const address = place === undefined ? TOUR_ADDRESS : await prepare(place, move)
     move.throwIfAborted()
     await router.push(address)

@@ -6,7 +6,7 @@ import TourBar from '#renderer/shell/tour/TourBar.vue'
 import { someSession } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 
-it.each([11, 12, 14, 16])('starts no request for statement %i while no store runs', async (number) => {
+it.each([7, 11, 12, 14, 16])('starts no request for statement %i while no store runs', async (number) => {
   const api = new FakeApi()
   const bar = mount(TourBar, { global: { plugins: [api.plugin()] } })
   onTestFinished(() => bar.unmount())

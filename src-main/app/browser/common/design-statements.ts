@@ -8,12 +8,12 @@ export const designSections = ['goal', 'architecture', 'flows', 'metadata'] as c
 
 /**
  * A place in the window. The tour points at the element whose `data-place` is `target`, or else at the box `part` or
- * the box of the request's step. A table's creation or deletion runs until it reaches one of `steps`.
+ * the box of the request's step. A table's creation, split or deletion runs until it reaches one of `steps`.
  */
 export type StatementPlace = { readonly target?: string } & (
   | { readonly kind: 'ownEngine' | 'region' | 'record' | 'put' | 'get' }
   | { readonly kind: 'inside'; readonly part: string }
-  | { readonly kind: 'create' | 'drop'; readonly steps: readonly string[] }
+  | { readonly kind: 'create' | 'drop' | 'split'; readonly steps: readonly string[] }
 )
 
 /** One statement of the design document. */
@@ -36,7 +36,7 @@ const statements: ReadonlyArray<Omit<DesignStatement, 'number'>> = [
     id: 'components',
     section: 'goal',
     code: { createStore: 'cluster/node/role-node.ts' },
-    place: { kind: 'ownEngine', target: 'own-engine' },
+    place: { kind: 'ownEngine', target: 'engines' },
   },
   {
     id: 'storage',
@@ -72,7 +72,7 @@ const statements: ReadonlyArray<Omit<DesignStatement, 'number'>> = [
     id: 'regions',
     section: 'architecture',
     code: { decideChange: 'engine/apply/decide-change.ts' },
-    place: { kind: 'region', target: 'region-change' },
+    place: { kind: 'split', target: 'key-ranges', steps: ['split'] },
   },
   {
     id: 'raftGroups',

@@ -3,7 +3,7 @@ import { Columns3, FileUp, KeyRound, Waypoints } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter, useRoute } from 'vue-router'
+import { RouterLink, useRouter, useRoute } from 'vue-router'
 import { MAX_REPLICAS } from '#database/model/rows/table-description'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useOwnRequestRoute } from '#renderer/parts/requests/own-request'
@@ -26,7 +26,6 @@ import { useInView } from '#renderer/ui/in-view'
 import { useDataRoute } from '../data-route'
 import ColumnsEditor from './ColumnsEditor.vue'
 import JobProgress from './JobProgress.vue'
-import OwnEngineNote from './OwnEngineNote.vue'
 import VectorFields from './VectorFields.vue'
 
 /** The form that creates a table of any kind. Only the name is required. */
@@ -156,13 +155,18 @@ async function create(mode: 'create' | 'createInSteps'): Promise<void> {
         <VectorFields v-else-if="hasVectors" />
       </div>
     </section>
-    <section>
+    <section data-place="engines">
       <header>
         <h3>{{ t('newTable.form.engine') }}</h3>
         <p class="small quiet">{{ t('newTable.about.engine') }}</p>
       </header>
       <EngineCards v-model="store.form" :raft-replicas="replicas.raftCount.value" />
-      <OwnEngineNote v-if="$route.query['view'] === 'own-engine'" />
+      <RouterLink
+        v-if="$route.query['view'] === 'own-engine'"
+        class="own-engine accent medium mt-2"
+        to="/docs/use/write-an-engine.md"
+        >{{ t('tour.ownEngine') }}</RouterLink
+      >
     </section>
     <section>
       <header>
@@ -230,6 +234,15 @@ async function create(mode: 'create' | 'createInSteps'): Promise<void> {
 </template>
 
 <style scoped>
+/* The form's buttons cover its bottom. */
+[data-place] {
+  scroll-margin-bottom: 96px;
+}
+
+.own-engine {
+  grid-column: -2;
+}
+
 form {
   container: form / inline-size;
   grid-template-columns: minmax(0, 1fr);

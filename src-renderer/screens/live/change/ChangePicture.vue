@@ -26,6 +26,7 @@ const isBoundaryStep = computed(() => ['split', 'merge', 'update-map'].includes(
   <div
     class="change-picture canvas column"
     :style="{ '--columns': ranges.columns.length, '--rows': ranges.nodes.length }"
+    data-place="key-ranges"
     role="group"
     :aria-label="t('changePicture.label')"
   >

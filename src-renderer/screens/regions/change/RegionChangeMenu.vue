@@ -57,7 +57,7 @@ watch(
 </script>
 
 <template>
-  <span class="flex" data-place="region-change"><DropdownMenu :label="t('regions.change.menu.label')" :items /></span>
+  <DropdownMenu :label="t('regions.change.menu.label')" :items />
   <SplitDialog
     v-model:open="isSplitOpen"
     :region-id
