@@ -33,6 +33,7 @@ export class LabReplay {
     this.replay = replay
     this.recorder = recorder
     this.#state = state
+    recorder.follow(replay)
     this.journal = new ActionJournal(replay, (regionId) => recorder.leaderOf(regionId))
     recorder.onPerformed = (action, response) => {
       this.journal.recordEnd(action, response)

@@ -1,16 +1,13 @@
 import { create } from '@bufbuild/protobuf'
 import { getOrInsert } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { describeEntry } from '#database/cluster/node/inspection/raft-inspection'
+import type { LoggedEvent } from '#database/cluster/cluster-events'
+import { describeEntry, type EntryMessage } from '#database/cluster/node/inspection/raft-inspection'
+import type { ReplicaReport, ReplicaState } from '#database/cluster/node/node-events'
 import type { OpenNode } from '#database/cluster/node/node-platform'
-import { replicaState, withStoreIds } from '#database/cluster/node/replica-reporter'
 import { META_REGION_ID } from '#database/coordinator/meta/meta-table'
-import { nodeOfMember } from '#database/model/member-id'
-import type { Entry } from '#database/raft/core/model/entry'
-import type { RaftEvent } from '#database/raft/core/model/event'
 import type { Message } from '#database/raft/core/model/message'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import type { RaftStatus } from '#database/raft/core/model/status'
 import type { LogUpdate, RaftLogStore } from '#database/raft/log/raft-log-store'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { PeerMessage } from '#database/raft/transport/peer-message'
@@ -31,12 +28,12 @@ const MAX_SHOWN_ENTRIES = 8
 interface TrackedReplica {
   readonly regionId: number
   readonly storeId: NodeId
-  /** The last entries of the replica's log. */
-  entries: readonly Entry[]
+  /** The replica's last report, or undefined if the running store has no open replica. */
+  report: ReplicaReport | undefined
+  /** The last entries of the replica's log, including those that it reported before a restart or a compaction. */
+  entries: readonly EntryMessage[]
   /** The replica's log, or undefined until the running store appends to it. Until then, every entry is on disk. */
   log: Pick<RaftLogStore, 'savedIndex'> | undefined
-  /** Whether Raft has replaced entries while the log still has the old ones. */
-  isReplacing: boolean
   /** The last recorded state, as JSON. */
   lastStateJson: string
   /** The provisional state recorded when the store restarted, or undefined once the replica is open. */
@@ -53,7 +50,10 @@ export interface RecordedPart {
   readonly regions: Map<number, { readonly replicas: RecordedReplica[]; readonly messages: RecordedMessage[] }>
 }
 
-/** Records the regions of a run, without affecting it. */
+/**
+ * Keeps the cluster's log of events by the events of the simulation, without affecting the run. It adds what that log
+ * lacks: the true state of the disks, because planted bugs lie, and the messages and answers of untraced requests.
+ */
 export class RunRecorder implements RunObserver {
   /** Called when an action ends, even while nothing is recorded. */
   onPerformed: RunObserver['performed'] | undefined
@@ -66,10 +66,21 @@ export class RunRecorder implements RunObserver {
   readonly #unsyncedReplicas = new Set<TrackedReplica>()
   /** The number of power losses of each node before it started. */
   readonly #crashCountsAtStart = new Map<NodeId, number>()
+  /** The reports of the current event. They wait for its end, because a replica reports entries before its log has them. */
+  readonly #newReports: Array<readonly [TrackedReplica, ReplicaReport]> = []
+  /** The nodes that have ended during the current event. */
+  readonly #endedNodeIds = new Set<NodeId>()
   #isClusterChanged = true
   /** Messages in flight by sender, receiver and region, oldest first. */
   readonly #messagesInFlight = new Map<string, RecordedMessage[]>()
-  readonly #entrySummaries = new WeakMap<Entry, LogEntrySummary>()
+  readonly #entrySummaries = new WeakMap<EntryMessage, LogEntrySummary>()
+
+  /** Reads the log of a cluster that has just started, and has no regions yet. */
+  follow(replay: Replay): void {
+    this.#replay = replay
+    replay.cluster.host.log.onEvent(({ id, body }) => this.#read(id.nodeId, body))
+    replay.cluster.host.subscribe(() => (this.#isClusterChanged = true))
+  }
 
   /**
    * Records from the current event on, beginning with the state of all replicas.
@@ -77,9 +88,6 @@ export class RunRecorder implements RunObserver {
    * @param parentRegions the regions at this event of the parent branch. Their messages may now arrive at other events
    */
   begin(replay: Replay, parentRegions: readonly RegionRecording[] = []): RecordedPart {
-    if (this.#replay === undefined) replay.cluster.host.subscribe(() => (this.#isClusterChanged = true))
-    this.#replay = replay
-    for (const nodeId of this.#managers.keys()) this.#crashCountsAtStart.set(nodeId, this.#crashCountOf(nodeId))
     const part = { firstEvent: replay.event, timesMs: [], clusters: [], answers: new Map(), regions: new Map() }
     this.#part = part
     this.#messagesInFlight.clear()
@@ -107,49 +115,27 @@ export class RunRecorder implements RunObserver {
   }
 
   opened(nodeId: NodeId, { raftManager }: OpenNode): void {
+    this.#recordReplicas()
     this.#managers.set(nodeId, raftManager)
     this.#crashCountsAtStart.set(nodeId, this.#crashCountOf(nodeId))
     for (const track of this.#trackedReplicas.values()) if (track.storeId === nodeId) this.#recordRestart(track)
     raftManager.onEvent(({ regionId, event }) => {
-      const trackedReplica = this.#getOrAddReplica(nodeId, regionId)
-      this.#changedReplicas.add(trackedReplica)
-      if (event.kind !== 'raft' || this.#part === undefined || regionId === META_REGION_ID) return
-      this.#recordState(trackedReplica, event.status, event.event)
+      if (event.kind === 'closed') this.#changedReplicas.add(this.#getOrAddReplica(nodeId, regionId))
     })
   }
 
   ended(nodeId: NodeId): void {
-    // A power cut can come in the middle of an event.
-    for (const track of this.#changedReplicas) {
-      const replica = track.storeId === nodeId ? this.#managers.get(nodeId)?.find(track.regionId) : undefined
-      if (replica !== undefined) this.#recordState(track, replica.lastStatus, undefined)
-    }
     this.#managers.delete(nodeId)
-    const hasLostPower = this.#crashCountOf(nodeId) > (this.#crashCountsAtStart.get(nodeId) ?? 0)
-    for (const trackedReplica of this.#trackedReplicas.values())
-      if (trackedReplica.storeId === nodeId) this.#recordStop(trackedReplica, hasLostPower)
+    this.#endedNodeIds.add(nodeId)
   }
 
   diskLost(nodeId: NodeId): void {
+    this.#recordReplicas()
     for (const track of this.#trackedReplicas.values()) if (track.storeId === nodeId) this.#recordRemoval(track)
   }
 
-  appended(
-    nodeId: NodeId,
-    regionId: number,
-    { reset, entries = [] }: LogUpdate,
-    log: Pick<RaftLogStore, 'savedIndex'>,
-  ): void {
-    if (regionId === META_REGION_ID) return
-    const trackedReplica = this.#getOrAddReplica(nodeId, regionId)
-    trackedReplica.log = log
-    const firstNewIndex = entries[0]?.index ?? Infinity
-    const keptEntries = reset === undefined ? trackedReplica.entries.filter(({ index }) => index < firstNewIndex) : []
-    trackedReplica.entries = [...keptEntries, ...entries].slice(-MAX_SHOWN_ENTRIES)
-    // Force a new record: Raft reports that it replaces entries before the log has the new ones.
-    if (entries.length === 0) return
-    trackedReplica.lastStateJson = ''
-    trackedReplica.isReplacing = false
+  appended(nodeId: NodeId, regionId: number, _update: LogUpdate, log: Pick<RaftLogStore, 'savedIndex'>): void {
+    if (regionId !== META_REGION_ID) this.#getOrAddReplica(nodeId, regionId).log = log
   }
 
   sent(from: NodeId, to: NodeId, peerMessage: PeerMessage): void {
@@ -158,7 +144,7 @@ export class RunRecorder implements RunObserver {
     if (message === undefined) return
     const firstEntry = peerMessage.message.type === 'AppendEntries' ? peerMessage.message.entries[0] : undefined
     this.#recordSent(
-      { ...message, entry: firstEntry && this.#summarizeEntry(firstEntry) },
+      { ...message, entry: firstEntry && this.#summarizeEntry(describeEntry(firstEntry, 0)) },
       peerMessage.regionId,
       this.#part,
     )
@@ -210,23 +196,45 @@ export class RunRecorder implements RunObserver {
 
   /** Records the replicas and the cluster state that have changed during the current event. */
   settled(): void {
+    this.#recordReplicas()
     const part = this.#part
     if (part === undefined) return
     const { event, atMs } = this.#activeReplay
     part.timesMs[event - part.firstEvent] = atMs
-    for (const trackedReplica of this.#unsyncedReplicas) this.#changedReplicas.add(trackedReplica)
-    this.#unsyncedReplicas.clear()
-    for (const track of this.#changedReplicas) {
-      const replica = this.#managers.get(track.storeId)?.find(track.regionId)
-      if (replica !== undefined) this.#recordState(track, replica.lastStatus, undefined)
-      else if (this.#managers.has(track.storeId) && !this.#isStopping(track.storeId)) this.#recordRemoval(track)
-    }
-    this.#changedReplicas.clear()
     // A disk that fails a number of times recovers without an action.
     const brokenDisks = part.clusters.at(-1)?.brokenDisks ?? []
     if (brokenDisks.some(({ nodeId, fault }) => this.#diskFaultsOf(nodeId).firstKind !== fault))
       this.#isClusterChanged = true
     if (this.#isClusterChanged) part.clusters.push(this.#captureCluster())
+  }
+
+  #read(nodeId: NodeId, body: LoggedEvent): void {
+    if (body.kind === 'replica' && body.regionId !== META_REGION_ID)
+      this.#newReports.push([this.#getOrAddReplica(nodeId, body.regionId), body])
+  }
+
+  #recordReplicas(): void {
+    for (const [track, report] of this.#newReports.splice(0)) {
+      const firstNewIndex = report.entries[0]?.index ?? report.state.lastIndex + 1
+      const earlierEntries = report.event?.kind === 'snapshot-installed' ? [] : track.entries
+      const keptEntries = earlierEntries.filter(({ index = 0 }) => index < firstNewIndex)
+      track.entries = [...keptEntries, ...report.entries].slice(-MAX_SHOWN_ENTRIES)
+      track.report = report
+      this.#changedReplicas.add(track)
+      if (report.event !== undefined) this.#recordState(track, report.event)
+    }
+    for (const track of this.#unsyncedReplicas) this.#changedReplicas.add(track)
+    this.#unsyncedReplicas.clear()
+    for (const track of this.#changedReplicas) {
+      const manager = this.#managers.get(track.storeId)
+      const isClosed = manager !== undefined && manager.find(track.regionId) === undefined
+      if (isClosed && !this.#isStopping(track.storeId)) this.#recordRemoval(track)
+      else this.#recordState(track, undefined)
+    }
+    this.#changedReplicas.clear()
+    for (const nodeId of this.#endedNodeIds)
+      for (const track of this.#trackedReplicas.values()) if (track.storeId === nodeId) this.#recordStop(track)
+    this.#endedNodeIds.clear()
   }
 
   get #activeReplay(): Replay {
@@ -259,26 +267,22 @@ export class RunRecorder implements RunObserver {
       storeId,
       entries: [],
       log: undefined,
-      isReplacing: false,
+      report: undefined,
       lastStateJson: '',
       restartRecord: undefined,
     }))
   }
 
   /** Records a replica's state if it has changed or has a Raft event. It takes `savedIndex` from the real log. */
-  #recordState(track: TrackedReplica, status: RaftStatus, event: RaftEvent | undefined): void {
-    const { regionId, storeId } = track
-    if (this.#part === undefined || regionId === META_REGION_ID) return
-    const claimed = replicaState(status)
-    if (event?.kind === 'entries-replaced') track.isReplacing = true
-    // After a change of its term, Raft learns late that entries are on disk.
-    const maxSavedIndex = track.isReplacing || track.log === undefined ? claimed.savedIndex : claimed.lastIndex
-    const savedIndex = Math.min(maxSavedIndex, track.log?.savedIndex ?? Infinity)
+  #recordState(track: TrackedReplica, event: ReplicaReport['event']): void {
+    const { regionId, storeId, report } = track
+    if (this.#part === undefined || report === undefined) return
+    const claimed = withoutHeartbeats(report.state)
+    const savedIndex = Math.min(claimed.lastIndex, track.log?.savedIndex ?? claimed.savedIndex)
     const claimedIndex = savedIndex < claimed.savedIndex ? claimed.savedIndex : undefined
     if (savedIndex < claimed.lastIndex) this.#unsyncedReplicas.add(track)
-    const voterIds = status.membership.voters.map(nodeOfMember)
-    const state = { ...claimed, savedIndex, claimedIndex, voterIds }
-    const stateJson = JSON.stringify(state)
+    const state = { ...claimed, savedIndex, claimedIndex }
+    const stateJson = JSON.stringify([state, track.entries.at(-1)?.term])
     if (event === undefined && stateJson === track.lastStateJson) return
     track.lastStateJson = stateJson
     const { replicas } = getOrAddRegion(this.#part, regionId)
@@ -288,11 +292,9 @@ export class RunRecorder implements RunObserver {
       storeId,
       at: this.#event,
       atMs: this.#activeReplay.atMs,
-      event: event && withStoreIds(event),
+      event,
       silentMs: 0,
-      entries: track.entries
-        .filter(({ index }) => index <= state.lastIndex)
-        .map((entry) => this.#summarizeEntry(entry)),
+      entries: track.entries.map((entry) => this.#summarizeEntry(entry)),
       isGone: false,
     }
     const { restartRecord } = track
@@ -321,7 +323,10 @@ export class RunRecorder implements RunObserver {
   }
 
   /** Records that a replica's store has stopped. A power loss drops the entries only claimed to be on disk. */
-  #recordStop(trackedReplica: TrackedReplica, hasLostPower: boolean): void {
+  #recordStop(trackedReplica: TrackedReplica): void {
+    const { storeId } = trackedReplica
+    const hasLostPower = this.#crashCountOf(storeId) > (this.#crashCountsAtStart.get(storeId) ?? 0)
+    trackedReplica.report = undefined
     trackedReplica.lastStateJson = ''
     if (!hasLostPower) return
     this.#recordAmendedState(trackedReplica, ({ claimedIndex }) =>
@@ -330,6 +335,7 @@ export class RunRecorder implements RunObserver {
   }
 
   #recordRemoval(trackedReplica: TrackedReplica): void {
+    trackedReplica.report = undefined
     trackedReplica.entries = []
     trackedReplica.log = undefined
     trackedReplica.lastStateJson = ''
@@ -375,12 +381,15 @@ export class RunRecorder implements RunObserver {
     return this.#activeReplay.cluster.machine(nodeId).disk.faults
   }
 
-  #summarizeEntry(entry: Entry): LogEntrySummary {
+  #summarizeEntry(entry: EntryMessage): LogEntrySummary {
     return getOrInsert(this.#entrySummaries, entry, () =>
-      summarizeLogEntry(create(LogEntrySchema, describeEntry(entry, 0)), tableNamesOf(this.#activeReplay)),
+      summarizeLogEntry(create(LogEntrySchema, entry), tableNamesOf(this.#activeReplay)),
     )
   }
 }
+
+/** A record for each heartbeat would only make recordings larger. */
+const withoutHeartbeats = ({ heartbeats: _count, isQuiescent: _isIdle, ...state }: ReplicaState) => state
 
 function getOrAddRegion({ regions }: RecordedPart, regionId: number) {
   return getOrInsert(regions, regionId, () => ({ replicas: [], messages: [] }))

@@ -51,6 +51,13 @@ async function recordedRegion(text: string, change?: (lab: LabRun, done: () => P
 }
 const recordedReplicas = async (text: string) => (await recordedRegion(text)).replicas
 
+it.each(readdirSync('resources/lab'))('recording the example %s does not change its course', async (name) => {
+  await recordedRegion(textOf(name), async (lab) => {
+    const run = parseRun(lab.text)
+    expect((await replayRun(run)).run.end).toEqual(run.end)
+  })
+})
+
 it('the stale read has each request with its events, and marks the wrong answer and the write before it', async () => {
   const { actions, requests } = await recordedRegion(textOf('4-stale-read.lab'))
   const asked = actions.filter(({ text }) => /^(get|put) /.test(text))

@@ -21,6 +21,8 @@ export interface NodeHooks {
   readonly transport: (transport: RaftTransport) => RaftTransport
   readonly group: InstrumentGroup
   readonly log?: RaftNodeManagerOptions['log']
+  /** Whether all replicas report to the log of events, as if their regions were watched. */
+  readonly reportsAllReplicas?: boolean
   /** Receives the node's parts after they are opened, and before the node starts. */
   opened(parts: OpenNode): void
 }

@@ -61,8 +61,8 @@ export class NodeProbe {
   readonly isWatched = (): boolean => this.#replicas.isWatching || this.agent.isOn || this.agent.isStepping
 
   /** Reports the events of the node's Raft groups. Call it before the first one opens. */
-  follow(manager: RaftNodeManager): void {
-    this.#replicas.follow(manager)
+  follow(manager: RaftNodeManager, reportsAllReplicas = false): void {
+    this.#replicas.follow(manager, reportsAllReplicas)
     manager.onEvent(({ regionId, event: { kind } }) => {
       if (kind === 'snapshot-installed' || kind === 'role-changed') this.rows.noteWrite(regionId)
     })

@@ -280,7 +280,7 @@ export class NodeRuntime implements RunnableNode {
     if (role === 'store' && workspaceId === undefined) await checkStoreIdIsFree(network, nodeId, server)
     const raftManager = this.#createRaftManager(network, rawEngine, diverged)
     this.#parts.raftManager = raftManager
-    this.#probe.follow(raftManager)
+    this.#probe.follow(raftManager, this.#platform.hooks?.reportsAllReplicas)
     diverged.onAdd((regionId) => raftManager.find(regionId)?.markDiverged())
     this.#cleanups.push(() => raftManager.close())
     const outdated =

@@ -40,11 +40,15 @@ export class ReplicaReporter {
     return this.#regionIds.length > 0
   }
 
-  /** Listens to the node's Raft groups. Call it before the first one opens. */
-  follow(manager: RaftNodeManager): void {
+  /**
+   * Listens to the node's Raft groups. Call it before the first one opens.
+   * @param reportsAll whether replicas that are not watched report, too. They omit the entries from before their start,
+   * because reading the disk would change the course of a simulated run.
+   */
+  follow(manager: RaftNodeManager, reportsAll = false): void {
     this.#manager = manager
     manager.onEvent(({ regionId, event }) => {
-      if (this.#regionIds.includes(regionId)) this.#onEvent(regionId, event)
+      if (reportsAll || this.#regionIds.includes(regionId)) this.#onEvent(regionId, event)
     })
   }
 
@@ -75,7 +79,7 @@ export class ReplicaReporter {
     await Promise.resolve()
     replica.entries = node.waitingSaves.reduce(entriesAfter, [])
     // Reading fails if the replica closes its log meanwhile, or if its disk fails, which the node reports itself.
-    const storedEntries = await readLastEntries(node).catch(() => [])
+    const storedEntries = this.#regionIds.includes(regionId) ? await readLastEntries(node).catch(() => []) : []
     if (this.#replicas.get(regionId) !== replica) return
     const { firstIndex } = node.lastStatus.log
     const keptEntries = storedEntries.filter(({ index = 0 }) => index >= firstIndex)
@@ -140,7 +144,7 @@ async function readLastEntries(node: ManagedNode): Promise<readonly EntryMessage
 }
 
 /** Converts a Raft status to the state that users see, with store ids instead of member ids. */
-export function replicaState(status: RaftStatus): ReplicaState {
+function replicaState(status: RaftStatus): ReplicaState {
   const { term, leader, vote, log, votes, followers, role, isLearner, membership } = status
   return {
     role: isLearner ? 'learner' : role,
@@ -162,7 +166,7 @@ export function replicaState(status: RaftStatus): ReplicaState {
 }
 
 /** Turns the member ids in an event into store ids. */
-export function withStoreIds(event: RaftEvent): RaftEvent {
+function withStoreIds(event: RaftEvent): RaftEvent {
   if ('candidate' in event) return { ...event, candidate: nodeOfMember(event.candidate) }
   if ('voter' in event) return { ...event, voter: nodeOfMember(event.voter) }
   return 'leader' in event ? { ...event, leader: nodeOfMember(event.leader) } : event

@@ -2,6 +2,7 @@ import { simulatedEnv } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { OpenNode } from '#database/cluster/node/node-platform'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
+import type { RaftTransport } from '#database/raft/transport/raft-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/tools/text'
 import { RunTrace } from '../run-trace'
@@ -86,11 +87,16 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
         applyDelayMs: () => runner.applyDelaysMs.get(nodeId) ?? 0,
         readDelayMs: () => runner.readDelaysMs.get(nodeId) ?? 0,
       }
-      return monitor.hooks(nodeId, isCurrent, control, (node) => {
+      const hooks = monitor.hooks(nodeId, isCurrent, control, (node) => {
         reuse.watch(node.rawEngine)
         if (settings.estimateBytes !== undefined) roundEstimates(node.rawEngine, settings.estimateBytes)
         options.onOpen?.(node)
       })
+      return {
+        ...hooks,
+        reportsAllReplicas: observer !== undefined,
+        transport: (inner) => withoutCauses(hooks.transport(inner)),
+      }
     },
     onEnd: (nodeId) => {
       monitor.nodeEnded(nodeId)
@@ -133,6 +139,16 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     },
   })
   return { cluster, monitor, trace, workload, runner, checks, reuse, nodeSettings }
+}
+
+/**
+ * Sends Raft messages without their causes, whose bytes would give a recorded run another trace hash. The log of events
+ * needs none: all nodes share its thread, so it has the sender's events before a message leaves.
+ */
+function withoutCauses(transport: RaftTransport): RaftTransport {
+  const send = transport.send.bind(transport)
+  transport.send = (to, { causes: _causes, ...message }) => send(to, message)
+  return transport
 }
 
 /** Makes size estimates coarse. RocksDB and LevelDB count whole blocks, and can estimate 0 for a range that has rows. */
