@@ -163,8 +163,10 @@ function isWorthShowing(replica: ReplicaMoment, before: MomentState): boolean {
     if (!hasEnded(request) || hasLeader) return false
   }
   // A store that is cut off from a working leader repeats its pre-vote forever.
-  const isRepeated = isLedByOther(replica, before) && replicas.get(replica.storeId)?.role === 'pre-candidate'
-  return !isRepeated && isNotableEvent(replica)
+  const isRepeated = replicas.get(replica.storeId)?.role === 'pre-candidate'
+  // Even the first pre-vote of a former leader would replace the news that another store leads.
+  const hasMissedElection = replica.term < (leaderIn(before)?.term ?? 0)
+  return !(isLedByOther(replica, before) && (isRepeated || hasMissedElection)) && isNotableEvent(replica)
 }
 
 function withProgress(story: Story, entry: Extract<LiveEntry, { kind: 'request' }>, subject: Subject): Story {

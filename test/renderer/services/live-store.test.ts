@@ -242,6 +242,15 @@ it('does not count the time of a store that is cut off while another one leads',
   expect(kinds()).toEqual(['election-timeout'])
 })
 
+it('keeps showing the new leader when the isolated former leader begins a pre-vote', () => {
+  log.cluster({ ...someSession(), cutLinks: [20_001, 20_002].map((to) => ({ from: 20_003, to })) })
+  for (const storeId of [20_002, 20_003]) report(storeId, 1)
+  report(20_001, 2, { kind: 'elected', term: 4 }, { role: 'leader', term: 4 })
+  report(20_003, 3, { kind: 'election-timeout' })
+  report(20_003, 3, { kind: 'votes-requested', term: 4, isPreVote: true }, { role: 'pre-candidate' })
+  expect(kinds()).toEqual(['elected'])
+})
+
 it('forgets the moments of the cluster before', async () => {
   const session = useSessionStore()
   session.receive(someSession())
