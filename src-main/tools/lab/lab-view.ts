@@ -56,6 +56,8 @@ export interface LabViolation extends JudgedViolation {
 export interface StorySentence {
   readonly event: number
   readonly text: TextValue
+  /** The text without the action's answer, and the event of that answer, which is undefined if the run ends first. */
+  readonly pending?: { readonly text: TextValue; readonly until: number | undefined }
   /** The region that the sentence is about, if there is one. */
   readonly regionId?: number | undefined
   /** The action's number in its branch, from 1, or undefined if the sentence is not about an action. */

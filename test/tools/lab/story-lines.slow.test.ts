@@ -30,8 +30,9 @@ it('prints on standard error how a confirmed write was lost', async () => {
       3. A client writes Dijkstra to people/edsger. S1 confirms.
       4. A client writes Allen to people/frances. S1 confirms.
       5. S2 is cut off from all others.
-      6. A client writes Lovelace to people/ada. S1 confirms.
+      6. A client writes Lovelace to people/ada.
          S1 commits entry 6 (write ada): most stores report it saved.
+         Step 6 ends: S1 confirms.
       7. S1, the leader, loses power, and all unsynced data.
       8. S3 loses power, and all unsynced data.
          Entry 6 is not on the disk of S1.
@@ -68,8 +69,9 @@ it('prints the answers to all kinds of requests, and the end of a split', async 
       4. A client scans from t/a to t/z. It sees a = 1, b = 2.
       5. A transaction adds 1 to l/a and l/b. It commits.
       6. A transaction reads l/a and l/b. It sees a = [1], b = [1].
-      7. A client reads t/a. S answers 1 (after step 8).
+      7. A client reads t/a.
       8. A client reads nosuch/a. That fails.
+         Step 7 ends: S answers 1.
       9. A client asks for a split at t/m.
          Region 1002 has split.
          S becomes the leader of region 1003.
@@ -122,7 +124,9 @@ it('says when a table is not created or deleted, and when a node is not started'
 @0/6100ms table v
 @0/40000ms finish`
   const lines = (await told(twice + actions)).replaceAll(', the leader,', '').split('\n')
-  expect(lines.filter((line) => /^ +\d+\. .*(table|nosuch|starts)/.test(line)).map((line) => line.trim())).toEqual([
+  expect(
+    lines.filter((line) => /^ +\d+\. .*(table|nosuch|starts)|ends: /.test(line)).map((line) => line.trim()),
+  ).toEqual([
     '1. A client creates the table t.',
     '2. A client creates the table t. That fails.',
     '3. A client deletes the table nosuch. That fails.',
@@ -133,8 +137,10 @@ it('says when a table is not created or deleted, and when a node is not started'
     '11. S2 starts again. That fails.',
     '13. S3 starts again. It is killed first, because its disk had a fault.',
     '15. A client creates the table u.',
-    '18. A client deletes the table u. That fails (after step 19).',
-    '19. A client creates the table v. That fails.',
+    '18. A client deletes the table u.',
+    '19. A client creates the table v.',
+    'Step 18 ends: That fails.',
+    'Step 19 ends: That fails.',
   ])
 })
 

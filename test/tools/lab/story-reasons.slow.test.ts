@@ -27,7 +27,7 @@ ${stores.map((store) => `@0/7150ms power-loss ${store} keeps none`).join('\n')}
 ${stores.map((store) => `@0/7200ms disk ${store} sound`).join('\n')}
 ${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
 @0/20000ms finish`,
-    reasons: ['A client writes Lovelace to people/ada. S confirms.', 'S leads without entry 3.'],
+    reasons: ['A client writes Lovelace to people/ada.', 'Step 5 ends: S confirms.', 'S leads without entry 3.'],
     why: 'S leads without entry 3 (write ada), although that entry was committed.',
   },
   'early-results': {
@@ -63,7 +63,8 @@ ${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
 @0/5000ms finish`,
     reasons: [
       'A client writes London to people/ada. S confirms.',
-      'A client writes Paris to people/ada if it is London. S says no.',
+      'A client writes Paris to people/ada if it is London.',
+      'Step 3 ends: S says no.',
     ],
     why: 'Entry 4 (write ada) was applied with two different results.',
   },

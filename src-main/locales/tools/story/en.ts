@@ -5,7 +5,7 @@ export const en = {
   broken: '{rule}.',
   leftOut: '{count} action is not listed. | {count} actions are not listed.',
   answered: '{action} {answer}.',
-  answeredLater: '{action} {answer} (after step {step}).',
+  answeredLater: 'Step {step} ends: {answer}.',
   node: {
     within: {
       leader: '{node} (the leader)',

@@ -7,7 +7,7 @@ export const zhCN: Texts<typeof en> = {
   broken: '{rule}。',
   leftOut: '另有 {count} 个操作未列出。',
   answered: '{action}{answer}。',
-  answeredLater: '{action}第 {step} 步之后，{answer}。',
+  answeredLater: '第 {step} 步结束：{answer}。',
   node: {
     within: {
       leader: '{node}（leader）',

@@ -75,7 +75,9 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
     SENTENCES_ON_SCREEN - actions.length - (reasons.length || SENTENCES_OF_MESSAGE),
   )
   const steps = actions.map((numberedAction) => ({
-    ...describeStep(numberedAction, all, journal),
+    event: numberedAction.event,
+    step: numberedAction.step,
+    text: describeAction(numberedAction.action, journal.leadersAt(numberedAction.action)),
     regionId: journal.regionAt(numberedAction.action),
     isReason: reasonSteps.has(numberedAction.step),
     isMinor: !reasonSteps.has(numberedAction.step) && isMinorAction(numberedAction, run),
@@ -92,7 +94,10 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
       const isReason = content.id === 'story.setup.bug'
       return { event: firstEvent, text: content, isReason, isMinor: !isReason }
     }),
-    ...sortByEvent([...clusterEvents, ...steps, ...resumeSentences, ...withRegionOf(violation ?? {}, reasons)]),
+    ...withAnswers(
+      sortByEvent([...clusterEvents, ...steps, ...resumeSentences, ...withRegionOf(violation ?? {}, reasons)]),
+      all,
+    ),
   ]
   if (violation === undefined) return sentences
   return [
@@ -159,21 +164,28 @@ const sortByEvent = (sentences: readonly StorySentence[]) => sentences.toSorted(
 const withRegionOf = ({ regionId }: Pick<StorySentence, 'regionId'>, sentences: readonly StorySentence[]) =>
   sentences.map((sentence) => ({ ...sentence, regionId }))
 
-function describeStep(
-  { event, action, step, end }: NumberedAction,
+/** Adds each action's answer: to its sentence, or as a sentence of its own if something else happens before the answer. */
+function withAnswers(
+  sentences: readonly StorySentence[],
   allActions: readonly NumberedAction[],
-  journal: ActionJournal,
-): StorySentence {
-  const sentence = describeAction(action, journal.leadersAt(action))
-  if (end.clause === undefined) return { event, step, text: sentence }
-  const content = { action: sentence, answer: end.clause }
-  const last = allActions.findLast((numberedAction) => numberedAction.event < end.event)?.step ?? 0
-  const isLate = last > step && end.clause.id !== 'story.answer.none'
-  return {
-    event,
-    step,
-    text: isLate ? text('story.answeredLater', { ...content, step: last }) : text('story.answered', content),
-  }
+): readonly StorySentence[] {
+  const lateAnswers: StorySentence[] = []
+  const answered = sentences.map((sentence, index): StorySentence => {
+    const { step = 0, ...unnumbered } = sentence
+    const { event = 0, clause: answer } = allActions[step - 1]?.end ?? {}
+    if (answer === undefined) return sentence
+    const isInterrupted =
+      (sentences[index + 1]?.event ?? Infinity) < event ||
+      lateAnswers.some((late) => sentence.event < late.event && late.event < event)
+    if (isInterrupted && answer.id !== 'story.answer.none') {
+      lateAnswers.push({ ...unnumbered, event, text: text('story.answeredLater', { step, answer }) })
+      return sentence
+    }
+    const pending = { text: sentence.text, until: event === 0 ? undefined : event }
+    return { ...sentence, pending, text: text('story.answered', { action: sentence.text, answer }) }
+  })
+  // An answer comes before the actions of its event, and before the sentences that judge it.
+  return sortByEvent([...lateAnswers, ...answered])
 }
 
 /**

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ChevronDown, ChevronRight } from '@lucide/vue'
-import { computed, ref } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '#renderer/services/commands/run-command'
 import { translateText } from '#renderer/services/messages/translate-text'
@@ -34,31 +34,36 @@ const isShrinking = computed(() => lab.view?.search?.opened !== undefined && !la
 const isWhole = computed(() => until === Infinity && branch.state === 'done')
 const hasFinished = computed(() => branch.actions.some(({ text }) => text === 'finish'))
 
-const abridgedStory = computed(() => foldStory(story.value))
-/** Whether the run has been shrunk, so that every remaining action matters. */
-const isShrunk = computed(
-  () => lab.view?.isFinding === true && lab.view.search?.opened !== 'earlier' && !isLong.value && !isShrinking.value,
-)
-const wantsAll = ref<boolean>()
-const showsAll = computed(() => wantsAll.value ?? isShrunk.value)
+/** Only a run that is too long to list all its actions is abridged. */
+const abridgedStory = computed(() => (isLong.value ? foldStory(story.value) : story.value))
+const showsAll = ref(false)
 const listedSentences = computed(() =>
   (showsAll.value ? story.value : abridgedStory.value).filter((each) => each.event <= until),
 )
 const sentences = computed(() =>
-  listedSentences.value.map(({ event: sentenceEvent, step, text, broken, isReason = false }): ListedSentence => ({
-    text: translateText(t, text),
-    position: sentenceEvent,
-    number: step === undefined ? undefined : t('lab.step', { step }),
-    isAlarm: broken !== undefined,
-    isReason,
-    detail: broken === 'unexplained' && branch.violation !== undefined ? violationText(branch.violation) : undefined,
-    hint: t('lab.cursor', { event: sentenceEvent }),
-  })),
+  listedSentences.value.map(
+    ({ event: sentenceEvent, step, text, pending, broken, isReason = false }): ListedSentence => ({
+      text: translateText(t, pending !== undefined && until < (pending.until ?? Infinity) ? pending.text : text),
+      position: sentenceEvent,
+      number: step === undefined ? undefined : t('lab.step', { step }),
+      isAlarm: broken !== undefined,
+      isReason,
+      detail: broken === 'unexplained' && branch.violation !== undefined ? violationText(branch.violation) : undefined,
+      hint: t('lab.cursor', { event: sentenceEvent }),
+    }),
+  ),
 )
 /** Whether to offer shrinking. It must not replace a running search, or the offer of a shorter run. */
 const canShrink = computed(() => lab.view?.search === undefined && (isLong.value || lab.view?.isFinding !== true))
 const shrinkRun = () => runAction(t('lab.shorten'), () => lab.shrink(branch.name))
 const runFinalCheck = () => runAction(t('lab.finish'), () => lab.act(['finish'], { event: branch.lastEvent }))
+
+const root = useTemplateRef<HTMLElement>('root')
+watch(
+  () => event,
+  () => [...(root.value?.querySelectorAll('ol [aria-current]') ?? [])].at(-1)?.scrollIntoView({ block: 'nearest' }),
+  { flush: 'post' },
+)
 
 function goToSentence(sentenceEvent: number, index: number): void {
   const regionId = listedSentences.value[index]?.regionId
@@ -68,7 +73,7 @@ function goToSentence(sentenceEvent: number, index: number): void {
 </script>
 
 <template>
-  <div class="story-tab column shrinkable-height" :class="{ folded: !showsAll }">
+  <div ref="root" class="story-tab column shrinkable-height">
     <p v-if="isLong" class="long row rigid gap-2 spread quiet">
       {{ t(isShrinking ? 'lab.beingShortened' : 'lab.isLong') }}
       <ActionButton v-if="canShrink" primary @click="shrinkRun">{{ t('lab.shorten') }}</ActionButton>
@@ -78,7 +83,7 @@ function goToSentence(sentenceEvent: number, index: number): void {
       type="button"
       class="fold row rigid gap-2 quiet"
       :aria-expanded="showsAll"
-      @click="wantsAll = !showsAll"
+      @click="showsAll = !showsAll"
     >
       <component :is="showsAll ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
       {{ t(showsAll ? 'lab.fold' : 'lab.unfold') }}
@@ -119,16 +124,6 @@ p.result {
 
 .story-tab :deep(.reason .sentence) {
   font-weight: 550;
-}
-
-@media (min-height: 860px) {
-  .folded :deep(.sentence-row) {
-    padding-block: 7px;
-  }
-
-  .folded :deep(.end) {
-    row-gap: 16px;
-  }
 }
 
 /* The same height with and without its button. */

@@ -19,7 +19,8 @@ export function useStoryProgress(startEvent: () => number, lastStop: () => numbe
   const storyUntil = computed(() => {
     const { exampleId } = lab.view ?? {}
     const isExample = exampleId !== undefined && labChallenges.every((each) => each.exampleId !== exampleId)
-    const storyEnd = Math.min(lastStop(), lab.branch?.story?.at(-1)?.event ?? 0)
+    const lastSentence = lab.branch?.story?.at(-1)
+    const storyEnd = Math.min(lastStop(), lastSentence?.pending?.until ?? lastSentence?.event ?? 0)
     return isExample && lab.branches.length === 1 && furthestEvent.value < storyEnd ? furthestEvent.value : Infinity
   })
   return { storyUntil, isUnplayed: computed(() => storyUntil.value <= startEvent()) }

@@ -153,10 +153,12 @@ export const ruleClaims = inLab({
   'lab.planted': (_said, { scene }, { parts }) => scene.runText.includes(`bug ${parts[0]?.id.replace('lab.bug.', '')}`),
 
   'story.news.leader': ({ node }, truth) => truth.replica(node)?.role === 'leader',
+  'story.answeredLater': ({ step }, { run, event }) => run.actions[Number(step) - 1]?.end?.at === event,
   'story.answer.value': ({ node, value }, { branch, event }) =>
     !branch.statements.some(({ form, at }) => form === 'get KEY' && at === event) ||
     requestsOf(branch).some(
-      ({ at, end }) => at === event && end?.storeId === idOf(node) && (end.output || '""') === value,
+      ({ at, end }) =>
+        (at === event || end?.at === event) && end?.storeId === idOf(node) && (end.output || '""') === value,
     ),
   'lab.story.early': ({ node }, truth) =>
     answerAtEvent(truth).some(({ verb, path, value, at, end }) => {

@@ -4,21 +4,22 @@ import StoryTab from '#renderer/screens/lab/tabs/StoryTab.vue'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import type { LabBranch } from '#tools/lab/lab-view'
 
+const branch: LabBranch = {
+  name: 'main',
+  parent: undefined,
+  fromEvent: 0,
+  state: 'done',
+  firstEvent: 1,
+  lastEvent: 40,
+  lastMs: 9,
+  actions: [],
+  violation: undefined,
+  cause: undefined,
+}
+
 it('says that all rules held only after the final check, and offers that check', async () => {
   const api = new FakeApi()
   api.answers.set('lab.act', () => 'finish')
-  const branch: LabBranch = {
-    name: 'main',
-    parent: undefined,
-    fromEvent: 0,
-    state: 'done',
-    firstEvent: 1,
-    lastEvent: 40,
-    lastMs: 9,
-    actions: [],
-    violation: undefined,
-    cause: undefined,
-  }
   const props = { branch, event: 1, until: Infinity }
   const tab = mount(StoryTab, { props, global: { plugins: [api.plugin('en')] } })
   expect(tab.text()).toContain('No broken rule was found. But only the final check')
@@ -28,4 +29,20 @@ it('says that all rules held only after the final check, and offers that check',
   await tab.setProps({ branch: { ...branch, actions: [{ event: 30, atMs: 8, text: 'finish', answer: undefined }] } })
   expect(tab.text()).toContain('All rules held in this run.')
   expect(tab.findAll('button')).toEqual([])
+})
+
+it('lists every write of a short run, and shows an answer only once it has arrived', async () => {
+  const story = Array.from({ length: 20 }, (_, place) => ({
+    event: 10 * place,
+    step: place + 1,
+    isMinor: true,
+    text: 'Write. Confirmed.',
+    pending: { text: 'Write.', until: 10 * place + 5 },
+  }))
+  const props = { branch: { ...branch, story }, event: 14, until: 14 }
+  const tab = mount(StoryTab, { props, global: { plugins: [new FakeApi().plugin('en')] } })
+  const lines = () => tab.findAll('.sentence').map((each) => each.text())
+  expect(lines()).toEqual(['Write. Confirmed.', 'Write.'])
+  await tab.setProps({ until: 15 })
+  expect(lines()).toEqual(['Write. Confirmed.', 'Write. Confirmed.'])
 })
