@@ -8,7 +8,8 @@ import { useNodeControlStore } from './stores/node-control-store'
 import { useOverviewStore } from './stores/overview-store'
 import { useSessionStore } from './stores/session-store'
 
-const SLOW_DISK_MS = 500
+/** The delay of a disk that the user has slowed. */
+export const SLOW_DISK_MS = 500
 
 /** Provides menu items that inject faults into stores, and repair the cluster. A notice reports any failure. */
 export function useStoreFaults() {

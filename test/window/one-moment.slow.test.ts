@@ -137,9 +137,7 @@ it(
     }
     /** A user writes if nothing is paused, and steps otherwise. */
     const act = async () =>
-      (await page.getByRole('button', { name: 'Next step F10' }).isVisible())
-        ? press('F10')
-        : ifThere('Write a row, step by step')
+      (await button('Write a row, step by step').isVisible()) ? ifThere('Write a row, step by step') : press('F10')
     const actions: Readonly<Record<string, () => Promise<unknown>>> = {
       act,
       'act more': act,

@@ -9,7 +9,7 @@ export const en = {
   challenges: {
     'lose-a-write': {
       title: 'Make this cluster lose a write with two actions',
-      hint: 'These stores confirm a write before it is on disk. In this run, S2 is cut off when the row "ada" is written.',
+      hint: 'These stores confirm a write before it is on disk. In this run, S2 is cut off when the row "ada" is written. The menu of a store can cut its power.',
       solved: 'Solved: in one of your branches, a confirmed write is lost.',
     },
     'save-a-write': {
@@ -116,7 +116,7 @@ export const en = {
     },
     change: {
       title: 'Change the past',
-      text: 'Go back to an earlier moment, and open “Break” to kill a store or repair a link.',
+      text: 'Go back to an earlier moment, and use the toolbar to kill a store or repair a link.',
     },
     compare: {
       title: 'Compare the endings',
@@ -135,8 +135,6 @@ export const en = {
   openShortest: 'Open it now',
   risk: 'Chance that a rule is broken later, even if you repair everything at this event',
   timeBar: 'Position in the run, in events',
-  before: 'Back',
-  next: 'Forward',
   play: 'Play',
   pause: 'Pause',
   timeline: 'Timeline',
@@ -172,7 +170,7 @@ export const en = {
   theLeader: 'the leader',
   deleted: '{node} deleted its replica of the region',
   added: '{node} added entry {index} to its log',
-  tab: { story: 'What happened', break: 'Break' },
+  tab: { story: 'What happened', branches: 'Branches' },
   answer: {
     waiting: 'waiting for the answer',
     failed: 'no answer: {reason}',
@@ -218,18 +216,10 @@ export const en = {
   isDifferent:
     'This run was recorded by another version, or edited later. It now behaves differently, and may no longer show the same result.',
   without: 'without: {action}',
-  doneHere: 'Done at this event',
-  leaveOut: 'Leave it out',
-  breakText: 'Your action happens at the cursor, in a new branch. The branch repeats all later actions.',
-  stores: 'Stores',
+  leaveOut: 'Leave out',
+  branchesText:
+    'The toolbar and the menus in the picture act at the cursor, in a new branch. The branch repeats all later actions.',
   repairLinks: 'Repair all links',
-  requests: 'Rows',
-  key: 'Key',
-  value: 'Value',
-  anyAction: 'Other actions',
-  statement: 'Action, as in the text of a run',
-  doIt: 'Do it',
-  branches: 'Branches',
   sound: 'no broken rule found',
   fromEvent: 'from event {event}',
   compare: 'Compare',

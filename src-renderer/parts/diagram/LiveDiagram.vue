@@ -42,7 +42,7 @@ const {
   request: DiagramRequest | undefined
   ownIndex: number | undefined
   isSplitting: boolean
-  /** Whether the diagram shrinks instead of scrolling. It then has no tools. */
+  /** Whether the diagram shrinks instead of scrolling. */
   isFitted?: boolean
 }>()
 const emit = defineEmits<{ split: [storeIds: readonly number[]] }>()
@@ -252,7 +252,7 @@ function endPartitionLine(): void {
         </div>
       </div>
     </slot>
-    <div v-if="!isFitted" class="tools flex rigid"><slot /></div>
+    <div class="tools flex rigid"><slot /></div>
   </div>
 </template>
 

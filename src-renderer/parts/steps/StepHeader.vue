@@ -1,79 +1,121 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { ChevronLeft } from '@lucide/vue'
+import { computed, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ActionButton from '#renderer/ui/ActionButton.vue'
 
-/** The header of a step: its headline, a line above it (slot `about`), and the buttons that lead to other steps. */
+/**
+ * The header of Live, the lessons and the Lab. Back, Next step and a third button (the default slot) have fixed places
+ * above the headline, so that no text can move them. The slot `about` is beside the buttons, and `offer` beside the headline.
+ */
 const { headline } = defineProps<{
   readonly headline: string
-  /** Whether the user is stepping, so that the buttons must stay in place while the headline changes. */
-  readonly hasSteps: boolean
+  readonly canGoBack: boolean
+  readonly canGoOn: boolean
+  /** Whether Next step is a secondary button, because the screen has another main one. */
+  readonly isSecondary?: boolean
+  /** Whether the headline keeps changing, so that screen readers should not announce it. */
+  readonly isChanging?: boolean
 }>()
+const emit = defineEmits<{ back: []; next: [] }>()
 
-/** The length of the longest headline that fits beside the buttons. A Chinese character counts as two. */
+/** The length of the longest headline in large type. A Chinese character counts as two. */
 const MAX_SINGLE_LINE_LENGTH = 48
 
+const { t } = useI18n()
 const isLong = computed(() => headline.replace(/[^ -~]/g, '--').length > MAX_SINGLE_LINE_LENGTH)
+const next = useTemplateRef<{ readonly $el: HTMLElement }>('next')
+defineExpose({ focusNext: () => next.value?.$el.focus({ preventScroll: true }) })
 </script>
 
 <template>
-  <header class="flex gap-2 wrap" :class="{ steps: hasSteps }">
-    <div class="say">
-      <slot name="about" />
-      <h2 class="headline" :class="{ long: isLong }" aria-live="polite">{{ headline }}</h2>
+  <header class="step-header rigid">
+    <div class="about quiet"><slot name="about" /></div>
+    <div class="buttons">
+      <ActionButton :disabled="!canGoBack" :aria-label="t('live.back')" @click="emit('back')">
+        <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
+      </ActionButton>
+      <ActionButton ref="next" :disabled="!canGoOn" :primary="!isSecondary" @click="emit('next')">
+        {{ t('live.next') }}<kbd>F10</kbd>
+      </ActionButton>
+      <slot />
     </div>
-    <div v-if="$slots['default']" class="buttons"><slot /></div>
+    <div class="say row gap-2">
+      <h2 class="headline grow" :class="{ long: isLong }" :aria-live="isChanging ? 'off' : 'polite'">{{ headline }}</h2>
+      <slot name="offer" />
+    </div>
   </header>
 </template>
 
 <style scoped>
+/* A scroll bar that appears would move the buttons. */
+:global(.content:has(.step-header)) {
+  scrollbar-gutter: stable;
+}
+
 header {
-  align-items: flex-end;
-  padding: 2px 0 16px;
+  display: grid;
+  grid-template: 32px minmax(40px, auto) / minmax(0, 1fr) auto;
+  column-gap: 8px;
+  padding: 2px 0;
 }
 
-/* Room for two small lines, so that "Next step" does not move. */
-.steps {
-  align-items: flex-start;
-  min-height: 70px;
-  padding-bottom: 4px;
+.about {
+  align-self: end;
+  line-height: 16px;
 }
 
-.steps :deep(button) {
-  margin-top: 10px;
+.about :deep(p) {
+  display: -webkit-box;
+  overflow: hidden;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 2;
 }
 
 .buttons {
-  display: contents;
+  display: grid;
+  grid-template-columns: 72px 108px 176px;
+  gap: 6px;
 }
 
-.steps .long {
+.buttons :deep(button) {
+  gap: 5px;
+  padding: 0 4px;
+}
+
+.buttons :deep(kbd) {
+  font: 500 11px/16px var(--font-ui);
+}
+
+.say {
+  grid-column: 1 / -1;
+}
+
+.say :deep(button) {
+  min-width: 176px;
+  height: 28px;
+}
+
+.long {
   font-size: 17px;
   line-height: 20px;
 }
 
-.say {
-  flex: 1;
-  min-width: 240px;
-  margin-right: 16px;
-}
-
-/* The buttons have their own line, also if there is only one, so that the stage does not move. */
-@container (max-width: 720px) {
-  .say {
-    flex-basis: 100%;
-    margin: 0;
-  }
-
-  .steps {
-    padding-bottom: 16px;
+@container (max-width: 620px) {
+  .about {
+    font-size: var(--text-small);
   }
 }
 
-.say :deep(p) {
-  color: var(--color-text-muted);
-  margin-bottom: 3px;
-  overflow: hidden;
-  text-overflow: ellipsis;
-  white-space: nowrap;
+@container (max-width: 500px) {
+  header {
+    grid-template: 32px minmax(24px, auto) minmax(40px, auto) / minmax(0, 1fr);
+  }
+
+  .buttons {
+    grid-template-columns: 2fr 3fr 5fr;
+    order: -1;
+  }
 }
 
 /* On a phone, the buttons stay at the bottom of the screen. */
@@ -82,12 +124,17 @@ header {
     display: contents;
   }
 
-  .say {
-    flex: none;
-    padding-bottom: 8px;
+  .about {
+    align-self: stretch;
   }
 
-  .say .headline {
+  .say {
+    flex-wrap: wrap;
+    padding: 3px 0 8px;
+  }
+
+  .headline {
+    flex-basis: 100%;
     font-size: 17px;
     line-height: 22px;
   }
@@ -96,22 +143,15 @@ header {
     position: sticky;
     bottom: 0;
     z-index: 1;
-    display: flex;
+    grid-template-columns: minmax(0, 2fr) repeat(2, minmax(0, 3fr));
     order: 1;
-    gap: 8px;
     padding: 8px 0;
     background: var(--color-surface);
   }
 
   .buttons :deep(button) {
-    flex: auto;
     height: 48px;
-    margin: 0;
     white-space: normal;
   }
-}
-
-.buttons :deep(kbd) {
-  font: 500 11px/16px var(--font-ui);
 }
 </style>

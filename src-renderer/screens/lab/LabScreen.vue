@@ -11,6 +11,8 @@ import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import RunCommand from '#renderer/parts/notices/RunCommand.vue'
 import { usePlayback } from '#renderer/parts/steps/use-playback'
+import { nextStepCommand } from '#renderer/services/commands/command'
+import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { openForLesson } from '#renderer/services/lessons'
 import { translateText } from '#renderer/services/messages/translate-text'
@@ -19,10 +21,11 @@ import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatDurationMs } from '#renderer/ui/format'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
+import { createEscapeHandler } from '#renderer/ui/overlays/escape'
 import ChallengeCard from './ChallengeCard.vue'
 import CompareView from './CompareView.vue'
 import LabNotes from './LabNotes.vue'
+import LabTools from './LabTools.vue'
 import OpenRunDialog from './OpenRunDialog.vue'
 import { firstIndexReuse, trackOf } from './region-timeline'
 import { requestChartOf } from './requests/request-chart'
@@ -31,7 +34,6 @@ import RunMenu from './RunMenu.vue'
 import RunPanel from './RunPanel.vue'
 import SearchState from './SearchState.vue'
 import BranchList from './tabs/BranchList.vue'
-import BreakTab from './tabs/BreakTab.vue'
 import LabIntro from './tabs/LabIntro.vue'
 import RunTabs from './tabs/RunTabs.vue'
 import StoryTab from './tabs/StoryTab.vue'
@@ -93,13 +95,34 @@ for (const onHidden of [onUnmounted, onDeactivated]) onHidden(() => setShown(fal
 const begin = useLabAddress()
 openForLesson(isDrawerOpen, () => lesson.inLab)
 
+/** The event at which a lesson waits, or undefined if none waits in the shown branch. */
+const lessonEvent = computed(() => {
+  const position = lesson.inLab?.position
+  return position?.branch === lab.position.branch ? position.event : undefined
+})
+const isAtLesson = computed(() => lessonEvent.value === event.value)
+const isSplitting = ref(false)
+const stopSplitting = createEscapeHandler(
+  () => isSplitting.value,
+  () => (isSplitting.value = false),
+)
+
 const playback = usePlayback({
   at: () => event.value,
   range: () => branch.value,
-  stops: () => stopEvents.value,
+  stops: () =>
+    lessonEvent.value === undefined
+      ? stopEvents.value
+      : [...stopEvents.value, lessonEvent.value].sort((one, other) => one - other),
   goTo: (to) => lab.goTo({ event: to }),
 })
 const { seek, onKey } = playback
+// Once a lesson's panel is open, its own command takes the lesson's steps.
+function step(): void {
+  if (isAtLesson.value) isDrawerOpen.value = true
+  else seek(playback.nextStop())
+}
+provideCommands([{ ...nextStepCommand, title: () => t('live.next'), run: step }])
 const timeView = useTimeView({
   run: () => lab.view?.runId,
   whole: () => ({ from: branch.value?.firstEvent ?? 0, to: maxOf(lab.branches.map((each) => each.lastEvent)) }),
@@ -221,6 +244,9 @@ const retry = () =>
       </span>
     </template>
     <template v-if="!search" #commands>
+      <RunMenu v-if="!lab.view?.search" :label="t('lab.search')" :items="searchItems">
+        <Search :size="14" aria-hidden="true" />{{ t('lab.search') }}
+      </RunMenu>
       <RunCommand
         :label="t('lab.copyLink')"
         :icon="Link"
@@ -250,6 +276,8 @@ const retry = () =>
       :class="{ 'has-outcome': branch.writeOutcome && !isUnplayed }"
       :is-changing="isSimulating"
       :playback
+      :is-unplayed="isUnplayed && !lesson.inLab"
+      :is-at-lesson
       :is-play-primary="isUnplayed && isStoryHidden"
       :time-view="isTimelineOpen && !isGuessing ? timeView : undefined"
       @keydown="onKeyDown"
@@ -260,22 +288,17 @@ const retry = () =>
         {{ formatDurationMs(atMs, locale) }}
       </template>
       <template v-else #place>
-        <template v-if="lab.branches.length > 1"
-          >{{ t('lab.branch') }} <strong>{{ branchLabel(branch.name) }}</strong> ·</template
+        <span v-if="lab.branches.length > 1" class="branch-name one-line"
+          >{{ t('lab.branch') }} <strong>{{ branchLabel(branch.name) }}</strong></span
         >
         {{
           isOpening
             ? t('lab.intro.place')
             : t('lab.at', { event, last: branch.lastEvent, time: formatDurationMs(atMs, locale) })
         }}
-        <DropdownMenu
-          v-if="regionItems.length > 1"
-          :label="regionLabel(tableName, lab.region?.regionId ?? 0)"
-          :items="regionItems"
-        />
       </template>
       <template v-if="lab.comparedBranch" #beside>
-        <ActionButton large @click="endComparison">{{ t('lab.endCompare') }}</ActionButton>
+        <ActionButton @click="endComparison">{{ t('lab.endCompare') }}</ActionButton>
       </template>
       <template v-else-if="isStoryHidden" #beside>
         <ActionButton @click="showStory">{{ t('lab.tab.story') }}</ActionButton>
@@ -292,10 +315,13 @@ const retry = () =>
           :messages="diagram.messages.value"
           :request="diagram.request.value"
           :own-index="undefined"
-          :is-splitting="false"
+          :is-splitting
           :is-fitted
-          @split="diagram.split"
-        />
+          @split="(diagram.split($event), (isSplitting = false))"
+          @keydown.esc="stopSplitting"
+        >
+          <LabTools v-model:splitting="isSplitting" :scene="diagram.scene.value" />
+        </LiveDiagram>
       </template>
       <template #controls>
         <ActionButton v-if="lab.comparedBranch" quiet @click="seekNextDifference">
@@ -310,6 +336,11 @@ const retry = () =>
           <component :is="isTimelineOpen ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
           {{ t('lab.timeline') }}
         </ActionButton>
+        <RunMenu
+          v-if="regionItems.length > 1"
+          :label="regionLabel(tableName, lab.region?.regionId ?? 0)"
+          :items="regionItems"
+        />
       </template>
       <template #time>
         <TimeBar
@@ -332,7 +363,7 @@ const retry = () =>
       </template>
     </RunPanel>
     <template v-if="lesson.inLab" #aside>
-      <LessonAside :progress="lesson.inLab" />
+      <LessonAside :progress="lesson.inLab" :can-continue="isAtLesson" />
     </template>
     <template v-else-if="branch && timeline && !search" #aside>
       <RunTabs v-model="tab" :tabs>
@@ -344,13 +375,8 @@ const retry = () =>
             <p v-if="event >= indexReusedAt" class="full-width small quiet">{{ t('lab.sameIndex') }}</p>
           </StoryTab>
         </template>
-        <BreakTab v-else-if="!lab.comparedBranch" :stores="diagram.stores.value" :table-name="tableName">
-          <RunMenu v-if="!lab.view?.search" class="at-end" :label="t('lab.search')" :items="searchItems">
-            <Search :size="14" aria-hidden="true" />{{ t('lab.search') }}
-          </RunMenu>
-        </BreakTab>
         <BranchList
-          v-if="tab === 'break' && lab.branches.length > 1"
+          v-else
           :shown="branch.name"
           :compared="lab.comparedBranch?.name"
           :differences="comparison.differences.value"
@@ -370,6 +396,10 @@ const retry = () =>
 
   /* Most branches are done before. */
   transition: opacity var(--motion) 300ms;
+}
+
+.branch-name {
+  display: block;
 }
 
 .planted {

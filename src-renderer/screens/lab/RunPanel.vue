@@ -1,16 +1,20 @@
 <script setup lang="ts">
-import { ChevronLeft, ChevronRight, Pause, Play } from '@lucide/vue'
+import { Pause, Play } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
-import { useTemplateRef } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import StepHeader from '#renderer/parts/steps/StepHeader.vue'
 import type { Playback } from '#renderer/parts/steps/use-playback'
+import { nextStepCommand } from '#renderer/services/commands/command'
+import { runCommand } from '#renderer/services/commands/run-command'
+import { useLabStore } from '#renderer/services/stores/lab-store'
+import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
-import IconButton from '#renderer/ui/IconButton.vue'
 import TimeTools from './requests/TimeTools.vue'
 import type { TimeView } from './requests/use-time-view'
 
-/** The layout of an open run: notes, headline, diagram, controls, time bar. */
-defineProps<{
+/** The layout of an open run: header, notes, diagram, controls, time bar. */
+const { playback, isAtLesson } = defineProps<{
   headline: string
   /** A sentence below the headline. An empty one keeps its space, so that the diagram does not move. */
   subline?: string | undefined
@@ -18,11 +22,19 @@ defineProps<{
   isChanging?: boolean
   playback: Playback
   isPlayPrimary: boolean
+  /** Whether the run waits at its start, where the user is asked to play it. */
+  isUnplayed: boolean
+  /** Whether the cursor is where a lesson has put it. "Next step" then continues the lesson. */
+  isAtLesson: boolean
   /** The view state of the time bar, or undefined while the bar is hidden or folded. */
   timeView?: TimeView | undefined
 }>()
 
 const { t } = useI18n()
+const lab = useLabStore()
+const lesson = useLessonStore()
+const canGoOn = computed(() => (isAtLesson ? lesson.inLab?.state === 'waiting' : playback.nextStop() !== undefined))
+
 /** Whether the diagram shrinks to keep the time bar visible. On phones, the page scrolls instead. */
 const isFitted = useMediaQuery(
   '(min-width: 600px) and (min-height: 480px) and (max-height: 859px), (min-width: 1400px) and (min-height: 480px)',
@@ -33,31 +45,32 @@ defineExpose({ focusPlay: () => playButton.value?.$el.focus() })
 
 <template>
   <div class="lab column">
-    <slot name="notes" />
-    <header class="row gap-3">
-      <div class="grow">
-        <p class="quiet"><slot name="place" /></p>
-        <h2 class="headline" :aria-live="isChanging ? 'off' : 'polite'">
-          {{ headline }}
-        </h2>
-      </div>
-      <slot name="beside" />
-    </header>
-    <p v-if="subline !== undefined" class="subline breaks">{{ subline }}</p>
-    <slot :is-fitted />
-    <div class="controls row gap-2 rigid">
-      <IconButton
-        :label="t('lab.before')"
-        :icon="ChevronLeft"
-        :size="16"
-        @click="playback.seek(playback.previousStop())"
-      />
-      <ActionButton ref="playButton" :primary="isPlayPrimary" @click="playback.toggle">
+    <StepHeader
+      :headline
+      :is-changing="isChanging === true"
+      :can-go-back="playback.previousStop() !== undefined"
+      :can-go-on
+      :is-secondary="isUnplayed || isAtLesson"
+      @back="playback.seek(playback.previousStop())"
+      @next="runCommand(nextStepCommand.id)"
+    >
+      <template #about
+        ><p><slot name="place" /></p
+      ></template>
+      <ActionButton v-if="lesson.inLab" :disabled="isAtLesson" @click="lab.goTo(lesson.inLab.position ?? {})">{{
+        t('live.toNow')
+      }}</ActionButton>
+      <ActionButton v-else ref="playButton" :primary="isPlayPrimary" @click="playback.toggle">
         <component :is="playback.isPlaying.value ? Pause : Play" :size="13" aria-hidden="true" />{{
           t(playback.isPlaying.value ? 'lab.pause' : 'lab.play')
         }}
       </ActionButton>
-      <IconButton :label="t('lab.next')" :icon="ChevronRight" :size="16" @click="playback.seek(playback.nextStop())" />
+      <template #offer><slot name="beside" /></template>
+    </StepHeader>
+    <p v-if="subline !== undefined" class="subline breaks">{{ subline }}</p>
+    <slot name="notes" />
+    <slot :is-fitted />
+    <div class="controls row gap-2 rigid">
       <slot name="controls" />
       <TimeTools v-if="timeView" :view="timeView" />
     </div>
@@ -68,16 +81,8 @@ defineExpose({ focusPlay: () => playButton.value?.$el.focus() })
 <style scoped>
 .lab {
   min-height: 100%;
-  padding: 0 26px 12px 24px;
+  padding: 0 16px 12px 24px;
   container-type: inline-size;
-}
-
-header {
-  padding: 2px 0 14px;
-}
-
-header p {
-  margin-bottom: 3px;
 }
 
 header p:lang(en)::first-letter {
@@ -89,52 +94,28 @@ header :deep(strong) {
   font-weight: 650;
 }
 
-.headline {
-  min-height: 28px;
-}
-
 .subline {
   min-height: 20px;
-  margin: -12px 0 10px;
+  margin: -4px 0 6px;
   color: var(--color-text-muted);
   line-height: 20px;
 }
 
 /* If it were any shorter, its text would be too small. */
 .lab :deep(.stage.fitted) {
-  min-height: 270px;
-}
-
-header :deep(.menu-button) {
-  height: 20px;
-  background: none;
-  color: var(--color-text-muted);
-  font-weight: 550;
+  min-height: 320px;
 }
 
 .controls {
-  padding: 10px 0 8px;
-}
-
-.controls > :deep(.icon-button) {
-  width: 34px;
-  height: 32px;
-  border-radius: var(--radius-large);
-  background: var(--color-hover);
-}
-
-.controls > :deep(.quiet) {
-  margin-left: 8px;
+  flex-wrap: wrap;
+  row-gap: 0;
+  min-height: 36px;
 }
 
 @media (max-width: 599px), (max-height: 479px) {
   .lab {
     min-height: 100%;
     padding: 0 12px 12px;
-  }
-
-  .controls {
-    flex-wrap: wrap;
   }
 }
 </style>

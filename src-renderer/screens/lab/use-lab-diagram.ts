@@ -309,5 +309,5 @@ export function useLabDiagram(source: () => DiagramSource) {
     forkWith(t('live.tool.split'), ...cuts)
   }
 
-  return { ...diagram, replicas, messages, request, split }
+  return { ...diagram, scene, replicas, messages, request, split }
 }

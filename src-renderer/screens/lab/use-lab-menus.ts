@@ -45,15 +45,14 @@ export function useLabMenus(openText: () => void) {
       run: () => void router.push(`/${name}`).then(() => runAction(t('lab.look'), lab.inspectAtCursor)),
     })),
   )
-  const searchItem = (id: string, label: string, ...searchArguments: Parameters<typeof lab.search>): MenuItem => ({
+  const searchItem = (id: string, label: string, bug?: (typeof plantedBugs)[number]): MenuItem => ({
     id,
     label,
     separated: id === plantedBugs[0],
-    run: () => void runAction(t('lab.search'), () => lab.search(...searchArguments)),
+    run: () => void runAction(t('lab.search'), () => lab.search(bug)),
   })
   const searchItems = computed<readonly MenuItem[]>(() => [
     searchItem('none', t('lab.searchAsIs')),
-    searchItem('vectors', t('labRequests.testVectors'), undefined, 'vectors'),
     ...plantedBugs.map((bug) => searchItem(bug, t('lab.searchPlanted', { bug: t(`lab.bug.${bug}`) }), bug)),
   ])
   /** Returns a region's label. `table` is empty if the table of an old region is unknown. */

@@ -2,12 +2,13 @@
 import { computed, onActivated, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOwnRequestRoute } from '#renderer/parts/requests/own-request'
-import StepButtons from '#renderer/parts/steps/StepButtons.vue'
 import StepHeader from '#renderer/parts/steps/StepHeader.vue'
+import { nextStepCommand } from '#renderer/services/commands/command'
 import { findCommand } from '#renderer/services/commands/command-registry'
 import { formatBinding } from '#renderer/services/commands/key-binding'
 import { keyBindingsOf } from '#renderer/services/commands/keyboard'
 import { onMac } from '#renderer/services/commands/platform'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { Moment } from '#renderer/services/live/moment'
@@ -20,7 +21,7 @@ import { afterPaint } from '#renderer/ui/after-paint'
 import { formatAge } from '#renderer/ui/format'
 
 /** The title of the shown moment, and the buttons that lead to the next one. */
-const { canStep, hasVectors } = defineProps<{
+const { canStep, hasSteps, hasVectors } = defineProps<{
   readonly about: string
   readonly headline: string
   readonly hasSteps: boolean
@@ -56,33 +57,44 @@ const resumeKey = computed(() => {
 })
 
 /**
- * The step buttons. "Next step" needs refocusing, because the button that started the request is gone, and it is itself
+ * The header. "Next step" needs refocusing, because the button that started the request is gone, and it is itself
  * disabled during each step.
  */
-const buttons = useTemplateRef<{ focusNext(): void }>('buttons')
-const hasNextButton = computed(() => !lesson.onLive || !live.isNow)
+const header = useTemplateRef<{ focusNext(): void }>('header')
+/** Whether "Next step" continues the lesson, as the button in its panel does. */
+const isAtLesson = computed(() => lesson.onLive !== undefined && live.isNow)
 function focusNext(): void {
-  if (canStep && document.activeElement === document.body) buttons.value?.focusNext()
+  if (canStep && !isAtLesson.value && document.activeElement === document.body) header.value?.focusNext()
 }
 // The button appears only once the region is known.
-watch([() => canStep, buttons, hasNextButton], focusNext, { flush: 'post' })
+watch([() => canStep, header, isAtLesson], focusNext, { flush: 'post' })
 onActivated(focusNext)
 // The request form keeps the focus until it is removed, so refocus only after the next paint.
 watch(useOwnRequestRoute().kind, () => afterPaint(focusNext))
 
-/** Starts a new request. Ignores the second click of a double click on "Finish", which was in this place. */
+/** Starts a new request. Ignores the second click of a double click on "Finish" or "Return to now", which was in this place. */
 function beginRequest({ detail: clicks }: MouseEvent): void {
   if (clicks > 1) return
-  if (hasVectors) emit('write')
+  if (hasVectors || !hasSteps) emit('write')
   else emit('own')
+}
+
+/** Finishes the request. Ignores the second click of a double click on the button that has started it. */
+function finish({ detail: clicks }: MouseEvent): void {
+  if (clicks < 2) emit('finish')
 }
 </script>
 
 <template>
   <StepHeader
-    :class="{ 'in-lesson': lesson.onLive && live.isNow }"
+    ref="header"
+    :class="{ 'in-lesson': isAtLesson }"
     :headline="headline || t('regions.loadingRegion')"
-    :has-steps="hasSteps || breakpointText !== undefined"
+    :can-go-back="live.canGoBack"
+    :can-go-on="isAtLesson ? lesson.onLive?.state === 'waiting' : canStep"
+    :is-secondary="isAtLesson || Boolean(breakpointText)"
+    @back="live.move(-1)"
+    @next="isAtLesson ? runCommand(nextStepCommand.id) : emit('step')"
   >
     <template #about>
       <p v-if="breakpointText" class="breakpoint medium">{{ breakpointText }}</p>
@@ -90,37 +102,19 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
         <span v-if="!live.isNow && !live.isFollowing" class="age">{{ t('live.ago', { time: age }) }}</span>{{ about }}
       </p>
     </template>
-    <template v-if="hasSteps || breakpointText" #default>
-      <StepButtons
-        ref="buttons"
-        :can-go-back="live.canGoBack"
-        :can-go-on="canStep"
-        :is-secondary="Boolean(breakpointText)"
-        :without-next="!hasNextButton"
-        @back="live.move(-1)"
-        @next="emit('step')"
-      />
-      <ActionButton v-if="!live.isNow" class="last" large @click="live.show(undefined)">{{
-        t('live.toNow')
-      }}</ActionButton>
-      <ActionButton v-else-if="breakpointText" large primary @click="emit('finish')">
-        {{ t('tracing.resume') }}<kbd>{{ resumeKey }}</kbd>
-      </ActionButton>
-      <ActionButton v-else-if="!lesson.onLive && isOver" class="last" large primary @click="beginRequest">{{
-        t('tracing.own.title')
-      }}</ActionButton>
-      <ActionButton v-else-if="!lesson.onLive" class="last" large :disabled="!canStep" @click="emit('finish')">{{
-        t('live.finish')
-      }}</ActionButton>
-    </template>
-    <template v-else #default>
-      <StepButtons v-if="live.canGoBack" can-go-back :can-go-on="false" without-next @back="live.move(-1)" />
-      <template v-if="!lesson.onLive">
-        <ActionButton v-if="lastVote" large @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
-        <ActionButton v-else-if="hasVectors" large @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
-        <ActionButton v-else large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
-        <ActionButton large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
-      </template>
+    <ActionButton v-if="!live.isNow || isAtLesson" :disabled="live.isNow" @click="live.show(undefined)">{{
+      t('live.toNow')
+    }}</ActionButton>
+    <ActionButton v-else-if="breakpointText" primary @click="emit('finish')">
+      {{ t('tracing.resume') }}<kbd>{{ resumeKey }}</kbd>
+    </ActionButton>
+    <ActionButton v-else-if="!hasSteps" primary @click="beginRequest">{{ t('learn.write') }}</ActionButton>
+    <ActionButton v-else-if="isOver" primary @click="beginRequest">{{ t('tracing.own.title') }}</ActionButton>
+    <ActionButton v-else :disabled="!canStep" @click="finish">{{ t('live.finish') }}</ActionButton>
+    <template v-if="!hasSteps && !breakpointText && !lesson.onLive" #offer>
+      <ActionButton v-if="lastVote" @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
+      <ActionButton v-else-if="hasVectors" @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
+      <ActionButton v-else @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
     </template>
   </StepHeader>
 </template>
@@ -134,51 +128,24 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
   background: var(--color-surface);
 }
 
-/* A lesson leaves only "Back" here, which needs no line of its own. */
-@media (min-width: 600px) {
-  header.in-lesson {
-    align-items: flex-start;
-    min-height: 70px;
-    padding-bottom: 4px;
-  }
-
-  header.in-lesson :deep(.say) {
-    flex-basis: 0;
-  }
-
-  header.in-lesson :deep(button) {
-    margin-top: 10px;
-  }
-}
-
 @media (max-width: 599px), (max-height: 479px) {
   /* The lesson has its own words and button, and needs the room. */
-  header.in-lesson :deep(:is(.say p, .buttons)) {
+  header.in-lesson :deep(:is(.about, .buttons)) {
     display: none;
   }
-}
 
-/* The buttons move to the next line together. */
-@media (min-width: 600px) {
-  header:not(.steps) :deep(.buttons) {
-    display: flex;
-    flex-wrap: wrap;
-    gap: inherit;
+  header.in-lesson {
+    grid-template-rows: auto;
   }
 }
 
-/* Keeps "Next step" in place when the request ends. */
-.last {
-  min-width: min(146px, 30vw);
-}
-
-header .say .breakpoint {
+.breakpoint {
   color: var(--color-done-by-person);
 }
 
 .age {
   margin-right: 8px;
-  padding: 2px 9px;
+  padding: 0 9px;
   border-radius: 10px;
   background: var(--color-accent);
   color: var(--color-on-accent);

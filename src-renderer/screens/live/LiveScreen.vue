@@ -327,9 +327,6 @@ provideCommands([
       :class="{ 'in-lesson': lesson.onLive && live.isNow }"
       @keydown.esc="returnToNow"
     >
-      <p v-if="region.goneRegionId.value && !job.view.value && !ranges" class="gone quiet" role="status">
-        {{ t('live.regionGone', { region: String(region.goneRegionId.value), shown: region.name.value }) }}
-      </p>
       <LiveHeader
         :about="transaction?.title ?? headline.about.value"
         :headline="headline.text.value"
@@ -344,6 +341,9 @@ provideCommands([
         @own="rowActions.openRequestForm"
         @search="openSearch"
       />
+      <p v-if="region.goneRegionId.value && !job.view.value && !ranges" class="gone quiet" role="status">
+        {{ t('live.regionGone', { region: String(region.goneRegionId.value), shown: region.name.value }) }}
+      </p>
       <DefineTools>
         <LiveTools
           v-if="live.isNow || live.isFollowing"
@@ -453,7 +453,7 @@ provideCommands([
   flex-direction: column;
   container-type: inline-size;
   min-height: max(100%, 576px - var(--tour-height, 0px));
-  padding: 0 26px 14px 24px;
+  padding: 0 16px 14px 24px;
 }
 
 /* This picture scrolls by itself. */

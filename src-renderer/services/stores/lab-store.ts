@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
-import { computed, reactive, ref, shallowRef } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
 import type { LabExample, LabTarget, LabView } from '#app/session/lab/lab-state'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import { mayDiscardAll, protectStoredInput } from '#renderer/ui/fields/unsaved-input'
+import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import { saveFile } from '#renderer/ui/save-file'
 import type { LinkedPosition, LinkAnchor } from '#tools/lab/common/links'
 import type { BranchRecording, LabPosition } from '#tools/lab/lab-view'
@@ -41,9 +41,6 @@ export const useLabStore = defineStore('lab', () => {
   const isTooLong = ref(false)
   /** The URL that the Lab screen last set itself. It is kept here, because the screen is recreated for another cluster. */
   const writtenAddress = ref<string>()
-  /** The input of the Break tab, which is kept while the user looks at other tabs and runs. */
-  const draft = reactive({ key: 'ada', value: 'Byron', id: '1', point: '10', statement: '' })
-  const unsavedInput = protectStoredInput(() => draft)
   const recordingRequest = new LatestRequest()
   /** A key that identifies the run, branch and region of the loaded recordings. */
   const loadedKey = ref('')
@@ -51,7 +48,7 @@ export const useLabStore = defineStore('lab', () => {
   let updateCount = 0
   /** The branch to show once it exists. An action's response can arrive before the event that adds its branch. */
   let awaitedBranch: string | undefined
-  let lastSearchArguments: Parameters<typeof search> = []
+  let lastSearchedBug: PlantedBugName | undefined
 
   const branches = computed(() => view.value?.run?.branches ?? [])
   const branch = computed(
@@ -187,9 +184,9 @@ export const useLabStore = defineStore('lab', () => {
   /** Returns the cursor's position, falling back to the first branch if its own was removed. */
   const cursor = (): LabPosition => ({ branch: branch.value?.name ?? '', event: position.value.event })
 
-  async function search(bug?: PlantedBugName, focus?: 'vectors'): Promise<void> {
-    lastSearchArguments = [bug, focus]
-    await client.lab.search.mutate({ bug, focus })
+  async function search(bug?: PlantedBugName): Promise<void> {
+    lastSearchedBug = bug
+    await client.lab.search.mutate({ bug })
   }
 
   function showRegion(newRegionId: number): void {
@@ -207,7 +204,6 @@ export const useLabStore = defineStore('lab', () => {
     recording,
     region,
     comparedBranch,
-    draft,
     linkTarget,
     missedLink,
     linkError,
@@ -239,7 +235,7 @@ export const useLabStore = defineStore('lab', () => {
     /** Returns the route of the cursor's position, for the address bar. */
     address: () => client.lab.address.query({ position: linkPosition.value }),
     /** Searches for the same bug as before. */
-    searchAgain: () => search(...lastSearchArguments),
+    searchAgain: () => search(lastSearchedBug),
     resume: () => client.lab.resume.mutate(),
     shrink: (name: string) => client.lab.shorten.mutate({ branch: name }),
     setShown: (isShown: boolean) => client.lab.setShown.mutate({ isShown }),
@@ -256,7 +252,6 @@ export const useLabStore = defineStore('lab', () => {
     /** Forks the run with these actions, by default at the cursor, and shows the new branch. */
     async act(actions: readonly string[], forkPosition: Partial<LabPosition> = {}): Promise<void> {
       awaitedBranch = await client.lab.act.mutate({ position: { ...cursor(), ...forkPosition }, actions: [...actions] })
-      unsavedInput.markSaved()
       showAwaitedBranch()
     },
   }

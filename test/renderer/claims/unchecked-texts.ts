@@ -102,13 +102,13 @@ export const onlyExplain = idsOf({
     regionMeta added`,
   lab: `
     tools challenge hint startAgain main branch resume ownRun copyLink save open openText openTextAbout run
-    leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause timeline cutPower
-    delayMessage slowDisk repairDisk goToCause causeText leaveOut breakText stores repairLinks requests
-    key value anyAction statement doIt compare endCompare removeBranch branches
+    leave look backToLab search searchAsIs stopSearch risk timeBar play pause timeline cutPower
+    delayMessage slowDisk repairDisk goToCause causeText leaveOut branchesText repairLinks
+    compare endCompare removeBranch
     nextDifference whereDifferent finish shorten finding plantedMark step sameIndex unfold fold time timeHint
     searchWithBug searchText`,
   'lab.intro': 'place play watch.title watch.text change.title change.text compare.title compare.text',
   'lab.challenges': 'lose-a-write.title save-a-write.title',
   'lab.bug': 'early-answers early-results long-leases double-writes',
-  'lab.tab': 'story break',
+  'lab.tab': 'story branches',
 })

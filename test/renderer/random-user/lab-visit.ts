@@ -33,12 +33,8 @@ export async function visitLab(run: UserRun, choice: number): Promise<void> {
     const change = random.pick([
       [any('.stage article .menu-button'), any('[role=menuitem]')],
       [any('.stage .menu-button'), any('[role=menuitem]')],
-      // In a narrow window, the first click opens the tabs.
-      [
-        { text: 'lab.tab.story' },
-        { text: 'lab.tab.break' },
-        { ...any('.tab button'), text: '(live.write|lab.repairLinks|lab.leaveOut)' },
-      ],
+      [any('[role=toolbar] .menu-button'), any('[role=menuitem]')],
+      [{ text: 'live.tool.repairAll' }],
     ])
     await window.click(...change)
     await run.closeDialogs()
@@ -51,7 +47,7 @@ export async function visitLab(run: UserRun, choice: number): Promise<void> {
 async function stepAround(run: UserRun, random: Random): Promise<void> {
   for (let left = 4; left > 0; left--) {
     await run.look()
-    await run.window.click({ selector: '.controls button', text: random.chance(0.75) ? 'lab.next' : 'lab.before' })
+    await run.window.click({ selector: '.step-header button', text: random.chance(0.75) ? 'live.next' : 'live.back' })
   }
 }
 

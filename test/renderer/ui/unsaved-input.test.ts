@@ -97,7 +97,7 @@ it('is used by every component with a form', () => {
   })
   const forgetful = Object.entries(files).filter(
     ([, source]) =>
-      /<form\b/.test(source) && !/useUnsavedInput\(|protectStoredInput\(|\.draft\.|useTableDraftStore\(/.test(source),
+      /<form\b/.test(source) && !/useUnsavedInput\(|protectStoredInput\(|useTableDraftStore\(/.test(source),
   )
   expect(forgetful.map(([path]) => path)).toEqual([])
 })

@@ -28,6 +28,7 @@ it('the run in docs/reference/simulation.md shows its violation', async () => {
   expect((await replayRun(run)).violation).toMatchObject({ message: run.violation?.message })
 })
 
+const vectorRun = readFileSync('test/tools/lab/vectors.lab', 'utf8')
 const textOf = (name: string) => readFileSync(`resources/lab/${name}`, 'utf8')
 
 /** The first region of the last branch. @param change starts branches */
@@ -71,7 +72,7 @@ it('the stale read has each request with its events, and marks the wrong answer 
 })
 
 it('a search that misses a vector has its answer in words, and is marked with the write of this vector', async () => {
-  const planted = textOf('8-vectors.lab')
+  const planted = vectorRun
     .replace('cluster 1+3', 'cluster 1+3\nbug early-results')
     .replace('@0/5600ms', '@0/5500ms disconnect leader of points/1\n@0/5600ms')
   const { actions, requests, regions } = await recordedRegion(planted)
@@ -85,7 +86,7 @@ it('a search that misses a vector has its answer in words, and is marked with th
 })
 
 it('names the entries of a vector table by their ids and numbers', async () => {
-  const entries = (await recordedReplicas(textOf('8-vectors.lab'))).flatMap((replica) => replica.entries)
+  const entries = (await recordedReplicas(vectorRun)).flatMap((replica) => replica.entries)
   expect(entries.find(({ kind }) => kind === 'put')).toMatchObject({ key: '1', value: '[10]' })
 })
 

@@ -50,8 +50,8 @@ export const labRouter = router({
   resume: procedure.mutation(({ ctx }) => ctx.lab.resume()),
   /** Searches for a run that violates an invariant, and shrinks it. The topic `lab` reports progress. */
   search: procedure
-    .input(z.strictObject({ bug: z.enum(plantedBugNames).optional(), focus: z.literal('vectors').optional() }))
-    .mutation(({ ctx, input }) => ctx.lab.search(input.bug, input.focus)),
+    .input(z.strictObject({ bug: z.enum(plantedBugNames).optional() }))
+    .mutation(({ ctx, input }) => ctx.lab.search(input.bug)),
   /** Shrinks a branch that violates an invariant, as `search` does with the run that it finds. */
   shorten: procedure.input(z.strictObject({ branch })).mutation(({ ctx, input }) => ctx.lab.shrink(input.branch)),
   /** Records whether the Lab screen is visible. Shrinking pauses while the screen is hidden. */

@@ -7,7 +7,7 @@ export interface CurrentSearchOptions extends Pick<SearchOptions, 'startThread' 
   readonly onChange: (view: LabSearch | undefined, error?: SandboxError) => void
 }
 
-type SearchStart = Pick<SearchOptions, 'bug' | 'focus' | 'firstSeed' | 'given'>
+type SearchStart = Pick<SearchOptions, 'bug' | 'firstSeed' | 'given'>
 
 /** Manages the Lab's one search at a time, and pauses its shrinking while the user cannot see the result. */
 export class CurrentSearch {

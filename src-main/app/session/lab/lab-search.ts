@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ruleOf, type CheckName, type RuleName } from '#tools/lab/common/lab-rules'
-import type { SeedOptions, SeedResult } from '#tools/lab/lab-calls'
+import type { SeedResult } from '#tools/lab/lab-calls'
 import { LabThread, type StartLabThread } from '#tools/lab/lab-thread'
 import type { LabSearch } from '#tools/lab/lab-view'
 import type { PlantedBugName } from '#tools/simulation/cluster/planted-bugs'
@@ -23,7 +23,6 @@ export interface SearchOptions {
   readonly firstSeed: number
   /** The bug to plant, or undefined to test the program as it is. */
   readonly bug: PlantedBugName | undefined
-  readonly focus?: SeedOptions['focus']
   /** A failing run to shrink. If it is given, the search tries no seeds. */
   readonly given?: { readonly text: string; readonly check: CheckName; readonly actions: number }
   /** The number of actions that a run must stay below to be offered. By default, any simpler run is offered. */
@@ -136,8 +135,8 @@ export class RunSearch {
   async #trySeeds(thread: LabThread, threadIndex: number): Promise<LabThread> {
     while (this.#runsLeft > 0 && !this.#isStopped) {
       const seed = String(this.#nextSeed++)
-      const { bug, focus } = this.#options
-      const { events, found } = await thread.call('trySeed', seed, EVENTS_PER_RUN, { bug, focus })
+      const { bug } = this.#options
+      const { events, found } = await thread.call('trySeed', seed, EVENTS_PER_RUN, { bug })
       this.#runsLeft -= 1
       this.#finishedEvents += events
       this.#eventsInFlight[threadIndex] = 0

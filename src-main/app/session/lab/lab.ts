@@ -191,17 +191,16 @@ export class Lab {
    * Starts a background search for a run that violates an invariant, and shrinks that run. `search.isDone` marks the
    * end.
    * @param bug the bug to plant, or undefined to test the program as it is
-   * @param focus the subject of the runs. By default, each seed draws its own, and none has vectors.
    * @throws SandboxError CANCELLED once the Lab is closed.
    */
-  async search(bug: PlantedBugName | undefined, focus?: 'vectors'): Promise<void> {
+  async search(bug: PlantedBugName | undefined): Promise<void> {
     if (this.#isClosed) throw labClosedError()
     this.#view = { ...this.#view, error: undefined, isRunBeforeSearch: true }
     // A run that is still opening is older than the search, too.
     void this.#openQueue.run(async () => {
       if (this.#view.isRunBeforeSearch !== true) this.#publish({ ...this.#view, isRunBeforeSearch: true })
     })
-    await this.#currentSearch.start({ bug, focus, firstSeed: this.#parts.random.integer(1, MAX_SEEDS) })
+    await this.#currentSearch.start({ bug, firstSeed: this.#parts.random.integer(1, MAX_SEEDS) })
   }
 
   /**

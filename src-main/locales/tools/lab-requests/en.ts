@@ -7,10 +7,4 @@ export const en = {
   notSent: 'none, because the row had no value then',
   searchNear: 'search {table} near [{point}]',
   searchOddNear: 'search {table} for odd vectors near [{point}]',
-  testVectors: 'Test vector tables, without a planted bug',
-  vectors: 'Vectors',
-  oneNumber: 'Each vector of this table is a single number.',
-  id: 'Id',
-  point: 'Number',
-  search: 'Search near it',
 } as const

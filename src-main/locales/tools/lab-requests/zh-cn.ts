@@ -9,10 +9,4 @@ export const zhCN: Texts<typeof en> = {
   notSent: '无，因为这一行当时没有值',
   searchNear: '在 {table} 中搜索 [{point}] 附近的向量',
   searchOddNear: '在 {table} 中搜索 [{point}] 附近的奇数向量',
-  testVectors: '测试向量表，不植入缺陷',
-  vectors: '向量',
-  oneNumber: '这个表的每个向量只有一个数。',
-  id: 'ID',
-  point: '数值',
-  search: '搜索附近的向量',
 }

@@ -53,7 +53,7 @@ function confirmAndRemove(name: string): void {
 
 <template>
   <div class="branches">
-    <h3 class="heavy">{{ t('lab.branches') }}</h3>
+    <p class="about quiet">{{ t('lab.branchesText') }}</p>
     <ul class="stack">
       <li v-for="branch in lab.branches" :key="branch.name" class="row gap-1" :class="{ shown: branch.name === shown }">
         <button type="button" :aria-pressed="branch.name === shown" @click="lab.goTo({ branch: branch.name })">
@@ -140,5 +140,9 @@ li > button:first-child {
 
 p {
   margin-top: 14px;
+}
+
+.about {
+  margin: 0 0 12px;
 }
 </style>

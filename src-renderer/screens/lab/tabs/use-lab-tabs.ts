@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 
-const tabIds = ['story', 'break'] as const
+const tabIds = ['story', 'branches'] as const
 
 /** Provides the tabs beside the run, the selected tab, and the width of their column in px. */
 export function useLabTabs() {
@@ -19,10 +19,10 @@ export function useLabTabs() {
     () => lab.view?.runId,
     () => (tab.value = 'story'),
   )
-  // Open the Break tab when a comparison begins, because it lists the differences.
+  // Open the Branches tab when a comparison begins, because it lists the differences.
   watch(
     () => lab.comparedBranch?.name,
-    (name) => name !== undefined && (tab.value = 'break'),
+    (name) => name !== undefined && (tab.value = 'branches'),
   )
 
   const isWide = useMediaQuery('(min-width: 1240px)')

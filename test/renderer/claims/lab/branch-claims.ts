@@ -51,7 +51,6 @@ export const branchClaims = inLab({
   'lab.region': ({ table, region }, { branch }) => branch.tables.get(Number(region)) === table,
   'lab.unnamedRegion': ({ region }, { run }) => run.replicas.has(Number(region)),
   'lab.started': (_said, truth) => truth.actions.length === 0 && truth.leader === undefined,
-  'lab.doneHere': ({ count }, { branch, event }) => count === branch.statements.filter(({ at }) => at === event).length,
 
   'lab.fromEvent': ({ event }, { branch }) => event === branch.fromEvent,
   'lab.numbered': ({ number }, { scene, branch }) => {

@@ -90,7 +90,7 @@ export class LabPlayer {
     await nextTick()
   }
 
-  async openTab(name: 'story' | 'break'): Promise<Element> {
+  async openTab(name: 'story' | 'branches'): Promise<Element> {
     await this.showPanels(true)
     const tab = this.all('[role=tab]').find((each) => this.sentences.in(each.textContent)[0]?.id === `lab.tab.${name}`)
     ;(tab as HTMLElement).click()

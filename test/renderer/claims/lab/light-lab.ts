@@ -10,7 +10,6 @@ import OpenRunDialog from '#renderer/screens/lab/OpenRunDialog.vue'
 import BranchList from '#renderer/screens/lab/tabs/BranchList.vue'
 import TimeBar from '#renderer/screens/lab/TimeBar.vue'
 import ActionButton from '#renderer/ui/ActionButton.vue'
-import TextField from '#renderer/ui/fields/TextField.vue'
 import IconButton from '#renderer/ui/IconButton.vue'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import ContextMenu from '#renderer/ui/overlays/ContextMenu.vue'
@@ -120,10 +119,11 @@ export class LightLab {
       return [h('main', slots['default']?.()), h('aside', panels)]
     })
     return {
-      leftOut: [LiveDiagram, ContextMenu, OpenRunDialog, TextField],
+      leftOut: [ContextMenu, OpenRunDialog],
       stubs: [
         [ActionButton, stub((_props, { slots }) => h('button', slots['default']?.()))],
         [DropdownMenu, menu],
+        [LiveDiagram, stub((_props, { slots }) => this.hasPanels.value && slots['default']?.())],
         [ScreenFrame, frame],
         [IconButton, stub(({ onClick }) => h('button', { class: 'icon', onClick }))],
         [ConfirmDialog, stub(({ text, open }) => open === true && h('dialog', String(text)))],

@@ -52,6 +52,7 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
       return [exampleId, { text: example(exampleId), exampleId, tries: tries[exampleId] ?? [] }]
     }),
   ),
+  vectors: { text: readFileSync('test/tools/lab/vectors.lab', 'utf8'), tries: [] },
   unsolved: { text: example('7-lose-a-write'), exampleId: '7-lose-a-write', tries: [] },
   saved: { text: example('3-figure-8'), exampleId: '3-figure-8', tries: [{ at: paris, action: 'reconnect' }] },
   'stale-read-without-final-check': { text: example('4-stale-read').replace(/.*finish/, ''), tries: [] },

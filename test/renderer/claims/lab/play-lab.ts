@@ -1,4 +1,5 @@
 import { flushPromises } from '@vue/test-utils'
+import { expect } from 'vitest'
 import { nextTick } from 'vue'
 import BranchList from '#renderer/screens/lab/tabs/BranchList.vue'
 import TimeBar from '#renderer/screens/lab/TimeBar.vue'
@@ -18,6 +19,7 @@ export async function playLab(player: LabPlayer, run: SimulatedRun): Promise<voi
     for (const regionId of regions.keys()) {
       await player.show(name, regionId)
       const header = player.all('.lab > header')[0]!
+      player.check(player.all('.controls')[0], player.truth)
       const from = Math.max(
         recording.firstEvent,
         branch.fromEvent,
@@ -97,17 +99,17 @@ async function checkPanels(player: LabPlayer): Promise<void> {
   }
 
   const last = branch.statements.at(-1)!.at
-  const tab = await player.openTab('break')
   const truth = await player.goTo(last)
-  const done = [...tab.querySelectorAll('.done li')]
-  player.check(tab.querySelector('h3'), truth, { count: done.length })
+  const [, done = []] =
+    [...player.page.menus].findLast(([label]) => player.sentences.in(String(label))[0]?.id === 'lab.leaveOut') ?? []
   const first = branch.statements.findIndex(({ at }) => at === last)
-  for (const [place, row] of done.entries()) player.check(row, truth, { action: first + place })
+  expect(done).toHaveLength(branch.statements.length - first)
+  for (const [place, { label }] of done.entries()) player.check(label, truth, { action: first + place })
 }
 
 async function checkBranches(player: LabPlayer): Promise<void> {
   const { branches } = player.truth.scene
-  const rows = [...(await player.openTab('break')).querySelectorAll('.branches li')]
+  const rows = [...(await player.openTab('branches')).querySelectorAll('.branches li')]
   const names = new Map<string, string>()
   for (const [place, branch] of branches.entries()) {
     const row = rows[place]!
@@ -130,7 +132,7 @@ async function checkBranches(player: LabPlayer): Promise<void> {
 async function compare(player: LabPlayer, older: TrueBranch, newer: TrueBranch, names: unknown): Promise<void> {
   const [regionId = 0] = older.run.replicas.keys()
   await player.show(older.name, regionId)
-  await player.openTab('break')
+  await player.openTab('branches')
   const tab = () =>
     player.page.props.get(BranchList) as { onCompare(name: string): void; differences: BranchDifference[] }
   tab().onCompare(newer.name)

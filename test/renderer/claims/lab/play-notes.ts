@@ -46,7 +46,7 @@ export async function playNotes(player: LabPlayer, run: SimulatedRun): Promise<v
     await changed({ state: 'running' }, pausedAfter)
     await checkNotes()
     player.check(player.all('h2')[0], player.truth)
-    player.check((await player.openTab('break')).querySelector('.branches small'), player.truth)
+    player.check((await player.openTab('branches')).querySelector('.branches small'), player.truth)
   }
   const search = { ...[...searches()][0]!, broken: 'linearizability', actions: 7, opened: 'shortest' } as const
   const violation = { event: 500, check: search.broken, text: '', message: '', nodeId: 0, regionId: undefined }
@@ -90,7 +90,7 @@ export async function playMenus(player: LabPlayer): Promise<void> {
   api.answers.set('lab.search', () => undefined)
   page.menus.clear()
   await player.showPanels(false)
-  await player.openTab('break')
+  await player.openTab('branches')
   for (const item of [...page.menus.values()].flat()) {
     const [{ id } = { id: '' }] = player.sentences.in(item.label)
     if (id === 'lab.searchPlanted') item.run()

@@ -292,7 +292,7 @@ describe('the view inside a store', () => {
         await send()
         const announced: unknown[] = []
         await user.walk(() => {
-          announced.push(user.page.texts('.say p')[0]?.split(' · ')[1])
+          announced.push(user.page.texts('.about p')[0]?.split(' · ')[1])
           return false
         })
         expect(announced).toEqual(announced.map((_text, at) => `step ${at + 1}`))

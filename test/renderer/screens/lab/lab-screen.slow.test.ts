@@ -12,6 +12,7 @@ import { notice } from '#renderer/services/notice'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import KeptScreen from '#renderer/shell/KeptScreen.vue'
+import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import type { LinkedPosition } from '#tools/lab/common/links'
 import type { LabBranch } from '#tools/lab/lab-view'
@@ -118,6 +119,11 @@ async function open(language: Language = 'en', address = '/lab') {
   return screen
 }
 const called = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
+const menuOf = (screen: Awaited<ReturnType<typeof open>>, label: string) =>
+  screen
+    .findAllComponents(DropdownMenu)
+    .find((each) => each.props('label') === label)!
+    .props('items')
 
 describe('lab screen', () => {
   it('opens an example at its start with its title and what to do, and lets its story grow', async () => {
@@ -131,7 +137,11 @@ describe('lab screen', () => {
     const lab = useLabStore(api.pinia)
     const texts = (selector: string) => screen.findAll(selector).map((each) => each.text())
     expect(lab.position.event).toBe(20)
-    expect(texts('[role=tab], .tab button, button.primary')).toEqual(['What happened', 'Break', 'Play the recording'])
+    expect(texts('[role=tab], .tab button, button.primary')).toEqual([
+      'What happened',
+      'Branches',
+      'Play the recording',
+    ])
     expect(screen.get('h2').text()).toBe(title.en)
     const storyAt = async (event: number) => {
       lab.goTo({ event })
@@ -146,7 +156,7 @@ describe('lab screen', () => {
     await flushPromises()
     expect(texts('.tab h3, .sentence')).toEqual(['Watch what happens', 'Change the past', 'Compare the endings'])
     await screen.get('.tab button').trigger('click')
-    expect(screen.get('.controls').text()).toContain('Pause')
+    expect(screen.get('.step-header').text()).toContain('Pause')
     screen.unmount()
   })
 
@@ -497,20 +507,37 @@ describe('lab screen', () => {
 
   it('follows the arrow keys after a click on a button, too', async () => {
     const screen = await open()
-    const back = screen.get('.controls [aria-label=Back]')
+    const back = screen.get('[aria-label=Back]')
     await back.trigger('click')
     await back.trigger('keydown', { key: 'ArrowLeft' })
     expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('25')
   })
 
-  it('changes the past at the cursor, and shows the new branch', async () => {
-    const screen = await open()
-    await screen.findAll('[role=tab]')[1]?.trigger('click')
-    await screen.get('input[placeholder^=clock]').setValue('kill store-2')
-    const forms = screen.findAll('form')
-    await forms.at(-1)?.trigger('submit')
+  it.each([
+    ['Kill a store', 'Kill S2', 'kill store-2'],
+    ['Split the network', 'Isolate S3', 'disconnect store-3'],
+    ['Slow a disk', 'Slow the disk of S2 by 500 ms', 'disk store-2 slow 500'],
+    ['Slow a disk', 'Make the disk of S3 fast again', 'disk store-3 sound'],
+    ['Leave out', 'cut the power to S1', 'without power-loss store-1 keeps none'],
+    ['Actions for S3', 'Cut the power', 'power-loss store-3 keeps none'],
+  ])('changes the past at the cursor with "%s" and "%s"', async (menu, item, action) => {
+    const screen = await open('en', '/lab?run=run1&branch=main&event=30')
+    menuOf(screen, menu)
+      .find(({ label }) => label === item)
+      ?.run()
     await flushPromises()
-    expect(called('lab.act')).toEqual([{ position: { branch: 'main', event: 40 }, actions: ['kill store-2'] }])
+    expect(called('lab.act')).toEqual([{ position: { branch: 'main', event: 30 }, actions: [action] }])
+  })
+
+  it('repairs only what is broken at the cursor', async () => {
+    const screen = await open('en', '/lab?run=run1&branch=main&event=20')
+    expect(screen.get('.repair').attributes()).toHaveProperty('disabled')
+    useLabStore(api.pinia).goTo({ event: 30 })
+    await flushPromises()
+    await screen.get('.repair').trigger('click')
+    expect(called('lab.act')).toMatchObject([
+      { actions: ['disk store-3 sound', 'disk store-2 sound', 'start store-1'] },
+    ])
   })
 
   it('keeps the cursor if the answer to an action arrives before the event about its branch', async () => {
@@ -541,11 +568,10 @@ describe('lab screen', () => {
     const actions = [10, 20].map((event) => ({ event, atMs: event, text: 'kill store-2', answer: undefined }))
     view = { ...view, run: { ...view.run!, branches: [{ ...main, actions }] } }
     const screen = await open()
-    await screen.findAll('[role=tab]')[1]?.trigger('click')
     const isOffered = async (event: number) => {
       useLabStore(api.pinia).goTo({ event })
       await flushPromises()
-      return screen.get('.done').text().includes('Leave it out')
+      return menuOf(screen, 'Leave out').length > 0
     }
     expect([await isOffered(10), await isOffered(20)]).toEqual([false, true])
   })

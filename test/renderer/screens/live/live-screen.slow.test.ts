@@ -292,9 +292,9 @@ it('suggests only what no button on the screen offers', async () => {
 
 it('gives the button for a request the same name before and after one', async () => {
   const { screen, showRequest } = await mountScreen()
-  expect(screen.get('.buttons').text()).toContain('Your own request')
+  expect(screen.get('.step-header').text()).toContain('Your own request')
   await showRequest({ state: 'done', durationMs: 4 })
-  expect(screen.get('.buttons').text()).toContain('Your own request')
+  expect(screen.get('.step-header').text()).toContain('Your own request')
 })
 
 it('keeps the selected tab through a fault and the next request', async () => {
