@@ -74,6 +74,9 @@ export function useLastAddresses(): void {
       lastClusterKey = clusterKey
       if (!hasClusterChanged) return void clusterKeysByAddress.set(route.fullPath, clusterKey)
       addressesByScreen.clear()
+      // The Lab goes to a store of its cluster before it opens that cluster.
+      if (clusterKey === 'lab' && route.path === '/stores')
+        return void clusterKeysByAddress.set(route.fullPath, clusterKey)
       // This address names nothing of the former cluster, and the Workbench leads to it while the new one starts.
       if (route.fullPath === '/data/new') return
       const screen = screenOf(route.path)

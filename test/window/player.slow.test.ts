@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
+import { apiOfPage } from './support/api-of-page'
 import { goToAddress } from './support/page-scripts.js'
 import { temporaryDirectory } from './support/temporary-directory'
 import { until } from './support/until'
@@ -86,4 +87,14 @@ it('lets the menus of the stores solve the challenge to lose a write', async (co
     await page.locator('article', { hasText: new RegExp(`${store}.*No power`) }).waitFor()
   }
   await page.getByText(/^Solved/).waitFor()
+})
+
+it('opens a store of the simulated cluster from its badge, even if the open cluster has no such store', async (context) => {
+  const { page } = await openPlayer(context, '/lab')
+  const text = 'dingo-lab 1\nseed 1\ncluster 1+4\n@0/3000ms table t\n@0/5000ms move t/a to store-4'
+  await apiOfPage(page).lab.open.mutate({ text })
+  await page.getByRole('link', { name: 'S4' }).click()
+  await page.getByRole('link', { name: 'Back to the Lab' }).waitFor()
+  await page.getByText('Store S4').first().waitFor()
+  expect(page.url()).toContain('/stores?store=20004')
 })

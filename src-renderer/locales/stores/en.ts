@@ -15,7 +15,6 @@ export const en = {
     text: 'It may have been removed, or belong to another cluster.',
     action: 'Show {store}',
   },
-  show: 'Show on Stores',
   inspect: 'Show more details',
   findRegion: 'Find a region by id',
   findCommand: 'Find a region or job by id',

@@ -13,7 +13,6 @@ export const zhCN: Texts<typeof en> = {
   silent: '{store} 没有应答。',
   unread: '无法读取 {store} 的状态。',
   unknown: { title: '没有找到该 Store', text: '它可能已被移除，或属于另一个集群。', action: '查看 {store}' },
-  show: '在“Store”页面查看',
   inspect: '查看更多详情',
   findRegion: '按 ID 查找 Region',
   findCommand: '按 ID 查找 Region 或任务',

@@ -52,7 +52,7 @@ const STATE_LINE_PX = 18
 
 const { t } = useI18n()
 const room = useTemplateRef<HTMLElement>('room')
-useRovingTabindex(room, 'button, .link-hit')
+useRovingTabindex(room, 'a, button, .link-hit')
 const { width, height } = useElementSize(useTemplateRef<HTMLElement>('scroller'))
 const layout = computed(() => {
   const storeIds = stores.map(({ storeId }) => storeId)

@@ -5,13 +5,14 @@ import { useI18n } from 'vue-i18n'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
 import type { StepMark } from '#renderer/services/live/request-moment'
 import { formatCount } from '#renderer/ui/format'
-import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { storeHue } from '#renderer/ui/store-hue'
 import VoteChips, { type VoteChip } from '#renderer/ui/VoteChips.vue'
 import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
 import type { LogColumn } from './log-columns'
 import LogEntries from './LogEntries.vue'
+import StoreLink from './StoreLink.vue'
+import StoreMenu from './StoreMenu.vue'
 
 /** The status line of a store's card, which says in a few words what the store is doing. */
 export interface StoreLine {
@@ -19,7 +20,7 @@ export interface StoreLine {
   readonly mark?: 'disk' | 'yes' | 'no'
 }
 
-/** The card of one store with the two places where a write lives: the Raft log and the raw engine. A click opens the store's menu. */
+/** The card of one store with the two places where a write lives: the Raft log and the raw engine. */
 const {
   ordinal,
   replica,
@@ -30,6 +31,7 @@ const {
   engine,
   isSmall = false,
 } = defineProps<{
+  storeId: number
   name: string
   ordinal: number
   /** The last known state of the replica, or undefined if the store has not responded yet. */
@@ -105,19 +107,20 @@ const ringDashArray = computed(() => {
     :style="{ '--hue': hue.line, '--soft': hue.fill }"
   >
     <header class="row">
-      <DropdownMenu :label="t('live.actionsOf', { store: name })" :items="actions">
+      <StoreLink :store-id :aria-label="name">
         <svg v-if="isCandidate" class="ring" viewBox="0 0 40 40" aria-hidden="true">
           <circle cx="20" cy="20" r="17" />
           <circle class="won" cx="20" cy="20" r="17" transform="rotate(-90 20 20)" :stroke-dasharray="ringDashArray" />
           <text x="20" y="24.5">{{ name }}</text>
         </svg>
         <span v-else class="badge stack">{{ name }}</span>
-      </DropdownMenu>
+      </StoreLink>
       <Crown v-if="isLeader" class="crown quiet" :size="16" aria-hidden="true" />
       <strong :class="{ person: state === 'killed' || state === 'stopped' || state === 'paused' }">{{ role }}</strong>
       <span v-if="replica?.term !== undefined" class="term quiet at-end small" :class="{ changed: isTermNew }">{{
         t(isDown && replica.role === 'leader' ? 'live.ledTerm' : 'live.term', { term: replica.term })
       }}</span>
+      <StoreMenu :name :actions />
     </header>
     <div class="about-log row small quiet">
       <b v-if="replica" class="rigid" :class="{ crowded: votes || line.mark === 'yes' || line.mark === 'no' }">{{
@@ -392,11 +395,27 @@ footer svg {
   }
 }
 
-/* Fingers need more room than the badge has. */
+header strong {
+  margin-right: auto;
+}
+
+/* Mostly in the card's padding, because small cards have no room left. */
+header :deep(.menu-button) {
+  margin: 0 -11px 0 -8px;
+}
+
+/* Fingers need more room than the badge and the icon have. */
 @media (pointer: coarse) {
+  header .store-link {
+    justify-content: center;
+    min-width: 40px;
+    min-height: 40px;
+    margin: 0 -7px;
+  }
+
   header :deep(.menu-button) {
     min-width: 40px;
-    margin: 0 -7px;
+    margin: 0 -16px 0 -19px;
   }
 }
 

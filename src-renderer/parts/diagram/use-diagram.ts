@@ -144,6 +144,7 @@ export function useDiagram(
       return {
         storeId,
         card: {
+          storeId,
           name: nameOf(storeId),
           replica,
           hasRaft: true,

@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { DiagramStore } from '#renderer/parts/diagram/diagram-view'
 import { logColumns } from '#renderer/parts/diagram/log-columns'
 import LogEntries from '#renderer/parts/diagram/LogEntries.vue'
+import StoreLink from '#renderer/parts/diagram/StoreLink.vue'
 import StoreMark from '#renderer/ui/StoreMark.vue'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 
@@ -74,7 +75,7 @@ function roleOf(card: Card): string {
       class="row gap-4"
       :class="{ equal: isEqual }"
     >
-      <StoreMark :ordinal :label="name" />
+      <StoreLink :store-id><StoreMark :ordinal :label="name" /></StoreLink>
       <div class="grow stack lines">
         <div v-for="{ title, card } in lines" :key="title" class="line stack" :title="card?.line.text">
           <span class="one-line title" :title>{{ title }}</span>

@@ -1,7 +1,8 @@
-import { computed } from 'vue'
+import { computed, provide } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { RunTitle } from '#app/session/lab/lab-state'
+import { openScreenKey } from '#renderer/parts/diagram/open-screen'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
@@ -37,12 +38,15 @@ export function useLabMenus(openText: () => void) {
     { id: 'text', label: `${t('lab.openText')} …`, separated: true, run: openText },
     { id: 'save', label: t('lab.save'), run: () => void runAction(t('lab.save'), lab.save) },
   ])
+  // Navigate first: the Lab screen would leave the simulated cluster again.
+  const inspect = (address: string) =>
+    void router.push(address).then(() => runAction(t('lab.look'), lab.inspectAtCursor))
+  provide(openScreenKey, inspect)
   const inspectItems = computed<readonly MenuItem[]>(() =>
     (['data', 'regions', 'stores'] as const).map((name) => ({
       id: name,
       label: t(`screen.${name}`),
-      // Navigate first: the Lab screen would leave the simulated cluster again.
-      run: () => void router.push(`/${name}`).then(() => runAction(t('lab.look'), lab.inspectAtCursor)),
+      run: () => inspect(`/${name}`),
     })),
   )
   const searchItem = (id: string, label: string, bug?: (typeof plantedBugs)[number]): MenuItem => ({

@@ -24,7 +24,6 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
-import { useShowStoreItem } from './show-store-item'
 import { useClientView } from './use-client-view'
 import type { LiveRegion } from './use-live-region'
 import type { LiveVote } from './use-vote'
@@ -39,7 +38,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const session = useSessionStore()
   const engineName = useEngineName()
   const control = useNodeControlStore()
-  const showItem = useShowStoreItem()
   const { nameOf } = useLiveMessages()
   const { drainItem, removeItem } = useRemoveStore()
 
@@ -145,7 +143,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       menuItem('pause'),
       isolate,
       ...(region.hasRaft.value ? [makeLeader, drainItem(storeId)] : []),
-      showItem(storeId),
     ]
   }
 
@@ -277,6 +274,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       (id) => !storeIds.value.includes(id),
     )
     const cardOf = (storeId: number): DiagramStore['card'] => ({
+      storeId,
       name: nameOf(storeId),
       ordinal: overview.storesById.get(storeId)?.ordinal ?? 1,
       state: live.shown?.nodes.get(storeId) ?? 'running',

@@ -3,9 +3,10 @@ import { Play, Power } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
+import StoreLink from '#renderer/parts/diagram/StoreLink.vue'
+import StoreMenu from '#renderer/parts/diagram/StoreMenu.vue'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
-import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { storeHue } from '#renderer/ui/store-hue'
 import type { NodeRanges } from '#tools/inspection/changes/known-ranges'
 import { useJobFaults } from '../table-job/use-job-faults'
@@ -31,7 +32,7 @@ const store = computed(() => {
   if (storeId === undefined) return undefined
   const { line, fill } = storeHue(overview.storesById.get(storeId)?.ordinal ?? 0)
   const actions = actionsOf(storeId)
-  return { name: nameOf(storeId), actions, power: actions[0], colours: { '--hue': line, '--soft': fill } }
+  return { storeId, name: nameOf(storeId), actions, power: actions[0], colours: { '--hue': line, '--soft': fill } }
 })
 const state = computed(() => (node.storeId === undefined ? 'running' : stateOf(node.storeId)))
 const isStale = computed(() => !node.isCurrent || state.value !== 'running')
@@ -48,9 +49,10 @@ const merged = computed(() => node.regions?.find(({ span, isJoining }) => span =
   >
     <header>
       <div v-if="store" class="row gap-1">
-        <DropdownMenu :label="t('live.actionsOf', { store: store.name })" :items="store.actions">
+        <StoreLink :store-id="store.storeId">
           <span class="badge stack">{{ store.name }}</span>
-        </DropdownMenu>
+        </StoreLink>
+        <StoreMenu :name="store.name" :actions="store.actions" />
         <button
           v-if="store.power"
           class="power inline-row gap-1 small quiet nowrap"

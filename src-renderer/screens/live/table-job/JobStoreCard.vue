@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
-import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
+import StoreLink from '#renderer/parts/diagram/StoreLink.vue'
+import StoreMenu from '#renderer/parts/diagram/StoreMenu.vue'
 import { storeHue } from '#renderer/ui/store-hue'
 import type { JobStep, JobStoreView } from './job-view'
 import JobFacts from './JobFacts.vue'
@@ -17,7 +17,6 @@ const { store } = defineProps<{
 }>()
 defineEmits<{ open: [kind: JobStep['kind']] }>()
 
-const { t } = useI18n()
 const hue = computed(() => storeHue(store.ordinal))
 </script>
 
@@ -28,9 +27,12 @@ const hue = computed(() => storeHue(store.ordinal))
     :style="{ '--hue': hue.line, '--soft': hue.fill }"
   >
     <header class="row spread">
-      <DropdownMenu :label="t('live.actionsOf', { store: store.name })" :items="store.actions">
-        <span class="badge stack">{{ store.name }}</span>
-      </DropdownMenu>
+      <div class="row">
+        <StoreLink :store-id="store.storeId">
+          <span class="badge stack">{{ store.name }}</span>
+        </StoreLink>
+        <StoreMenu :name="store.name" :actions="store.actions" />
+      </div>
       <strong v-if="store.fault" class="fault by-user">{{ store.fault }}</strong>
       <slot v-else />
     </header>

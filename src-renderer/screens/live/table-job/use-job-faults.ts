@@ -5,7 +5,6 @@ import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useNodeControlStore, type NodeAction } from '#renderer/services/stores/node-control-store'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
-import { useShowStoreItem } from '../show-store-item'
 
 const hasDone = ({ steps }: TableJobReplica, step: ReplicaStepKind) =>
   steps.some(({ kind, progress }) => kind === step && progress === 'done')
@@ -19,7 +18,6 @@ export function useJobFaults() {
   const { t } = useI18n()
   const live = useLiveStore()
   const control = useNodeControlStore()
-  const showItem = useShowStoreItem()
   const { nameOf } = useLiveMessages()
 
   const stateOf = (storeId: number) => live.shown?.nodes.get(storeId) ?? 'running'
@@ -34,7 +32,7 @@ export function useJobFaults() {
       run: () => void control.runNodeAction(action, storeId),
     })
     if (stateOf(storeId) === 'paused') return [on('resume'), on('kill')]
-    return stateOf(storeId) === 'running' ? [on('kill'), on('restart'), on('pause'), showItem(storeId)] : [on('start')]
+    return stateOf(storeId) === 'running' ? [on('kill'), on('restart'), on('pause')] : [on('start')]
   }
 
   const suggest = (id: string, textId: string, action: NodeAction, { storeId }: TableJobReplica): MenuItem => ({

@@ -8,6 +8,7 @@ import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 const store = (ordinal: number): DiagramStore => ({
   storeId: 20_000 + ordinal,
   card: {
+    storeId: 20_000 + ordinal,
     name: `S${ordinal}`,
     ordinal,
     replica: undefined,
@@ -42,7 +43,7 @@ function mountStage(messages: readonly DiagramMessageView[] = []) {
 it('is one stop of the Tab key, in which arrow keys move between links and stores', async () => {
   const stage = mountStage()
   await flushPromises()
-  const all = stage.findAll<HTMLElement>('.room button, .link-hit').map(({ element }) => element)
+  const all = stage.findAll<HTMLElement>('.room a, .room button, .link-hit').map(({ element }) => element)
   expect(all.map((each) => each.getAttribute('tabindex'))).toEqual(['0', '-1', '-1'])
   all[0]?.focus()
   for (const at of [1, 2, 2]) {
@@ -94,5 +95,14 @@ it('draws no two texts of messages at one place, and keeps a text that has no ro
   expect(withText).not.toEqual([])
   expect(new Set(withText).size).toBe(withText.length)
   expect(messages.map((each) => each.attributes('title') ?? each.text())).toEqual(Array(6).fill(ask.text))
+  stage.unmount()
+})
+
+it('links the badge of each card to its store', () => {
+  const stage = mountStage()
+  expect(stage.findAll('article a').map((link) => link.attributes('href'))).toEqual([
+    '/stores?store=20001',
+    '/stores?store=20002',
+  ])
   stage.unmount()
 })
