@@ -146,7 +146,7 @@ watch(
   ([isFinding, isComparing]) => (isTimelineOpen.value = isFinding || isComparing),
   { immediate: true },
 )
-/** Whether a lesson is asking for a prediction, which the time bar would give away. */
+/** Whether a lesson is asking for a prediction, which the run's title and the time bar would give away. */
 const isGuessing = computed(() => lesson.inLab !== undefined && lesson.isGuessing)
 
 /** Whether an example still waits at its start, where its title says more than its first event. */
@@ -234,7 +234,7 @@ const retry = () =>
   <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.lab')" :aside-label="t('lab.tools')" :aside-width flush>
     <template #cluster><span /></template>
     <template #about>
-      <RunMenu :label="search ? t('lab.search') : title" :items="runItems" />
+      <RunMenu :label="search ? t('lab.search') : isGuessing ? t('lab.run') : title" :items="runItems" />
       <span
         v-if="plantedBugText && !search && !lesson.inLab"
         class="planted inline-row gap-1 small medium nowrap"

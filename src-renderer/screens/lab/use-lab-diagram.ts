@@ -254,10 +254,10 @@ export function useLabDiagram(source: () => DiagramSource) {
     const calls: readonly DiagramCall[] = leaderId === undefined ? [] : [{ storeId: leaderId }]
     if (failure !== undefined && failure.event <= event.value) {
       if (failure.error.code === 'CLIENT_OUTCOME_UNKNOWN') {
-        return { text, state: t('live.requestState.unknown'), calls }
+        return { text, state: t('live.requestState.unknown'), calls: [] }
       }
       const reason = describeError(t, failure.error, ownNodeNames).why
-      return { text, state: t('lab.answer.failed', { reason }), calls }
+      return { text, state: t('lab.answer.failed', { reason }), calls: [] }
     }
     const isAnswered = answer !== undefined && answer.event <= event.value
     if (isAnswered && answer.summary !== undefined) {

@@ -86,6 +86,11 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       !has(truth, 'S2', 'Lovelace') &&
       ['S1', 'S3'].every((store) => has(truth, store, 'Lovelace') && !isOnDisk(truth, store, 'Lovelace')),
     'S1 and S3 lost power': (_named, truth) =>
+      !has(truth, 'S2', 'Lovelace') &&
+      ['S1', 'S3'].every((store) => isDown(truth, store) && truth.replica(store)?.durable === 5),
+    'S3 is back': (_named, truth) =>
+      votesFor(truth, 'S3', 'S2') &&
+      truth.entry('S2', 6)?.term === truth.leader?.term &&
       isDown(truth, 'S1') &&
       hasRestarted(truth, 'S3') &&
       leads(truth, 'S2') &&
@@ -100,7 +105,9 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       truth.later((then) => survives(then) && then.actions.some(({ text }) => text.startsWith('power-loss'))),
     'S2 receives the write': (_named, truth) => truth.later(survives),
     'This is the moment before': (_named, truth) =>
-      !hasBegun(truth, ADA) && truth.run.actions.some(({ text, at }) => text === ADA && at === truth.event + 1),
+      isCutOff(truth, 'S2') &&
+      !hasBegun(truth, ADA) &&
+      truth.run.actions.some(({ text, at }) => text === ADA && at === truth.event + 1),
     'Reconnect S2': (_named, truth) => isCutOff(truth, 'S2'),
     'You have started a new branch': (_named, truth) => truth.branch !== 'main',
     'S3 has started again': (_named, truth) => hasRestarted(truth, 'S3') && survives(truth),
@@ -134,14 +141,19 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       !has(truth, 'S3', 'green'),
     'Kill S1': (_named, truth) => leads(truth, 'S1'),
     'S1 was killed': (_named, truth) =>
-      isDown(truth, 'S1') && !isCut(truth, 'S3', 'S2') && isAsking(truth, 'S3') && !isAsking(truth, 'S2'),
+      isDown(truth, 'S1') &&
+      !isCut(truth, 'S3', 'S2') &&
+      truth.replica('S3')?.role === 'pre-candidate' &&
+      !isAsking(truth, 'S2'),
     'S3 needs only': (_named, truth) => truth.replica('S3')?.voters.length === 3 && isAsking(truth, 'S3'),
     'Does S2 vote': (_named, truth) => isAsking(truth, 'S3'),
     'No, S3 lacks rows': (_named, truth) => refuses(truth, 'S2', 'S3') && !has(truth, 'S3', 'green'),
     'All stores follow': (_named, truth) => !has(truth, 'S3', 'blue') && !has(truth, 'S3', 'green'),
     'See what S2 answers': (_named, truth) => refuses(truth, 'S2', 'S3'),
     'S2 refuses': (_named, truth) =>
-      refuses(truth, 'S2', 'S3') && lastOf(truth, 'S2') > lastOf(truth, 'S3') && !leads(truth, 'S3'),
+      refuses(truth, 'S2', 'S3') &&
+      lastOf(truth, 'S2') > lastOf(truth, 'S3') &&
+      ['S2', 'S3'].every((store) => lastTerm(truth, store) === 2),
     'Now S2 asks': (_named, truth) =>
       isAsking(truth, 'S2') &&
       lastOf(truth, 'S2') > lastOf(truth, 'S3') &&
@@ -163,20 +175,29 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       has(truth, 'S1', 'Paris') &&
       !has(truth, 'S2', 'Paris') &&
       !has(truth, 'S3', 'Paris'),
+    'S1 was killed, and S3': (_named, truth) =>
+      isDown(truth, 'S1') &&
+      leads(truth, 'S3', 3) &&
+      truth.entry('S3', 4)?.term === 3 &&
+      truth.later((then) => isDown(then, 'S3') && lastTerm(then, 'S2') === 2),
     'S1 led again': (_named, truth) =>
       truth.replica('S1')?.role === 'leader' &&
       truth.replica('S1')?.term === 4 &&
       isDown(truth, 'S1') &&
       ['S1', 'S2'].every((store) => entryOf(truth, store, 'Paris')?.term === 2 && isOnDisk(truth, store, 'Paris')),
-    'S3 was down': (_named, truth) =>
+    'S3 is still down': (_named, truth) =>
       isDown(truth, 'S3') &&
       truth.ever('S3', ({ role, term }) => role === 'leader' && term === 3) &&
       truth.entry('S3', entryOf(truth, 'S1', 'Paris')?.index ?? 0)?.term === 3,
     'Yes, if S3 wins': (_named, truth) => truth.later((then) => leads(then, 'S3') && !has(then, 'S2', 'Paris')),
     'S3’s last entry': (_named, truth) => lastTerm(truth, 'S3') === 3 && lastTerm(truth, 'S2') === 2,
-    'S3 starts again': (_named, truth) => truth.next('S3', ({ role }) => role === 'candidate') !== undefined,
+    'S3 has started again': (_named, truth) =>
+      hasRestarted(truth, 'S3') &&
+      refuses(truth, 'S3', 'S2') &&
+      isAsking(truth, 'S3') &&
+      truth.replica('S3')?.term === truth.replica('S2')?.term,
     'Let S3 win': (_named, truth) => truth.later((then) => leads(then, 'S3')),
-    'S3 leads, and all': (_named, truth) =>
+    'S3 leads, S1 is back': (_named, truth) =>
       leads(truth, 'S3') &&
       ['S1', 'S2', 'S3'].every((store) => !has(truth, store, 'Paris')) &&
       answerTo(truth, READ)?.output === 'London' &&
@@ -189,8 +210,15 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       truth.leader?.committed === lastOf(truth, 'S1') &&
       !truth.ever('S1', ({ committed }) => committed === entryOf(truth, 'S1', 'Paris')?.index),
     'Kill S1': (_named, truth) => leads(truth, 'S1'),
-    'This time S2 refused': (_named, truth) =>
-      refuses(truth, 'S2', 'S3') && leads(truth, 'S2') && answerTo(truth, READ)?.output === 'Paris',
+    'This time S3 cannot': (_named, truth) =>
+      !refuses(truth, 'S3', 'S2') &&
+      isAsking(truth, 'S2') &&
+      lastTerm(truth, 'S2') === 4 &&
+      lastTerm(truth, 'S3') === 3,
+    'S2 leads, S1 is back': (_named, truth) =>
+      ['S1', 'S2', 'S3'].every((store) => !isDown(truth, store) && has(truth, store, 'Paris')) &&
+      leads(truth, 'S2') &&
+      answerTo(truth, READ)?.output === 'Paris',
     'A leader counts copies': EXPLAINS,
   },
 }

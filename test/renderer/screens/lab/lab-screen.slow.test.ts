@@ -394,7 +394,10 @@ describe('lab screen', () => {
     }
     const put = { event: 20, atMs: 10, text: 'put people/ada 5', answer: undefined, failure: { event: 21, error } }
     view = { ...view, run: { ...view.run!, branches: [{ ...main, actions: [put as LabBranch['actions'][number]] }] } }
-    const text = (await open('en', '/lab?run=run1&branch=main&event=30')).text()
+    const screen = await open('en', '/lab?run=run1&branch=main&event=40')
+    // An arrow to the next leader would look like a second attempt.
+    expect(screen.getComponent(LiveDiagram).props('request')?.calls).toEqual([])
+    const text = screen.text()
     expect(text).toContain('got no answer')
     expect(text).not.toContain('127.0.0.1')
   })
@@ -758,7 +761,8 @@ describe('lab screen', () => {
     const event = () => screen.get('[role=slider]').attributes('aria-valuenow')
     expect(event()).toBe('20')
     expect(screen.text()).toContain('Look here.')
-    // Both would give the answer away.
+    // These would give the answer away.
+    expect(screen.text()).not.toContain(title.en)
     expect([screen.find('.time-bar.hidden').exists(), screen.find('.time-tools').exists()]).toEqual([true, false])
     expect(screen.find('[role=tab]').exists()).toBe(false)
     useLessonStore(api.pinia).receive({ ...progress, position: { branch: 'main', event: 30 } })
