@@ -32,14 +32,22 @@ export interface Stage {
 
 /** The texts of a card. */
 export interface CardTexts {
+  /** The text outside the tiles. */
   readonly text: string
   /** `number`: below the tile. Only some have one. */
-  readonly tiles: ReadonlyArray<{ readonly label: string; readonly number: string }>
+  readonly tiles: ReadonlyArray<{ readonly text: string; readonly label: string; readonly number: string }>
+}
+
+function textOutsideTiles(card: Element): string {
+  const copy = card.cloneNode(true) as Element
+  for (const tile of copy.querySelectorAll('li')) tile.remove()
+  return copy.textContent
 }
 
 export const textsOf = (card: Element): CardTexts => ({
-  text: card.textContent,
+  text: textOutsideTiles(card),
   tiles: [...card.getElementsByTagName('li')].map((tile) => ({
+    text: tile.textContent,
     label: tile.getAttribute('aria-label') ?? '',
     number: tile.lastElementChild?.textContent ?? '',
   })),
@@ -94,7 +102,6 @@ export class LightLab {
         followers: 0,
         voterIds: 0,
         leaderId: 0,
-        appliedIndex: 0,
       }
       const key = JSON.stringify([{ ...card, replica, actions: 0 }, columns])
       return { key, props: { ...card, columns, ownIndex: undefined, group: undefined } }

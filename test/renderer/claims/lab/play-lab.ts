@@ -69,10 +69,11 @@ async function checkStage(player: LabPlayer, truth: LabTruth): Promise<void> {
 
 function checkCard(player: LabPlayer, { text, tiles }: CardTexts, card: number, truth: LabTruth): void {
   player.check(text, truth, { card })
-  for (const { label, number } of tiles) {
+  for (const { text: tileText, label, number } of tiles) {
     // The text of a gap has no index.
     const index = Number(player.sentences.in(label)[0]?.parameters['index'] ?? (number || NaN))
     if (!Number.isNaN(index)) player.check(label, truth, { card, index })
+    player.check(tileText, truth, Number.isNaN(index) ? { card } : { card, index })
   }
 }
 
@@ -181,7 +182,7 @@ async function compare(player: LabPlayer, older: TrueBranch, newer: TrueBranch, 
       if (lines.length === 1) player.check(lines[0]!.firstElementChild, truth, { card })
       const texts = lines.map((line) => ({
         ...textsOf(line),
-        text: line.textContent.replace(line.firstElementChild!.textContent, ''),
+        text: textsOf(line).text.replace(line.firstElementChild!.textContent, ''),
       }))
       for (const [place, side] of sides.entries()) checkCard(player, texts[place] ?? texts[0]!, card, side)
     }
