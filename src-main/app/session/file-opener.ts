@@ -28,7 +28,7 @@ const MAX_TEXT_BYTES = 64 * 1024 * 1024
 
 export interface FileOpenerParts {
   readonly disk: Pick<Disk, 'readFile' | 'status'>
-  readonly session: Pick<Session, 'view' | 'closeOverlay' | 'closeLesson'>
+  readonly session: Pick<Session, 'ownView'>
   readonly savedClusters: Pick<SavedClusters, 'open'>
   readonly lab: Pick<Lab, 'open'>
   readonly workbench: Pick<Workbench, 'openFile'>
@@ -66,7 +66,7 @@ export class FileOpener {
     if (kind !== 'savedCluster' && content.length > MAX_TEXT_BYTES) throw fileTooLongError()
     switch (kind) {
       case 'savedCluster':
-        await this.#expectNoTemporaryCluster()
+        this.#expectNoTemporaryCluster()
         await this.#parts.savedClusters.open(content)
         return '/overview'
       case 'run':
@@ -102,12 +102,8 @@ export class FileOpener {
    * Checks that no temporary cluster is open, which would be lost when a saved cluster replaces it.
    * @throws SandboxError CLUSTER_ALREADY_OPEN
    */
-  async #expectNoTemporaryCluster(): Promise<void> {
-    const { session } = this.#parts
-    // While the Lab's or a lesson's cluster is shown, `session.view` describes it instead of the open one.
-    await session.closeOverlay()
-    await session.closeLesson()
-    const { phase, remote, workspace } = session.view
+  #expectNoTemporaryCluster(): void {
+    const { phase, remote, workspace } = this.#parts.session.ownView
     if (phase === 'closed' || remote !== undefined || workspace?.directory !== undefined) return
     throw new SandboxError('CLUSTER_ALREADY_OPEN', text('sessionErrors.temporaryOpen'), {
       advice: text('sessionErrors.adviceFor.CLUSTER_ALREADY_OPEN'),

@@ -87,6 +87,11 @@ export class Session {
     return this.#view
   }
 
+  /** Describes the user's own cluster, even while {@link view} describes that of the Lab or of a lesson. */
+  get ownView(): SessionView {
+    return sessionViewOf(this.#openCluster, this.#lastError)
+  }
+
   /** Calls back after every change of {@link view}. Returns a function that unsubscribes. */
   onChange(listener: (view: SessionView) => void): () => void {
     // Pass the current view: if a listener changes the session, later listeners must not get the older view last.

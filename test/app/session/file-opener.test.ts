@@ -17,7 +17,7 @@ beforeEach(async () => {
   shown = []
   files = new FileOpener({
     disk: env.disk,
-    session: { view: closedSession, closeLesson: () => Promise.resolve(), closeOverlay: () => Promise.resolve() },
+    session: { ownView: closedSession },
     savedClusters: {
       open: (file) => Promise.resolve(void opened.push(`saved cluster of ${file.length} bytes`)),
     },
