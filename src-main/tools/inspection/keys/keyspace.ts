@@ -201,10 +201,12 @@ export class ClusterKeyspaceViews {
     }>,
     { importId, ...options }: ImportOptions & { readonly importId?: string },
   ) {
+    // The session can show another cluster with the same ids by the time that the table is found.
+    const client = this.#getClient()
     const table = await tableOf(tableId, this.#reader)
     assertTableWritable(table)
     const recovery = importId === undefined || options.isDry ? new ImportRecovery() : this.#recoveryOf(importId)
-    const rejectedRows = await importRows(this.#getClient(), table, rows, { ...options, recovery })
+    const rejectedRows = await importRows(client, table, rows, { ...options, recovery })
     return rejectedRows.map(({ line, error }) => ({ line, error: error.serialize() }))
   }
 

@@ -94,8 +94,9 @@ export class ClusterVectors {
 
   /** Validates and writes a row. @throws the errors of {@link checkPut} */
   async put(...args: Parameters<ClusterVectors['checkPut']>): Promise<void> {
+    const { vectors } = this.#getWriteClient()
     const { table, row } = await this.checkPut(...args)
-    await this.#getWriteClient().vectors.put(table, [row])
+    await vectors.put(table, [row])
   }
 
   /**
@@ -123,9 +124,10 @@ export class ClusterVectors {
    * @throws SandboxError INVALID_ARGUMENT where {@link checkPut} would refuse to replace the row
    */
   async delete(tableId: number, id: bigint): Promise<VectorRowView> {
+    const { vectors } = this.#getWriteClient()
     const table = await this.#writableTable(tableId, true)
     const row = await this.#readRowWithTableData(table, id, this.#reader.client())
-    if (row !== undefined) await this.#getWriteClient().vectors.delete(table, [id])
+    if (row !== undefined) await vectors.delete(table, [id])
     return { row, isPartial: this.#isPartial(table) }
   }
 
