@@ -90,7 +90,7 @@ export const steps = {
   whyEnding: {
     'row-differs': {
       title: 'Why is there no effect?',
-      text: 'A store checks the condition only when it applies the write, after all earlier writes. By then, the row had another value.',
+      text: 'A store checks the condition only when it applies the write, after all earlier writes. By then, the row was not as the request expected.',
     },
     'row-missing': {
       title: 'Why is there no effect?',

@@ -91,7 +91,7 @@ export const steps: Texts<typeof en> = {
   whyEnding: {
     'row-differs': {
       title: '为什么没有生效？',
-      text: 'Store 在应用写入时才检查条件，即在所有更早的写入之后。那时该行已是另一个值。',
+      text: 'Store 在应用写入时才检查条件，即在所有更早的写入之后。那时该行与请求的预期不符。',
     },
     'row-missing': {
       title: '为什么没有生效？',

@@ -123,9 +123,12 @@ const ringDashArray = computed(() => {
       <StoreMenu :name :actions />
     </header>
     <div class="about-log row small quiet">
-      <b v-if="replica" class="rigid" :class="{ crowded: votes || line.mark === 'yes' || line.mark === 'no' }">{{
-        t('live.raftLog')
-      }}</b>
+      <b
+        v-if="replica"
+        class="rigid"
+        :class="{ crowded: isDown || votes || line.mark === 'yes' || line.mark === 'no' }"
+        >{{ t('live.raftLog') }}</b
+      >
       <footer class="shrinkable" :data-marked="mark === 'status' || undefined">
         <VoteChips v-if="votes" v-bind="votes" />
         <p v-else class="row" :class="{ refusal: line.mark === 'no' }" :title="line.text">
@@ -266,6 +269,9 @@ header {
   box-shadow: 0 0 0 1.5px var(--color-done-by-person);
   font-size: max(11.5px, var(--text-least));
   font-weight: 620;
+}
+
+.epoch {
   right: auto;
   left: 56px;
   box-shadow: 0 0 0 1.5px var(--hue);
@@ -358,7 +364,15 @@ footer svg {
 .tight .ring {
   width: 32px;
   height: 32px;
-  margin: -5px 0 -5px -3px;
+  margin: -7px 0 -3px -3px;
+}
+
+.tight :is(.slow-disk, .epoch) {
+  top: -13px;
+}
+
+.tight :deep(.chip) {
+  height: 17px;
 }
 
 .tight .about-log {

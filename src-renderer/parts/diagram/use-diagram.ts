@@ -124,6 +124,10 @@ export function useDiagram(
     const chips = chipsOf(runningVoterIds, (storeId) => {
       // A candidate votes for itself, but reports that only a moment later.
       if (storeId === replica.storeId) return 'yes'
+      const isOnLink = messages().some(
+        ({ from, to, mark }) => from === storeId && to === replica.storeId && (mark === 'yes' || mark === 'no'),
+      )
+      if (isOnLink) return 'open'
       const round = vote()
       // The candidate reports a new round late, too. Until then, the ballots are those of the previous round.
       const isPreVote = replica.role === 'pre-candidate'

@@ -96,7 +96,7 @@ export function useLabDiagram(source: () => DiagramSource) {
       return { text: t(mayKeepUnsaved(cut) ? 'lab.perhapsOnDisk' : 'lab.notOnDisk', { entries }, unsaved.length) }
     }
     if (replica.claimedIndex === undefined || vote.value !== undefined) return diagram.lineOf(replica)
-    return { text: t('lab.onlyInMemory', { index: replica.claimedIndex }) }
+    return { mark: 'no', text: t('lab.onlyInMemory', { index: replica.claimedIndex }) }
   }
 
   /** Returns a text to show instead of the store's role or state, if there is one. */

@@ -232,9 +232,8 @@ const explainsRequest = computed(() => {
 })
 /** The selected explanation tab, kept here because the right column is replaced between requests. */
 const tab = ref<ExplanationTab>('why')
-const showsCode = computed(
-  () => tab.value === 'code' && stage.value !== undefined && explainsRequest.value && !shownLesson.value,
-)
+/** Whether the column has room for code. It keeps that at steps without code, or the buttons would move. */
+const showsCode = computed(() => tab.value === 'code' && !shownLesson.value)
 /** The explanation in the side panel while no request is shown. */
 const idleExplanation = computed(() => {
   if (viewMode.value === 'inside') return { title: t('live.idle.title'), text: t('live.idle.inside') }

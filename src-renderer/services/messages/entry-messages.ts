@@ -15,7 +15,7 @@ export const hasRow = ({ kind, key }: LogEntrySummary): boolean => key !== undef
 export function useEntryMessages() {
   const { t, locale } = useI18n()
 
-  /** Names an entry's kind, such as `lock` or `new term`. */
+  /** Names an entry's kind, such as `lock` or `split`. */
   const kindName = ({ kind }: LogEntrySummary) => t(`logEntry.word.${kind}`)
 
   /** Returns an entry's label: `ada = blue`, `ada` for a deletion, `1,000 rows`, or the kind of an internal entry. */

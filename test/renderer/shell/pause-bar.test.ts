@@ -42,7 +42,7 @@ async function pausedWrite() {
 
 it('names the paused request and its step, until the request has ended', async () => {
   const { page, tracing } = await pausedWrite()
-  expect(page.get('.pause-bar').text()).toMatch(/Write ada.*Time is paused.*saves the entry to its own disk/)
+  expect(page.get('.pause-bar').text()).toMatch(/Write ada.*Time is paused.*Next: S2 appends the entry to its log/)
   tracing.receive(someTracing({ traces: [someSummary({ state: 'done' })] }))
   await flushPromises()
   expect(page.find('.pause-bar').exists()).toBe(false)

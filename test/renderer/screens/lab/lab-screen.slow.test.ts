@@ -309,7 +309,7 @@ describe('lab screen', () => {
     api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: [...replicas, early], messages }))
     const screen = await open('en', '/lab?run=run1&branch=main&event=20')
     expect(screen.text()).toContain('Entry 3 is only in memory')
-    expect(screen.findAll('.stage .message').map((each) => each.text())).toEqual(['entries 3–5', '3: new term'])
+    expect(screen.findAll('.stage .message').map((each) => each.text())).toEqual(['entries 3–5', '3: empty entry'])
     useLabStore(api.pinia).goTo({ event: 30 })
     await flushPromises()
     // The entry is lost with the power of S1.

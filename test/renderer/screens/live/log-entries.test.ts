@@ -47,7 +47,7 @@ describe('the log of a store', () => {
   it('says what each entry writes, and labels those without a row', () => {
     expect(tilesOf([replicaOf(log, { committedIndex: 6 })], { ownIndex: 7 })).toEqual([
       '4 | alan = green | committed | Entry 4: alan = green, committed',
-      '5 | new term | committed thin | Entry 5: term 2 begins, committed',
+      '5 | empty entry | committed thin | Entry 5: term 2 begins, committed',
       '6 | donald = red | committed | Entry 6: donald = red, committed',
       '7 | ada = blue | saved own | Entry 7: ada = blue, on disk, not committed',
     ])
@@ -131,6 +131,6 @@ describe('the log of a store', () => {
 
   it('names both entries where logs disagree', () => {
     const other = [...log.slice(0, 3), internal(7, 'term-start')]
-    expect(tilesOf([replicaOf(other), replicaOf(log)]).at(-1)).toMatch(/^7 \| new term \| committed \|/)
+    expect(tilesOf([replicaOf(other), replicaOf(log)]).at(-1)).toMatch(/^7 \| empty entry \| committed \|/)
   })
 })

@@ -1,5 +1,6 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
+import type { DiagramMessageView } from '#renderer/parts/diagram/diagram-view'
 import { useDiagram } from '#renderer/parts/diagram/use-diagram'
 import type { VoteRound } from '#renderer/services/live/scene'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -25,13 +26,17 @@ const replica = (storeId: number, lastIndex: number, given: Partial<ReplicaMomen
   }) as unknown as ReplicaMoment
 
 /** Returns the texts on the cards of these replicas. */
-function linesOf(replicas: readonly ReplicaMoment[], vote?: VoteRound): readonly string[] {
+function linesOf(
+  replicas: readonly ReplicaMoment[],
+  vote?: VoteRound,
+  messages: readonly DiagramMessageView[] = [],
+): readonly string[] {
   let stage: ReturnType<typeof useDiagram> | undefined
   const byStore = new Map(replicas.map((each) => [each.storeId, each]))
   const scene = { storeIds: [...byStore.keys()], replicas: byStore, nodes: new Map(), cutLinks: [], delayedLinks: [] }
   const setup = () => {
     stage = useDiagram(() => scene, {
-      messages: () => [],
+      messages: () => messages,
       vote: () => vote,
       storeActions: () => [],
       linkActions: () => [],
@@ -75,4 +80,6 @@ it('says who votes for the candidate, who refuses and why', () => {
     'S1 open, S2 yes, S3 no | needs 2 | new term',
     'Refuses S2: no entry 7 | new term',
   ])
+  const onLink = { id: 'no', from: S3, to: S2, share: 0.5, text: 'No', mark: 'no', isKept: false, actions: [] } as const
+  expect(linesOf([replica(S1, 6), candidate, replica(S3, 7)], round, [onLink])[1]).toContain('S3 open')
 })
