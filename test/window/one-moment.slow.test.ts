@@ -1,6 +1,7 @@
 import { afterAll, expect, it } from 'vitest'
 import { SeededRandom } from '#base/env/seeded-random'
 import { nodeNameOf } from '#database/model/node-number'
+import { shownStep } from '#database/tracing/common/shown-step'
 import { en } from '#renderer/locales/en'
 import { apiOfPage, type Api } from './support/api-of-page'
 import { reportPage } from './support/page-checks'
@@ -25,6 +26,7 @@ afterAll(async () => {
 interface Truth {
   readonly stores: ReadonlyArray<{ readonly name: string; readonly role: string; readonly term: number | undefined }>
   readonly messageCount: number
+  readonly step: ReturnType<typeof shownStep>
 }
 
 const roleOfState: Readonly<Record<string, string>> = {
@@ -55,12 +57,17 @@ async function truthOf(api: Api, regionId: number): Promise<Truth> {
       term: replica?.term,
     }
   })
-  return { stores, messageCount: pauses.filter(({ stage }) => messageStages.has(stage)).length }
+  const traceId = pauses[0]?.traceId
+  const trace = traceId === undefined ? undefined : await api.tracing.trace.query({ traceId })
+  const { entries } = await api.inspection.liveLog.query({ regionId })
+  const { taken } = entries.findLast((entry) => entry.kind === 'request')?.request ?? {}
+  const step = trace && shownStep({ ...trace, taken, pauses: pauses.filter((pause) => pause.traceId === traceId) })
+  return { stores, step, messageCount: pauses.filter(({ stage }) => messageStages.has(stage)).length }
 }
 
 /** Undefined if the page is correct. */
 function lie(frame: LiveFrame, truth: Truth): string | undefined {
-  const { stores, messageCount } = truth
+  const { stores, step, messageCount } = truth
   for (const { name, role, term } of stores) {
     const shown = frame.stores.find((each) => each.name === name)
     // DingoDB's status has one state for both kinds of candidates.
@@ -70,7 +77,12 @@ function lie(frame: LiveFrame, truth: Truth): string | undefined {
     if (!isOver && !shown?.term.endsWith(` ${term}`)) return `${name} is in term ${term}, not ${shown?.term}.`
   }
   // After a vote, the page is about that for some seconds, and shows its messages.
-  if (!/step \d+ of/.test(frame.about) || frame.messages.length === messageCount) return undefined
+  if (!/step \d+ of/.test(frame.about)) return undefined
+  if (step !== undefined && !frame.about.includes(`step ${step.number} of`))
+    return `It is step ${step.number}, but the page says “${frame.about}”.`
+  const why = step && en.live.why[step.kind as 'commit'].title
+  if (why !== undefined && frame.why !== why) return `“${why}” is missing; the page explains “${frame.why}”.`
+  if (frame.messages.length === messageCount) return undefined
   return `${messageCount} messages wait, but the page shows ${frame.messages.length}.`
 }
 

@@ -318,6 +318,7 @@ export const en = {
     deliver: 'Deliver now',
     keep: 'Keep it waiting',
     duplicate: 'Deliver twice',
+    behindEntry: 'The entry is ahead of it on this link.',
     drop: 'Lose it',
   },
   link: {

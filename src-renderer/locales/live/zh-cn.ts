@@ -317,6 +317,7 @@ export const zhCN: Texts<typeof en> = {
     deliver: '立即送达',
     keep: '让它等待',
     duplicate: '送达两次',
+    behindEntry: '这条链路上，条目排在它前面。',
     drop: '丢弃',
   },
   link: {

@@ -56,6 +56,14 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   })
   const markOn = (storeId: number) => (mark.value?.storeIds.includes(storeId) === true ? mark.value.part : undefined)
 
+  /** Returns the index of the entry that the step is about. An election is about the first entry of its term. */
+  function markedIndexIn(replica: ReplicaMoment | undefined): number | undefined {
+    if (step.value !== undefined) return step.value.stage.entry?.index ?? requestEntryIndex.value
+    const trigger = live.shown?.trigger
+    if (trigger?.kind !== 'raft' || trigger.replica.event?.kind !== 'elected') return undefined
+    return replica?.entries.findLast(({ kind }) => kind === 'term-start')?.index ?? 0
+  }
+
   /** Returns the status line for a step that changes neither a log nor a row. */
   function stepLineOf(storeId: number): StoreLine | undefined {
     if (step.value === undefined || markOn(storeId) !== 'status') return undefined
@@ -214,8 +222,14 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     ...voteMessages.value,
     ...lessonMessages.value,
     ...(request.value?.messages ?? []).map((message) => {
+      const isBehindEntry =
+        message.content === 'commit' &&
+        request.value?.messages.some(
+          ({ from, to, content }) => content === 'entry' && from === message.from && to === message.to,
+        )
       const actionItem = (id: 'deliver' | 'duplicate' | 'drop') => ({
         id,
+        disabledReason: isBehindEntry && id !== 'drop' ? t('live.message.behindEntry') : undefined,
         label: t(`live.message.${id}`),
         run: () => void actions.act(message.pauseId, { kind: id }),
       })
@@ -263,7 +277,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       ownTerm: request.value?.entry?.term,
       engine: engineOf(storeId),
       mark: markOn(storeId),
-      markedIndex: step.value?.stage.entry?.index ?? (step.value && requestEntryIndex.value),
+      markedIndex: markedIndexIn(replica),
       ...(savedOnChips(replica) && { votes: savedOnChips(replica) }),
     }),
   })

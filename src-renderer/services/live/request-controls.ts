@@ -85,11 +85,9 @@ export function useRequestControls(
     isStepQueued = false
     await enqueue(async () => {
       const id = traceId()
-      // If nothing else is paused, the next step delivers the messages that were kept.
-      const isOtherPaused = paused.value.some(({ pauseId }) => !choices.keptIds.includes(pauseId))
-      const kept = isOtherPaused ? [...choices.keptIds] : []
+      const keptIds = [...choices.keptIds]
       if (id !== undefined)
-        await api.advance.mutate({ traceId: id, keptIds: kept, regionId: followedRegionId.value, inside: inside() })
+        await api.advance.mutate({ traceId: id, keptIds, regionId: followedRegionId.value, inside: inside() })
     })
     if (isStepQueued) await advance()
   }

@@ -10,7 +10,7 @@ beforeEach(async () => {
 })
 
 const pass = (ms: number) => cluster.run(cluster.env.clock.sleep(ms))
-const advance = () => cluster.run(cluster.controller.advance(traceId, []))
+const advance = (keptIds: string[] = []) => cluster.run(cluster.controller.advance(traceId, keptIds))
 const pauses = () => cluster.controller.state.pauses
 const stagesNamed = (name: string) => cluster.controller.trace(traceId).stages.filter(({ stage }) => stage === name)
 
@@ -23,10 +23,10 @@ async function beginPut(): Promise<void> {
 }
 
 /** Takes steps until this one is shown, or nothing is paused. @returns the steps that were taken */
-async function stepTo(wanted?: string): Promise<string[]> {
+async function stepTo(wanted?: string, keptIds?: string[]): Promise<string[]> {
   const taken: string[] = []
   while (pauses().length > 0 && shownStep()?.kind !== wanted) {
-    await advance()
+    await advance(keptIds)
     taken.push(shownStep()?.kind ?? '')
   }
   return taken
@@ -52,6 +52,32 @@ describe('a stepped put', () => {
     expect(stagesNamed('raft.send')).toHaveLength(2)
   })
 
+  it('lets other clients write once it has its answer, and still tells no follower of its commit', async () => {
+    await beginPut()
+    await stepTo('answer')
+    const before = pauses()
+    await cluster.run(cluster.client.kv.put(keyOf('ben'), keyOf('red')))
+    await pass(500)
+    expect(pauses()).toEqual(before)
+  })
+
+  it('keeps the news of the commit behind an entry that the user keeps waiting', async () => {
+    await beginPut()
+    await stepTo('answer')
+    const keptIds = pauses().flatMap(({ stage, pauseId }) => (stage === 'raft.receive' ? pauseId : []))
+    const learning = ['learn-commit', 'followers-apply']
+    expect(await stepTo(undefined, keptIds)).toEqual([...learning, 'others-finish', ...learning])
+  })
+
+  it('repeats the lost news of the commit in a step of its own', async () => {
+    await beginPut()
+    await stepTo('others-finish')
+    for (const { pauseId } of pauses()) await cluster.run(cluster.controller.release(pauseId, { kind: 'drop' }))
+    await pass(3_000)
+    expect(shownStep()?.kind).toBe('announce-commit')
+    expect(await stepTo()).toEqual(['learn-commit', 'followers-apply', 'learn-commit', 'followers-apply'])
+  })
+
   it('is applied by no follower before the step that commits it', async () => {
     await beginPut()
     await stepTo('commit')
@@ -75,7 +101,7 @@ describe('a stepped put', () => {
     const entry = pauses().find(({ stage }) => stage === 'raft.receive')
     await cluster.run(cluster.controller.release(entry?.pauseId ?? '', { kind: 'drop' }))
     await pass(500)
-    expect((await stepTo()).slice(-4)).toEqual(['futile-message', 'send-again', 'others-finish', 'followers-apply'])
+    expect((await stepTo()).slice(0, 3)).toEqual(['send-again', 'others-finish', 'learn-commit'])
   })
 
   it('is committed by a new leader through an entry of its own term (section 5.4.2)', async () => {

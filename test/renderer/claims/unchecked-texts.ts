@@ -72,7 +72,7 @@ export const onlyExplain = idsOf({
   'live.program': 'first second',
   'live.tab': 'why data code',
   'live.fact': 'stage node entry engineCalls',
-  'live.message': 'actions deliver keep duplicate drop',
+  'live.message': 'actions deliver keep duplicate drop behindEntry',
   'live.linkAction': 'cut repair',
   'live.load': 'off steady maximum even hot-range hot-key append',
   'live.transaction': 'others',

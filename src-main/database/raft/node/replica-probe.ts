@@ -82,8 +82,10 @@ export class ReplicaProbe {
   readonly #links = new OrderedLinks()
   /** The commits that are paused, oldest first, by the commit index before them. */
   readonly #pausedCommits = new Map<number, Promise<void>>()
-  /** For each follower whose news of a commit is paused, the commit index before it. */
-  readonly #pausedAnnouncements = new Map<NodeId, number>()
+  /** For each follower whose news of a commit is paused, the commit index before it, and the end of the pause. */
+  readonly #pausedAnnouncements = new Map<NodeId, readonly [commitIndex: number, resumed: Promise<unknown>]>()
+  /** The followers whose last announcement the user has dropped. */
+  readonly #uninformedIds = new Set<NodeId>()
   /** The saves that have not begun their sync, oldest first. All but the first wait for their function to be called. */
   readonly #waitingSaves = new Map<SaveRequest, (() => void) | undefined>()
   /** The trace of the membership change in flight, if any. */
@@ -136,16 +138,13 @@ export class ReplicaProbe {
   }
 
   /**
-   * Hides a paused commit from an outgoing message, and announces it when it resumes. Otherwise followers would apply
-   * the entry before that step.
+   * Hides a commit from an outgoing message while that commit or its news is paused, and announces it afterwards.
+   * Otherwise followers would apply the entry before that step.
    */
   #withoutPausedCommit(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): RaftPeerMessage {
     const { message } = outgoing
-    // A heartbeat overtakes a paused announcement, and must not bring its news.
-    const announced = message.type === 'Heartbeat' ? this.#pausedAnnouncements.get(message.to) : undefined
-    if (message.type === 'Heartbeat' && announced !== undefined)
-      return { ...outgoing, message: { ...message, leaderCommit: Math.min(message.leaderCommit, announced) } }
-    const [oldestPause] = this.#pausedCommits
+    const [pausedCommit] = this.#pausedCommits
+    const oldestPause = this.#pausedAnnouncements.get(message.to) ?? pausedCommit
     if (oldestPause === undefined || !('leaderCommit' in message)) return outgoing
     const [leaderCommit, resumed] = oldestPause
     if (message.leaderCommit <= leaderCommit) return outgoing
@@ -162,11 +161,13 @@ export class ReplicaProbe {
     const to = nodeOfMember(message.to)
     const tracedEntries = this.#tracedEntriesIn(message)
     if (tracedEntries.length === 0) {
-      const stage =
-        this.#enterAck(message, to) ??
-        this.#enterUntracedMessage('raft.send', message, to) ??
-        this.#enterAnnouncement(message, to)
-      return this.#deliverAfterPause(stage, () => send(outgoing))
+      const stage = this.#enterAck(message, to) ?? this.#enterUntracedMessage('raft.send', message, to)
+      const announcement = stage === undefined ? this.#enterAnnouncement(message, to) : undefined
+      const delivered = this.#deliverAfterPause(stage ?? announcement, () => send(outgoing))
+      if (announcement?.resumed === undefined) return delivered
+      // Only the news waits. The entries of other clients pass without it, so that their writes do not hang.
+      if (message.type === 'AppendEntries' && message.entries.length > 0) send(outgoing)
+      return undefined
     }
     this.#messageCount += 1
     const messageId = `${this.#nodeId}-${this.#regionId}-${this.#messageCount}`
@@ -201,7 +202,7 @@ export class ReplicaProbe {
       const { prevLogIndex, entries, to } = message
       const unapplied = this.#traceProbe.entries(regionId, prevLogIndex + 1, prevLogIndex + entries.length)
       if (unapplied.length > 0 || !this.#traceProbe.isStepping) return unapplied
-      // A follower notices a lost entry when it hears of the commit. In a stepped write, the leader has applied it by then.
+      // A follower notices a lost entry only at the next message. In a stepped write, the leader has applied it by then.
       const announced = this.#announcedEntries.get(nodeOfMember(to)) ?? []
       return announced.filter((entry) => entries[entry.index - prevLogIndex - 1]?.term === entry.term)
     }
@@ -227,17 +228,25 @@ export class ReplicaProbe {
 
   /** Enters the stage `raft.announceCommit` if the message is the first that brings a follower the commit of a traced entry. */
   #enterAnnouncement(message: Message, to: NodeId): OpenStage | undefined {
-    if (!this.isOn || message.type !== 'AppendEntries') return undefined
+    if (!this.mayPause || !('leaderCommit' in message) || this.#pausedAnnouncements.has(message.to)) return undefined
     const [beforePausedCommit = Infinity] = this.#pausedCommits.keys()
-    const index = Math.min(message.leaderCommit, message.prevLogIndex, beforePausedCommit)
-    const announcedIndex = this.#announcedEntries.get(to)?.at(-1)?.index ?? 0
-    const entries = this.#traceProbe.entries(this.#regionId, announcedIndex + 1, index)
+    const isAppend = message.type === 'AppendEntries'
+    const index = Math.min(message.leaderCommit, isAppend ? message.prevLogIndex : Infinity, beforePausedCommit)
+    const announced = this.#announcedEntries.get(to) ?? []
+    const announcedIndex = announced.at(-1)?.index ?? 0
+    // The next message repeats lost news. That is usually a heartbeat.
+    const isRepeated = index >= announcedIndex && this.#uninformedIds.delete(to) && this.#traceProbe.isStepping
+    if (!isRepeated && !(isAppend && this.isOn)) return undefined
+    const entries = isRepeated ? announced : this.#traceProbe.entries(this.#regionId, announcedIndex + 1, index)
     if (entries[0] === undefined) return undefined
     this.#announcedEntries.set(to, entries)
     const describe = () => describeMessage(message, to, text('causes.raft.announceCommit', { to, index }))
     const stage = this.#enterForEntries(entries, 'raft.announceCommit', describe)
-    if (stage.resumed !== undefined) this.#pausedAnnouncements.set(message.to, entries[0].index - 1)
-    void stage.resumed?.then(() => this.#pausedAnnouncements.delete(message.to))
+    if (stage.resumed !== undefined) this.#pausedAnnouncements.set(message.to, [entries[0].index - 1, stage.resumed])
+    void stage.resumed?.then(({ kind }) => {
+      this.#pausedAnnouncements.delete(message.to)
+      if (kind === 'drop') this.#uninformedIds.add(to)
+    })
     return stage
   }
 

@@ -19,14 +19,17 @@ export async function advanceRequest(
   choices: StepChoices,
   isAtPause: boolean,
 ): Promise<TakenStep | undefined> {
-  const { keptIds, inside } = choices
+  const { inside } = choices
   /** The resumed stages as they were while paused, by pause id. Nodes confirm a release later, and a suspended node never. */
   const released = new Map<string, StageEvent | undefined>()
   const { pauses } = control
+  const movable = () => withoutQueuedNews(pauses(), control.trace().stages)
+  // If nothing else can move, the step delivers the messages that were kept.
+  const keptIds = movable().every(({ pauseId }) => choices.keptIds.includes(pauseId)) ? [] : choices.keptIds
   const commits = () => control.trace().stages.filter(({ stage }) => stage === 'raftNode.commit')
   const findNextStop = () => {
     const { stages, replicas } = control.trace()
-    const waiting = pauses().filter(({ pauseId }) => !keptIds.includes(pauseId) && !released.has(pauseId))
+    const waiting = movable().filter(({ pauseId }) => !keptIds.includes(pauseId) && !released.has(pauseId))
     return nextStep(waiting, stages, replicas)
   }
   const first = findNextStop()
@@ -95,6 +98,17 @@ export async function advanceRequest(
     (isAtPause && isClientCall(firstPause.stage)) ||
     (firstPause.stage === 'raftNode.commit' && step.kind !== 'announce-commit' && stageIds.length === 1)
   return isSeen ? advanceRequest(control, settle, choices, false) : taken
+}
+
+/** Leaves out the news of a commit while an entry is ahead of it on the same link. */
+function withoutQueuedNews(pauses: readonly PausedOperation[], stages: readonly StageEvent[]) {
+  const peerOf = (pause: PausedOperation) => stages.find((each) => stageId(each) === pause.stageId)?.peerId
+  const entries = pauses.filter(({ stage }) => stage === 'raft.receive')
+  return pauses.filter(
+    (news) =>
+      news.stage !== 'raft.announceCommit' ||
+      !entries.some((entry) => entry.nodeId === peerOf(news) && news.nodeId === peerOf(entry)),
+  )
 }
 
 /** Whether a paused stage belongs to the step that is being taken. An answer can turn out to be an error on its way back. */

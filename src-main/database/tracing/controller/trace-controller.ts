@@ -452,10 +452,12 @@ export class TraceController implements TracingControl {
     this.#moves.change(event.traceId, () => {
       this.#addStage(event, { isPaused: true })
       this.#nodes.addPause(pausedStage)
-      // Both can come without a step, and are news: a new leader commits by itself. A running step records itself afterwards.
+      // These come without a step: a new leader commits by itself, and a heartbeat repeats lost news. A running step
+      // records itself afterwards.
       const trace = this.#traceStore.find(event.traceId ?? '')
-      if (trace && (pausedStage.breakpointId !== undefined || event.stage === 'raftNode.commit'))
-        trace.taken = undefined
+      const isRepeated = event.stage === 'raft.announceCommit' && trace?.taken?.step.kind !== 'announce-commit'
+      const isNews = event.stage === 'raftNode.commit' || isRepeated
+      if (trace && (pausedStage.breakpointId !== undefined || isNews)) trace.taken = undefined
     })
     // The user may have removed the breakpoint while this event was on its way.
     const { breakpointId } = pausedStage

@@ -122,8 +122,10 @@ class Watcher extends User {
       await page.until(() => live.isNow && page.click('live.next'))
       // The first picture of a step must already have its effect.
       await page.until(() => live.shown?.id !== id && live.isNow)
-      if (live.shown?.trigger?.kind === 'step' && live.moments.at(-2)?.id === id)
-        this.presses.push([before, this.look()])
+      // A press after the last step leads to the result, or lets an election begin.
+      if (live.shown?.trigger?.kind !== 'step') continue
+      expect(live.moments.at(-2)?.id, `the moment before "${page.headline}"`).toBe(id)
+      this.presses.push([before, this.look()])
     }
   }
 }
@@ -219,6 +221,7 @@ it.each(Array.from({ length: 16 }, (_none, at) => at + 1))(
       const { page, leader } = user
       await user.put('ada', 'blue')
       await user.press(step - 1)
+      expect(user.presses).toHaveLength(step - 1)
       await user.node('kill', leader)
       user.look()
       await user.press()
