@@ -45,6 +45,8 @@ describe('a first-time user in a browser', () => {
     await live.press('Close')
     await openScreen(live.page, 'Learn')
     await live.page.getByText('2 of 20 done').waitFor()
+    const isLesson = async () => (await apiOfPage(live.page).session.get.query()).isLesson
+    await expect.poll(isLesson, { timeout: 30_000 }).toBeUndefined()
   })
 
   it('creates another cluster, and opens the first one again with its data', async (context) => {

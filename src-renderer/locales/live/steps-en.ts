@@ -88,6 +88,10 @@ export const steps = {
     'give-up-change': 'The coordinators give up on the change',
   },
   whyEnding: {
+    unknown: {
+      title: 'Who decides now?',
+      text: 'The stores do. If an entry of your request is in the log of the next leader, that leader commits it, although your program has stopped waiting.',
+    },
     'row-differs': {
       title: 'Why is there no effect?',
       text: 'A store checks the condition only when it applies the write, after all earlier writes. By then, the row was not as the request expected.',
@@ -209,7 +213,7 @@ export const steps = {
     },
     'prove-leadership': {
       title: 'Why does the leader need proof?',
-      text: 'Another store may have been elected in the meantime. Without proof, you could read an old value.',
+      text: 'Another store may have been elected in the meantime. Without proof, you could read an old value. The proof is a recent answer from a majority of the replicas.',
     },
     read: {
       title: 'Where is the row?',

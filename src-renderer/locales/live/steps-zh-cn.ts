@@ -89,6 +89,10 @@ export const steps: Texts<typeof en> = {
     'give-up-change': 'Coordinator 放弃这次更改',
   },
   whyEnding: {
+    unknown: {
+      title: '现在由谁决定？',
+      text: '由各个 Store 决定。如果下一任 leader 的日志里有这个请求的条目，它就会提交该条目，尽管你的程序已不再等待。',
+    },
     'row-differs': {
       title: '为什么没有生效？',
       text: 'Store 在应用写入时才检查条件，即在所有更早的写入之后。那时该行与请求的预期不符。',
@@ -207,7 +211,7 @@ export const steps: Texts<typeof en> = {
     },
     'prove-leadership': {
       title: 'leader 为什么需要确认身份？',
-      text: '这期间可能已经选出了另一个 leader。如果不确认，你可能读到旧值。',
+      text: '这期间可能已经选出了另一个 leader。如果不确认，你可能读到旧值。确认的依据是多数副本最近的应答。',
     },
     read: {
       title: '数据在哪里？',

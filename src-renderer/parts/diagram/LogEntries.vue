@@ -61,6 +61,8 @@ const tiles = computed(() =>
       return { index, isThin, number, isOwn, state: 'missing', title: t('live.entryState.missing') } as const
     const isSaved = index <= replica.savedIndex
     const state = isSaved && index <= replica.committedIndex ? 'committed' : isSaved ? 'saved' : 'saving'
+    // The dashes of an unsaved entry would hide that the store counts it as committed.
+    const word = !isSaved && index <= replica.committedIndex ? 'committed' : isOwn && state
     const showsRow = hasRow(entry) && entry.rowCount === undefined
     return {
       index,
@@ -69,7 +71,7 @@ const tiles = computed(() =>
       isOwn,
       state,
       termLabel: termLabelOf(index, entry.term),
-      stateWord: isOwn && !isThin ? t(`live.entryWord.${state}`) : undefined,
+      stateWord: word && !isThin ? t(`live.entryWord.${word}`) : undefined,
       isOdd: entry.term % 2 === 1,
       isDeleted: hasRow(entry) && entry.value === undefined,
       text: !hasLabel ? '' : showsRow ? (entry.key ?? '') : label(entry),

@@ -58,7 +58,8 @@ export function explanationTextId(request: RequestMoment, part: 'title' | 'text'
   const { step, ending = 'done' } = request
   if (step === undefined) {
     if (!hasEnded(request)) return `live.why.running.${part}`
-    return ending in steps.whyEnding ? `live.whyEnding.${ending}.${part}` : `live.why.done.${part}`
+    const isExplained = ending === 'unknown' ? request.entry !== undefined : ending in steps.whyEnding
+    return isExplained ? `live.whyEnding.${ending}.${part}` : `live.why.done.${part}`
   }
   const { kind, stage, isOneStage, isAhead } = step
   const stageExplanation = (isOneStage || isAhead) && caseOf(stage) === 'usual' && explanationByStage[stage.stage]

@@ -411,8 +411,9 @@ const retry = () =>
 }
 
 /* A row gets a second line before it is cut off. */
-:deep(.stage .entry > .one-line) {
-  max-height: 32px;
+:deep(.stage .log .entry > .one-line) {
+  max-height: 26px;
+  line-height: 13px;
   white-space: normal;
 }
 

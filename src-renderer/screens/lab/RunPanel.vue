@@ -57,9 +57,12 @@ defineExpose({ focusPlay: () => playButton.value?.$el.focus() })
       <template #about
         ><p><slot name="place" /></p
       ></template>
-      <ActionButton v-if="lesson.inLab" :disabled="isAtLesson" @click="lab.goTo(lesson.inLab.position ?? {})">{{
-        t('live.toNow')
-      }}</ActionButton>
+      <ActionButton
+        v-if="lesson.inLab && lesson.inLab.lab === lab.view?.exampleId"
+        :disabled="isAtLesson"
+        @click="lab.goTo(lesson.inLab.position ?? {})"
+        >{{ t('live.toNow') }}</ActionButton
+      >
       <ActionButton v-else ref="playButton" :primary="isPlayPrimary" @click="playback.toggle">
         <component :is="playback.isPlaying.value ? Pause : Play" :size="13" aria-hidden="true" />{{
           t(playback.isPlaying.value ? 'lab.pause' : 'lab.play')

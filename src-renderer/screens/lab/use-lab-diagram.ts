@@ -175,7 +175,11 @@ export function useLabDiagram(source: () => DiagramSource) {
   const messages = computed<readonly DiagramMessageView[]>(() => {
     // A store can send several messages of one kind at an event.
     const countByKey = new Map<string, number>()
-    return scene.value.messages.map((message) => {
+    // Its arrow would make a cut link look whole.
+    const isCutOff = ({ from, to, arrivedAt }: RecordedMessage) =>
+      arrivedAt === undefined && scene.value.cutLinks.some((link) => link.from === from && link.to === to)
+    const drawn = scene.value.messages.filter((message) => !isCutOff(message))
+    return drawn.map((message) => {
       const { from, to, kind, sentAt, arrivedAt = sentAt + 1 } = message
       const messageKey = `${from}-${to}-${kind}-${sentAt}`
       const count = countByKey.get(messageKey) ?? 0

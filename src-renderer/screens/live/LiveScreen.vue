@@ -111,6 +111,12 @@ const vote = useVote(region)
 const view = useLiveDiagram(region, liveRequest, vote)
 const transaction = useTransaction(region)
 const headline = useLiveHeadline(region)
+const about = computed(() => {
+  if (transaction.value === undefined) return headline.about.value
+  const { title } = transaction.value
+  const isCounted = live.shown?.trigger?.kind === 'step' && lesson.onLive === undefined
+  return isCounted ? t('live.aboutStop', { request: title, number: shownRequest.value?.stepCount ?? 0 }) : title
+})
 const job = useTableJob(region)
 const openedStep = useOpenedStep()
 /** Whether there is nothing to draw. A table being created or dropped is drawn even without a region. */
@@ -327,7 +333,7 @@ provideCommands([
       @keydown.esc="returnToNow"
     >
       <LiveHeader
-        :about="transaction?.title ?? headline.about.value"
+        :about
         :headline="headline.text.value"
         :has-steps="hasSteps"
         :can-step="canStep"

@@ -9,7 +9,7 @@ import VoteChips from '#renderer/ui/VoteChips.vue'
 import type { TransactionView } from './use-transaction'
 
 /** Draws a transaction's rows with their old value, new value and lock, and what other clients would read. */
-const { columns } = defineProps<{
+const { cards, columns, second } = defineProps<{
   title: string
   cards: TransactionView['cards']
   keys: TransactionView['keys']
@@ -23,12 +23,18 @@ const { columns } = defineProps<{
 
 const { t } = useI18n()
 const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
+/** The class that points the client's arrow at the row of its call. Other rows only get a border. */
+const arrow = computed(() => {
+  if (cards[0]?.isCalled === true) return 'to-first'
+  return cards.length === 2 && cards[1]?.isCalled === true && second === undefined ? 'to-second' : 'no-arrow'
+})
 </script>
 
 <template>
   <div class="picture scroll grow relative" :class="{ two: second }">
     <ClientCard
       class="you"
+      :class="arrow"
       :name="second && t('live.program.first')"
       :text="title"
       :state
@@ -39,7 +45,7 @@ const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
         v-for="card in cards"
         :key="card.key"
         class="relative"
-        :class="{ pointing: card.pointsToPrimary && cards.length === 2 }"
+        :class="{ pointing: card.pointsToPrimary && cards.length === 2, called: card.isCalled }"
       >
         <RouterLink :to="card.regionId === undefined ? {} : `/regions/${card.regionId}`">
           <header class="row gap-2 nowrap">
@@ -173,6 +179,25 @@ ol {
   content: '';
 }
 
+.to-second::before {
+  right: 25%;
+  left: calc(50% + 120px);
+  transform: scaleX(-1);
+}
+
+.to-second::after {
+  left: calc(75% - 6.5px);
+}
+
+.no-arrow::before,
+.no-arrow::after {
+  display: none;
+}
+
+.called a {
+  box-shadow: 0 0 0 1px var(--color-done-by-person);
+}
+
 /* From the lock to the row that decides. */
 .pointing::before,
 .pointing::after {
@@ -196,6 +221,11 @@ ol {
 
 /* One row below the other. */
 @container (max-width: 731px) {
+  .to-second::before,
+  .to-second::after {
+    display: none;
+  }
+
   .second {
     position: static;
     width: auto;

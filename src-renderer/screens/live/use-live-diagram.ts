@@ -116,6 +116,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       const index = storeId === replica.storeId ? replica.savedIndex : (follower?.savedIndex ?? 0)
       return index >= entryIndex ? 'yes' : 'open'
     })
+    if (chips.every(({ state }) => state === 'open')) return undefined
     // During joint consensus, the old and the new members each need a majority.
     const isJoint = request.value?.summary.operation?.endsWith('Peer') === true
     return { label: t('live.savedOn'), chips, needs: isJoint ? '' : diagram.needs('live.needs') }

@@ -1,6 +1,8 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { timestampWallMs } from '#database/model/keys/timestamp'
+import { stageId } from '#database/tracing/common/trace-order'
+import type { StageEvent } from '#database/tracing/stage-event'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
@@ -11,6 +13,7 @@ import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatMoment } from '#renderer/ui/format'
 import {
+  calledKeys,
   transactionRows,
   type TracedRowFormatter,
   type TransactionRow,
@@ -20,8 +23,11 @@ import { committedValues, matchesLoggedValue } from './committed-values'
 import type { LiveRegion } from './use-live-region'
 
 const isNumber = (value: string | undefined) => /^-?\d{1,15}$/.test(value ?? '')
-/** The placeholder for a missing or unknown value. */
+/** The placeholder for a missing or hidden value. */
 const NONE = '–'
+/** The placeholder for a value that the transaction has not read or sent yet. */
+const PENDING = '?'
+const isPending = (row: TransactionRow | undefined) => row?.state === 'open' && row.after === undefined
 
 /** Returns a transaction's rows. Returns undefined for other requests, and if it only writes a single row. */
 export function transactionOf(
@@ -50,6 +56,8 @@ export interface TransactionCard extends TransactionRow {
   readonly pointsToPrimary: boolean
   /** Whether other clients no longer read `before`, because this transaction or another one has committed. */
   readonly isReplaced: boolean
+  /** Whether the shown step belongs to a call for this row. */
+  readonly isCalled: boolean
 }
 
 /** The values that other clients read at one stage of a transaction. */
@@ -138,6 +146,15 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
     return tile === undefined ? '' : keysOf(tile, 'sentence')
   }
 
+  const keysOfStep = computed(() => {
+    const { stages = [], step } = live.shown?.request ?? {}
+    if (step === undefined) return []
+    // The next call can already be paused while followers finish this one.
+    const isBegun = (stage: StageEvent) =>
+      stage === step.stage || !live.shown?.request?.pausedIds.includes(stageId(stage))
+    return calledKeys(stages.filter(isBegun), rowText)
+  })
+
   const cards = computed(() =>
     rows.value.map((row) => ({
       ...row,
@@ -147,6 +164,7 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
       about: describeRow(row),
       refusal:
         row.refused && t('live.transaction.refused', { store: nameOf(row.refused.storeId), value: row.refused.value }),
+      isCalled: keysOfStep.value.includes(row.key),
       pointsToPrimary: row.state === 'locked' && !isPrimary(row),
       isReplaced: row.state === 'committed' || isPrimaryCommitted.value || conflictingWrites.value.has(row.key),
     })),
@@ -182,12 +200,12 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
       // Another client has also changed rows that are not known here.
       const isComplete = conflictingWrites.value.size === 0 || otherRows.value.length > 0
       const sum =
-        isComplete && values.every(isNumber)
+        isComplete && values.length > 1 && values.every(isNumber)
           ? String(values.reduce((total, value) => total + Number(value), 0))
           : undefined
       return {
         title,
-        values: values.map((value) => value ?? NONE),
+        values: values.map((value, at) => value ?? (!isHidden && isPending(rows.value[at]) ? PENDING : NONE)),
         sum,
         isNow: column === currentColumn.value,
         isLater: column > currentColumn.value,

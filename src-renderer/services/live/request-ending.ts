@@ -55,8 +55,9 @@ function fateOfWrite({ stages, abandonedIds = [] }: Request, scene: Pick<Scene, 
 
 /** Committed entries never change, and terms never fall along a log (Raft paper, figure 3). */
 function fateOfEntry({ regionId, index, term }: EntryIdentity, { replicas }: Pick<Scene, 'replicas'>): RequestEnding {
+  // A report of the commit can overtake its paused stage, and the ending must not come before that step.
   const committed = [...replicas.values()].flatMap((replica) =>
-    replica.entries.filter((entry) => replica.regionId === regionId && entry.index <= replica.committedIndex),
+    replica.entries.filter((entry) => replica.regionId === regionId && entry.index <= replica.appliedIndex),
   )
   const atIndex = committed.find((entry) => entry.index === index)
   if (atIndex !== undefined) return atIndex.term === term ? 'committed' : 'replaced'

@@ -4,7 +4,6 @@ import { isChangeOperation } from '#database/tracing/common/change-steps'
 import { storageModeOf, type EngineOfRegion, type StorageMode } from '#database/tracing/common/request-engine'
 import { shownPhaseOf, shownPhasesOf, type ShownPhase } from '#database/tracing/common/request-phases'
 import type { RequestStep, RequestStepKind, StepReplicas } from '#database/tracing/common/request-steps'
-import { shownStep, type ShownStep } from '#database/tracing/common/shown-step'
 import { caseOf } from '#database/tracing/common/stage-case'
 import { tablePhasesOf } from '#database/tracing/common/table-steps'
 import { stageId } from '#database/tracing/common/trace-order'
@@ -12,6 +11,7 @@ import type { EntryIdentity, StageEvent } from '#database/tracing/stage-event'
 import type { RequestProgress, TraceSummary } from '#database/tracing/tracing-views'
 import { endingOf, type RequestEnding } from './request-ending'
 import { EMPTY_SCENE, isRunningIn, type Scene } from './scene'
+import { shownStep, type ShownStep } from './shown-step'
 
 /** A paused message on its link. */
 export interface PausedMessage {

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { shownStep } from '#database/tracing/common/shown-step'
+import { shownStep } from '#renderer/services/live/shown-step'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { keyOf, putJson } from '#test/support/raft-region'
 import { WatchedCluster } from './watched-cluster'

@@ -28,7 +28,7 @@ export const onlyExplain = idsOf({
   'live.entryWord': 'committed saved saving',
   'live.whyEnding': `
     row-differs.title row-differs.text row-missing.title row-missing.text committed.title committed.text
-    lost.title lost.text replaced.title replaced.text`,
+    lost.title lost.text replaced.title replaced.text unknown.title unknown.text`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
     check replicate apply read answer read-rows lock commit-rows unlock plan report

@@ -1,7 +1,7 @@
 // Groups the many stages of a traced request into the few steps that a user clicks through. Several nodes can be paused
 // at once, so each step has a rank, and `nextStep` picks the paused stages with the lowest one. That shows a concurrent
 // write in a fixed order: the leader appends, a follower confirms, the leader commits and responds, and the remaining
-// followers finish. The user sees a step after its stages have run: see shown-step.ts.
+// followers finish. The user sees a step after its stages have run: see the page's shown-step.ts.
 
 import {
   applyingStages,

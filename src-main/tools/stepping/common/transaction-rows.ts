@@ -2,6 +2,7 @@ import { hexToBytes } from '#base/bytes/hex'
 import { getOrInsert } from '#base/collections'
 import { textOfBytes } from '#base/strings/visible-text'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import { isClientCall } from '#database/tracing/common/stages'
 import type { Text } from '#locales/text'
 
 /** A stage of a traced transaction, with its messages as JSON. */
@@ -160,6 +161,12 @@ export function transactionRows(stages: readonly TransactionStage[], formatter =
     primaryKey: primaryKey && formatter.keyOf(primaryKey),
     commitTs: commitTs === undefined ? undefined : BigInt(commitTs),
   }
+}
+
+/** Returns the keys of the rows that the client's last call among these stages is about. */
+export function calledKeys(stages: readonly TransactionStage[], formatter = PLAIN_FORMATTER): readonly string[] {
+  const call = stages.findLast(({ stage }) => isClientCall(stage))
+  return keysOf(messageOf(call?.before ?? [])).map((key) => formatter.keyOf(key))
 }
 
 const messageOf = ([datum]: TransactionStage['before']): TransactionMessage =>

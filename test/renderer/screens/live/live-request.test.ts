@@ -27,17 +27,12 @@ const pause = (...pauseIds: readonly string[]) => {
 const advances = () => api.calls.filter(({ procedure }) => procedure === 'tracing.advance').map(({ input }) => input)
 
 describe('the request on Live', () => {
-  it('delivers a kept message when nothing else is left to do', async () => {
+  it('names the kept messages with each step', async () => {
     api.answers.set('tracing.advance', () => undefined)
     pause('one', 'two')
     request.keep('one')
     await request.advance()
-    pause('one')
-    await request.advance()
-    expect(advances()).toEqual([
-      { traceId: 'a1', keptIds: ['one'] },
-      { traceId: 'a1', keptIds: [] },
-    ])
+    expect(advances()).toEqual([{ traceId: 'a1', keptIds: ['one'] }])
   })
 
   it('runs to the end after the current step', async () => {

@@ -71,6 +71,12 @@ it('does not name a change while a transfer only reads', async () => {
   expect((await show(reads.slice(0, 3))).title).toBe('Transaction with anna')
 })
 
+it('points at the row of the current call, and adds no sum before it knows two values', async () => {
+  const called = () => transaction.value?.cards.map(({ isCalled }) => isCalled)
+  expect([(await show(reads.slice(0, 3))).others?.trim(), called()]).toEqual(['Before 100', [true]])
+  expect([(await show(reads.slice(0, 5))).others?.trim(), called()]).toEqual(['Before 100 ?', [false, true]])
+})
+
 it('says which row decides, and what others read until then', async () => {
   expect(await show([...reads, ...locks])).toEqual({
     title: 'Transfer 30 from anna to ben',

@@ -5,13 +5,18 @@
 // At a breakpoint, no step was taken. Some paused stages are visible anyway, such as a message on its link. For all others,
 // the shown step is the one ahead, and says so.
 
-import type { StageEvent } from '../stage-event'
-import type { RequestProgress, TakenStep } from '../tracing-views'
-import { isChangeOperation } from './change-steps'
-import { nextStep, stepDefinitions, type RequestStep, type RequestStepKind } from './request-steps'
-import { isClientCall, type StageName } from './stages'
-import { tableJobKindOf } from './table-steps'
-import { stageId } from './trace-order'
+import { isChangeOperation } from '#database/tracing/common/change-steps'
+import {
+  nextStep,
+  stepDefinitions,
+  type RequestStep,
+  type RequestStepKind,
+} from '#database/tracing/common/request-steps'
+import { isClientCall, type StageName } from '#database/tracing/common/stages'
+import { tableJobKindOf } from '#database/tracing/common/table-steps'
+import { stageId } from '#database/tracing/common/trace-order'
+import type { StageEvent } from '#database/tracing/stage-event'
+import type { RequestProgress, TakenStep } from '#database/tracing/tracing-views'
 
 /** The step that the user sees. */
 export interface ShownStep extends RequestStep {
