@@ -85,12 +85,15 @@ const replicates =
       return role === 'leader' && there.will((then) => hasEntryAfter(then, node, after, kinds))
     })
 
-/** A store is paused while it applies entries, and such an entry is among those that it has not applied. */
+/**
+ * A store is paused while it applies entries, and such an entry is among those that it has not applied. A lone replica has
+ * no commit to announce, so its step begins at that commit.
+ */
 const applies =
   (kind: LogEntrySummaryKind): LiveClaim =>
   (_said, truth) =>
-    pausedAt(truth, APPLYING).some((id) =>
-      replicaOf(truth, id, ({ applied }, there) => hasEntryAfter(there, id, applied, [kind])),
+    [...pausedAt(truth, APPLYING), ...(truth.voters.length === 1 ? pausedAt(truth, /^raftNode.commit/) : [])].some(
+      (id) => replicaOf(truth, id, ({ applied }, there) => hasEntryAfter(there, id, applied, [kind])),
     )
 
 const hasOtherRecords = (truth: LiveTruth) =>

@@ -168,7 +168,7 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
       isUnknown(truth) &&
       truth.calls.at(-1)?.end?.isAnswered === false &&
       has(truth, leader, 'ada', 'blue'),
-    'The result of your write': (_named, truth) => isUnknown(truth),
+    'Your program cannot know': (_named, truth) => isUnknown(truth),
     '{leader} was about to answer': ({ leader }, truth) =>
       truth.holders('ada', 'blue').some((id) => id !== idOf(leader)),
     'Read the row.': EXPLAINS,

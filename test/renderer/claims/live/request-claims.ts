@@ -375,7 +375,7 @@ const committed = ({ rowKey, after }: Said, truth: LiveTruth) =>
 const undone = ({ rowKey, after }: Said, truth: LiveTruth) => truth.read(rowKey) !== after && !truth.row(rowKey).lock
 /** Only the column of the present says something about the cluster. */
 const othersRead: LiveClaim = ({ column = {} }, truth) =>
-  Object.entries(column as object).every(([row, value]) => value === '–' || value === truth.read(row))
+  Object.entries(column as object).every(([row, value]) => ['–', '?', truth.read(row)].includes(value as string))
 /** With those that it will send. */
 const callsOf = (truth: LiveTruth) => truth.program.calls.filter(({ traceId }) => traceId === truth.request?.traceId)
 

@@ -177,6 +177,16 @@ const scenesOfUser = {
     await user.repair()
   },
 
+  async 'the news of a commit for a follower that is cut off'(user: User) {
+    await user.createTable()
+    await user.put('ada', 'blue')
+    await user.stepTo('others-finish')
+    await user.cutOff(user.followers[0] ?? 0)
+    await user.stepTo('futile-message')
+    expect(user.page.headline).toMatch(/changes nothing/)
+    await user.stepTo()
+  },
+
   async 'a write whose leader has lost its followers'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue')
