@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { createRegion, keyOf, putJson } from '#test/support/raft-region'
 import { Classroom } from './classroom'
@@ -223,6 +223,31 @@ describe('LessonRunner', () => {
       await room.stop()
       expect(controller.state.isFrozen).toBe(false)
       expect(await pausesWrite()).toBe(true)
+    })
+
+    it('writes an import to its own cluster, even if a lesson starts while its table is looked up', async () => {
+      const room = await openShort()
+      const { reader, keyspace } = room.sandbox
+      const { client } = room.shown
+      const table = await room.run(client.tables.create({ name: 'mine' }))
+      const found = await room.run(reader.freshTable(table.tableId))
+      vi.spyOn(reader, 'catalogue').mockImplementationOnce(async () => {
+        await room.runner.start('short')
+        return { table: () => found } as unknown as Awaited<ReturnType<typeof reader.catalogue>>
+      })
+      const rows = [{ line: 1, cells: ['ada', 'red'] }]
+      await room.run(keyspace.importRows(table.tableId, rows, { replaces: true, isDry: false }))
+      const key = client.tables.keys(table).encode(new TextEncoder().encode('ada'))
+      expect(await room.run(client.kv.get(key))).toHaveLength(3)
+    })
+
+    it('keeps the lesson if a saved cluster cannot be opened', async () => {
+      const room = await openShort()
+      await room.start('short')
+      await room.settle()
+      const damaged = new TextEncoder().encode('DINGOCLU')
+      await expect(room.run(room.sandbox.files.open('a.dingo-cluster', damaged))).rejects.toThrow()
+      expect(await room.finish()).toMatchObject({ state: 'done' })
     })
 
     it('keeps the faults and events of both clusters apart', async () => {
