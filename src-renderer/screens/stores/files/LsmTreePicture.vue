@@ -225,7 +225,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
 }
 
 .stage {
-  min-width: 600px;
+  min-width: 520px;
 }
 
 .label {
