@@ -99,6 +99,7 @@ const ringDashArray = computed(() => {
     :class="{
       leader: isLeader,
       candidate: isCandidate,
+      asking: replica?.role === 'pre-candidate',
       down: isDown,
       left: group === 0,
       right: group === 1,
@@ -378,6 +379,7 @@ footer svg {
 .tight .about-log {
   display: flex;
   gap: 8px;
+  min-height: 20px;
   margin-top: 1px;
 }
 
@@ -446,7 +448,13 @@ header :deep(.menu-button) {
 
   .crown,
   .slow-disk svg,
-  :is(.down, .candidate) .term {
+  :is(.down, .asking) .term {
+    display: none;
+  }
+}
+
+@container card (max-width: 165px) {
+  .candidate .term {
     display: none;
   }
 }

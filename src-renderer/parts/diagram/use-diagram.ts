@@ -128,15 +128,8 @@ export function useDiagram(
         ({ from, to, mark }) => from === storeId && to === replica.storeId && (mark === 'yes' || mark === 'no'),
       )
       if (isOnLink) return 'open'
-      const round = vote()
-      // The candidate reports a new round late, too. Until then, the ballots are those of the previous round.
-      const isPreVote = replica.role === 'pre-candidate'
-      const isGranted =
-        round?.candidate.storeId === replica.storeId &&
-        round.isPreVote === isPreVote &&
-        round.term === (isPreVote ? replica.term + 1 : replica.term)
-          ? round.ballots.get(storeId)?.isGranted
-          : replica.votes.find((reportedVote) => reportedVote.storeId === storeId)?.granted
+      // Only the candidate knows which votes have reached it.
+      const isGranted = replica.votes.find((reportedVote) => reportedVote.storeId === storeId)?.granted
       return isGranted === undefined ? 'open' : isGranted ? 'yes' : 'no'
     })
     return { chips, needs: majorityText('live.needsVotes', voters.length), all: voters.length }

@@ -3,7 +3,12 @@ import { useI18n } from 'vue-i18n'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
 import { ownNodeNames } from '#database/model/node-names'
 import { nodeNameOf, storeNumber } from '#database/model/node-number'
-import type { DiagramCall, DiagramMessageView, DiagramRequest } from '#renderer/parts/diagram/diagram-view'
+import type {
+  DiagramCall,
+  DiagramMessageView,
+  DiagramRequest,
+  DiagramStore,
+} from '#renderer/parts/diagram/diagram-view'
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
 import type { StoreLine } from '#renderer/parts/diagram/StoreCard.vue'
 import { useDiagram } from '#renderer/parts/diagram/use-diagram'
@@ -19,7 +24,7 @@ import type { LabAction } from '#tools/lab/lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica } from '#tools/lab/recording'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
 import { splitWords } from '#tools/simulation/common/statements'
-import { type RegionFrame, upperBound, type RegionTimeline } from './region-timeline'
+import { type NotableEvent, type RegionFrame, upperBound, type RegionTimeline } from './region-timeline'
 import { describeRequest, describeResult } from './requests/request-chart'
 import { useLabMessages } from './use-lab-messages'
 
@@ -32,6 +37,16 @@ export interface DiagramSource {
   /** The request whose answer is impossible. */
   readonly wrong?: LoggedRequest | undefined
   readonly event: number
+  /** The event whose change is marked. */
+  readonly step?: NotableEvent | undefined
+}
+
+/** Returns the part of a store's card that an event has changed. */
+function markOn(storeId: number, { kind, replica }: Partial<NotableEvent> = {}): Partial<DiagramStore['card']> {
+  if (replica?.storeId !== storeId) return {}
+  if (kind === 'committed') return { mark: 'log', markedIndex: replica.committedIndex }
+  if (kind === 'saved') return { mark: 'log', markedIndex: replica.savedIndex }
+  return { mark: kind === 'added' || replica.event?.kind === 'elected' ? 'log' : 'status' }
 }
 
 const mayKeepUnsaved = (powerCutAction: string): boolean => !powerCutAction.endsWith(' keeps none')
@@ -192,6 +207,7 @@ export function useLabDiagram(source: () => DiagramSource) {
         text: messageText(message),
         mark: message.isRefusal ? 'no' : kind === 'saved' || kind === 'vote' ? 'yes' : 'request',
         isKept: false,
+        isMarked: message === source().step?.message,
         actions: messageActions(message),
       }
     })
@@ -302,6 +318,7 @@ export function useLabDiagram(source: () => DiagramSource) {
         ordinal: storeNumber(storeId),
         reason: statusOverrideOf(storeId, replica),
         line: lineOf(storeId, replica),
+        ...markOn(storeId, source().step),
       }
     },
   })

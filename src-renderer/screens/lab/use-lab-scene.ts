@@ -35,6 +35,12 @@ export function useLabScene() {
   })
   const event = computed(() => lab.position.event)
   const wrongRequest = computed(() => lab.recording?.requests.find(({ mark }) => mark === 'wrong'))
+  /** The event that the headline tells, if it happens at the cursor. */
+  const step = computed(() => {
+    const first = describedEvents.value[upperBound(describedEvents.value, event.value - 1, (item) => item.event)]
+    const tellsViolation = mistake.value === event.value || branch.value?.violation?.event === event.value + 1
+    return first?.event === event.value && !tellsViolation && !isSimulating.value ? first : undefined
+  })
   const diagram = useLabDiagram(() => ({
     branch: branch.value?.name ?? '',
     timeline: timeline.value,
@@ -42,6 +48,7 @@ export function useLabScene() {
     actions: branch.value?.actions ?? [],
     wrong: wrongRequest.value,
     event: event.value,
+    step: step.value,
   }))
 
   const headline = computed(() => {

@@ -298,6 +298,17 @@ describe('lab screen', () => {
     expect(card?.findAll('.entry').map((entry) => entry.text())).toEqual(['bob = x', ''])
   })
 
+  it('marks the entry that the headline names, and says that it is committed although it is not saved', async () => {
+    const entries = [3, 4].map((index) => ({ index, term: 2, kind: 'put' as const, key: `k${index}`, value: 'x' }))
+    const states = [2, 3].map((committedIndex) =>
+      replica(20 + committedIndex, { role: 'leader', lastIndex: 4, savedIndex: 2, committedIndex, entries }),
+    )
+    api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: states, messages: [] }))
+    const screen = await open('en', '/lab?run=run1&branch=main&event=23')
+    expect(screen.get('h2').text()).toBe('S1 committed entry 3')
+    expect(screen.findAll('[data-marked], [data-state=committed]').map((each) => each.text())).toEqual(['k3 = x', '3'])
+  })
+
   it('says which confirmed entry is only in memory, and what an envelope really carries', async () => {
     const entries = [{ index: 3, term: 2, kind: 'put' as const, key: 'ada', value: 'x' }]
     const early = replica(20, { role: 'leader', lastIndex: 3, claimedIndex: 3, entries })

@@ -69,7 +69,7 @@ it('does not count entries that only a replaced leader has', () => {
 })
 
 it('says who votes for the candidate, who refuses and why', () => {
-  const candidate = replica(S2, 6, { role: 'candidate' })
+  const candidate = replica(S2, 6, { role: 'candidate', votes: [{ storeId: S3, granted: false }] })
   const ballots = new Map<number, { isGranted: boolean; reason: 'own' | 'log-behind' }>([
     [S2, { isGranted: true, reason: 'own' }],
     [S3, { isGranted: false, reason: 'log-behind' }],
@@ -80,6 +80,7 @@ it('says who votes for the candidate, who refuses and why', () => {
     'S1 open, S2 yes, S3 no | needs 2 | new term',
     'Refuses S2: no entry 7 | new term',
   ])
+  expect(linesOf([replica(S1, 6), { ...candidate, votes: [] }, replica(S3, 7)], round)[1]).toContain('S3 open')
   const onLink = { id: 'no', from: S3, to: S2, share: 0.5, text: 'No', mark: 'no', isKept: false, actions: [] } as const
   expect(linesOf([replica(S1, 6), candidate, replica(S3, 7)], round, [onLink])[1]).toContain('S3 open')
 })
