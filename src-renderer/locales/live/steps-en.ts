@@ -59,7 +59,7 @@ export const steps = {
     answer: 'You get your answer',
     'no-answer': 'You get no answer',
     fail: 'You get an error',
-    'others-finish': '{node} saves and confirms the entry, too',
+    'others-finish': '{node} receives and saves the entry, too',
     'followers-apply': '{node} writes the row into its raw engine, too',
     'followers-lock': '{node} also writes the value and the lock, unless it finds a conflict',
     'plan-change': 'The coordinators check the change and save it as a job',
@@ -248,11 +248,11 @@ export const steps = {
       text: 'A confirmed write is on the disks of a majority, and every later read will see it.',
     },
     'others-finish': {
-      title: 'Why after the answer?',
+      title: 'Why after the commit?',
       text: 'A majority was enough. The other stores catch up without making you wait.',
     },
     'followers-apply': {
-      title: 'Why after the answer?',
+      title: 'Why only now?',
       text: 'The followers learn from the leader that the entry is committed, and then change their rows, too.',
     },
     'followers-lock': {

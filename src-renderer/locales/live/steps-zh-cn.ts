@@ -60,7 +60,7 @@ export const steps: Texts<typeof en> = {
     answer: '你收到应答',
     'no-answer': '你没有收到应答',
     fail: '你收到错误',
-    'others-finish': '{node} 也保存并确认该条目',
+    'others-finish': '{node} 也收到并保存该条目',
     'followers-apply': '{node} 也把数据写入底层引擎',
     'followers-lock': '如果没有冲突，{node} 也写入新值和锁',
     'plan-change': 'Coordinator 检查这次更改，并保存为任务',
@@ -246,11 +246,11 @@ export const steps: Texts<typeof en> = {
       text: '已确认的写入保存在多数 Store 的磁盘上，此后的每次读取都能看到它。',
     },
     'others-finish': {
-      title: '为什么在应答之后？',
+      title: '为什么在提交之后？',
       text: '多数派就够了。其余 Store 随后补上，不需要你等待。',
     },
     'followers-apply': {
-      title: '为什么在应答之后？',
+      title: '为什么现在才写入？',
       text: 'follower 从 leader 得知条目已提交，然后也修改自己的数据。',
     },
     'followers-lock': { title: '为什么 follower 也需要锁？', text: '如果其中一个成为 leader，事务可以在那里继续。' },

@@ -294,9 +294,9 @@ export const requestClaims = ofLive({
   'live.why.leader-applies.text': (_said, truth) => hasRaft(truth) && isSafe(truth),
   'live.why.answer.text': (_said, truth) =>
     !isRead(truth) && truth.voters.length > 1 && truth.hasMajority((id) => holders(truth).includes(id)),
-  'live.why.others-finish.title': (_said, truth) => lastCall(truth)?.end !== undefined,
+  'live.why.others-finish.title': (_said, truth) => isSafe(truth),
   'live.why.others-finish.text': (_said, truth) => isSafe(truth),
-  'live.why.followers-apply.title': (_said, truth) => lastCall(truth)?.end !== undefined,
+  'live.why.followers-apply.title': (_said, truth) => isSafe(truth),
   'live.why.ask-unlock.text': (_said, truth) => primaryIsCommitted(truth),
   'live.why.ask-rollback.text': (_said, truth) => !primaryIsCommitted(truth),
   'live.why.refuse.text': (_said, truth) =>

@@ -58,7 +58,7 @@ const meanings: ReadonlyArray<readonly [sentence: RegExp, mark: string, changes:
   [/(S\d) adds the (write|delete|entry) to its log/, 'log', 'last'],
   [/(S\d) sends the (entry to|news of the commit)/, 'message', ''],
   [/(S\d) saves the entry/, 'log', 'saved'],
-  [/(S\d) (saves and confirms the entry|adds the change to its log)/, 'log', 'last saved'],
+  [/(S\d) (receives and saves the entry|adds the change to its log)/, 'log', 'last saved'],
   [/(S\d) (commits|learns that the entry is committed)/, 'log', 'committed'],
   [/(S\d) reads the row/, 'engine', ''],
   [/(S\d) (writes the|also writes|marks the row)/, 'engine', 'applied row'],
