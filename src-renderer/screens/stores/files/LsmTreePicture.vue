@@ -100,7 +100,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
         <span>{{ memtableSummary.size }}</span>
       </div>
       <div class="track memory clipped raised" :style="{ top: `${MEMORY_TOP}px`, height: `${MEMORY_HEIGHT}px` }">
-        <p class="row gap-2 small overlay" :class="{ end: keyAt !== undefined && keyAt < 0.4 }">
+        <p class="row wrap small overlay" :class="keyAt === undefined ? undefined : keyAt < 0.5 ? 'end' : 'start'">
           <strong>{{ t(noFilesReason ? 'storage.allRows' : 'storage.newestRows') }}</strong>
           <span v-if="memtableSummary.rows !== undefined" class="quiet">{{
             isDown
@@ -284,12 +284,20 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
 }
 
 .memory p {
+  align-content: center;
+  gap: 0 8px;
   padding: 0 14px;
 }
 
 /* Makes room for the mark of the search. */
+.memory .start {
+  right: 50%;
+}
+
 .memory .end {
   justify-content: flex-end;
+  left: 50%;
+  text-align: end;
 }
 
 .hint {
