@@ -38,7 +38,7 @@ const items = computed(() =>
 <template>
   <span v-if="!session.remote" class="write-load inline-row" :class="{ on: load !== 'off' }" :title="hint">
     <DropdownMenu :label :items>
-      <Gauge :size="15" aria-hidden="true" />{{ label }}<ChevronDown :size="12" aria-hidden="true" />
+      <Gauge :size="15" aria-hidden="true" /><slot :load>{{ label }}<ChevronDown :size="12" aria-hidden="true" /></slot>
     </DropdownMenu>
   </span>
 </template>

@@ -41,6 +41,8 @@ const LABEL_WIDTH_PX = 92
 /** The minimum width at which a leadership has room for its label. */
 const MIN_LEADER_LABEL_PX = 52
 const MAX_BRANCHES = 5
+/** A folded bar always has room for this many branches, so that a new one does not move the toolbar above it. */
+const FOLDED_BRANCHES = 2
 /** The height of the curve that shows how likely the violation was. */
 const RISK_HEIGHT_PX = 11
 /** The minimum distance between two times on the scale. */
@@ -49,8 +51,11 @@ const TICK_SPACING_PX = 110
 const { t, locale } = useI18n()
 const { nameOf, actionLabel, branchLabel } = useLabMessages()
 const isShortWindow = useMediaQuery('(max-height: 859px)')
+const isFolded = computed(() => view === undefined)
 /** The height of a row, in px. The buttons of several branches need the full height. */
-const rowHeight = computed(() => ((isShortWindow.value || tracks.length > 3) && branches.length === 1 ? 21 : 25))
+const rowHeight = computed(() =>
+  !isFolded.value && (isShortWindow.value || tracks.length > 3) && branches.length === 1 ? 21 : 25,
+)
 const area = useTemplateRef<HTMLElement>('area')
 const { width } = useElementSize(area)
 
@@ -109,9 +114,8 @@ const actionMarks = computed(() =>
 
 /** The branches to draw: the newest ones, and always the current one. */
 const branchRows = computed(() => {
-  const newestBranches = branches.slice(-MAX_BRANCHES)
-  const visibleBranches = newestBranches.includes(shown) ? newestBranches : [shown, ...newestBranches.slice(1)]
-  return branches.length <= MAX_BRANCHES ? branches : visibleBranches
+  const newestBranches = branches.slice(isFolded.value ? -FOLDED_BRANCHES : -MAX_BRANCHES)
+  return newestBranches.includes(shown) ? newestBranches : [shown, ...newestBranches.slice(1)]
 })
 const yOf = (row: number) => (tracks.length + 1 + row) * rowHeight.value + rowHeight.value / 2
 const branchLines = computed(() =>
@@ -142,7 +146,7 @@ const riskPath = computed(() => {
   const points = (shown.cause?.curve ?? []).map(({ event: at, share }) => `${xOf(at)} ${y - RISK_HEIGHT_PX * share}`)
   return points.length === 0 ? '' : `M${xOf(firstEvent.value)} ${y}L${points.join('L')}V${y}Z`
 })
-const height = computed(() => yOf(branchRows.value.length) - rowHeight.value / 2)
+const height = computed(() => yOf(isFolded.value ? FOLDED_BRANCHES : branchRows.value.length) - rowHeight.value / 2)
 
 /** The labels of the time scale. The axis is linear in events, not in time. */
 const ticks = computed(() =>

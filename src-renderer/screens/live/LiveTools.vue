@@ -33,7 +33,10 @@ const { slowDiskItem, repair } = useStoreFaults()
     @isolate="emit('isolate', $event)"
     @repair="repair"
   >
-    <WriteLoadMenu :table-id :refusal="hasVectors ? t('indexState.noLoad') : undefined" />
+    <WriteLoadMenu v-slot="{ load }" :table-id :refusal="hasVectors ? t('indexState.noLoad') : undefined">
+      {{ t('live.tool.writeLoad')
+      }}<span v-if="load !== 'off'" class="rate small by-user">{{ t(`live.load.${load}`) }}</span>
+    </WriteLoadMenu>
     <AddStoreButton quiet />
   </FaultToolbar>
 </template>
@@ -43,8 +46,27 @@ const { slowDiskItem, repair } = useStoreFaults()
   background: none;
 }
 
-/* Like the other menus here, which have no arrow. */
-.write-load :deep(svg:last-of-type) {
-  display: none;
+.write-load {
+  position: relative;
+}
+
+/* On the toolbar's edge, because a longer label would move the other tools. */
+.rate {
+  position: absolute;
+  top: -14px;
+  left: 50%;
+  padding: 0 7px;
+  border-radius: 9px;
+  background: var(--color-done-by-person-surface);
+  line-height: 18px;
+  translate: -50%;
+}
+
+/* Here the toolbar scrolls, and would cut it off. */
+@container (max-width: 440px) {
+  .rate {
+    position: static;
+    translate: none;
+  }
 }
 </style>

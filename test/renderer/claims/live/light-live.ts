@@ -16,7 +16,10 @@ const textOf = (items: unknown = []) =>
   (items as readonly MenuItem[]).map(({ label, disabledReason = '' }) => label + disabledReason).join()
 
 const frame = stub((_props, { slots }) => ['commands', 'default', 'aside'].map((name) => slots[name]?.()))
-const openMenu = stub(({ items }, { slots }) => [slots['default']?.(), h('menu', textOf(items))])
+const openMenu = stub(({ label, items }, { slots }) => [
+  slots['default']?.(),
+  h('menu', { title: label }, textOf(items)),
+])
 
 /** The slot of a link only repeats its label, and would have to be drawn again with each heartbeat. */
 const linkMenu = stub(({ label, items }) => h('menu', { title: label }, textOf(items)))
