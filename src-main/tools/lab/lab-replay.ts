@@ -116,6 +116,7 @@ export class LabReplay {
       const isExact = nextAction.event === actualEvent && nextAction.atMs === atMs && nextAction.traceHash === traceHash
       performed.push(isExact ? nextAction : { event: actualEvent, atMs, action: nextAction.action, traceHash })
       this.journal.recordStart(nextAction.action)
+      this.recorder.starting(nextAction.action)
       if (nextAction.action.form === 'finish') this.#isFinishing = true
       else replay.act(nextAction.action)
     }

@@ -1,5 +1,5 @@
 import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
-import type { ReplicaMoment } from '../inspection/regions/live-region'
+import type { ReplicaMoment, RowText } from '../inspection/regions/live-region'
 import type { LogEntrySummary } from '../inspection/regions/log-entry'
 import type { MessageKind } from '../simulation/cluster/message-kind'
 
@@ -13,6 +13,8 @@ export interface RecordedReplica extends ReplicaMoment {
   readonly isGone: boolean
   /** The last entry reported as saved. Set only if a planted bug reports more than is on disk. */
   readonly claimedIndex?: number | undefined
+  /** The row of the last put, get or delete, as the store's raw engine has it. */
+  readonly row?: RowText | undefined
 }
 
 /** A Raft message between two stores. Heartbeats are not recorded. */

@@ -12,11 +12,14 @@ import type { LogUpdate, RaftLogStore } from '#database/raft/log/raft-log-store'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { PeerMessage } from '#database/raft/transport/peer-message'
 import { LogEntrySchema } from '#proto/sandbox/inspection_pb'
+import { NO_TABLES } from '../inspection/keys/key-view'
+import { rowText } from '../inspection/regions/live-region'
 import { summarizeLogEntry, type LogEntrySummary } from '../inspection/regions/log-entry'
 import type { Action } from '../simulation/cluster/actions'
 import type { KeyValueResponse } from '../simulation/cluster/clients/key-value-workload'
 import { messageKind } from '../simulation/cluster/message-kind'
 import type { Replay } from '../simulation/cluster/replay'
+import { RequestedRow } from '../simulation/cluster/requested-row'
 import type { RunObserver } from '../simulation/cluster/run-observer'
 import type { LabResponse, LabFailure } from './lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica, RegionRecording } from './recording'
@@ -24,6 +27,7 @@ import { summarizeResponse } from './summarize-response'
 import { tableNamesOf } from './table-names'
 
 const MAX_SHOWN_ENTRIES = 8
+const ROW_REQUESTS = /^(put|get|delete) /
 
 interface TrackedReplica {
   readonly regionId: number
@@ -74,12 +78,19 @@ export class RunRecorder implements RunObserver {
   /** Messages in flight by sender, receiver and region, oldest first. */
   readonly #messagesInFlight = new Map<string, RecordedMessage[]>()
   readonly #entrySummaries = new WeakMap<EntryMessage, LogEntrySummary>()
+  readonly #row = new RequestedRow((storeId, regionId) => {
+    const track = this.#trackedReplicas.get(`${storeId} ${regionId}`)
+    if (track?.report !== undefined) this.#changedReplicas.add(track)
+  })
 
   /** Reads the log of a cluster that has just started, and has no regions yet. */
   follow(replay: Replay): void {
     this.#replay = replay
     replay.cluster.host.log.onEvent(({ id, body }) => this.#read(id.nodeId, body))
-    replay.cluster.host.subscribe(() => (this.#isClusterChanged = true))
+    replay.cluster.host.subscribe((event) => {
+      this.#isClusterChanged = true
+      if (event.kind === 'node' && event.node.state === 'stopping') this.#row.closing(event.node.nodeId)
+    })
   }
 
   /**
@@ -114,8 +125,10 @@ export class RunRecorder implements RunObserver {
     this.#part = undefined
   }
 
-  opened(nodeId: NodeId, { raftManager }: OpenNode): void {
+  opened(nodeId: NodeId, node: OpenNode): void {
+    const { raftManager } = node
     this.#recordReplicas()
+    this.#row.opened(nodeId, node)
     this.#managers.set(nodeId, raftManager)
     this.#crashCountsAtStart.set(nodeId, this.#crashCountOf(nodeId))
     for (const track of this.#trackedReplicas.values()) if (track.storeId === nodeId) this.#recordRestart(track)
@@ -126,6 +139,7 @@ export class RunRecorder implements RunObserver {
 
   ended(nodeId: NodeId): void {
     this.#managers.delete(nodeId)
+    this.#row.closing(nodeId)
     this.#endedNodeIds.add(nodeId)
   }
 
@@ -162,6 +176,11 @@ export class RunRecorder implements RunObserver {
     if (message !== undefined) message.arrivedAt = this.#event
   }
 
+  /** Notes an action that is about to be performed. */
+  starting({ form, values: [path = ''] }: Action): void {
+    if (ROW_REQUESTS.test(form)) this.#row.watch(this.#activeReplay.workload.encodePath(path))
+  }
+
   performed(action: Action, response: unknown): void {
     this.onPerformed?.(action, response)
     if (this.#part === undefined) return
@@ -173,7 +192,7 @@ export class RunRecorder implements RunObserver {
     const summary = summarizeResponse(action, response)
     const emptyFields = { value: undefined, isRefused: false, storeId: undefined }
     if (summary !== undefined) this.#part.answers.set(action, { event: this.#event, ...emptyFields, summary })
-    if (response === undefined || !/^(put|get|delete) /.test(action.form)) return
+    if (response === undefined || !ROW_REQUESTS.test(action.form)) return
     const { output, from } = response as KeyValueResponse
     const store = this.#activeReplay.cluster.host.nodes().find(({ serverAddress }) => serverAddress === from)
     const value = typeof output === 'string' ? output : undefined
@@ -209,8 +228,10 @@ export class RunRecorder implements RunObserver {
   }
 
   #read(nodeId: NodeId, body: LoggedEvent): void {
-    if (body.kind === 'replica' && body.regionId !== META_REGION_ID)
-      this.#newReports.push([this.#getOrAddReplica(nodeId, body.regionId), body])
+    if (body.kind !== 'replica' || body.regionId === META_REGION_ID) return
+    const track = this.#getOrAddReplica(nodeId, body.regionId)
+    this.#newReports.push([track, body])
+    if (body.state.appliedIndex !== track.report?.state.appliedIndex) void this.#row.read(nodeId)
   }
 
   #recordReplicas(): void {
@@ -281,7 +302,9 @@ export class RunRecorder implements RunObserver {
     const savedIndex = Math.min(claimed.lastIndex, track.log?.savedIndex ?? claimed.savedIndex)
     const claimedIndex = savedIndex < claimed.savedIndex ? claimed.savedIndex : undefined
     if (savedIndex < claimed.lastIndex) this.#unsyncedReplicas.add(track)
-    const state = { ...claimed, savedIndex, claimedIndex }
+    const rawRow = this.#row.on(storeId, regionId)
+    const row = rawRow && rowText(rawRow.key, { value: rawRow.value, isLocked: false }, NO_TABLES)
+    const state = { ...claimed, savedIndex, claimedIndex, row }
     const stateJson = JSON.stringify([state, track.entries.at(-1)?.term])
     if (event === undefined && stateJson === track.lastStateJson) return
     track.lastStateJson = stateJson
@@ -318,6 +341,7 @@ export class RunRecorder implements RunObserver {
       leaderId: 0,
       votes: [],
       followers: [],
+      row: undefined,
       atMs: this.#activeReplay.atMs,
     }))
   }

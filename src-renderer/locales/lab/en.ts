@@ -64,6 +64,7 @@ export const en = {
     gone: '{node} deletes its replica',
     committed: '{node} commits an entry',
     added: '{node} appends an entry',
+    applied: '{node} applies an entry',
     saved: '{node} saves an entry',
     sent: 'One of the messages of {node}',
     'election-timeout': '{node} hears from no leader',
@@ -170,6 +171,8 @@ export const en = {
   theLeader: 'the leader',
   deleted: '{node} deleted its replica of the region',
   added: '{node} added entry {index} to its log',
+  applied: '{node} applied its log up to entry {index}',
+  committedAndApplied: '{node} committed entry {index}, and applied it',
   tab: { story: 'What happened', branches: 'Branches' },
   answer: {
     waiting: 'waiting for the answer',

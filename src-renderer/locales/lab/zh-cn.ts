@@ -62,6 +62,7 @@ export const zhCN: Texts<typeof en> = {
     gone: '{node} 删除副本',
     committed: '{node} 提交日志条目',
     added: '{node} 追加日志条目',
+    applied: '{node} 应用日志条目',
     saved: '{node} 保存日志条目',
     sent: '{node} 发出的某条消息',
     'election-timeout': '{node} 没有收到 leader 的消息',
@@ -157,6 +158,8 @@ export const zhCN: Texts<typeof en> = {
   theLeader: 'leader',
   deleted: '{node} 删除了该 Region 的副本',
   added: '{node} 把条目 {index} 加入了日志',
+  applied: '{node} 已把日志应用到条目 {index}',
+  committedAndApplied: '{node} 提交并应用了条目 {index}',
   tab: { story: '事情经过', branches: '分支' },
   answer: {
     wrong: '错误的应答：{value}',

@@ -8,7 +8,7 @@ import { formatCount } from '#renderer/ui/format'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { storeHue } from '#renderer/ui/store-hue'
 import VoteChips, { type VoteChip } from '#renderer/ui/VoteChips.vue'
-import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
+import type { ReplicaMoment, RowText } from '#tools/inspection/regions/live-region'
 import type { LogColumn } from './log-columns'
 import LogEntries from './LogEntries.vue'
 import StoreLink from './StoreLink.vue'
@@ -56,7 +56,7 @@ const {
   ownIndex: number | undefined
   ownTerm?: number | undefined
   /** The store's raw engine, with the row of the user's request. */
-  engine?: { readonly name: string | undefined; readonly row: RowMoment['text'] } | undefined
+  engine?: { readonly name: string | undefined; readonly row: RowText | undefined } | undefined
   /** The part that the shown step has changed. In the log, that is the entry `markedIndex`, by default the last one. */
   mark?: StepMark['part'] | undefined
   markedIndex?: number | undefined

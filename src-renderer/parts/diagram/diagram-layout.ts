@@ -156,7 +156,9 @@ export function layOutFittedDiagram(storeIds: readonly number[], available: Diag
   const scale = Math.min(1, available.width / minWidth, available.height / minHeight)
   const width = Math.min(available.width / scale, minWidth + FITTED.card)
   const height = Math.min(available.height / scale, WIDE.height)
-  const cardWidth = Math.min(FITTED.card, (width - margin) / columns - margin)
+  // Two cards in a row take all the width that a message between them leaves.
+  const maxCardWidth = columns === 2 ? Math.max(FITTED.card, (width - MAX_GAP) / 2 - margin) : FITTED.card
+  const cardWidth = Math.min(maxCardWidth, (width - margin) / columns - margin)
   const card = { width: cardWidth, height: CARD.smallHeight }
   const you = { ...CLIENT_CARD, x: margin, y: SPACE_ABOVE_CLIENT }
   const xOf = (column: number) => margin + (column * (width - 2 * margin - cardWidth)) / (columns - 1)

@@ -18,7 +18,8 @@ const lab = useLabStore()
 const { nameOf } = useLabMessages()
 
 const notableEventKinds = [
-  ...(['action', 'answer', 'ended', 'restarted', 'lost', 'gone', 'committed', 'added', 'saved', 'sent'] as const),
+  ...(['action', 'answer', 'ended', 'restarted', 'lost', 'gone'] as const),
+  ...(['committed', 'added', 'saved', 'sent', 'applied'] as const),
   ...(['election-timeout', 'asked-to-lead', 'votes-requested', 'vote-granted', 'vote-refused'] as const),
   ...(['election-lost', 'elected', 'stepped-down', 'entries-replaced', 'snapshot-installed'] as const),
 ]

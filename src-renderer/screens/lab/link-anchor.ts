@@ -63,8 +63,13 @@ function anchorNameOf({ kind, replica, message, storeId = 0, text }: NotableEven
   if (message !== undefined)
     return `sent.${[message.from, message.kind].join('.')}_${[message.to, message.index].join('.')}`
   if (replica === undefined) return `${kind}.${storeId}`
-  const { event, term, lastIndex, committedIndex, savedIndex } = replica
-  const index = kind === 'committed' ? committedIndex : kind === 'saved' ? savedIndex : lastIndex
+  const { event, term, lastIndex, committedIndex, savedIndex, appliedIndex } = replica
+  const indexes: Partial<Record<typeof kind, number>> = {
+    committed: committedIndex,
+    saved: savedIndex,
+    applied: appliedIndex,
+  }
+  const index = indexes[kind] ?? lastIndex
   const [name, detail] = kind === 'raft' && event !== undefined ? [event.kind, term] : [kind, index]
   return `${name}.${replica.storeId}_${detail}`
 }

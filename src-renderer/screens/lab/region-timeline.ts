@@ -183,7 +183,7 @@ export interface NotableEvent {
 /** The kinds of notable event, the most important first. */
 const kindsByImportance = [
   ...(['violation', 'action', 'ended', 'restarted', 'answer', 'raft', 'lost', 'gone'] as const),
-  ...(['committed', 'saved', 'added', 'sent'] as const),
+  ...(['committed', 'saved', 'added', 'sent', 'applied'] as const),
 ] as const
 
 /** Lists the notable events of a branch in order. Among those at the same event number, the most important comes first. */
@@ -249,7 +249,8 @@ function changeBetween(before: RecordedReplica | undefined, now: RecordedReplica
   if (now.lastIndex < before.lastIndex) return 'lost'
   if (now.role === 'leader' && now.committedIndex > before.committedIndex) return 'committed'
   if (now.lastIndex > before.lastIndex) return 'added'
-  return now.savedIndex > before.savedIndex ? 'saved' : undefined
+  if (now.savedIndex > before.savedIndex) return 'saved'
+  return now.appliedIndex > before.appliedIndex ? 'applied' : undefined
 }
 
 /** Splits a part of a track where two branches fork. `forkedAt` is undefined if none are compared. */

@@ -45,6 +45,7 @@ export interface DiagramSource {
 function markOn(storeId: number, { kind, replica }: Partial<NotableEvent> = {}): Partial<DiagramStore['card']> {
   if (replica?.storeId !== storeId) return {}
   if (kind === 'committed') return { mark: 'log', markedIndex: replica.committedIndex }
+  if (kind === 'applied') return { mark: 'row' }
   if (kind === 'saved') return { mark: 'log', markedIndex: replica.savedIndex }
   return { mark: kind === 'added' || replica.event?.kind === 'elected' ? 'log' : 'status' }
 }
@@ -318,6 +319,7 @@ export function useLabDiagram(source: () => DiagramSource) {
         ordinal: storeNumber(storeId),
         reason: statusOverrideOf(storeId, replica),
         line: lineOf(storeId, replica),
+        engine: { name: undefined, row: replica?.row },
         ...markOn(storeId, source().step),
       }
     },

@@ -180,7 +180,13 @@ export function useLabMessages() {
       case 'gone':
         return t('lab.deleted', { node })
       case 'committed':
-        return t('live.passed.committed', { node, index: replica.committedIndex })
+        // A raw engine in memory takes no simulated time, so one event can do both.
+        return t(replica.appliedIndex < replica.committedIndex ? 'live.passed.committed' : 'lab.committedAndApplied', {
+          node,
+          index: replica.committedIndex,
+        })
+      case 'applied':
+        return t('lab.applied', { node, index: replica.appliedIndex })
       case 'added':
         return t('lab.added', { node, index: replica.lastIndex })
       case 'saved':

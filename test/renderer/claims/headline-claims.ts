@@ -40,6 +40,10 @@ const isAnswer = (end: TrueAction['end']) => end !== undefined && end.error === 
 
 /** Headlines about replicas, stores and clients, and the state of the user's request. */
 export const headlineClaims: Claims = {
+  'lab.applied': happened(({ applied }, { index }) => applied === index),
+  'lab.committedAndApplied': happened(
+    ({ role, committed, applied }, { index }) => role === 'leader' && committed === index && applied === index,
+  ),
   'lab.added': happened(({ last }, { index }, before) => last === index && last > (before?.last ?? 0)),
   'live.passed.saved': ({ node, index }, truth) => {
     const isSaved = (state: TrueReplica | undefined) => (state?.durable ?? 0) >= Number(index)

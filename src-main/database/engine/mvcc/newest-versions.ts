@@ -13,7 +13,7 @@ export function valueBytes({ value }: KeyValue): number {
 
 /** Returns the first entry of an iteration, or undefined if the range is empty. */
 export async function firstEntry(
-  reader: RawReader,
+  reader: Pick<RawReader, 'iterate'>,
   options: Omit<IterateOptions, 'limit'>,
 ): Promise<KeyValue | undefined> {
   const iterator = reader.iterate({ limit: 1, ...options })

@@ -26,15 +26,29 @@ export function replicaMoment(storeId: number, atMs: number, report: ReplicaRepo
   return { ...state, regionId, storeId, atMs, event, silentMs, entries }
 }
 
+/** A row as a store's card shows it. `value` is undefined if the raw engine has no such row. */
+export interface RowText {
+  readonly key: string
+  readonly value: string | undefined
+  readonly isLocked: boolean
+}
+
+/** Decodes the key and the value of a stored row. */
+export function rowText(
+  key: Uint8Array,
+  { value, isLocked }: NonNullable<RowReport['row']>,
+  tables: TableNames,
+): RowText {
+  return { key: userKeyText(key, tables), value: value && formatValue(key, value, tables), isLocked }
+}
+
 /** A watched row in the raw engine of one store. `text` is undefined if the row cannot be read. */
 export interface RowMoment extends WatchedRow {
   readonly storeId: number
-  readonly text: { readonly key: string; readonly value: string | undefined; readonly isLocked: boolean } | undefined
+  readonly text: RowText | undefined
 }
 
 /** Prepares a store's report of a row for the page. */
 export function rowMoment(storeId: number, { regionId, key, row }: RowReport, tables: TableNames): RowMoment {
-  const bytes = hexToBytes(key) ?? noBytes
-  const value = row?.value && formatValue(bytes, row.value, tables)
-  return { storeId, regionId, key, text: row && { key: userKeyText(bytes, tables), value, isLocked: row.isLocked } }
+  return { storeId, regionId, key, text: row && rowText(hexToBytes(key) ?? noBytes, row, tables) }
 }

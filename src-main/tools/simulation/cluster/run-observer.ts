@@ -6,7 +6,7 @@ import type { Action } from './actions'
 
 /** A listener for the events of a run. It must have no effect on the run. */
 export interface RunObserver {
-  /** Called each time a node opens, before it starts. */
+  /** Called each time a node opens, before it starts, and before the reads of its raw engine get their delays. */
   opened(nodeId: NodeId, node: OpenNode): void
   /** Called when a node has stopped or was killed. */
   ended(nodeId: NodeId): void

@@ -24,6 +24,7 @@ const changes: Readonly<Record<string, Change>> = {
   committed: (now, before) => leads(now) && now.committed > before.committed,
   added: inOneLife((now, before) => now.last > before.last),
   saved: inOneLife((now, before) => now.durable > before.durable),
+  applied: inOneLife((now, before) => now.applied > before.applied),
   elected: (now, before) => leads(now) && (!leads(before) || now.term > before.term),
   'stepped-down': inOneLife((now, before) => leads(before) && !leads(now)),
 }

@@ -3,6 +3,7 @@ import type { ClaimCheck, Claims, Said } from '../claim'
 import { headlineClaims } from '../headline-claims'
 import { messageClaims } from '../message-claims'
 import type { Sentence } from '../sentences'
+import type { Truth } from '../truth'
 import { actionClaims } from './action-claims'
 import { branchClaims } from './branch-claims'
 import type { LabTruth } from './lab-truth'
@@ -10,6 +11,9 @@ import { noteClaims } from './note-claims'
 import { outcomeClaims } from './outcome-claims'
 import { ruleClaims } from './rule-claims'
 import { voteClaims } from './vote-claims'
+
+/** Whether the actions up to now include one that names the key. */
+const wasRequested = ({ actions }: Truth, key: unknown) => actions.some(({ text }) => text.includes(`/${String(key)}`))
 
 /** Of all texts on the Lab's screen. Marks without words, such as `voteChip.yes`, have made-up ids. */
 export const labClaims: Claims = {
@@ -22,6 +26,9 @@ export const labClaims: Claims = {
   ...branchClaims,
   ...noteClaims,
   ...outcomeClaims,
+  // requested-row.slow.test.ts checks the values.
+  'live.engine.row': ({ key }, truth) => wasRequested(truth, key),
+  'live.engine.noRow': ({ key }, truth) => wasRequested(truth, key),
   'arrow.answer': ({ card }, truth) => truth.node(card)?.state !== 'killed',
 }
 

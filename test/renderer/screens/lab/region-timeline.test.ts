@@ -113,7 +113,7 @@ it('lists what happened by event, the most important first', () => {
     cluster(24, 'killed'),
   ])
   expect(news.map(({ event, kind }) => `${event} ${kind}`)).toEqual([
-    ...['20 action', '20 added', '20 sent', '22 saved', '24 ended', '25 violation', '25 committed'],
+    ...['20 action', '20 added', '20 sent', '22 saved', '24 ended', '25 violation', '25 committed', '26 applied'],
   ])
 })
 

@@ -159,9 +159,9 @@ export class ClusterMonitor {
         watchConsistencyChecks(node.role, (description, regionId) => {
           this.report('same-state', description, nodeId, regionId)
         })
-        delayReads(node.rawEngine, control)
         this.#bug?.plant?.(node)
         this.#observer?.opened(nodeId, node)
+        delayReads(node.rawEngine, control)
         onOpen?.(node)
       },
     }

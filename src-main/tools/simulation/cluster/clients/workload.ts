@@ -350,7 +350,7 @@ export class Workload {
 
   /** Splits the region of a key at that key. */
   async split(path: string): Promise<void> {
-    const splitKey = this.#encodePath(path)
+    const splitKey = this.encodePath(path)
     if (splitKey === undefined) return
     await this.#retryWhileRefused(() =>
       this.clients.next().client.regions.split(splitKey, { timeoutMs: OPERATION_TIMEOUT_MS }),
@@ -428,13 +428,14 @@ export class Workload {
     return [startTable === endTable ? this.#tables.get(startTable) : undefined, [startKey, endKey]]
   }
 
-  #encodePath(path: string): Uint8Array | undefined {
+  /** Returns the key at `TABLE/KEY` as the cluster has it, or undefined if there is no such table. */
+  encodePath(path: string): Uint8Array | undefined {
     const [name, key] = splitPath(path)
     return this.#tables.get(name)?.encode(key) ?? this.vectors.encode(path)
   }
 
   #regionOf(path: string): RegionEntry | undefined {
-    const encodedKey = this.#encodePath(path)
+    const encodedKey = this.encodePath(path)
     if (encodedKey === undefined) return undefined
     return this.#options
       .metadata()
