@@ -89,6 +89,31 @@ it('lets the menus of the stores solve the challenge to lose a write', async (co
   await page.getByText(/^Solved/).waitFor()
 })
 
+it('shows in the Lab how a row reaches the raw engine of a follower', async (context) => {
+  const { page, press } = await openPlayer(context, '/lab?example=6-missing-rows')
+  await page.getByRole('heading', { name: 'A store that lacks rows asks for votes' }).waitFor()
+  const engine = page.locator('article', { hasText: 'S2' }).locator('.engine')
+  while (!(await page.getByRole('heading', { name: 'S2 applied its log up to entry 3' }).isVisible())) {
+    expect(await engine.innerText()).toContain('no row ada')
+    await press('Next step')
+  }
+  expect(await engine.innerText()).toMatch(/ada = red\s+applied up to 3/)
+  expect(await engine.getAttribute('data-marked')).toBe('true')
+})
+
+it.for([
+  { address: '/lab?example=6-missing-rows', tool: 'Kill a store', item: 'S2', effect: '.branch-name' },
+  { address: '/live', tool: 'Write load', item: '100 per second', effect: '.tools .rate' },
+])('keeps the toolbar in place after $tool on $address', async ({ address, tool, item, effect }, context) => {
+  const { page, button } = await openPlayer(context, address)
+  await page.locator(address.startsWith('/lab') ? '.lab .stage' : '.live .stage').waitFor()
+  await button(tool).click()
+  const place = await page.locator('.tools[role]').boundingBox()
+  await page.getByRole('menuitem', { name: item }).click()
+  await page.locator(effect).waitFor()
+  expect(await page.locator('.tools[role]').boundingBox()).toEqual(place)
+})
+
 it('opens a store of the simulated cluster from its badge, even if the open cluster has no such store', async (context) => {
   const { page } = await openPlayer(context, '/lab')
   const text = 'dingo-lab 1\nseed 1\ncluster 1+4\n@0/3000ms table t\n@0/5000ms move t/a to store-4'
