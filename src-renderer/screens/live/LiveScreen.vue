@@ -190,15 +190,11 @@ const phases = computed(() => {
   }
 })
 
-/** The length up to which a sentence, such as "No.", makes no sense without its question. */
-const MAX_BARE_ANSWER_LENGTH = 10
-
-/** The first sentence of the explanation, while the rest of it is closed. */
+/** The question of the explanation and the first sentence of its answer, while the rest is closed. */
 const shortExplanation = computed(() => {
   if (!isNarrow.value || isDrawerOpen.value || shownRequest.value?.step === undefined) return undefined
   const [sentence] = /^.*?(?:[.?](?= |$)|[。？])/.exec(t(explanationTextId(shownRequest.value, 'text'))) ?? []
-  const isBareAnswer = sentence !== undefined && sentence.length <= MAX_BARE_ANSWER_LENGTH
-  return isBareAnswer ? `${t(explanationTextId(shownRequest.value, 'title'))} ${sentence}` : sentence
+  return sentence && `${t(explanationTextId(shownRequest.value, 'title'))} ${sentence}`
 })
 
 /** Whether the request has just ended. "Next step" then stays in place, but does nothing. */

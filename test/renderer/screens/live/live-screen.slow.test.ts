@@ -90,10 +90,10 @@ it('moves the focus to the next step also if the request was paused before the r
   expect(document.activeElement?.outerHTML).toMatch(/^<button[^>]*>[^<]*Next step/)
 })
 
-it('shows the first sentence of the explanation in a narrow window, in which the right column is closed', async () => {
+it('shows the question and first sentence of the explanation in a narrow window, in which the right column is closed', async () => {
   const { screen, showRequest } = await mountScreen()
   await showRequest({ state: 'held' }, atCommit)
-  expect(screen.get('.why').text()).toMatch(/^[^.]+\.$/)
+  expect(screen.get('.why').text()).toMatch(/^What does committed mean\? [^.]+\.$/)
 })
 
 it('agrees with each step about the answer', async () => {
