@@ -15,7 +15,7 @@ const { replica, columns, ownIndex, ownTerm } = defineProps<{
   ownIndex: number | undefined
   /** The term of the entry at `ownIndex`. A later leader can put another one at its index. */
   ownTerm?: number | undefined
-  /** The index of the entry that the shown step has changed. */
+  /** The index of the entry that the shown step has changed. An index before the log's first entry marks the snapshot. */
   markedIndex?: number | undefined
   /** The indexes of the entries that another log has too. They are drawn less prominently. */
   equal?: ReadonlySet<number> | undefined
@@ -98,7 +98,10 @@ function gapLabelAfter(index: number): string {
   <ol class="stack gap-1 items-start" :style="{ gridTemplateColumns: gridColumns }">
     <li v-if="snapshotTile" :style="{ gridColumn: `span ${snapshotTile.span}` }" :aria-label="snapshotTile.title">
       <Tooltip :text="snapshotTile.title">
-        <span class="entry snapshot stack clipped">
+        <span
+          class="entry snapshot stack clipped"
+          :data-marked="(markedIndex !== undefined && markedIndex < replica.firstIndex) || undefined"
+        >
           <span v-if="snapshotTile.text">{{ snapshotTile.text }}</span>
           <Camera v-else :size="10" aria-hidden="true" />
         </span>

@@ -3,12 +3,8 @@ import { useI18n } from 'vue-i18n'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
 import { ownNodeNames } from '#database/model/node-names'
 import { nodeNameOf, storeNumber } from '#database/model/node-number'
-import type {
-  DiagramCall,
-  DiagramMessageView,
-  DiagramRequest,
-  DiagramStore,
-} from '#renderer/parts/diagram/diagram-view'
+import type { DiagramCall, DiagramMessageView, DiagramRequest } from '#renderer/parts/diagram/diagram-view'
+import { markOfEvent, type CardMark } from '#renderer/parts/diagram/event-mark'
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
 import type { StoreLine } from '#renderer/parts/diagram/StoreCard.vue'
 import { useDiagram } from '#renderer/parts/diagram/use-diagram'
@@ -42,12 +38,12 @@ export interface DiagramSource {
 }
 
 /** Returns the part of a store's card that an event has changed. */
-function markOn(storeId: number, { kind, replica }: Partial<NotableEvent> = {}): Partial<DiagramStore['card']> {
+function markOn(storeId: number, { kind, replica }: Partial<NotableEvent> = {}): CardMark {
   if (replica?.storeId !== storeId) return {}
   if (kind === 'committed') return { mark: 'log', markedIndex: replica.committedIndex }
   if (kind === 'applied') return { mark: 'row' }
   if (kind === 'saved') return { mark: 'log', markedIndex: replica.savedIndex }
-  return { mark: kind === 'added' || replica.event?.kind === 'elected' ? 'log' : 'status' }
+  return kind === 'added' ? { mark: 'log' } : markOfEvent(replica)
 }
 
 const mayKeepUnsaved = (powerCutAction: string): boolean => !powerCutAction.endsWith(' keeps none')

@@ -3,11 +3,11 @@ import { useI18n } from 'vue-i18n'
 import { nodeNameOf } from '#database/model/node-number'
 import { caseOf } from '#database/tracing/common/stage-case'
 import type { DiagramHeartbeat, DiagramMessageView, DiagramStore } from '#renderer/parts/diagram/diagram-view'
+import { markOfEvent, type CardMark } from '#renderer/parts/diagram/event-mark'
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import type { StoreLine } from '#renderer/parts/diagram/StoreCard.vue'
 import { useDiagram } from '#renderer/parts/diagram/use-diagram'
-import { votePhaseOf } from '#renderer/parts/diagram/vote-phases'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import { useRemoveStore } from '#renderer/parts/nodes/use-remove-store'
 import { runAction } from '#renderer/services/commands/run-command'
@@ -15,7 +15,7 @@ import { useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { RequestControls } from '#renderer/services/live/request-controls'
-import type { PausedMessage, StepMark } from '#renderer/services/live/request-moment'
+import type { PausedMessage } from '#renderer/services/live/request-moment'
 import { EMPTY_SCENE, replicasOnDisk } from '#renderer/services/live/scene'
 import { emptiedStoresOf } from '#renderer/services/live/traced-changes'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
@@ -46,22 +46,20 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const requestEntryIndex = computed(() => request.value?.entry?.index)
   /** The step of the shown moment. After a fault or a vote, the picture is about that. */
   const step = computed(() => (live.shown?.trigger?.kind === 'step' ? request.value?.step : undefined))
-  const mark = computed((): StepMark | undefined => {
-    const { trigger, replicas } = live.shown ?? {}
-    if (trigger?.kind !== 'raft') return step.value && request.value?.mark
-    const { storeId, event, term } = trigger.replica
-    if (event?.kind !== 'elected') return { part: votePhaseOf(trigger.replica) ? 'status' : 'log', storeIds: [storeId] }
-    const updated = [...(replicas?.values() ?? [])].filter(({ entries }) => entries.at(-1)?.term === term)
-    return { part: 'log', storeIds: updated.map((replica) => replica.storeId) }
-  })
-  const markOn = (storeId: number) => (mark.value?.storeIds.includes(storeId) === true ? mark.value.part : undefined)
+  /** Returns the part of a store that the shown step has changed. */
+  function markOn(storeId: number) {
+    const mark = step.value && request.value?.mark
+    return mark?.storeIds.includes(storeId) === true ? mark.part : undefined
+  }
 
-  /** Returns the index of the entry that the step is about. An election is about the first entry of its term. */
-  function markedIndexIn(replica: ReplicaMoment | undefined): number | undefined {
-    if (step.value !== undefined) return step.value.stage.entry?.index ?? requestEntryIndex.value
+  function cardMarkOf(storeId: number, replica: ReplicaMoment | undefined): CardMark {
     const trigger = live.shown?.trigger
-    if (trigger?.kind !== 'raft' || trigger.replica.event?.kind !== 'elected') return undefined
-    return replica?.entries.findLast(({ kind }) => kind === 'term-start')?.index ?? 0
+    if (trigger?.kind !== 'raft')
+      return { mark: markOn(storeId), markedIndex: step.value?.stage.entry?.index ?? requestEntryIndex.value }
+    const { storeId: actorId, event, term } = trigger.replica
+    // An election also changes the stores that have got the first entry of its term.
+    const isChanged = event?.kind === 'elected' ? replica?.entries.at(-1)?.term === term : storeId === actorId
+    return replica !== undefined && isChanged ? markOfEvent({ ...replica, event }) : {}
   }
 
   /** Returns the status line for a step that changes neither a log nor a row. */
@@ -277,8 +275,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       epoch: clientView.epochOn(storeId),
       ownTerm: request.value?.entry?.term,
       engine: engineOf(storeId),
-      mark: markOn(storeId),
-      markedIndex: markedIndexIn(replica),
+      ...cardMarkOf(storeId, replica),
       ...(savedOnChips(replica) && { votes: savedOnChips(replica) }),
     }),
   })

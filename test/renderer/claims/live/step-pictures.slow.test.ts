@@ -214,6 +214,43 @@ it('changes no log during an election, until the winner sends its first entry', 
   })
 })
 
+/** Returns the marks of the last moment whose sentence matches, each entry with its index. */
+async function marksAt(page: LivePage, sentence: RegExp) {
+  for (const { id } of page.live.moments.toReversed()) {
+    page.live.show(id)
+    await page.wait(1)
+    if (!sentence.test(page.headline)) continue
+    return { marks: pictureOf(page).marks, indexes: page.texts('.entry[data-marked] ~ small'), sentence: page.headline }
+  }
+  throw new Error(`No moment says ${sentence}.`)
+}
+
+it('marks the status of a leader that steps down, and the entry that it replaces later', async () => {
+  await watch(async (user) => {
+    const { page, leader } = user
+    const name = `S${user.storeIds.indexOf(leader) + 1}`
+    await user.cutOff(leader)
+    await user.put('ada', 'blue', false)
+    await user.awaitLeader(leader)
+    await page.wait(10_000)
+    await user.repair()
+    expect((await marksAt(page, /no longer leads/)).marks).toEqual([`${name} status`])
+    const { marks, indexes, sentence } = await marksAt(page, /replaces its entries/)
+    expect([marks, indexes]).toEqual([[`${name} log`], [/to (\d+)/.exec(sentence)?.[1]]])
+  })
+})
+
+it('marks the snapshot that a new replica gets, and not the entries that follow it', async () => {
+  const play = async (user: Watcher) => {
+    const { page, regionId } = user
+    await user.do(page.client.regions.setStores.mutate({ regionId, storeIds: [...user.storeIds] }), 5_000)
+    const { sentence } = await marksAt(page, /got a snapshot/)
+    expect(page.texts('[data-marked]'), sentence).toEqual(page.texts('.entry.snapshot'))
+    expect(page.texts('[data-marked]')).toHaveLength(1)
+  }
+  await watch(play, { stores: 4, table: { replicas: 3 } })
+})
+
 it.each(Array.from({ length: 16 }, (_none, at) => at + 1))(
   'shows what became of a put whose leader is killed at step %i',
   async (step) => {

@@ -309,6 +309,17 @@ describe('lab screen', () => {
     expect(screen.findAll('[data-marked], [data-state=committed]').map((each) => each.text())).toEqual(['k3 = x', '3'])
   })
 
+  it('marks the snapshot that the headline names', async () => {
+    const entries = [3, 4].map((index) => ({ index, term: 2, kind: 'put' as const, key: `k${index}`, value: 'x' }))
+    const leader = replica(20, { role: 'leader', lastIndex: 4, entries })
+    const event = { kind: 'snapshot-installed', index: 3 } as const
+    const follower = replica(23, { storeId: 20_002, firstIndex: 4, lastIndex: 4, entries: entries.slice(1), event })
+    api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: [leader, follower], messages: [] }))
+    const screen = await open('en', '/lab?run=run1&branch=main&event=23')
+    expect(screen.get('h2').text()).toBe('S2 got a snapshot up to entry 3')
+    expect(screen.findAll('[data-marked]').map((each) => each.classes('snapshot'))).toEqual([true])
+  })
+
   it('says which confirmed entry is only in memory, and what an envelope really carries', async () => {
     const entries = [{ index: 3, term: 2, kind: 'put' as const, key: 'ada', value: 'x' }]
     const early = replica(20, { role: 'leader', lastIndex: 3, claimedIndex: 3, entries })
