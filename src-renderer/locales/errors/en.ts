@@ -64,6 +64,16 @@ export const en = {
       why: 'It has no leader, or its state is changing.',
       next: 'Wait a moment, then try again. If it fails again, check the replicas of the region.',
     },
+    keyNotFound: {
+      what: 'The row does not exist',
+      why: 'The store has found no row with this key.',
+      next: 'Read the row again, or write it without a condition.',
+    },
+    unconfirmed: {
+      what: 'The write was not confirmed',
+      why: 'The leader has added it to its log, but has not seen it committed.',
+      next: 'Wait until there is a leader, and check whether the write has taken effect.',
+    },
     other: { what: 'DingoDB refused the request', next: 'If the reason is temporary, try again.' },
   },
   known: {

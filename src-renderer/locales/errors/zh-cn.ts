@@ -64,6 +64,16 @@ export const zhCN: Texts<typeof en> = {
       why: '它没有 leader，或状态正在改变。',
       next: '请稍等后重试。如果再次失败，请检查该 Region 的副本。',
     },
+    keyNotFound: {
+      what: '该行不存在',
+      why: 'Store 没有找到这个键对应的行。',
+      next: '请重新读取该行，或不带条件地写入。',
+    },
+    unconfirmed: {
+      what: '写入没有得到确认',
+      why: 'leader 已把它加入日志，但没有看到它被提交。',
+      next: '请等到有 leader 之后，再检查写入是否已生效。',
+    },
     other: { what: 'DingoDB 拒绝了此请求', next: '如果原因是暂时的，请重试。' },
   },
   known: {

@@ -70,6 +70,7 @@ export const en = {
     'row-missing': 'the row does not exist',
     stopped: 'Your program has stopped',
     committed: 'You got no answer, but your entry is committed.',
+    committedIf: 'You got no answer. Your entry is committed, and takes effect only if its condition is met.',
     lost: 'Lost with {store}, which had neither saved nor sent your request.',
     replaced: 'Lost with its leader: the new leader does not have your entry.',
   },
@@ -198,6 +199,18 @@ export const en = {
     silence: {
       title: 'Why does {store} act now?',
       text: 'Each store waits for a different time until it misses the leader. So usually one store asks before the others do.',
+    },
+    steppedDown: {
+      title: 'Why does {store} step down?',
+      text: 'A leader steps down when it learns of a newer term, when it no longer hears from a majority, or when it leaves the region.',
+    },
+    replaced: {
+      title: 'May a log be overwritten?',
+      text: 'Only entries that were never committed, so no client was promised them. Where two logs differ, the leader’s log wins.',
+    },
+    snapshot: {
+      title: 'Why a snapshot?',
+      text: 'A snapshot has the rows as they were after one entry. It takes the place of all entries up to that one, so the leader need not keep them.',
     },
     handOver: {
       title: 'Why does {store} act now?',
@@ -404,7 +417,8 @@ export const en = {
     electedByUser: '{store} leads term {term}, as you asked',
     electedByScheduler: '{store} leads term {term}, because {why}',
     steppedDown: '{store} no longer leads',
-    entriesReplaced: '{store} replaces its entries {from} to {to}, which were never committed',
+    entriesReplaced:
+      '{store} replaces its entry {from}, which was never committed | {store} replaces its entries {from} to {to}, which were never committed',
     snapshotInstalled: '{store} got a snapshot up to entry {index}',
   },
 }

@@ -35,7 +35,8 @@ export const steps = {
     check: '{node} checks the region, its epoch and the key',
     'append-entry': '{node} adds the write to its log',
     'send-entry': '{node} sends the entry to {followers}',
-    'send-again': '{node} sends the entry to {store}, which has not confirmed it',
+    'send-again':
+      '{node} sends the entry to {stores}, which has not confirmed it | {node} sends the entry to {stores}, which have not confirmed it',
     'leader-saves': '{node} saves the entry to its own disk',
     'follower-appends': '{node} adds the entry to its log',
     'follower-confirms': '{node} saves the entry, and confirms it',

@@ -36,7 +36,7 @@ export const steps: Texts<typeof en> = {
     check: '{node} 检查 Region、epoch 和 key',
     'append-entry': '{node} 把这次写入加入日志',
     'send-entry': '{node} 把日志条目发给 {followers}',
-    'send-again': '{node} 把条目发给尚未确认的 {store}',
+    'send-again': '{node} 把条目发给尚未确认的 {stores}',
     'leader-saves': '{node} 把条目保存到自己的磁盘',
     'follower-appends': '{node} 把条目加入日志',
     'follower-confirms': '{node} 保存该条目，并发出确认',

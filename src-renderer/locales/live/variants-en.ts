@@ -9,6 +9,7 @@ export const variants = {
       },
     },
   },
+  lateEntry: { step: { 'others-finish': '{node} saves the entry, too, and learns that it is committed' }, why: {} },
   /** Compare-and-set and put-if-absent. */
   conditional: {
     step: {

@@ -11,6 +11,7 @@ export const variants: Texts<typeof en> = {
       },
     },
   },
+  lateEntry: { step: { 'others-finish': '{node} 也保存该条目，并得知它已提交' }, why: {} },
   conditional: {
     step: {
       'leader-applies': '{node} 检查条件，满足时才更改这一行',

@@ -71,6 +71,7 @@ export const zhCN: Texts<typeof en> = {
     'row-missing': '该行不存在',
     stopped: '你的程序已停止',
     committed: '你没有收到应答，但你的条目已提交。',
+    committedIf: '你没有收到应答。你的条目已提交，但只有满足条件时才会生效。',
     lost: '请求随 {store} 丢失：它既未保存，也未发出。',
     replaced: '写入随原 leader 丢失：新 leader 没有你的条目。',
   },
@@ -195,6 +196,18 @@ export const zhCN: Texts<typeof en> = {
     noLeader: {
       title: '为什么要投票？',
       text: '收不到 leader 消息的 Store 会开始新的 term，并请求其他 Store 投票。得到半数以上的票后，它就成为 leader。',
+    },
+    steppedDown: {
+      title: '为什么 {store} 卸任？',
+      text: 'leader 得知有更新的 term、收不到多数 Store 的回应，或者离开这个 Region 时，就会卸任。',
+    },
+    replaced: {
+      title: '日志可以被覆盖吗？',
+      text: '只有从未提交的条目可以，因为没有客户端得到过它们的确认。两份日志不同时，以 leader 的日志为准。',
+    },
+    snapshot: {
+      title: '为什么用快照？',
+      text: '快照包含应用到某个条目时的所有行。它代替到该条目为止的全部条目，所以 leader 不必保留它们。',
     },
     handOver: {
       title: '为什么 {store} 现在行动？',
@@ -398,7 +411,7 @@ export const zhCN: Texts<typeof en> = {
     electedByUser: '{store} 按你的要求成为 term {term} 的 leader',
     electedByScheduler: '{store} 成为 term {term} 的 leader，因为{why}',
     steppedDown: '{store} 不再是 leader',
-    entriesReplaced: '{store} 替换了从未提交的条目 {from} 到 {to}',
+    entriesReplaced: '{store} 替换了从未提交的条目 {from} | {store} 替换了从未提交的条目 {from} 到 {to}',
     snapshotInstalled: '{store} 收到了截至条目 {index} 的快照',
   },
 }

@@ -4,7 +4,7 @@ import type { NodeNames } from '#database/model/node-names'
 import { engineOfRequest } from '#database/tracing/common/request-engine'
 import { isRead } from '#database/tracing/common/request-steps'
 import { stageTitle, type OperationName } from '#database/tracing/common/stages'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
+import { transactionOf, type RequestMoment } from '#renderer/services/live/request-moment'
 import { voteRefusalOf } from '#renderer/services/live/scene'
 import type { ShownStep } from '#renderer/services/live/shown-step'
 import { proposedVotersOf } from '#renderer/services/live/traced-changes'
@@ -82,7 +82,7 @@ export function useLiveMessages(names?: NodeNames) {
       case 'stepped-down':
         return t('live.event.steppedDown', { store })
       case 'entries-replaced':
-        return t('live.event.entriesReplaced', { store, from: event.from, to: event.to })
+        return t('live.event.entriesReplaced', { store, from: event.from, to: event.to }, event.to - event.from + 1)
       case 'snapshot-installed':
         return t('live.event.snapshotInstalled', { store, index: event.index })
       case 'vote-received':
@@ -112,6 +112,12 @@ export function useLiveMessages(names?: NodeNames) {
     if (step.isAhead) return t('live.stepAhead', { step: stageHeadline(stage, request.stages) })
     if (step.isOneStage) return stageHeadline(stage, request.stages)
     if (storeIds) return t(stepTextId(kind, request), { stores: listOf(storeIds.map(nameOf)) }, storeIds.length)
+    if (kind === 'send-again') {
+      const names = [...new Set(step.stages.map((each) => each.peerId ?? 0))]
+        .sort((one, other) => one - other)
+        .map(nameOf)
+      return t(stepTextId(kind, request), { node: nameOf(nodeId), stores: listOf(names) }, names.length)
+    }
     const receivers = request.messages.filter(({ from, content }) => from === nodeId && content === 'entry')
     if (kind === 'send-entry' && receivers.length === 0) return t('live.sendsInVain', { node: nameOf(nodeId) })
     return t(stepTextId(kind, request), {
@@ -134,10 +140,13 @@ export function useLiveMessages(names?: NodeNames) {
       : t(`live.operation.${operation satisfies NamedOperation}`)
 
   /** Names a request, such as `Write ada = blue`, `Read ada` or `Split a region`. */
-  function requestText({ summary, stages }: RequestMoment): string {
+  function requestText(request: RequestMoment): string {
+    const { summary, stages } = request
     const { operation, key } = summary
     const operationName = changeText(operation)
     if (operationName !== '') return operationName
+    const rows = transactionOf(request, rowFormatter)?.rows.map((row) => row.key) ?? []
+    if (rows.length > 0) return t('live.transaction.change', { rows: listOf(rows) })
     const rowKey = truncateValue(rowOfKeyText(key))
     if (isRead(operation)) return `${t('live.read')} ${rowKey}`
     if (isDeletion({ summary, stages })) return `${t('live.delete')} ${rowKey}`

@@ -18,6 +18,7 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   const round = memberRoundOf(request)
   const matchingVariants: Variant[] = round === undefined ? [] : [round]
   if (caseOf(request.stage) === 'earlier-term') matchingVariants.push('earlierTerm')
+  if (step?.hasLearnedCommit === true) matchingVariants.push('lateEntry')
   if (keeping === 'added') matchingVariants.push('added')
   if (hasMissedRow(request)) matchingVariants.push('missingRow')
   if (isConditional(summary.operation)) matchingVariants.push('conditional')

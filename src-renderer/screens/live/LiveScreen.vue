@@ -174,10 +174,12 @@ const phases = computed(() => {
   const { trigger, request: at } = live.shown ?? {}
   if (trigger?.kind === 'raft') {
     const phase = votePhaseOf(trigger.replica)
-    return phase && { names: votePhases.map((each) => t(`live.votePhase.${each}`)), at: votePhases.indexOf(phase) }
+    if (phase) return { names: votePhases.map((each) => t(`live.votePhase.${each}`)), at: votePhases.indexOf(phase) }
   }
   if (job.phases.value !== undefined) return job.phases.value
-  if (at === undefined || (at.step === undefined && !hasResult.value)) return undefined
+  // The cards would jump if an event between two steps hid the phases.
+  const isBetweenSteps = trigger?.kind === 'raft' && at?.phase !== undefined && !hasEnded(at)
+  if (at === undefined || (at.step === undefined && !hasResult.value && !isBetweenSteps)) return undefined
   // A request that has failed without pausing has no phase, which would show all of them as done.
   if (at.summary.error !== undefined && at.phase === undefined) return undefined
   const phaseNames = at.phases

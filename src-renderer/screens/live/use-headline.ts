@@ -9,10 +9,10 @@ import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useMsSince } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { Moment } from '#renderer/services/live/moment'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
+import { transactionOf, type RequestMoment } from '#renderer/services/live/request-moment'
 import { isRunningIn, leaderIn } from '#renderer/services/live/scene'
 import { rangeCommandOf } from '#renderer/services/live/traced-changes'
-import { isDeletion, readResultOf, tracedKeyOf } from '#renderer/services/live/traced-values'
+import { isConditional, isDeletion, readResultOf, tracedKeyOf } from '#renderer/services/live/traced-values'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useHistoryMessages } from '#renderer/services/messages/history-messages'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -21,7 +21,6 @@ import { formatBytes, formatDurationMs, formatSeconds } from '#renderer/ui/forma
 import { useLiveView } from './live-view'
 import type { LiveRegion } from './use-live-region'
 import { useTableJobMessages } from './use-table-job-messages'
-import { transactionOf } from './use-transaction'
 
 const MAX_VALUE_CHARACTERS = 100
 
@@ -82,6 +81,7 @@ export function useLiveHeadline(region: LiveRegion) {
       // The title of a store's error says only that the store refused.
       return t('live.requestFailed', { why: summary.error.code === 'DINGODB_ERROR' ? why : what })
     }
+    if (ending === 'committed' && isConditional(summary.operation)) return t('live.ending.committedIf')
     if (ending !== 'done' && ending !== undefined) return t(`live.ending.${ending}`, { store })
     if (isReading) return readText(time, stages)
     if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, request)

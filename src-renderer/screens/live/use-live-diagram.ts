@@ -240,6 +240,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
         text: messageText(message),
         isMarked:
           markOn(message.from) === 'messages' &&
+          (step.value?.kind !== 'send-again' || step.value.stages.some(({ peerId }) => peerId === message.to)) &&
           (message.content === 'commit') === (step.value?.kind === 'announce-commit'),
         actions: live.isNow ? [actionItem('deliver'), keepItem, actionItem('duplicate'), actionItem('drop')] : [],
       }

@@ -7,18 +7,12 @@ import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import { hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
+import { hasEnded, transactionOf } from '#renderer/services/live/request-moment'
 import { leaderIn } from '#renderer/services/live/scene'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatMoment } from '#renderer/ui/format'
-import {
-  calledKeys,
-  transactionRows,
-  type TracedRowFormatter,
-  type TransactionRow,
-  type TransactionRows,
-} from '#tools/stepping/common/transaction-rows'
+import { calledKeys, type TransactionRow } from '#tools/stepping/common/transaction-rows'
 import { committedValues, matchesLoggedValue } from './committed-values'
 import type { LiveRegion } from './use-live-region'
 
@@ -28,17 +22,6 @@ const NONE = '–'
 /** The placeholder for a value that the transaction has not read or sent yet. */
 const PENDING = '?'
 const isPending = (row: TransactionRow | undefined) => row?.state === 'open' && row.after === undefined
-
-/** Returns a transaction's rows. Returns undefined for other requests, and if it only writes a single row. */
-export function transactionOf(
-  { summary, stages, phases }: RequestMoment,
-  formatRow?: TracedRowFormatter,
-): TransactionRows | undefined {
-  if (summary.operation !== 'Transaction') return undefined
-  const transaction = transactionRows(stages, formatRow)
-  const hasRead = phases.includes('read-rows')
-  return transaction.rows.length > 1 || hasRead ? transaction : undefined
-}
 
 /** A row of a transaction, as its card shows it. */
 export interface TransactionCard extends TransactionRow {

@@ -35,6 +35,9 @@ interface BallotLine {
 function specialExplanationOf(event: ReplicaEvent | undefined) {
   if (event?.kind === 'vote-refused') return event.reason === 'log-behind' ? 'newerLog' : 'refused'
   if (event?.kind === 'asked-to-lead') return 'handOver'
+  if (event?.kind === 'stepped-down') return 'steppedDown'
+  if (event?.kind === 'entries-replaced') return 'replaced'
+  if (event?.kind === 'snapshot-installed') return 'snapshot'
   return event?.kind === 'election-lost' ? 'lost' : undefined
 }
 

@@ -1,3 +1,4 @@
+import { lastCallOf } from '#database/tracing/common/request-steps'
 import type { StageName } from '#database/tracing/common/stages'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { RequestMoment } from './request-moment'
@@ -24,12 +25,7 @@ export interface CallProgress {
 
 /** Returns the progress of the latest call that has reached a store. */
 export function callProgressOf({ stages, pausedIds }: RequestMoment): CallProgress {
-  const since = stages.slice(
-    Math.max(
-      0,
-      stages.findLastIndex(({ stage }) => stage === 'service.validate'),
-    ),
-  )
+  const since = lastCallOf(stages)
   const { regionId, nodeId: leaderId } = since[0] ?? {}
   const index = since.find((each) => each.nodeId === leaderId && each.regionId === regionId && each.entry)?.entry?.index
   // A late follower can still work on the entry of an earlier call.

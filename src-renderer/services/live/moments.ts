@@ -13,7 +13,7 @@ import { isOnLive } from '../stores/lesson-store'
 import { isNotableEvent, isOnlyHeartbeat, type Moment, type MomentEvent, type MomentState } from './moment'
 import { endingOf } from './request-ending'
 import { hasEnded, requestMoment, type RequestMoment } from './request-moment'
-import { EMPTY_SCENE, isLedByOther, leaderIn, sceneAfter } from './scene'
+import { EMPTY_SCENE, isLedByOther, leaderIn, reachesMajority, sceneAfter } from './scene'
 
 /** The region and the request that the screen shows. */
 export interface Subject {
@@ -51,6 +51,9 @@ export function momentsAfter(before: Story, entry: LiveEntry, subject: Subject):
     case 'replicas': {
       const replicas = entry.replicas.filter(({ regionId }) => regionId === subject.regionId)
       const changed = withState(story, sceneAfter(state, { ...entry, replicas }))
+      // This commit gets a step or an ending of its own, so the moment of the election must not show it.
+      if (story.moments.at(-1)?.trigger?.kind === 'raft' && !hasLateCommit(state) && hasLateCommit(changed.state))
+        return withFate(withMoment(changed, undefined), subject)
       // A mere heartbeat must not redraw the whole screen.
       return replicas.every((each) => isOnlyHeartbeat(state.replicas.get(each.storeId), each))
         ? changed
@@ -63,7 +66,7 @@ export function momentsAfter(before: Story, entry: LiveEntry, subject: Subject):
       const { replica } = entry
       if (replica.regionId !== subject.regionId) return story
       const changed = withState(story, sceneAfter(state, entry))
-      if (!isWorthShowing(replica, state)) return refreshed(changed)
+      if (!isWorthShowing(replica, story)) return refreshed(changed)
       const trigger = { kind: 'raft', replica, leaderlessSinceMs: state.leaderlessSinceMs } as const
       if (replica.event?.kind !== 'elected' || replica.followers.length === 0) return withMoment(changed, trigger)
       const won = withMoment({ ...changed, position: entry.position - 0.5 }, { ...trigger, isBeforeReplication: true })
@@ -155,8 +158,11 @@ function withFault(story: Story, event: HistoryEvent): Story {
   return withMoment(isSameFault ? { ...story, moments: story.moments.slice(0, -1) } : story, { kind: 'fault', event })
 }
 
-function isWorthShowing(replica: ReplicaMoment, before: MomentState): boolean {
+function isWorthShowing(replica: ReplicaMoment, { state: before, moments }: Story): boolean {
   const { request, replicas } = before
+  // Without a majority, a store asks for votes forever. That must not replace the ending of the user's request.
+  const isCampaign = replica.event?.kind === 'election-timeout' || replica.role === 'pre-candidate'
+  if (isCampaign && moments.at(-1)?.trigger?.kind === 'result' && !reachesMajority(replica, before)) return false
   // During a table job, votes come from a first replica that campaigns before the others exist, or from a late one.
   if (tableJobKindOf(request?.stages ?? []) !== undefined) {
     const hasLeader = replica.event?.kind !== 'elected' && leaderIn(before) !== undefined
@@ -200,6 +206,15 @@ function withProgress(story: Story, entry: Extract<LiveEntry, { kind: 'request' 
 
 function withKnown(story: Story, progress: NonNullable<ReturnType<Story['requests']['get']>>): Story {
   return { ...story, requests: new Map(story.requests).set(progress.summary.traceId, progress) }
+}
+
+/** Whether a store has committed the entry of a write that got no answer. In a lesson, the user finds that out. */
+function hasLateCommit({ request, replicas, lesson }: MomentState): boolean {
+  const { entry, ending } = request ?? {}
+  if (entry === undefined || ending !== 'unknown' || lesson !== undefined) return false
+  return [...replicas.values()].some(
+    ({ regionId, committedIndex }) => regionId === entry.regionId && committedIndex >= entry.index,
+  )
 }
 
 /** Draws the request again if the logs have decided the fate of a write that got no answer. */

@@ -1,5 +1,6 @@
 import { isChangeOperation } from '#database/tracing/common/change-steps'
-import { isRead } from '#database/tracing/common/request-steps'
+import { isRead, lastCallOf } from '#database/tracing/common/request-steps'
+import { CUSTOM_STAGE, isStorageStage, type StageName } from '#database/tracing/common/stages'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { EntryIdentity } from '#database/tracing/stage-event'
 import type { RequestProgress } from '#database/tracing/tracing-views'
@@ -29,6 +30,9 @@ export type RequestEnding =
 
 type Request = Pick<RequestProgress, 'summary' | 'stages' | 'abandonedIds'>
 
+/** Before these stages, an added Engine may have written without a trace. */
+const stagesAfterEngineCall: readonly StageName[] = [CUSTOM_STAGE, 'storage.writeCallback', 'service.respond']
+
 /** Returns the fate of a request, or undefined while its client waits. */
 export function endingOf(request: Request, scene: Pick<Scene, 'replicas'>): RequestEnding | undefined {
   const { error, durationMs, operation } = request.summary
@@ -42,12 +46,11 @@ export function endingOf(request: Request, scene: Pick<Scene, 'replicas'>): Requ
 }
 
 function fateOfWrite({ stages, abandonedIds = [] }: Request, scene: Pick<Scene, 'replicas'>): RequestEnding {
-  const call = stages.slice(stages.findLastIndex(({ stage }) => stage === 'service.validate'))
+  const call = lastCallOf(stages)
   if (call.some(({ stage }) => stage === 'raftNode.commit')) return 'committed'
   const passed = call.filter((stage) => !abandonedIds.includes(stageId(stage)))
-  const hasSentOrSaved = passed.some(({ stage }) => /^(raft\.send|log\.|rawEngine\.)/.test(stage))
-  // Before these stages, an added Engine may have written without a trace.
-  const isPastEngine = call.some(({ stage }) => /^(engine\.custom|storage\.writeCallback|service\.respond)/.test(stage))
+  const hasSentOrSaved = passed.some(({ stage }) => stage === 'raft.send' || isStorageStage(stage))
+  const isPastEngine = call.some(({ stage }) => stagesAfterEngineCall.includes(stage))
   if (passed.length < call.length && !hasSentOrSaved && !isPastEngine) return 'lost'
   const entry = call.findLast((stage) => stage.entry !== undefined)?.entry
   return entry === undefined ? 'unknown' : fateOfEntry(entry, scene)

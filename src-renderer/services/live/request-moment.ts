@@ -3,12 +3,18 @@
 import { isChangeOperation } from '#database/tracing/common/change-steps'
 import { storageModeOf, type EngineOfRegion, type StorageMode } from '#database/tracing/common/request-engine'
 import { shownPhaseOf, shownPhasesOf, type ShownPhase } from '#database/tracing/common/request-phases'
-import type { RequestStep, RequestStepKind, StepReplicas } from '#database/tracing/common/request-steps'
+import {
+  isUnconfirmed,
+  type RequestStep,
+  type RequestStepKind,
+  type StepReplicas,
+} from '#database/tracing/common/request-steps'
 import { caseOf } from '#database/tracing/common/stage-case'
 import { tablePhasesOf } from '#database/tracing/common/table-steps'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { EntryIdentity, StageEvent } from '#database/tracing/stage-event'
 import type { RequestProgress, TraceSummary } from '#database/tracing/tracing-views'
+import { transactionRows, type TracedRowFormatter, type TransactionRows } from '#tools/stepping/common/transaction-rows'
 import { endingOf, type RequestEnding } from './request-ending'
 import { EMPTY_SCENE, isRunningIn, type Scene } from './scene'
 import { shownStep, type ShownStep } from './shown-step'
@@ -109,7 +115,7 @@ export function requestMoment(
     ending: ending === 'unknown' ? (previous?.ending ?? ending) : ending,
     phases,
     phase: step
-      ? phaseOf(step, shownPhaseOf(step.phase, operation, keeping), phases, previous?.phase)
+      ? phaseOf(step, shownPhaseOf(step.phase, operation, keeping), phases, previous?.phase, stages)
       : summary.error && previous?.phase,
     keeping,
     stage: step?.stage ?? stages.at(-1),
@@ -210,6 +216,17 @@ export function clientStateOf({ summary: { error }, ending }: RequestMoment) {
   return error === undefined ? 'done' : error.code === 'CLIENT_OUTCOME_UNKNOWN' ? 'unknown' : 'failed'
 }
 
+/** Returns a transaction's rows. Returns undefined for other requests, and if it only writes a single row. */
+export function transactionOf(
+  { summary, stages, phases }: RequestMoment,
+  formatRow?: TracedRowFormatter,
+): TransactionRows | undefined {
+  if (summary.operation !== 'Transaction') return undefined
+  const transaction = transactionRows(stages, formatRow)
+  const hasRead = phases.includes('read-rows')
+  return transaction.rows.length > 1 || hasRead ? transaction : undefined
+}
+
 /** The steps that begin a round of replication. A move replicates a snapshot and several entries in turn. */
 const roundStartKinds = new Set<RequestStep['kind']>(['replicate-change', 'leave-joint', 'catch-up', 'send-snapshot'])
 
@@ -219,9 +236,11 @@ function phaseOf(
   phase: ShownPhase,
   phases: readonly ShownPhase[],
   previousPhase: ShownPhase | undefined,
+  stages: readonly StageEvent[],
 ): ShownPhase {
   if (previousPhase === undefined || number <= LAST_STEP_OF_CHECK || roundStartKinds.has(kind)) return phase
   // Keep the phase on a failure, or the skipped phases would get a tick although they have not happened.
-  if (kind === 'no-answer' || kind === 'fail') return previousPhase
+  if (kind === 'no-answer' || kind === 'fail' || (kind === 'refuse' && isUnconfirmed(stages))) return previousPhase
+  if (phase === 'answer' && stages.some((stage) => caseOf(stage) === 'no-answer')) return previousPhase
   return phases.indexOf(previousPhase) > phases.indexOf(phase) ? previousPhase : phase
 }

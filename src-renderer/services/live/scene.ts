@@ -128,14 +128,19 @@ export function leaderIn(
 /** Whether a replica times out or starts a pre-vote although another leader still reaches a majority. */
 export function isLedByOther({ storeId, term, event, role }: ReplicaMoment, state: Scene): boolean {
   if (event?.kind !== 'election-timeout' && role !== 'pre-candidate') return false
-  const runs = (id: number) => isRunningIn(state, id)
-  const isCut = (nodeId: number, replica: number) =>
-    state.cutLinks.some(({ from, to }) => (from === nodeId && to === replica) || (from === replica && to === nodeId))
-  return [...state.replicas.values()].some((other) => {
-    if (other.role !== 'leader' || other.storeId === storeId || other.term < term || !runs(other.storeId)) return false
-    const storeIds = other.voterIds ?? [...state.replicas.keys()]
-    return storeIds.filter((id) => runs(id) && !isCut(other.storeId, id)).length * 2 > storeIds.length
-  })
+  return [...state.replicas.values()].some(
+    (other) =>
+      other.role === 'leader' && other.storeId !== storeId && other.term >= term && reachesMajority(other, state),
+  )
+}
+
+/** Whether a replica runs, and has links to enough running voters to lead. */
+export function reachesMajority({ storeId, voterIds }: ReplicaMoment, state: Scene): boolean {
+  const isCut = (otherId: number) =>
+    state.cutLinks.some(({ from, to }) => (from === storeId && to === otherId) || (from === otherId && to === storeId))
+  const storeIds = voterIds ?? [...state.replicas.keys()]
+  const reachedIds = storeIds.filter((id) => isRunningIn(state, id) && !isCut(id))
+  return isRunningIn(state, storeId) && reachedIds.length * 2 > storeIds.length
 }
 
 function withReplica(scene: Scene, replica: ReplicaMoment): Scene {

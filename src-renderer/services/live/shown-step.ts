@@ -7,12 +7,13 @@
 
 import { isChangeOperation } from '#database/tracing/common/change-steps'
 import {
+  lastCallOf,
   nextStep,
   stepDefinitions,
   type RequestStep,
   type RequestStepKind,
 } from '#database/tracing/common/request-steps'
-import { isClientCall, type StageName } from '#database/tracing/common/stages'
+import { isClientCall, isStorageStage, type StageName } from '#database/tracing/common/stages'
 import { tableJobKindOf } from '#database/tracing/common/table-steps'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
@@ -30,6 +31,8 @@ export interface ShownStep extends RequestStep {
   readonly isAhead: boolean
   /** Whether only `stage` has run, and not the whole step. */
   readonly isOneStage: boolean
+  /** Whether the message that has brought a follower the entry has brought its commit, too. */
+  readonly hasLearnedCommit?: boolean
 }
 
 /** Whether the message of a stage reaches its peer, and that peer still has the role for it. */
@@ -47,9 +50,9 @@ export function shownStep(
   const stage = own.find((each) => each.stage === (step && mainStages[step.kind])) ?? own[0]
   if (step === undefined || stage === undefined) return undefined
   const shown = { ...step, stages: own, stage, isTaken: taken !== undefined, isAhead: false, isOneStage: false }
-  if (taken !== undefined) return outcomeOf(shown, taken, stages, arrives)
+  if (taken !== undefined) return asLateError(outcomeOf(shown, taken, stages, arrives), stages)
   // The picture of a table job draws the change of a paused stage beside the present value.
-  return tableJobKindOf(stages) === undefined ? atPause(shown) : shown
+  return tableJobKindOf(stages) === undefined ? asLateError(atPause(shown), stages) : shown
 }
 
 /** The stage that makes the sentence of a step true, for the steps that begin with another one. */
@@ -79,6 +82,15 @@ function asCommit(shown: ShownStep, commit: StageEvent): ShownStep {
   const step = as(shown, shown.phase === 'commit-rows' ? 'commit-all' : 'commit', commit.nodeId)
   const hasPhase = !isChangeOperation(commit.operation) && ['log', 'replicate', 'apply'].includes(shown.phase)
   return { ...step, stage: commit, phase: hasPhase ? 'commit' : shown.phase }
+}
+
+/** An error that follows the work on a write is its answer. It must not lead back to the step of the checks. */
+function asLateError(shown: ShownStep, stages: readonly StageEvent[]): ShownStep {
+  if (shown.kind !== 'refuse' || shown.phase !== 'check') return shown
+  const isWork = ({ stage, nodeId }: StageEvent) => nodeId === shown.stage.nodeId && isStorageStage(stage)
+  if (!lastCallOf(stages).some(isWork)) return shown
+  const phase = stages[0]?.operation === 'Transaction' ? shown.phase : 'answer'
+  return { ...shown, phase, number: stepDefinitions.answer.rank - 0.5 }
 }
 
 function atPause(shown: ShownStep): ShownStep {
@@ -112,9 +124,12 @@ function outcomeOf(shown: ShownStep, taken: TakenStep, stages: readonly StageEve
     if (last === stage) return as(shown, 'follower-appends')
   }
   const hasNoEntry = kind === 'append-entry' && !stage.after.some(({ name }) => name === 'entry')
-  const hasFailed = last.error !== undefined && /^(log|rawEngine)\./.test(last.stage)
+  const hasFailed = last.error !== undefined && isStorageStage(last.stage)
   if (hasNoEntry || hasFailed) return as(shown, 'cannot-continue', nodeId || last.nodeId)
   // Another stage of the same node can pause in the middle of a step.
   const isUnfinished = (mainStages[kind] ?? stage.stage) !== stage.stage
-  return { ...shown, isOneStage: taken.isOneStage || isUnfinished }
+  const hasLearnedCommit =
+    kind === 'others-finish' &&
+    later.some((each) => each.stage === 'stateMachine.onApply' && each.nodeId === nodeId && isSameEntry(each, stage))
+  return { ...shown, isOneStage: taken.isOneStage || isUnfinished, hasLearnedCommit }
 }

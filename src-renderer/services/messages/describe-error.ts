@@ -151,6 +151,8 @@ const protocolErrors: Readonly<Record<string, ProtocolErrorKind>> = {
   EREGION_NOT_FOUND: 'regionNotFound',
   EKEY_OUT_OF_RANGE: 'outOfRange',
   EREGION_UNAVAILABLE: 'regionUnavailable',
+  EKEY_NOT_FOUND: 'keyNotFound',
+  ERAFT_COMMITLOG: 'unconfirmed',
 }
 
 /** Whether an error is a normal part of the protocol, such as a write to a follower. Screens show it quietly. */

@@ -66,7 +66,9 @@ export const onlyExplain = idsOf({
     noRaft.why.find-leader.title noRaft.why.check.title noRaft.why.leader-applies.title noRaft.why.refuse.title
     noRaft.why.answer.title noRaft.why.no-answer.title memory.why.leader-applies.title memory.why.read.title
     memory.why.answer.title added.why.leader-applies.title added.why.answer.title added.why.fail.title`,
-  'live.whyVote': 'noLeader.title noLeader.text ask.text alone.title alone.text',
+  'live.whyVote': `
+    noLeader.title noLeader.text ask.text alone.title alone.text steppedDown.title steppedDown.text
+    replaced.title replaced.text snapshot.title snapshot.text`,
   'live.idle': 'title text inside',
   'live.client': 'coordinator',
   'live.program': 'first second',

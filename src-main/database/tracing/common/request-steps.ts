@@ -315,6 +315,12 @@ function isRefusal({ stage, nodeId }: StepStage, stages: readonly StepStage[]): 
   return last?.stage === 'service.validate'
 }
 
+/** Returns the stages since a store began to check the client's last call. */
+export function lastCallOf<Stage extends Pick<StepStage, 'stage'>>(stages: readonly Stage[]): readonly Stage[] {
+  const firstIndex = stages.findLastIndex(({ stage }) => stage === 'service.validate')
+  return stages.slice(Math.max(0, firstIndex))
+}
+
 /**
  * Whether the last store that the client called has logged the write but not applied it. After an error, the write may
  * then still take effect.

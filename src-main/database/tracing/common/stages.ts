@@ -273,6 +273,9 @@ export const messageStages: readonly StageName[] = ['raft.send', 'raft.receive',
 /** Whether a stage is a call from the client to a node. */
 export const isClientCall = (stage: string): boolean => stage.startsWith('client.') && stage !== 'client.result'
 
+/** Whether a stage is work of a store's Raft log or raw engine. */
+export const isStorageStage = (stage: string): boolean => /^(log|rawEngine)\./.test(stage)
+
 /**
  * The stages that an operation can reach. Table operations end at the coordinators; stores continue them as region
  * operations.

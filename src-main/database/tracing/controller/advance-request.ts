@@ -1,6 +1,6 @@
 import { isOwnStop } from '../common/inside-stops'
 import { nextStep, type RequestStep } from '../common/request-steps'
-import { CUSTOM_STAGE, isClientCall } from '../common/stages'
+import { CUSTOM_STAGE, isClientCall, isStorageStage } from '../common/stages'
 import { parentOfPart, stageId } from '../common/trace-order'
 import type { StageEvent } from '../stage-event'
 import type { PausedOperation, StepChoices, TakenStep } from '../tracing-views'
@@ -62,11 +62,7 @@ export async function advanceRequest(
     if (pauses().some(({ pauseId }) => released.has(pauseId))) return REQUEST_PAUSES_WITHIN_MS
     // A node reports a stage again when it ends. A stage that contains a paused one cannot end yet.
     const isBlocked = (nodeId: number) => pauses().some((pause) => pause.nodeId === nodeId && !pause.isMessage)
-    if (
-      resumed.some(
-        (event) => /^(log|rawEngine)\./.test(event.stage) && stages.includes(event) && !isBlocked(event.nodeId),
-      )
-    )
+    if (resumed.some((event) => isStorageStage(event.stage) && stages.includes(event) && !isBlocked(event.nodeId)))
       return STAGE_ENDS_WITHIN_MS
     const isBusy = summary.state === 'running' || resumed.some((event) => lacksSuccessor(event, stages))
     return isBusy ? REQUEST_PAUSES_WITHIN_MS : OTHERS_PAUSE_WITHIN_MS

@@ -207,7 +207,8 @@ export const requestClaims = ofLive({
   'live.step.check': ({ node }, truth) => waitsFor(truth, node),
   'live.step.append-entry': ({ node }, truth) => waitsFor(truth, node) && truth.actsAsLeader(node) && !isRead(truth),
   'live.step.send-entry': sends,
-  'live.step.send-again': ({ node, store }, truth) => truth.actsAsLeader(node) && idOf(store) !== idOf(node),
+  'live.step.send-again': ({ node, stores }, truth) =>
+    truth.actsAsLeader(node) && !storesIn(stores).includes(idOf(node)),
   // A merge also has an entry in the log of its target.
   'live.variant.earlierTerm.step.commit': ({ node }, truth) =>
     (truth.request?.operation === 'MergeRegion' ? truth.everywhere : [truth]).some(
@@ -267,6 +268,8 @@ export const requestClaims = ofLive({
   'live.variant.deleting.step.followers-lock': locks(false),
   'live.step.others-finish': ({ node }, truth) =>
     follows(truth, node) && truth.hasMajority((id) => id !== idOf(node) && truth.hasSavedOwn(id)),
+  'live.variant.lateEntry.step.others-finish': ({ node }, truth) =>
+    follows(truth, node) && (truth.replica(node)?.committed ?? 0) >= (truth.ownEntry?.index ?? 0),
   'live.step.prove-leadership': ({ node }, truth) => waitsFor(truth, node) && isRead(truth),
   'live.step.read': ({ node }, truth) => waitsFor(truth, node) && isRead(truth),
   'live.step.refuse': ({ node }, truth) =>
@@ -357,6 +360,8 @@ export const requestClaims = ofLive({
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
   'live.ending.committed': (_said, truth) =>
     failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && truth.hasMajority((id) => holders(truth).includes(id)),
+  'live.ending.committedIf': (_said, truth) =>
+    failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && hasCondition(truth) && isSafe(truth),
   'live.writeUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.deleteUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.requestFailed': (_said, truth) => isFailure(truth.request?.error),

@@ -5,6 +5,7 @@ import { FATAL_VALUE } from '#test/support/staged-engine'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import type { Lesson } from '#tools/lessons/lesson-file'
 import { deleteRequest, replaceRequest, toBase64 } from '#tools/stepping/common/composed-request'
+import { disturbedScenes } from './disturbed-scenes'
 import type { LivePage } from './live-page'
 import { tableScenes } from './table-scenes'
 import { bytesOf, LOOK_MS, User } from './user'
@@ -14,6 +15,7 @@ const NEWS_MS = 8_500
 
 const scenesOfUser = {
   ...tableScenes,
+  ...disturbedScenes,
 
   async 'a store that is added'(user: User) {
     await user.createTable()

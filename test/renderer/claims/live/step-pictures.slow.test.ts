@@ -215,14 +215,10 @@ it('changes no log during an election, until the winner sends its first entry', 
 })
 
 /** Returns the marks of the last moment whose sentence matches, each entry with its index. */
-async function marksAt(page: LivePage, sentence: RegExp) {
-  for (const { id } of page.live.moments.toReversed()) {
-    page.live.show(id)
-    await page.wait(1)
-    if (!sentence.test(page.headline)) continue
-    return { marks: pictureOf(page).marks, indexes: page.texts('.entry[data-marked] ~ small'), sentence: page.headline }
-  }
-  throw new Error(`No moment says ${sentence}.`)
+async function marksAt(user: User, sentence: RegExp) {
+  const { page } = user
+  await user.goBackTo(sentence)
+  return { marks: pictureOf(page).marks, indexes: page.texts('.entry[data-marked] ~ small'), sentence: page.headline }
 }
 
 it('marks the status of a leader that steps down, and the entry that it replaces later', async () => {
@@ -234,9 +230,9 @@ it('marks the status of a leader that steps down, and the entry that it replaces
     await user.awaitLeader(leader)
     await page.wait(10_000)
     await user.repair()
-    expect((await marksAt(page, /no longer leads/)).marks).toEqual([`${name} status`])
-    const { marks, indexes, sentence } = await marksAt(page, /replaces its entries/)
-    expect([marks, indexes]).toEqual([[`${name} log`], [/to (\d+)/.exec(sentence)?.[1]]])
+    expect((await marksAt(user, /no longer leads/)).marks).toEqual([`${name} status`])
+    const { marks, indexes, sentence } = await marksAt(user, /replaces its entry/)
+    expect([marks, indexes]).toEqual([[`${name} log`], [/entry (\d+)/.exec(sentence)?.[1]]])
   })
 })
 
@@ -244,7 +240,7 @@ it('marks the snapshot that a new replica gets, and not the entries that follow 
   const play = async (user: Watcher) => {
     const { page, regionId } = user
     await user.do(page.client.regions.setStores.mutate({ regionId, storeIds: [...user.storeIds] }), 5_000)
-    const { sentence } = await marksAt(page, /got a snapshot/)
+    const { sentence } = await marksAt(user, /got a snapshot/)
     expect(page.texts('[data-marked]'), sentence).toEqual(page.texts('.entry.snapshot'))
     expect(page.texts('[data-marked]')).toHaveLength(1)
   }

@@ -108,6 +108,17 @@ export class User {
     throw new Error(`The request does not end. Live says: ${page.headline}`)
   }
 
+  /** Shows the last moment whose sentence matches. */
+  async goBackTo(sentence: RegExp): Promise<void> {
+    const { page } = this
+    for (const { id } of page.live.moments.toReversed()) {
+      page.live.show(id)
+      await page.wait(1)
+      if (sentence.test(page.headline)) return
+    }
+    throw new Error(`No moment says ${sentence}.`)
+  }
+
   /** Selects the stage of the shown step, so that Live explains that stage. */
   async selectStage(): Promise<void> {
     const { live, router } = this.page
