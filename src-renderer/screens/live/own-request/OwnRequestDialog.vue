@@ -174,7 +174,13 @@ async function submit(): Promise<void> {
       @submit.prevent="submit"
       @keydown.enter.exact="submitOnEnter"
     >
-      <SegmentedControl v-model="kind" class="wrap self-start" :label="t('tracing.own.request')" :options="kinds" />
+      <SegmentedControl
+        v-model="kind"
+        class="wrap self-start"
+        :label="t('tracing.own.request')"
+        :options="kinds"
+        @input.stop
+      />
       <template v-if="obstacle">
         <p>{{ t(`tracing.own.obstacle.${obstacle}`, { table: tile?.tableName ?? '' }) }}</p>
         <p class="quiet">{{ t('tracing.own.aboutBank') }}</p>

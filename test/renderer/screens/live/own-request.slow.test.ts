@@ -157,6 +157,12 @@ it('asks before the page closes with a request that was typed but not sent', asy
   expect(mayClose()).toBe(true)
 })
 
+it('does not ask before the page closes if the user has only chosen another kind of request', async () => {
+  await open('write', 'r')
+  await new DOMWrapper(document.body).get('input[value=read]').trigger('input')
+  expect(window.dispatchEvent(new Event('beforeunload', { cancelable: true }))).toBe(true)
+})
+
 it('resumes a paused request before it sends another one', async () => {
   const { api, text, type, submit } = await open('read', 'r')
   const pause = { pauseId: 'p', stageId: '0.1', stage: 'client.kvPut', nodeId: 0 }
