@@ -265,8 +265,8 @@ function endPartitionLine(): void {
 /* The one thing that the shown step has changed. */
 .stage :deep([data-marked]) {
   outline: 2px solid var(--color-done-by-person);
-  outline-offset: 1.5px;
-  box-shadow: 0 0 14px 7px color-mix(in srgb, var(--color-done-by-person) 32%, transparent);
+  outline-offset: var(--mark-offset, 1.5px);
+  box-shadow: 0 0 12px 4px color-mix(in srgb, var(--color-done-by-person) 32%, transparent);
 }
 
 .scroller {

@@ -299,9 +299,16 @@ header {
   line-height: 16px;
 }
 
+/* Outside of these lines, a mark would strike through the terms or the indexes of the log. */
+footer,
+.engine {
+  --mark-offset: -2px;
+}
+
 footer {
   order: 1;
-  margin-top: 4px;
+  margin: 4px -6px 0;
+  padding: 0 6px;
   border-radius: 6px;
   line-height: 20px;
 }
@@ -343,6 +350,7 @@ footer svg {
   --term-height: 15px;
   --entry-height: 29px;
   --index-gap: 2px;
+  --mark-offset: 1px;
 
   padding: 7px 12px 6px;
 }
