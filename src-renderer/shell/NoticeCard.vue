@@ -69,12 +69,13 @@ function force(): void {
 </template>
 
 <style scoped>
+/* A notice of one line fits below the toolbar of faults. */
 .notice {
   position: fixed;
   right: var(--space-4);
-  bottom: var(--space-6);
+  bottom: var(--space-2);
   z-index: 15;
-  width: min(480px, calc(100vw - 32px));
+  width: min(560px, calc(100vw - 32px));
   padding: var(--space-1) var(--space-2) var(--space-3) var(--space-4);
   background: var(--color-raised);
   box-shadow: 0 6px 20px var(--color-shade);
