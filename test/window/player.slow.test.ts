@@ -70,6 +70,38 @@ describe.each([
   })
 })
 
+it('has the buttons in one place on Live, beside the code and in the Lab', async (context) => {
+  const { page, button } = await openPlayer(context, '/learn', { width: 1280, height: 800 })
+  await button('Write a row, step by step').click()
+  await button('Finish').click({ trial: true })
+  const place = await button('Next step').boundingBox()
+  await page.getByRole('tab', { name: 'Code' }).click()
+  await page.getByRole('button', { name: 'Show the whole function' }).waitFor()
+  expect(await button('Next step').boundingBox()).toEqual(place)
+  await page.getByRole('tab', { name: 'Why' }).click()
+  await button('Finish').click()
+  await button('Your own request').waitFor()
+  await page.evaluate(goToAddress, '/lab?example=6-missing-rows')
+  await page.locator('.lab .stage').waitFor()
+  expect(await button('Next step').boundingBox()).toEqual(place)
+})
+
+it('keeps the toolbar in place during a transfer, and names both its rows on other screens', async (context) => {
+  const { page, press, button } = await openPlayer(context, '/live', { width: 1280, height: 800 })
+  await button('Your own request').click()
+  await page.getByRole('dialog').getByText('Transfer', { exact: true }).click()
+  await button('Use the example bank').click()
+  await button('Transfer step by step').click()
+  await page.locator('.call-progress').waitFor()
+  const place = await page.locator('.tools[role]').boundingBox()
+  while (!(await page.getByRole('heading', { name: /adds the write/ }).isVisible())) await press('Next step')
+  expect(await page.locator('.tools[role]').boundingBox()).toEqual(place)
+  await page.evaluate(goToAddress, '/overview')
+  await page.locator('.pause-bar', { hasText: 'Transaction with anna and ben' }).waitFor()
+  await button('Finish').click()
+  await page.locator('.pause-bar').waitFor({ state: 'detached' })
+})
+
 it('lets the toolbar solve the challenge to save a write', async (context) => {
   const { page, button } = await openPlayer(context, '/lab?example=3-figure-8', { width: 1280, height: 800 })
   await page.locator('.you', { hasText: 'Paris' }).waitFor()

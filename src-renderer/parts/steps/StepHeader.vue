@@ -6,7 +6,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 
 /**
  * The header of Live, the lessons and the Lab. Back, Next step and a third button (the default slot) have fixed places
- * above the headline, so that no text can move them. The slot `about` is beside the buttons, and `offer` beside the headline.
+ * at the left edge, so that neither a text nor the width of the right column can move them. The slot `about` is beside the buttons, and `offer` beside the headline.
  */
 const { headline } = defineProps<{
   readonly headline: string
@@ -30,7 +30,6 @@ defineExpose({ focusNext: () => next.value?.$el.focus({ preventScroll: true }) }
 
 <template>
   <header class="step-header rigid">
-    <div class="about quiet"><slot name="about" /></div>
     <div class="buttons">
       <ActionButton :disabled="!canGoBack" :aria-label="t('live.back')" @click="emit('back')">
         <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
@@ -40,6 +39,7 @@ defineExpose({ focusNext: () => next.value?.$el.focus({ preventScroll: true }) }
       </ActionButton>
       <slot />
     </div>
+    <div class="about quiet"><slot name="about" /></div>
     <div class="say row gap-2">
       <h2 class="headline grow" :class="{ long: isLong }" :aria-live="isChanging ? 'off' : 'polite'">{{ headline }}</h2>
       <slot name="offer" />
@@ -48,20 +48,20 @@ defineExpose({ focusNext: () => next.value?.$el.focus({ preventScroll: true }) }
 </template>
 
 <style scoped>
-/* A scroll bar that appears would move the buttons. */
+/* A scroll bar that appears would move the picture. */
 :global(.content:has(.step-header)) {
   scrollbar-gutter: stable;
 }
 
 header {
   display: grid;
-  grid-template: 32px minmax(40px, auto) / minmax(0, 1fr) auto;
-  column-gap: 8px;
-  padding: 2px 0;
+  grid-template: 32px minmax(40px, auto) / auto minmax(0, 1fr);
+  column-gap: 14px;
+  padding: 4px 0 0;
 }
 
 .about {
-  align-self: end;
+  align-self: center;
   line-height: 16px;
 }
 
@@ -114,7 +114,6 @@ header {
 
   .buttons {
     grid-template-columns: 2fr 3fr 5fr;
-    order: -1;
   }
 }
 

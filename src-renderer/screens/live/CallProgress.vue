@@ -73,13 +73,13 @@ const stores = computed(() => {
 ul {
   grid-template-columns: repeat(auto-fit, minmax(140px, 1fr));
   gap: 4px 12px;
-  padding: 0 24px 14px;
+  padding: 0 24px 10px;
 }
 
 /* Two messages have room above each store, so that it does not move. */
 li {
   justify-content: end;
-  min-height: 92px;
+  min-height: 80px;
 }
 
 .incoming {
@@ -93,7 +93,7 @@ li {
 }
 
 .store {
-  min-height: 40px;
+  min-height: 32px;
   padding: 0 10px;
   border-radius: var(--radius);
   line-height: 16px;

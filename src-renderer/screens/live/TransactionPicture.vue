@@ -126,10 +126,12 @@ const arrow = computed(() => {
 </template>
 
 <style scoped>
+/* It scrolls by itself, so that a new row does not push the toolbar out of the window. */
 .picture {
+  flex-basis: 0;
   min-height: 300px;
   container-type: inline-size;
-  padding: 16px 24px;
+  padding: 16px 24px 0;
 }
 
 .you {
@@ -286,7 +288,7 @@ ol {
 a {
   display: block;
   height: 100%;
-  padding: 9px 16px;
+  padding: 6px 16px;
   border-radius: var(--radius-panel);
   background: var(--color-surface);
   box-shadow: var(--shadow-card);
@@ -308,7 +310,6 @@ a p:last-child,
 
 .amounts {
   gap: 0 6px;
-  margin: 2px 0;
   font-size: 22px;
   line-height: 34px;
 }
@@ -357,14 +358,14 @@ em.committed {
 }
 
 table {
-  margin-top: 8px;
+  margin-top: 6px;
   border-spacing: 0;
   table-layout: fixed;
 }
 
 caption {
   padding-left: 16px;
-  line-height: 30px;
+  line-height: 24px;
   text-align: start;
 }
 
@@ -375,7 +376,7 @@ caption svg {
 
 th,
 td {
-  height: 27px;
+  height: 22px;
   padding: 0 14px;
   font-weight: 500;
   text-align: start;
