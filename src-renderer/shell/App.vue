@@ -2,7 +2,7 @@
 // The root component: sidebar, current screen, inspector, bottom panel, banners and global dialogs.
 
 import { useTitle } from '@vueuse/core'
-import { computed, defineAsyncComponent, ref, watch } from 'vue'
+import { computed, defineAsyncComponent, provide, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { useSeenEventsStore } from '../parts/events/seen-events-store'
@@ -16,6 +16,7 @@ import { useConnectionStore } from '../services/connection/connection-store'
 import { useSessionStore } from '../services/stores/session-store'
 import { useTourStore } from '../services/stores/tour-store'
 import { afterPaint } from '../ui/after-paint'
+import { clusterGenerationKey } from '../ui/overlays/closes-with-cluster'
 import NewClusterDialog from './clusters/NewClusterDialog.vue'
 import HelpSheet from './commands/HelpSheet.vue'
 import { provideShellCommands } from './commands/shell-commands'
@@ -52,6 +53,8 @@ const session = useSessionStore()
 const tour = useTourStore()
 const isStale = computed(() => ['lost', 'stopped', 'denied'].includes(connection.state))
 const isInspecting = computed(() => route.query['inspect'] !== undefined)
+
+provide(clusterGenerationKey, () => session.generation)
 
 const isSearchOpen = ref(false)
 const isHelpOpen = ref(false)

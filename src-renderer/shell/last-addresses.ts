@@ -81,6 +81,8 @@ export function useLastAddresses(): void {
       if (route.fullPath === '/data/new') return
       const screen = screenOf(route.path)
       if (screen?.needsCluster === true) void router.replace(`/${screenOrFallback(screen, session.view).name}`)
+      else if (route.query['inspect'] !== undefined)
+        void router.replace({ query: { ...route.query, inspect: undefined } })
     },
   )
 }

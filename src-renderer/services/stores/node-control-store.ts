@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { toApiError, useApiClient } from '../connection/api-client'
+import { useSessionStore } from './session-store'
 
 export const nodeActions = ['start', 'stop', 'restart', 'kill', 'pause', 'resume'] as const
 export type NodeAction = (typeof nodeActions)[number]
@@ -23,6 +24,7 @@ export interface FailedAction {
 /** Controls nodes and links. The session store has their states. */
 export const useNodeControlStore = defineStore('nodeControl', () => {
   const client = useApiClient()
+  const session = useSessionStore()
   /** The last action that failed. */
   const failedAction = shallowRef<FailedAction>()
 
@@ -65,7 +67,10 @@ export const useNodeControlStore = defineStore('nodeControl', () => {
     isAddingStore.value = true
     addedStoreId.value = undefined
     await run({ action: 'addStore', nodeIds: [] }, async () => {
-      addedStoreId.value = (await client.nodes.addStore.mutate()).nodeId
+      const { generation } = session
+      const { nodeId } = await client.nodes.addStore.mutate()
+      // In another cluster, Undo would remove a different store with this id.
+      if (generation === session.generation) addedStoreId.value = nodeId
     })
     isAddingStore.value = false
   }

@@ -123,7 +123,7 @@ function submitOnEnter(event: KeyboardEvent): void {
 </script>
 
 <template>
-  <ModalDialog v-model:open="open" :title="t('newCluster.title')" wide>
+  <ModalDialog v-model:open="open" :title="t('newCluster.title')" wide outlasts-cluster>
     <form
       class="stack gap-4"
       :aria-label="t('newCluster.title')"

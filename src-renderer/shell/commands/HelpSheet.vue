@@ -26,7 +26,7 @@ const groups = computed(() =>
 </script>
 
 <template>
-  <ModalDialog v-model:open="open" :title="t('command.help')" wide reading>
+  <ModalDialog v-model:open="open" :title="t('command.help')" wide reading outlasts-cluster>
     <HelpDocuments @chosen="open = false" />
     <div class="help-sheet">
       <section v-for="{ group, commands } in groups" :key="group">

@@ -1,6 +1,7 @@
 <script setup lang="ts" generic="Item extends PickItem">
 import { DialogContent, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
+import { closesWithCluster } from '#renderer/ui/overlays/closes-with-cluster'
 import type { PickItem } from './pick'
 
 /** A quick-pick dialog: a search field above a list. Arrow keys select, Enter picks, Escape closes. */
@@ -16,6 +17,8 @@ const open = defineModel<boolean>('open', { required: true })
 /** The search text, which is cleared whenever the dialog opens. */
 const query = defineModel<string>('query', { required: true })
 const emit = defineEmits<{ pick: [item: Item] }>()
+
+closesWithCluster(() => (open.value = false))
 
 const id = useId()
 const list = useTemplateRef<HTMLElement>('list')

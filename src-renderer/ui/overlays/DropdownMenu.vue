@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { DropdownMenuContent, DropdownMenuPortal, DropdownMenuRoot, DropdownMenuTrigger } from 'reka-ui'
+import { closesWithCluster } from './closes-with-cluster'
 import { closesWithScreen } from './closes-with-screen'
 import type { MenuItem } from './menu-item'
 import MenuItems from './MenuItems.vue'
@@ -8,6 +9,7 @@ import MenuItems from './MenuItems.vue'
 defineOptions({ inheritAttrs: false })
 defineProps<{ label: string; items: readonly MenuItem[] }>()
 const isOpen = closesWithScreen()
+closesWithCluster(() => (isOpen.value = false))
 </script>
 
 <template>

@@ -13,19 +13,29 @@ import {
 } from 'reka-ui'
 import { useI18n } from 'vue-i18n'
 import { unsavedInputOfDialog } from '../fields/unsaved-input'
+import { closesWithCluster } from './closes-with-cluster'
 import { closesWithScreen } from './closes-with-screen'
 
-defineProps<{
+const { outlastsCluster } = defineProps<{
   title: string
   wide?: boolean
   /** Whether the body can take the focus, so that keys can scroll it. */
   reading?: boolean
+  /** Whether the dialog stays open when the cluster changes. It must then hold nothing of a cluster. */
+  outlastsCluster?: boolean
 }>()
 const open = defineModel<boolean>('open', { required: true })
 
 closesWithScreen(open)
 const unsavedInput = unsavedInputOfDialog()
 const { t } = useI18n()
+
+closesWithCluster(() => {
+  if (outlastsCluster || !open.value) return
+  // The input was for the former cluster, so the user cannot choose to keep it.
+  unsavedInput?.markSaved()
+  open.value = false
+})
 
 /** Opens or closes the dialog. The user closes it by Escape, a click outside, or the button. */
 function setOpen(isOpen: boolean): void {
