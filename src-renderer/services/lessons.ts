@@ -18,17 +18,24 @@ export function useLessonText(): (text: LessonText) => string {
 
 /**
  * Returns a function that starts a lesson, or ends the lesson if it gets no id. It resolves when the page shows the
- * right cluster, because the change of cluster would cancel an earlier navigation.
+ * right cluster, because the change of cluster would cancel an earlier navigation. It resolves to false, and changes
+ * nothing, if the user wants to keep unsaved input.
  */
-export function useSwitchLesson(): (lessonId?: string) => Promise<void> {
+export function useSwitchLesson(): (lessonId?: string) => Promise<boolean> {
   const { lessons } = useApiClient()
   const session = useSessionStore()
+  const lessonStore = useLessonStore()
   return async (lessonId) => {
+    const lesson = lessonStore.lessons.find((each) => each.lessonId === lessonId)
+    const startsCluster = lessonId !== undefined && lesson?.lab === undefined
+    // All screens start afresh when a lesson's cluster comes or goes.
+    if ((startsCluster || session.isLesson) && !(await mayDiscardAll())) return false
     await (lessonId === undefined ? lessons.stop.mutate() : lessons.start.mutate({ lessonId }))
     await session.load()
     // An earlier event may have overtaken the response.
     await until(() => session.isLesson && !session.isRunning).toBe(false)
     await nextTick()
+    return true
   }
 }
 
@@ -40,7 +47,7 @@ export function useOpenChallenge(): (challenge: LabChallenge) => Promise<boolean
   const router = useRouter()
   return ({ exampleId }) =>
     runAction(t('learn.challenges.title'), async () => {
-      await switchLesson()
+      if (!(await switchLesson())) return
       await lab.openExample.mutate({ exampleId })
       await router.push('/lab')
     })
@@ -86,9 +93,6 @@ export function useStartLesson(): (lessonId: string) => Promise<boolean> {
   return (lessonId) =>
     runAction(t('learn.lessons'), async () => {
       const lesson = lessonStore.lessons.find((each) => each.lessonId === lessonId)
-      // All screens start afresh with the lesson's cluster.
-      if (lesson?.lab === undefined && !(await mayDiscardAll())) return
-      await switchLesson(lessonId)
-      await router.push(routeOfLesson(lesson))
+      if (await switchLesson(lessonId)) await router.push(routeOfLesson(lesson))
     })
 }

@@ -5,8 +5,7 @@ import { ownNodeNames } from '#database/model/node-names'
 import { nextStepCommand } from '#renderer/services/commands/command'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
-import { useApiClient } from '#renderer/services/connection/api-client'
-import { useLessonText, useOpenChallenge, useStartLesson } from '#renderer/services/lessons'
+import { useLessonText, useOpenChallenge, useStartLesson, useSwitchLesson } from '#renderer/services/lessons'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -25,7 +24,6 @@ const { progress, canContinue = true } = defineProps<{
 const lessonParts: readonly LessonPart[] = ['see', 'guess', 'do', 'keep']
 
 const { t } = useI18n()
-const { lessons } = useApiClient()
 const lessonStore = useLessonStore()
 const nextLesson = computed(() => lessonStore.lessons.find(({ number }) => number > progress.number))
 /** The lesson's position among the available ones. The website lacks the lessons about files, and must not show gaps. */
@@ -38,6 +36,7 @@ const { guess, isBusy, isReady, submitGuess, proceed, perform } = useLessonSteps
 )
 
 const textOf = useLessonText()
+const switchLesson = useSwitchLesson()
 const startLesson = useStartLesson()
 const openChallenge = useOpenChallenge()
 const currentPartIndex = computed(() => lessonParts.indexOf(progress.part))
@@ -90,7 +89,7 @@ provideCommands([{ ...nextStepCommand, title: () => t('live.next'), run: advance
 onDeactivated(() => {
   // The screens are also replaced when the next lesson's cluster starts.
   const isOver = ['done', 'failed'].includes(lessonStore.progress?.state ?? '')
-  if (isOver && !isBusy.value) void perform(() => lessons.stop.mutate())
+  if (isOver && !isBusy.value) void perform(switchLesson)
 })
 </script>
 
@@ -99,7 +98,7 @@ onDeactivated(() => {
     <header class="row spread quiet">
       <span class="grow">{{ count === 0 ? '' : t('live.lesson.number', { number: shownNumber, count }) }}</span>
       <ShareButtons />
-      <ActionButton quiet :disabled="isBusy" @click="perform(() => lessons.stop.mutate())">{{
+      <ActionButton quiet :disabled="isBusy" @click="perform(switchLesson)">{{
         t(progress.state === 'done' || progress.state === 'failed' ? 'live.lesson.close' : 'live.lesson.end')
       }}</ActionButton>
     </header>

@@ -6,6 +6,7 @@ import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onMac, onWebsite, RELEASES_URL } from '#renderer/services/commands/platform'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCopyLoaded } from '#renderer/services/copy-loaded'
+import { useSwitchLesson } from '#renderer/services/lessons'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -141,6 +142,7 @@ function viewCommands(t: Translate): readonly PageCommand[] {
 function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readonly PageCommand[] {
   const client = useApiClient()
   const session = useSessionStore()
+  const switchLesson = useSwitchLesson()
   const isClosed = () => session.view === undefined || session.view.phase === 'closed'
   return [
     { id: 'session.new', title: () => t('command.newCluster'), group: 'file', keys: ['Mod+N'], run: openNewCluster },
@@ -151,7 +153,8 @@ function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readon
       isHarmful: true,
       unavailable: () => (isClosed() ? t('shell.noCluster') : undefined),
       run: async () => {
-        if (await mayDiscardAll()) await (session.isLesson ? client.lessons.stop : client.session.close).mutate()
+        if (session.isLesson) await switchLesson()
+        else if (await mayDiscardAll()) await client.session.close.mutate()
       },
     },
   ]

@@ -171,7 +171,7 @@ export function useTourPlaces() {
   async function open(statement: DesignStatement, move: AbortSignal): Promise<void> {
     const { place } = statement
     if (lesson.progress !== undefined) {
-      await switchLesson()
+      if (!(await switchLesson())) return tour.end()
       await Promise.all([tracing.load(), tables.load()])
     }
     // Live would show the paused request instead, and no table can be created while time is paused.

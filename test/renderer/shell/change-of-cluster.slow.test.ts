@@ -1,16 +1,20 @@
 // A lesson's cluster has the same ids as the user's cluster, and all screens are recreated when one replaces the other.
 
 import { flushPromises, mount } from '@vue/test-utils'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { defineComponent, h, ref } from 'vue'
+import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useConnectionStore } from '#renderer/services/connection/connection-store'
+import { useOpenChallenge, useStartLesson } from '#renderer/services/lessons'
 import { notice } from '#renderer/services/notice'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTourStore } from '#renderer/services/stores/tour-store'
 import App from '#renderer/shell/App.vue'
 import { discardQuestion, useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
+import { labChallenges } from '#tools/lab/common/lab-challenges'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { someSession } from '../support/cluster-scene'
 import { FakeApi } from '../support/fake-api'
@@ -37,9 +41,17 @@ async function openLesson() {
   const typed = ref('')
   const Screen = defineComponent(() => {
     useUnsavedInput(() => typed.value)
-    return () => h('p')
+    const openChallenge = useOpenChallenge()
+    const startLesson = useStartLesson()
+    return () => [
+      h('button', { onClick: () => openChallenge(labChallenges[0]) }, 'Challenge'),
+      h('button', { onClick: () => startLesson('in-lab') }, 'Lab lesson'),
+      h(LessonAside, { progress }),
+    ]
   })
   api.answers.set('session.recent', () => [])
+  api.answers.set('lessons.list', () => [{ lessonId: 'in-lab', lab: '1-power-cut', title: same('B'), about: same('') }])
+  for (const call of ['lessons.start', 'lessons.stop', 'lab.openExample']) api.answers.set(call, () => undefined)
   for (const name of ['learn', 'stores']) api.router.addRoute({ path: `/${name}`, name, component: Screen })
   api.session = { ...someSession(), clusterId: 2, isLesson: true }
   await api.router.push('/learn')
@@ -104,5 +116,51 @@ describe('a lesson that ends in another tab', () => {
     await useNodeControlStore().addStore()
     await flushPromises()
     expect(notice.value).toBeUndefined()
+  })
+})
+
+describe('unsaved input during a lesson', () => {
+  async function click(selector: string, label: string): Promise<void> {
+    const all = [...document.querySelectorAll<HTMLElement>(selector)]
+    all.find(({ textContent }) => textContent.includes(label))!.click()
+    await flushPromises()
+  }
+  const lessonCalls = ({ api }: Lesson) =>
+    api.calls.filter(({ procedure }) => /^lessons\.st|^lab\.open/.test(procedure))
+
+  it.each<[string, (lesson: Lesson) => unknown]>([
+    [
+      'End in the menu of clusters',
+      async ({ page }) => {
+        await page.get('.cluster-menu button').trigger('keydown', { key: 'Enter' })
+        await flushPromises()
+        await click('[role=menuitem]', 'End')
+      },
+    ],
+    ['End beside the lesson', () => click('.lesson button', 'End')],
+    ['a challenge', () => click('button', 'Challenge')],
+    ['a lesson in the Lab', () => click('button', 'Lab lesson')],
+    ['the tour', () => useTourStore().show(1)],
+  ])('is discarded by %s only if the user agrees', async (_what, end) => {
+    const lesson = await openLesson()
+    lesson.typed.value = 'ada'
+    for (const isDiscarded of [false, true]) {
+      await end(lesson)
+      await vi.dynamicImportSettled()
+      await flushPromises()
+      expect(lessonCalls(lesson)).toEqual([])
+      discardQuestion.value!.answer(isDiscarded)
+      await flushPromises()
+      expect(lessonCalls(lesson).length > 0).toBe(isDiscarded)
+      if (!isDiscarded) expect(useTourStore().statement).toBeUndefined()
+    }
+  })
+
+  it('needs no question if the lesson plays in the Lab, because the screens stay', async () => {
+    const lesson = await openLesson()
+    await lesson.endElsewhere()
+    lesson.typed.value = 'ada'
+    await click('.lesson button', 'End')
+    expect(lessonCalls(lesson)).toHaveLength(1)
   })
 })
