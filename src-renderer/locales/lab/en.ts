@@ -173,6 +173,9 @@ export const en = {
   added: '{node} added entry {index} to its log',
   applied: '{node} applied its log up to entry {index}',
   committedAndApplied: '{node} committed entry {index}, and applied it',
+  nowRow: 'Its raw engine now has {key} = {value}',
+  nowNoRow: 'Its raw engine now has no row {key}',
+  twoSentences: '{first}. {second}',
   tab: { story: 'What happened', branches: 'Branches' },
   answer: {
     waiting: 'waiting for the answer',

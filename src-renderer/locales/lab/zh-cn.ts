@@ -160,6 +160,9 @@ export const zhCN: Texts<typeof en> = {
   added: '{node} 把条目 {index} 加入了日志',
   applied: '{node} 已把日志应用到条目 {index}',
   committedAndApplied: '{node} 提交并应用了条目 {index}',
+  nowRow: '它的底层引擎中现在是 {key} = {value}',
+  nowNoRow: '它的底层引擎中现在没有 {key} 行',
+  twoSentences: '{first}。{second}',
   tab: { story: '事情经过', branches: '分支' },
   answer: {
     wrong: '错误的应答：{value}',

@@ -60,6 +60,8 @@ const {
   /** The part that the shown step has changed. In the log, that is the entry `markedIndex`, by default the last one. */
   mark?: StepMark['part'] | undefined
   markedIndex?: number | undefined
+  /** Whether the row is marked in addition to that part, because the same step has changed it. */
+  isRowChanged?: boolean
   isSmall?: boolean
   /** The side that the store is on, while the user draws a line through the network. */
   group: 0 | 1 | undefined
@@ -152,7 +154,11 @@ const ringDashArray = computed(() => {
       :own-term="ownTerm"
       :marked-index="mark === 'log' ? (markedIndex ?? replica.lastIndex) : undefined"
     />
-    <div v-if="replica || !hasRaft" class="engine row small quiet" :data-marked="mark === 'row' || undefined">
+    <div
+      v-if="replica || !hasRaft"
+      class="engine row small quiet"
+      :data-marked="mark === 'row' || isRowChanged || undefined"
+    >
       <b class="one-line">{{ engine?.name ?? t('live.engine.name') }}</b>
       <span
         v-if="rowText"

@@ -22,6 +22,7 @@ import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-lo
 import { splitWords } from '#tools/simulation/common/statements'
 import { type NotableEvent, type RegionFrame, upperBound, type RegionTimeline } from './region-timeline'
 import { describeRequest, describeResult } from './requests/request-chart'
+import { changedRows } from './step-changes'
 import { useLabMessages } from './use-lab-messages'
 
 /** The recorded branch, and the event in it, that the diagram shows. */
@@ -35,6 +36,8 @@ export interface DiagramSource {
   readonly event: number
   /** The event whose change is marked. */
   readonly step?: NotableEvent | undefined
+  /** The event of the previous step, if the cursor is at a step. Rows that have changed since then are marked. */
+  readonly previousEvent?: number | undefined
 }
 
 /** Returns the part of a store's card that an event has changed. */
@@ -259,8 +262,23 @@ export function useLabDiagram(source: () => DiagramSource) {
   }
 
   /** The last request of a client. */
+  const requestAction = computed(() =>
+    actions.value.findLast((each) => each.event <= event.value && shownRequests.test(each.text)),
+  )
+  const isRequestNew = computed(() => requestAction.value?.event === event.value)
+  const newRows = computed(() => {
+    const { timeline, previousEvent = event.value } = source()
+    return timeline && changedRows(timeline.at(previousEvent), scene.value, isRequestNew.value)
+  })
   const request = computed((): DiagramRequest | undefined => {
-    const action = source().actions.findLast((each) => each.event <= event.value && shownRequests.test(each.text))
+    const view = requestView()
+    const { step } = source()
+    const isAnswerNew = step?.answer !== undefined && step.answer === requestAction.value?.answer
+    return view && { ...view, isMarked: step !== undefined && (isRequestNew.value || isAnswerNew) }
+  })
+
+  function requestView(): DiagramRequest | undefined {
+    const action = requestAction.value
     const { wrong } = source()
     const wrongAt = wrong?.endedAt ?? Infinity
     if (wrong !== undefined && wrongAt <= event.value && wrongAt >= (action?.event ?? 0)) return wrongRequest(wrong)
@@ -290,7 +308,7 @@ export function useLabDiagram(source: () => DiagramSource) {
     // Draw no arrow from a store that has gone down since, because it would seem to be still responding.
     const arrow = { storeId, answer: { share: 1, isRefusal: false } }
     return { ...cardTexts, calls: isRunningIn(scene.value, storeId) ? [arrow] : [] }
-  })
+  }
 
   /** The current election; undefined once a store leads. */
   const vote = computed(() =>
@@ -316,6 +334,7 @@ export function useLabDiagram(source: () => DiagramSource) {
         reason: statusOverrideOf(storeId, replica),
         line: lineOf(storeId, replica),
         engine: { name: undefined, row: replica?.row },
+        isRowChanged: newRows.value?.has(storeId) === true,
         ...markOn(storeId, source().step),
       }
     },
@@ -328,5 +347,5 @@ export function useLabDiagram(source: () => DiagramSource) {
     forkWith(t('live.tool.split'), ...cuts)
   }
 
-  return { ...diagram, scene, replicas, messages, request, split }
+  return { ...diagram, scene, replicas, messages, request, newRows, split }
 }

@@ -3,7 +3,8 @@ import { useI18n } from 'vue-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { verdictNameOf } from '#tools/lab/common/lab-verdicts'
-import { failingEventOf, notableEventsOf, upperBound, RegionTimeline } from './region-timeline'
+import { failingEventOf, notableEventsOf, upperBound, RegionTimeline, type NotableEvent } from './region-timeline'
+import { changeBeforeAction, subjectOf } from './step-changes'
 import { useLabCursor } from './use-lab-cursor'
 import { useLabDiagram } from './use-lab-diagram'
 import { useLabMessages } from './use-lab-messages'
@@ -35,11 +36,20 @@ export function useLabScene() {
   })
   const event = computed(() => lab.position.event)
   const wrongRequest = computed(() => lab.recording?.requests.find(({ mark }) => mark === 'wrong'))
-  /** The event that the headline tells, if it happens at the cursor. */
+  /** Returns the described events with one number, the most important first. */
+  function describedAt(eventNumber: number): readonly NotableEvent[] {
+    const countUntil = (last: number) => upperBound(describedEvents.value, last, (item) => item.event)
+    return describedEvents.value.slice(countUntil(eventNumber - 1), countUntil(eventNumber))
+  }
+  /** The event that the headline tells first, if it happens at the cursor. */
   const step = computed(() => {
-    const first = describedEvents.value[upperBound(describedEvents.value, event.value - 1, (item) => item.event)]
+    const ofEvent = describedAt(event.value)
     const tellsViolation = mistake.value === event.value || branch.value?.violation?.event === event.value + 1
-    return first?.event === event.value && !tellsViolation && !isSimulating.value ? first : undefined
+    return tellsViolation || isSimulating.value ? undefined : (changeBeforeAction(ofEvent) ?? ofEvent[0])
+  })
+  const previousStop = computed(() => {
+    const index = upperBound(stopEvents.value, event.value - 1, (stop) => stop)
+    return stopEvents.value[index] === event.value && !isSimulating.value ? stopEvents.value[index - 1] : undefined
   })
   const diagram = useLabDiagram(() => ({
     branch: branch.value?.name ?? '',
@@ -49,7 +59,23 @@ export function useLabScene() {
     wrong: wrongRequest.value,
     event: event.value,
     step: step.value,
+    previousEvent: previousStop.value,
   }))
+
+  /** Describes an event. At the cursor, it adds the new row of the event's store, unless the sentence is about applying. */
+  function tell(item: NotableEvent): string {
+    const first = describeLabEvent(item, branch.value?.violation) ?? ''
+    const row = item === step.value ? diagram.newRows.value?.get(subjectOf(item) ?? 0) : undefined
+    const { kind, replica } = item
+    const saysApplied =
+      kind === 'applied' || (kind === 'committed' && replica?.appliedIndex === replica?.committedIndex)
+    if (row === undefined || saysApplied) return first
+    const { key, value } = row
+    return t('lab.twoSentences', {
+      first,
+      second: t(value === undefined ? 'lab.nowNoRow' : 'lab.nowRow', { key, value }),
+    })
+  }
 
   const headline = computed(() => {
     const { violation, lastEvent = 0 } = branch.value ?? {}
@@ -58,22 +84,14 @@ export function useLabScene() {
     if (violation !== undefined && mistake.value === event.value) return t(`lab.broken.${verdictNameOf(violation)}`)
     if (violation?.event === event.value + 1)
       return t('lab.soon', { news: t(`lab.broken.${verdictNameOf(violation)}`) })
-    const endIndex = upperBound(notableEvents.value, event.value, (item) => item.event)
-    for (let index = endIndex - 1; index >= 0; index -= 1) {
-      const lastItem = notableEvents.value[index]
-      if (lastItem === undefined) break
-      // Among the items of one event, the first is the most important.
-      const firstIndex = upperBound(notableEvents.value, lastItem.event - 1, (item) => item.event)
-      const ofEvent = notableEvents.value.slice(firstIndex, index + 1)
-      const actions = ofEvent.filter(({ kind }) => kind === 'action').map(({ text = '' }) => actionLabel(text))
-      if (actions.length > 0 && ofEvent[0]?.kind === 'action') return t('lab.youDid', { action: actions.join(' · ') })
-      const text = ofEvent
-        .map((item) => describeLabEvent(item, branch.value?.violation))
-        .find((item) => item !== undefined)
-      if (text !== undefined) return text
-      index = firstIndex
-    }
-    return t('lab.started')
+    const last = describedEvents.value[upperBound(describedEvents.value, event.value, (item) => item.event) - 1]
+    const ofEvent = last === undefined ? [] : describedAt(last.event)
+    if (ofEvent[0] === undefined) return t('lab.started')
+    if (ofEvent[0].kind !== 'action') return tell(ofEvent[0])
+    const actions = ofEvent.filter(({ kind }) => kind === 'action').map(({ text = '' }) => actionLabel(text))
+    const youDid = t('lab.youDid', { action: actions.join(' · ') })
+    const change = changeBeforeAction(ofEvent)
+    return change === undefined ? youDid : t('lab.twoSentences', { first: tell(change), second: youDid })
   })
 
   /** The violation's cause and possible harm, or undefined unless the headline reports a violation. */

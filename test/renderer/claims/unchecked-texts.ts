@@ -108,7 +108,7 @@ export const onlyExplain = idsOf({
     delayMessage slowDisk repairDisk goToCause causeText leaveOut branchesText repairLinks
     compare endCompare removeBranch
     nextDifference whereDifferent finish shorten finding plantedMark step sameIndex unfold fold time timeHint
-    searchWithBug searchText`,
+    searchWithBug searchText twoSentences`,
   'lab.intro': 'place play watch.title watch.text change.title change.text compare.title compare.text',
   'lab.challenges': 'lose-a-write.title save-a-write.title',
   'lab.bug': 'early-answers early-results long-leases double-writes',

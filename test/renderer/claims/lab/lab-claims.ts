@@ -29,6 +29,9 @@ export const labClaims: Claims = {
   // requested-row.slow.test.ts checks the values.
   'live.engine.row': ({ key }, truth) => wasRequested(truth, key),
   'live.engine.noRow': ({ key }, truth) => wasRequested(truth, key),
+  // lab-steps.slow.test.ts compares these with the cards.
+  'lab.nowRow': ({ key }, truth) => wasRequested(truth, key),
+  'lab.nowNoRow': ({ key }, truth) => wasRequested(truth, key),
   'arrow.answer': ({ card }, truth) => truth.node(card)?.state !== 'killed',
 }
 

@@ -1,6 +1,11 @@
 import { onTestFinished } from 'vitest'
 import { h, nextTick, ref, shallowRef, type Plugin } from 'vue'
-import type { DiagramCall, DiagramLink, DiagramMessageView, DiagramStore } from '#renderer/parts/diagram/diagram-view'
+import type {
+  DiagramLink,
+  DiagramMessageView,
+  DiagramRequest,
+  DiagramStore,
+} from '#renderer/parts/diagram/diagram-view'
 import LiveDiagram from '#renderer/parts/diagram/LiveDiagram.vue'
 import { logColumns } from '#renderer/parts/diagram/log-columns'
 import StoreCard from '#renderer/parts/diagram/StoreCard.vue'
@@ -27,7 +32,7 @@ export interface Stage {
   readonly replicas: Parameters<typeof logColumns>[0]
   readonly links: readonly DiagramLink[]
   readonly messages: readonly DiagramMessageView[]
-  readonly request: { readonly state: string; readonly calls: readonly DiagramCall[] } | undefined
+  readonly request: DiagramRequest | undefined
 }
 
 /** The texts of a card. */
@@ -36,6 +41,8 @@ export interface CardTexts {
   readonly text: string
   /** `number`: below the tile. Only some have one. */
   readonly tiles: ReadonlyArray<{ readonly text: string; readonly label: string; readonly number: string }>
+  /** The marked parts: `status`, `row`, or such as `entry 3`. */
+  readonly marks: readonly string[]
 }
 
 function textOutsideTiles(card: Element): string {
@@ -51,6 +58,10 @@ export const textsOf = (card: Element): CardTexts => ({
     label: tile.getAttribute('aria-label') ?? '',
     number: tile.lastElementChild?.textContent ?? '',
   })),
+  marks: [...card.querySelectorAll('[data-marked]')].map((part) => {
+    if (part.matches('.entry')) return `entry ${part.closest('li')?.lastElementChild?.textContent}`
+    return part.matches('.engine') ? 'row' : 'status'
+  }),
 })
 
 /**
