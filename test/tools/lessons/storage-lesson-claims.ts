@@ -59,12 +59,12 @@ const isIn = (truth: FileTruth, file = '') =>
 /** For the lessons on Stores, by their ids. They need a real RocksDB. */
 export const storageLessonClaims: Readonly<Record<string, LessonClaims<FileTruth>>> = {
   'inside-the-engine': {
-    'You write a row.': ({ leader }, truth) => inLog(truth, leader) && inNoFile(truth),
-    'A flush writes': EXPLAINS,
+    'You write the rows': ({ leader }, truth) => inLog(truth, leader) && inNoFile(truth),
+    'Memory is limited': EXPLAINS,
     'A flush turns': EXPLAINS,
-    'Search for the row before': EXPLAINS,
+    'Search for "ada" before': EXPLAINS,
     'The search ended in memory': (_named, truth) => inNoFile(truth),
-    'Your row is now in file': ({ file, level }, truth) => isIn(truth, file) && level === '0',
+    'The row is now in file': ({ file, level }, truth) => isIn(truth, file) && level === '0',
     'The compaction merged': ({ file, level }, truth) => isIn(truth, file) && level !== '0',
     'New rows wait': EXPLAINS,
   },

@@ -247,6 +247,7 @@ provideCommands(
           :is-old="isOld"
           :is-down="isDown"
           :can-write="canWrite && !lesson.onStorage"
+          :is-guessing="lesson.onStorage !== undefined && lesson.isGuessing"
           @choose="openFile"
           @flush="flush"
           @compact="compact"

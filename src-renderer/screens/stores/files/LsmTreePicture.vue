@@ -31,6 +31,8 @@ const { view, family, tables, storedKey, work, isOld, isDown, canWrite } = defin
   /** Whether the node is down, in which case its memtable is drawn empty. */
   isDown: boolean
   canWrite: boolean
+  /** Whether a lesson asks where rows go, so that the empty levels must not say it. */
+  isGuessing?: boolean
 }>()
 const emit = defineEmits<{ choose: [file: string]; flush: []; compact: [] }>()
 
@@ -129,7 +131,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
               </ActionButton>
               <ActionButton v-else primary @click="router.push('/data')">{{ t('storage.addRows') }}</ActionButton>
             </template>
-            <p v-else class="quiet">{{ t(`storage.fills.${kind}`) }}</p>
+            <p v-else-if="!isGuessing" class="quiet">{{ t(`storage.fills.${kind}`) }}</p>
           </div>
         </template>
         <ArrowDown

@@ -118,6 +118,21 @@ describe('the tab Files of Stores', () => {
     expect(screen.text()).toContain('none while the store is down')
   })
 
+  it('says where a flush writes only after the user of a lesson has guessed it', async () => {
+    const compacted = someFamily('default', [someFile('000020.sst', 1, 'a', 'z')])
+    api.answers.set('inspection.engine', ({ nodeId }: { nodeId: number }) => someEngine([compacted], nodeId))
+    api.answers.set('lessons.list', () => [])
+    const screen = await open('/stores?view=files')
+    const text = { en: 'A', zh: '甲' }
+    const hasHintIn = async (part: LessonProgress['part']) => {
+      const progress = { lessonId: 'a', part, picture: 'storage', title: text, say: text }
+      useLessonStore(api.pinia).receive(progress as LessonProgress)
+      await flushPromises()
+      return screen.text().includes('A flush writes a new file here.')
+    }
+    expect([await hasHintIn('guess'), await hasHintIn('do')]).toEqual([false, true])
+  })
+
   it('leaves the address of another screen alone while a lesson is running', async () => {
     api.answers.set('lessons.list', () => [])
     await api.router.push('/stores?view=files')
