@@ -27,7 +27,7 @@ export const en = {
     rocks: 'one replica',
     memory: 'only in memory',
     added: 'your own Engine',
-    ownRaw: 'only for MemEngine, empty after a restart',
+    ownRaw: 'only for MemEngine',
     controller: 'runs the commands of the coordinators',
     serverMeta: 'not saved, comes from the configuration',
     regionMeta: 'saved at each new state, reported regularly',

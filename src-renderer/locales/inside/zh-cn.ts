@@ -28,7 +28,7 @@ export const zhCN: typeof en = {
     rocks: '单副本',
     memory: '只在内存中',
     added: '你自己的 Engine',
-    ownRaw: 'MemEngine 专用，重启后为空',
+    ownRaw: 'MemEngine 专用',
     controller: '执行 Coordinator 的命令',
     serverMeta: '来自配置，不保存',
     regionMeta: '状态一变就保存，定期上报',
