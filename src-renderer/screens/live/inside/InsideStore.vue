@@ -261,7 +261,7 @@ watch(
       </div>
 
       <PartBox class="raw" v-bind="boxPropsOf('raw')" :note="rawEngineNote">
-        <RawEngineWork :view is-shared :is-folded />
+        <RawEngineWork :view is-shared :is-folded="isFolded || engine === 'memory'" />
         <p v-if="recentCallsText">{{ recentCallsText }}</p>
         <RegionRanges data-place="region-ranges" :view :engines="enginesOnRaw" />
       </PartBox>
@@ -479,6 +479,17 @@ watch(
 .contained .in-memory {
   margin: 4px 0;
   padding: 0;
+  background: none;
+}
+
+/* MemEngine has a batch to show in its lane, and needs the room. */
+.parts:not(.crowded) .with-raft:has(~ .used .in-memory) {
+  flex-basis: 144px;
+}
+
+.lane .contained:has(> .in-memory) {
+  margin-inline: -5px;
+  padding-inline: 6px;
 }
 
 .raw {

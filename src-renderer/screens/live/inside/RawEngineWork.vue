@@ -98,9 +98,9 @@ const workDescription = computed(() => {
 </script>
 
 <template>
-  <div v-if="stage || !isFolded" class="work" :class="{ idle: !stage }">
+  <div v-if="stage || !isFolded" class="work" :class="{ idle: !stage, narrow: !isShared }">
     <p class="row gap-1 heavy">
-      <Check v-if="isDone" :size="12" :stroke-width="2.6" aria-hidden="true" />{{ workDescription.title }}
+      <Check v-if="isDone" class="rigid" :size="12" :stroke-width="2.6" aria-hidden="true" />{{ workDescription.title }}
     </p>
     <dl class="stack">
       <template v-for="({ family, text, isMarked }, at) in workDescription.lines" :key="at">
@@ -127,6 +127,17 @@ dl {
   grid-template-columns: auto 1fr;
   gap: 1px 10px;
   margin-top: 2px;
+}
+
+/* Two columns would break the keys inside their words. */
+.narrow dl {
+  display: block;
+}
+
+.narrow dt {
+  float: left;
+  clear: left;
+  margin-right: 6px;
 }
 
 .idle p,
