@@ -57,7 +57,7 @@ export function momentsAfter(before: Story, entry: LiveEntry, subject: Subject):
       // A mere heartbeat must not redraw the whole screen.
       return replicas.every((each) => isOnlyHeartbeat(state.replicas.get(each.storeId), each))
         ? changed
-        : withFate(refreshed(changed), subject)
+        : withFate(withoutSettledVote(changed), subject)
     }
     case 'row':
       if (entry.row.regionId !== subject.regionId) return story
@@ -66,7 +66,7 @@ export function momentsAfter(before: Story, entry: LiveEntry, subject: Subject):
       const { replica } = entry
       if (replica.regionId !== subject.regionId) return story
       const changed = withState(story, sceneAfter(state, entry))
-      if (!isWorthShowing(replica, story)) return refreshed(changed)
+      if (!isWorthShowing(replica, story)) return withoutSettledVote(changed)
       const trigger = { kind: 'raft', replica, leaderlessSinceMs: state.leaderlessSinceMs } as const
       if (replica.event?.kind !== 'elected' || replica.followers.length === 0) return withMoment(changed, trigger)
       const won = withMoment({ ...changed, position: entry.position - 0.5 }, { ...trigger, isBeforeReplication: true })
@@ -151,6 +151,21 @@ function withoutNews(story: Story): Story {
     : refreshed(story)
 }
 
+/** Whether an event refuses a pre-vote whose candidate is a follower again, in a region that has a leader. */
+const isSettledRefusal = ({ event }: ReplicaMoment, state: MomentState): boolean =>
+  event?.kind === 'vote-refused' &&
+  event.isPreVote &&
+  state.replicas.get(event.candidate)?.role === 'follower' &&
+  leaderIn(state) !== undefined
+
+/** Brings the last moment up to date, or ends it if it shows a settled refusal. No later event would end that vote. */
+function withoutSettledVote(story: Story): Story {
+  const { trigger } = story.moments.at(-1) ?? {}
+  return trigger?.kind === 'raft' && isSettledRefusal(trigger.replica, story.state)
+    ? withoutNews(story)
+    : refreshed(story)
+}
+
 /** Cutting off a store cuts its links one by one. They share a moment, unless something has happened in between. */
 function withFault(story: Story, event: HistoryEvent): Story {
   const { trigger } = story.moments.at(-1) ?? {}
@@ -168,6 +183,7 @@ function isWorthShowing(replica: ReplicaMoment, { state: before, moments }: Stor
     const hasLeader = replica.event?.kind !== 'elected' && leaderIn(before) !== undefined
     if (!hasEnded(request) || hasLeader) return false
   }
+  if (isSettledRefusal(replica, before)) return false
   // A store that is cut off from a working leader repeats its pre-vote forever.
   const isRepeated = replicas.get(replica.storeId)?.role === 'pre-candidate'
   // Even the first pre-vote of a former leader would replace the news that another store leads.

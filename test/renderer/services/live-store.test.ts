@@ -251,6 +251,32 @@ it('keeps showing the new leader when the isolated former leader begins a pre-vo
   expect(kinds()).toEqual(['elected'])
 })
 
+describe('a pre-vote that is refused because the region has a leader', () => {
+  const refuse = () =>
+    report(20_002, 3, { kind: 'vote-refused', candidate: 20_003, term: 4, isPreVote: true, reason: 'has-leader' })
+  beforeEach(() => {
+    report(20_001, 1, undefined, { role: 'leader' })
+    report(20_003, 2, undefined, { role: 'pre-candidate' })
+  })
+
+  it.each([
+    ['gives up', { kind: 'election-lost', isPreVote: true }],
+    ['hears the leader', undefined],
+  ])('is shown until the candidate %s', (_name, event) => {
+    refuse()
+    report(20_002, 4, undefined, { lastIndex: 7 })
+    expect(isShown('vote-refused')).toBe(true)
+    report(20_003, 5, event)
+    expect([kinds(), live.shown?.trigger]).toEqual([['vote-refused', undefined], undefined])
+  })
+
+  it('is not shown if the candidate already follows again', () => {
+    report(20_003, 2)
+    refuse()
+    expect(kinds()).toEqual([undefined])
+  })
+})
+
 it('forgets the moments of the cluster before', async () => {
   const session = useSessionStore()
   session.receive(someSession())
