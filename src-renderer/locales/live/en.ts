@@ -181,7 +181,7 @@ export const en = {
     older: 'its log is older',
     'log-behind': 'its log is newer',
     'already-voted': 'has voted for another store',
-    'has-leader': 'just heard a leader',
+    'has-leader': 'a leader was just active',
     'awaits-leader': 'waits for a leader',
     'old-term': 'is in a later term',
     open: 'not reached yet',
@@ -404,7 +404,7 @@ export const en = {
     voteGranted: '{store} votes for {candidate}',
     refused: {
       'already-voted': '{store} does not vote for {candidate}: it has voted in term {term} already',
-      'has-leader': '{store} does not vote for {candidate}: it has recently heard from a leader',
+      'has-leader': '{store} does not vote for {candidate}: a leader was active a moment ago',
       'log-behind': '{store} does not vote for {candidate}, whose log lacks entries',
       'awaits-leader': '{store} does not vote for {candidate}: it waits, because a leader may still be running',
       'old-term': '{store} does not vote for {candidate}, whose request is from an earlier term',

@@ -182,7 +182,7 @@ export const zhCN: Texts<typeof en> = {
     older: '它的日志更旧',
     'log-behind': '它的日志更新',
     'already-voted': '已投票给其他 Store',
-    'has-leader': '刚收到过 leader 的消息',
+    'has-leader': '刚才还有 leader 在工作',
     'awaits-leader': '在等待 leader',
     'old-term': '已进入更新的 term',
     open: '还没有收到请求',
@@ -398,7 +398,7 @@ export const zhCN: Texts<typeof en> = {
     voteGranted: '{store} 投票给 {candidate}',
     refused: {
       'already-voted': '{store} 不投票给 {candidate}：它在 term {term} 已经投过票',
-      'has-leader': '{store} 不投票给 {candidate}：它不久前还收到过 leader 的消息',
+      'has-leader': '{store} 不投票给 {candidate}：刚才还有 leader 在工作',
       'log-behind': '{store} 不投票给 {candidate}，因为后者的日志缺少条目',
       'awaits-leader': '{store} 不投票给 {candidate}：它在等待，因为可能仍有 leader 在运行',
       'old-term': '{store} 不投票给 {candidate}，因为它的请求来自更早的 term',
