@@ -234,7 +234,7 @@ export const steps = {
     },
     'no-answer': {
       title: 'Did it happen?',
-      text: 'Your program cannot know: the entry may be committed, now or later, or it may be lost. Read the row to find out.',
+      text: 'Your program cannot know: the entry may be committed, now or later, or it may be lost. Even if a read finds the old value, the write can still commit after that read.',
     },
     fail: {
       title: 'What went wrong?',
