@@ -17,9 +17,10 @@ import { useLessonSteps } from './use-lesson-steps'
 /** The side panel that guides the user through the four parts of a lesson. The cluster shows whether a guess was right. */
 const { progress, canContinue = true } = defineProps<{
   progress: LessonProgress
-  /** Whether the lesson may advance. It may not while the diagram shows an earlier moment. */
+  /** Whether the lesson may advance. It may not while the user looks back. */
   canContinue?: boolean
 }>()
+const emit = defineEmits<{ proceed: [] }>()
 
 const lessonParts: readonly LessonPart[] = ['see', 'guess', 'do', 'keep']
 
@@ -33,6 +34,7 @@ const count = computed(() => lessonStore.lessons.length)
 const { guess, isBusy, isReady, submitGuess, proceed, perform } = useLessonSteps(
   () => progress,
   () => canContinue,
+  () => emit('proceed'),
 )
 
 const textOf = useLessonText()

@@ -7,7 +7,7 @@ import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import type { LessonProgress, LessonQuestion } from '#tools/lessons/lesson'
 
 /** Returns the actions that advance a lesson, whether it is ready for them, and the text about the user's guess. */
-export function useLessonSteps(progress: () => LessonProgress, canContinue: () => boolean) {
+export function useLessonSteps(progress: () => LessonProgress, canContinue: () => boolean, onProceed: () => void) {
   const { lessons } = useApiClient()
   const textOf = useLessonText()
   const { t } = useI18n()
@@ -40,6 +40,7 @@ export function useLessonSteps(progress: () => LessonProgress, canContinue: () =
 
   async function proceed(): Promise<void> {
     const currentProgress = progress()
+    onProceed()
     await lessons.next.mutate()
     advancedFrom.value = currentProgress
   }

@@ -62,7 +62,7 @@ const resumeKey = computed(() => {
  */
 const header = useTemplateRef<{ focusNext(): void }>('header')
 /** Whether "Next step" continues the lesson, as the button in its panel does. */
-const isAtLesson = computed(() => lesson.onLive !== undefined && live.isNow)
+const isAtLesson = computed(() => lesson.onLive !== undefined && live.isAtPresentStep)
 function focusNext(): void {
   if (canStep && !isAtLesson.value && document.activeElement === document.body) header.value?.focusNext()
 }

@@ -297,7 +297,7 @@ provideCommands([
     title: () => t('live.next'),
     unavailable: () =>
       liveRequest.isPaused.value || !live.isNow || lesson.onLive ? undefined : t('tracing.reason.nothingHeld'),
-    run: () => (lesson.onLive && live.isNow ? showLesson() : step()),
+    run: () => (lesson.onLive && live.isAtPresentStep ? showLesson() : step()),
   },
 ])
 </script>
@@ -426,7 +426,12 @@ provideCommands([
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rowActions.show" />
     <template v-if="!isEmpty || shownLesson" #aside>
       <PartAside v-if="insideStore.selected" :part="insideStore.selected" />
-      <LessonAside v-else-if="shownLesson" :progress="shownLesson" :can-continue="live.isNow">
+      <LessonAside
+        v-else-if="shownLesson"
+        :progress="shownLesson"
+        :can-continue="live.isAtPresentStep"
+        @proceed="live.show(undefined)"
+      >
         <IdleAside v-if="openedStep.explanation.value" v-bind="openedStep.explanation.value" :suggestions="[]" />
       </LessonAside>
       <StagesAside v-else :has-links="viewMode === 'stages'">

@@ -147,6 +147,12 @@ export const useLiveStore = defineStore('live', () => {
     error,
     requestedLeader,
     choices,
+    /** Whether the present is shown, or the slow motion of an election during which no lesson has advanced. */
+    isAtPresentStep: computed(
+      () =>
+        position.isNow.value ||
+        (position.isFollowing.value && position.shown.value?.lesson === moments.value.at(-1)?.lesson),
+    ),
     /** The requests of the log by their trace ids, each with all its stages. */
     requests: computed(() => story.value.requests),
     /** Whether the request is between two steps. */

@@ -4,6 +4,7 @@ import { lessons } from './lesson-files'
 import { liveClaims } from './live-claims'
 import { LivePlayer } from './live-player'
 import { sceneNames, type SceneName } from './scenes'
+import { LOOK_MS } from './user'
 
 const onLive = lessons.filter(({ picture }) => picture === 'stores' || picture === 'inside' || picture === 'ranges')
 const inLab = lessons.filter(({ picture }) => picture === 'lab')
@@ -76,6 +77,19 @@ describe('Live and the lessons say only what is true', () => {
 
   it.each(onLive)('in $lessonId with a fast reader', async (lesson) => {
     expect(await player.lesson(lesson, 400)).toBe('')
+  })
+
+  it('in a lesson that the user continues while an election is replayed', async () => {
+    const falsehoods = await player.use('a replayed election', 3, async (page) => {
+      page.context = { lesson: 10 }
+      await page.wait(LOOK_MS)
+      await page.run(page.client.lessons.start.mutate({ lessonId: 'did-my-write-succeed' }))
+      page.screens.length = 0
+      await page.until(() => page.live.shown?.lesson?.state === 'waiting' && !page.live.isNow)
+      expect([page.click('live.lesson.continue'), page.live.isNow]).toEqual([true, true])
+      await page.until(() => page.lesson?.part === 'guess')
+    })
+    expect(falsehoods).toBe('')
   })
 
   it.each(inLab)('in $lessonId, in the Lab', async (lesson) => {
