@@ -312,6 +312,7 @@ export class LessonRun implements LessonEnvironment {
   /** Stops the transfer program while its request is paused, so that it sends nothing more. */
   async #stopProgram(): Promise<void> {
     await this.#cluster.stopProgram()
+    this.#scene = { ...this.#scene, isProgramStopped: true }
     await this.resume()
     await this.#waitForTraceEnd(this.#traceId)
   }

@@ -40,6 +40,8 @@ export interface LessonScene {
   readonly epoch?: Epoch
   /** The user's last request, if it read one replica directly. `value` is undefined if the row is missing. */
   readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
+  /** Whether the lesson has stopped the program of the traced transfer. */
+  readonly isProgramStopped?: boolean
   /** The transfer of a second program, which is not traced. */
   readonly transfer?: { readonly amount: number; readonly from: string; readonly to: string } | undefined
 }

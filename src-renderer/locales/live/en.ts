@@ -160,6 +160,7 @@ export const en = {
       primary: 'This row decides for the whole transaction.',
       locked: 'The lock says: look at the row {key}.',
       committed: 'Committed at {time}. The lock is gone.',
+      resolved: 'Committed at {time}. Another client has removed the lock.',
       undone: 'The old value stays. The lock is gone.',
     },
     refused: '{store} refused to write {value}: the row had changed.',
@@ -307,6 +308,7 @@ export const en = {
     second: 'Second program',
     waits: 'has not committed',
     wrote: 'has committed',
+    stopped: 'has stopped after its commit',
   },
   asleep: {
     name: 'asleep',

@@ -161,6 +161,7 @@ export const zhCN: Texts<typeof en> = {
       primary: '整个事务由这一行决定。',
       locked: '锁的内容：请看 {key} 这一行。',
       committed: '于 {time} 提交，锁已清除。',
+      resolved: '于 {time} 提交，锁已由其他客户端清除。',
       undone: '保留旧值，锁已清除。',
     },
     done: '提交完成，用时 {time}。所有行都已改变。',
@@ -306,6 +307,7 @@ export const zhCN: Texts<typeof en> = {
     second: '第二个程序',
     waits: '尚未提交',
     wrote: '已提交',
+    stopped: '提交之后已停止',
   },
   asleep: {
     name: '休眠',

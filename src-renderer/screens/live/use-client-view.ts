@@ -181,9 +181,12 @@ export function useClientView() {
       const request = live.shown?.request
       if (request === undefined) return describeLessonClient()
       if (isOfFormerLeader.value) return undefined
+      const state = clientStateOf(request)
+      // A transaction is done once its primary row is committed, so its trace does not show a later stop.
+      const hasStoppedLater = state === 'done' && lessonScene.value?.isProgramStopped === true
       return {
         text: requestText(request),
-        state: t(`live.requestState.${clientStateOf(request)}`),
+        state: t(hasStoppedLater ? 'live.program.stopped' : `live.requestState.${state}`),
         calls: callsOf(request),
         isMarked: live.shown?.trigger?.kind === 'step' && request.mark?.part === 'client',
         epoch: epochs.value?.client,

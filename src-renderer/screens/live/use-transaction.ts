@@ -118,7 +118,10 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
     if (row.state !== 'locked') {
       const commitTs = tracedTransaction.value?.commitTs
       const time = commitTs === undefined ? '' : formatMoment(timestampWallMs(commitTs), locale.value)
-      return t(`live.transaction.about.${row.state}`, { time })
+      const wasLeftLocked = tracedTransaction.value?.rows.find(({ key }) => key === row.key)?.state === 'locked'
+      return t(`live.transaction.about.${row.state === 'committed' && wasLeftLocked ? 'resolved' : row.state}`, {
+        time,
+      })
     }
     const key = tracedTransaction.value?.primaryKey ?? ''
     return t(`live.transaction.about.${isPrimary(row) ? 'primary' : 'locked'}`, { key })

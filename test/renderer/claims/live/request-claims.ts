@@ -383,6 +383,14 @@ const othersRead: LiveClaim = ({ column = {} }, truth) =>
   Object.entries(column as object).every(([row, value]) => ['–', '?', truth.read(row)].includes(value as string))
 /** With those that it will send. */
 const callsOf = (truth: LiveTruth) => truth.program.calls.filter(({ traceId }) => traceId === truth.request?.traceId)
+/** The client commits its primary row, and never the others. */
+const leavesLocks = (truth: LiveTruth) =>
+  callsOf(truth).filter(({ method, end }) => method === 'TxnCommit' && end?.isAnswered === true).length === 1
+
+function committedAt(said: Said, truth: LiveTruth): boolean {
+  const time = new Date(truth.row(said['rowKey']).committedAtMs ?? 0)
+  return committed(said, truth) && String(said['time']).endsWith(time.toISOString().slice(17, 21))
+}
 
 /** The store's replica in some region has got this much further since the last call began. */
 const hasAdvanced =
@@ -443,10 +451,9 @@ export const transactionClaims = ofLive({
     truth.read(rowKey) === value && truth.atRequest.read(rowKey) !== value,
   'live.transaction.about.primary': ({ rowKey }, truth) => truth.row(rowKey).lock?.primary === rowKey,
   'live.transaction.about.locked': ({ rowKey, key }, truth) => truth.row(rowKey).lock?.primary === key,
-  'live.transaction.about.committed': (said, truth) => {
-    const time = new Date(truth.row(said['rowKey']).committedAtMs ?? 0)
-    return committed(said, truth) && String(said['time']).endsWith(time.toISOString().slice(17, 21))
-  },
+  'live.transaction.about.committed': committedAt,
+  'live.transaction.about.resolved': (said, truth) => committedAt(said, truth) && leavesLocks(truth),
+  'live.program.stopped': (_said, truth) => truth.isDone && leavesLocks(truth),
   'live.transaction.about.undone': undone,
   'live.transaction.done': (said, truth) => {
     const { rows = {} } = truth.calls.findLast(({ method }) => method === 'TxnPrewrite') ?? {}

@@ -105,6 +105,21 @@ it.each([
   expect(picture.findAll('del').map((value) => value.text())).toEqual(struckValues)
 })
 
+it('says that another client has removed the lock that a committed transaction has left', async () => {
+  const traceId = 'stopped'
+  const entry = { regionId: REGION, index: 2, term: 1 }
+  const stages = [...reads, ...locks, ...commitOf('anna').map((stage) => ({ ...stage, entry }))]
+  useLiveStore().look({ regionId: REGION, traceId })
+  log.request({ traceId, operation: 'Transaction', state: 'done', durationMs: 1 }, stages)
+  const entries = [{ index: 3, term: 1, kind: 'resolveLock', key: 'ben' }]
+  log.replica({ storeId: LEADER, role: 'leader', term: 1, votes: [], lastIndex: 3, committedIndex: 3, entries })
+  await nextTick()
+  expect(transaction.value?.cards.map(({ about }) => about.replace(/^Committed at .*?\. /, ''))).toEqual([
+    'The lock is gone.',
+    'Another client has removed the lock.',
+  ])
+})
+
 /** @param value as log entries have it */
 function commitOther(value: string): void {
   const entry = (index: number, kind: string, written?: string) => ({
