@@ -112,6 +112,7 @@ const more = computed(() => (view.regionCountOf('raft') ?? 0) - regions.value.le
 .logs {
   min-height: calc(3 * var(--log-row));
   margin-top: 3px;
+  container-type: inline-size;
 }
 
 .logs > .row {
@@ -151,6 +152,13 @@ const more = computed(() => (view.regionCountOf('raft') ?? 0) - regions.value.le
 
 .about {
   padding-left: 6px;
+}
+
+/* The entries need the room more than this label. */
+@container (max-width: 280px) {
+  .about {
+    display: none;
+  }
 }
 
 .arriving {
