@@ -56,7 +56,7 @@ export const en = {
     checkedRow: 'epoch {epoch} is current, {row} is in the range',
     choseEngine: 'region {region} uses {engine}',
     tookWrite: 'gave it a timestamp',
-    provedLead: '{store} still leads',
+    provedLead: '{store} still leads, so it opened a reader',
     readsUnproved: 'reads without proof',
     readsAlone: 'the only replica needs no proof',
     appended: 'entry {index} is in the log',

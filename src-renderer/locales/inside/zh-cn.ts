@@ -57,7 +57,7 @@ export const zhCN: typeof en = {
     checkedRow: 'epoch {epoch} 是最新的，{row} 在范围内',
     choseEngine: 'Region {region} 使用 {engine}',
     tookWrite: '已分配时间戳',
-    provedLead: '{store} 仍是 leader',
+    provedLead: '{store} 仍是 leader，已打开 reader',
     readsUnproved: '不经确认直接读取',
     readsAlone: '唯一的副本无需确认',
     appended: '条目 {index} 已进入日志',
