@@ -107,8 +107,9 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
     'The others first wait': (_named, truth) =>
       truth.will((then) => then.leader !== undefined) &&
       !truth.will((then) => then.leader !== undefined && then.runningMsSince(truth.event) < 1_500),
-    '{leader} asked for votes': ({ leader, third }, truth) =>
+    'Your write waited for a new leader': ({ leader, third }, truth) =>
       truth.leads(leader) &&
+      truth.calls.at(-1)?.storeId === idOf(leader) &&
       truth.replica(third)?.votedFor === idOf(leader) &&
       truth.isDone &&
       has(truth, leader, 'ada', 'hello'),
