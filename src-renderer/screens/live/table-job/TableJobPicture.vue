@@ -193,6 +193,20 @@ const logColumnLayout = computed(() => {
   align-items: center;
 }
 
+/* A taller card must not move the stores away from the coordinator. */
+.asker {
+  margin-block: -8px;
+}
+
+/* The card is too narrow for a table's name on the same line. */
+.asker :deep(.one-line) {
+  display: -webkit-box;
+  overflow-wrap: anywhere;
+  white-space: normal;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 2;
+}
+
 .call {
   width: clamp(16px, 5cqw, 56px);
   height: 2px;
