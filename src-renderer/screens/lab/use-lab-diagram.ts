@@ -41,11 +41,20 @@ export interface DiagramSource {
 }
 
 /** Returns the part of a store's card that an event has changed. */
-function markOn(storeId: number, { kind, replica }: Partial<NotableEvent> = {}): CardMark {
+function markOn(
+  storeId: number,
+  replicas: readonly RecordedReplica[],
+  { kind, replica }: Partial<NotableEvent> = {},
+): CardMark {
   if (replica?.storeId !== storeId) return {}
   if (kind === 'committed') return { mark: 'log', markedIndex: replica.committedIndex }
   if (kind === 'applied') return { mark: 'row' }
   if (kind === 'saved') return { mark: 'log', markedIndex: replica.savedIndex }
+  if (kind === 'lost') {
+    // The first lost entry leaves a gap only if another log has an entry there. Otherwise, mark the log's new end.
+    const hasGap = replicas.some(({ lastIndex }) => lastIndex > replica.lastIndex)
+    return { mark: 'log', markedIndex: replica.lastIndex + (hasGap ? 1 : 0) }
+  }
   return kind === 'added' ? { mark: 'log' } : markOfEvent(replica)
 }
 
@@ -335,7 +344,7 @@ export function useLabDiagram(source: () => DiagramSource) {
         line: lineOf(storeId, replica),
         engine: { name: undefined, row: replica?.row },
         isRowChanged: newRows.value?.has(storeId) === true,
-        ...markOn(storeId, source().step),
+        ...markOn(storeId, replicas.value, source().step),
       }
     },
   })

@@ -78,3 +78,8 @@ it('marks a request, and tells the change that shares its event', { timeout: 120
   expect(isClientMarked).toBe(true)
   expect([...cards.values()].map(({ marks }) => marks)).toEqual([[], ['entry 3'], []])
 })
+
+it('marks the place in the log of an entry that a restart has lost', { timeout: 120_000 }, async () => {
+  const { cards } = await stepOf('1-power-cut', 'S3 has restarted without entry 6')
+  expect(cards.get('S3')?.marks).toEqual(['entry 6'])
+})
