@@ -420,7 +420,7 @@ export const en = {
     electedByScheduler: '{store} leads term {term}, because {why}',
     steppedDown: '{store} no longer leads',
     entriesReplaced:
-      '{store} replaces its entry {from}, which was never committed | {store} replaces its entries {from} to {to}, which were never committed',
+      '{store} replaces its entry {range}, which was never committed | {store} replaces its entries {range}, which were never committed',
     snapshotInstalled: '{store} got a snapshot up to entry {index}',
   },
 }

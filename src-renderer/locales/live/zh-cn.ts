@@ -413,7 +413,7 @@ export const zhCN: Texts<typeof en> = {
     electedByUser: '{store} 按你的要求成为 term {term} 的 leader',
     electedByScheduler: '{store} 成为 term {term} 的 leader，因为{why}',
     steppedDown: '{store} 不再是 leader',
-    entriesReplaced: '{store} 替换了从未提交的条目 {from} | {store} 替换了从未提交的条目 {from} 到 {to}',
+    entriesReplaced: '{store} 替换了从未提交的条目 {range}',
     snapshotInstalled: '{store} 收到了截至条目 {index} 的快照',
   },
 }

@@ -81,8 +81,10 @@ export function useLiveMessages(names?: NodeNames) {
         return electedText({ store, term }, reason)
       case 'stepped-down':
         return t('live.event.steppedDown', { store })
-      case 'entries-replaced':
-        return t('live.event.entriesReplaced', { store, from: event.from, to: event.to }, event.to - event.from + 1)
+      case 'entries-replaced': {
+        const { from, to } = event
+        return t('live.event.entriesReplaced', { store, range: from === to ? from : `${from}–${to}` }, to - from + 1)
+      }
       case 'snapshot-installed':
         return t('live.event.snapshotInstalled', { store, index: event.index })
       case 'vote-received':

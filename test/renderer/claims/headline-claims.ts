@@ -85,9 +85,10 @@ export const headlineClaims: Claims = {
   'live.event.steppedDown': happened(({ role }, _said, before) => before?.role === 'leader' && role !== 'leader'),
   'live.event.askedToLead': ({ leader, store }, truth) =>
     truth.sent(leader, store).some(({ raft }) => raft.type === 'TimeoutNow'),
-  'live.event.entriesReplaced': happened(
-    (_state, { from, to }, before) => before !== undefined && before.last === to && before.committed < Number(from),
-  ),
+  'live.event.entriesReplaced': happened((_state, { range }, before) => {
+    const [from = 0, to = from] = String(range).split('–').map(Number)
+    return before !== undefined && before.last === to && before.committed < from
+  }),
   'live.event.snapshotInstalled': happened(({ first }, { index }) => first - 1 === index),
 
   'lab.answered.done': answered((output, _said, verb) => verb !== 'get' && output !== false),
