@@ -77,7 +77,7 @@ export const disturbedScenes = {
 
   async 'a committed write with a condition, whose answer is lost'(user: User) {
     await createRow(user)
-    const { page, leader } = user
+    const { leader } = user
     await user.send(replaceRequest({ key: await user.key('ada'), expected: bytesOf('tan'), value: bytesOf('blue') }))
     await user.stepTo('commit')
     await user.node('kill', leader)
