@@ -49,7 +49,7 @@ async function stepOf(example: string, sentence: string) {
   return steps!.find((step) => step.sentence.includes(sentence))!
 }
 
-it('marks and tells each change of a drawn row in the examples', { timeout: 300_000 }, async () => {
+it('marks and describes each change of a drawn row in the examples', { timeout: 300_000 }, async () => {
   const read = await simulated(examples)
   const player = new LabPlayer(new ClaimCheck(labClaims))
   let changeCount = 0
@@ -72,7 +72,7 @@ it('marks and tells each change of a drawn row in the examples', { timeout: 300_
   expect(changeCount).toBeGreaterThan(50)
 })
 
-it('marks a request, and tells the change that shares its event', { timeout: 120_000 }, async () => {
+it('marks a request, and describes the change that shares its event', { timeout: 120_000 }, async () => {
   const { sentence, isClientMarked, cards } = await stepOf('1-power-cut', 'You: write edsger')
   expect(sentence).toBe('S2 saved entry 3 to its disk. You: write edsger')
   expect(isClientMarked).toBe(true)
