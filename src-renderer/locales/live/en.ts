@@ -265,6 +265,8 @@ export const en = {
   },
   line: {
     notRunning: 'Not running',
+    'election-timeout': 'Hears no leader',
+    'stepped-down': 'No longer leads',
     unknown: 'Waiting for its answer',
     addedEngine: 'Uses the Engine {engine}',
     noRaft: 'Writes rows at once, without a log',

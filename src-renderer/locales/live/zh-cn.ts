@@ -264,6 +264,8 @@ export const zhCN: Texts<typeof en> = {
   },
   line: {
     notRunning: '没有运行',
+    'election-timeout': '收不到 leader 的消息',
+    'stepped-down': '不再是 leader',
     unknown: '正在等待应答',
     addedEngine: '使用 Engine {engine}',
     noRaft: '直接写入数据，不经过日志',

@@ -9,6 +9,7 @@ import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { storeHue } from '#renderer/ui/store-hue'
 import VoteChips, { type VoteChip } from '#renderer/ui/VoteChips.vue'
 import type { ReplicaMoment, RowText } from '#tools/inspection/regions/live-region'
+import type { CardMark } from './event-mark'
 import type { LogColumn } from './log-columns'
 import LogEntries from './LogEntries.vue'
 import StoreLink from './StoreLink.vue'
@@ -60,6 +61,7 @@ const {
   /** The part that the shown step has changed. In the log, that is the entry `markedIndex`, by default the last one. */
   mark?: StepMark['part'] | undefined
   markedIndex?: number | undefined
+  news?: CardMark['news']
   /** Whether the row is marked in addition to that part, because the same step has changed it. */
   isRowChanged?: boolean
   isSmall?: boolean
@@ -129,11 +131,12 @@ const ringDashArray = computed(() => {
       <b
         v-if="replica"
         class="rigid"
-        :class="{ crowded: isDown || votes || line.mark === 'yes' || line.mark === 'no' }"
+        :class="{ crowded: isDown || votes || news || line.mark === 'yes' || line.mark === 'no' }"
         >{{ t('live.raftLog') }}</b
       >
       <footer class="shrinkable" :data-marked="mark === 'status' || undefined">
         <VoteChips v-if="votes" v-bind="votes" />
+        <p v-else-if="news" class="one-line">{{ t(`live.line.${news}`) }}</p>
         <p v-else class="row" :class="{ refusal: line.mark === 'no' }" :title="line.text">
           <component
             :is="markIcons[line.mark]"

@@ -63,6 +63,8 @@ const tile =
 
 /** The texts on the card of a store: its role, its line, and the tiles of its log. */
 export const cardClaims: Claims = {
+  'live.line.stepped-down': ({ card }, truth) =>
+    truth.ever(card, ({ role }, before) => before?.role === 'leader' && role !== 'leader'),
   'live.role.leader': role('leader'),
   'live.role.candidate': candidate('candidate'),
   'live.role.pre-candidate': candidate('pre-candidate'),

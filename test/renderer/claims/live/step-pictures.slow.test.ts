@@ -206,6 +206,7 @@ it('changes no log during an election, until the winner sends its first entry', 
       else if (after.sentence.includes('leads term'))
         expect(after.marks).toEqual([...new Set(changes.map((each) => `${each.slice(0, 2)} log`))])
       else expect([changes, after.marks], after.sentence).toEqual([[], [`${store} status`]])
+      if (after.sentence.includes('has not heard')) expect(page.texts('[data-marked]')).toEqual(['Hears no leader'])
       expectMessagesFor(before, after, user.leader)
       sentences.push(after.sentence)
       before = after
@@ -231,6 +232,7 @@ it('marks the status of a leader that steps down, and the entry that it replaces
     await page.wait(10_000)
     await user.repair()
     expect((await marksAt(user, /no longer leads/)).marks).toEqual([`${name} status`])
+    expect(page.texts('[data-marked]')).toEqual(['No longer leads'])
     const { marks, indexes, sentence } = await marksAt(user, /replaces its entry/)
     expect([marks, indexes]).toEqual([[`${name} log`], [/entry (\d+)/.exec(sentence)?.[1]]])
   })

@@ -85,6 +85,7 @@ const hasWon: LiveClaim = ({ store }, truth) =>
 
 /** Elections: headlines, the table of votes, envelopes, chips and explanations. */
 export const voteClaims = ofLive({
+  'live.line.election-timeout': ({ card }, truth) => truth.once((then) => isCandidate(then, card)),
   'live.event.stillNoLeader': ({ store }, truth) =>
     truth.once((then) => isCandidate(then, store) && !hears(then, store)),
   'live.event.electionTimeout': ({ store, time }, truth) =>
