@@ -41,7 +41,7 @@ export function useLabScene() {
     const countUntil = (last: number) => upperBound(describedEvents.value, last, (item) => item.event)
     return describedEvents.value.slice(countUntil(eventNumber - 1), countUntil(eventNumber))
   }
-  /** The event that the headline tells first, if it happens at the cursor. */
+  /** The event that the headline describes first, if it happens at the cursor. */
   const step = computed(() => {
     const ofEvent = describedAt(event.value)
     const tellsViolation = mistake.value === event.value || branch.value?.violation?.event === event.value + 1
@@ -63,7 +63,7 @@ export function useLabScene() {
   }))
 
   /** Describes an event. At the cursor, it adds the new row of the event's store, unless the sentence is about applying. */
-  function tell(item: NotableEvent): string {
+  function describeStep(item: NotableEvent): string {
     const first = describeLabEvent(item, branch.value?.violation) ?? ''
     const row = item === step.value ? diagram.newRows.value?.get(subjectOf(item) ?? 0) : undefined
     const { kind, replica } = item
@@ -87,11 +87,11 @@ export function useLabScene() {
     const last = describedEvents.value[upperBound(describedEvents.value, event.value, (item) => item.event) - 1]
     const ofEvent = last === undefined ? [] : describedAt(last.event)
     if (ofEvent[0] === undefined) return t('lab.started')
-    if (ofEvent[0].kind !== 'action') return tell(ofEvent[0])
+    if (ofEvent[0].kind !== 'action') return describeStep(ofEvent[0])
     const actions = ofEvent.filter(({ kind }) => kind === 'action').map(({ text = '' }) => actionLabel(text))
     const youDid = t('lab.youDid', { action: actions.join(' · ') })
     const change = changeBeforeAction(ofEvent)
-    return change === undefined ? youDid : t('lab.twoSentences', { first: tell(change), second: youDid })
+    return change === undefined ? youDid : t('lab.twoSentences', { first: describeStep(change), second: youDid })
   })
 
   /** The violation's cause and possible harm, or undefined unless the headline reports a violation. */
