@@ -207,6 +207,8 @@ describe('the end of the program', () => {
   it('keeps the data of its pages and offers to reconnect when the program is killed', async (context) => {
     await startHost()
     const page = await openPage(context)
+    // The events can begin before the code of the first screen has loaded.
+    await page.getByRole('heading', { level: 1 }).waitFor()
     host.process.kill('SIGKILL')
     const alert = page.getByRole('alert')
     await alert.getByText('no longer answers').waitFor()
