@@ -12,12 +12,14 @@ describe('SandboxError', () => {
     const retry = new SandboxError('DISK_FULL', text('requestErrors.emptyKey'), { advice: text('advice.soon') })
     for (const cause of [inner, onlyMessage, retry]) {
       const outer = new SandboxError('CLIENT_OUTCOME_UNKNOWN', [quote(cause)], { advice })
-      expect(outer.message).toBe('Last error: The key is empty. Read the key to find out.')
+      expect(outer.message).toBe(
+        'Last error: The key is empty. Read the key, but a delayed write can still arrive after that read.',
+      )
       expect(english(outer.text ?? '')).toBe('Last error: The key is empty.')
     }
     expect(new SandboxError('INTERNAL', [quote(inner), quote(inner)]).message.match(/Read the key/g)).toHaveLength(1)
     const other = new SandboxError('INTERNAL', quote(inner), { advice: text('advice.checkCluster') })
-    expect(other.message).toMatch(/Read the key to find out\. Check the cluster\.$/)
+    expect(other.message).toMatch(/Read the key, but .* after that read\. Check the cluster\.$/)
   })
 
   test('has a code, message, details and cause', () => {

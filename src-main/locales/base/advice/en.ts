@@ -25,7 +25,7 @@ export const en = {
   checkCoordinators: 'Check that the cluster is running and that these are its coordinators.',
   checkCluster: 'Check the cluster.',
   continueImport: 'Continue the import when the cluster works again.',
-  readKey: 'Read the key to find out.',
+  readKey: 'Read the key, but a delayed write can still arrive after that read.',
   readToSee: 'Read its rows before you repeat it.',
   resolveLocks: 'Remove the locks with "lock resolve".',
   beginAgain: 'Begin again.',

@@ -27,7 +27,7 @@ export const zhCN: Texts<typeof en> = {
   checkCoordinators: '请确认集群正在运行，并且这些地址是它的 Coordinator。',
   checkCluster: '请查看集群的状态。',
   continueImport: '请在集群恢复后继续导入。',
-  readKey: '请读取该 key 来确认。',
+  readKey: '请读取该 key，但延迟的写入仍可能在这次读取之后到达。',
   readToSee: '请先读取相关的行，再决定是否重试。',
   resolveLocks: '请用“lock resolve”清除这些锁。',
   beginAgain: '请重新开始。',
