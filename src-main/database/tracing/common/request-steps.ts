@@ -326,7 +326,8 @@ export function lastCallOf<Stage extends Pick<StepStage, 'stage'>>(stages: reado
  * then still take effect.
  */
 export function isUnconfirmed(stages: readonly StepStage[]): boolean {
-  const [validateStage, ...later] = stages.slice(stages.findLastIndex(({ stage }) => stage === 'service.validate'))
+  const [validateStage, ...later] = lastCallOf(stages)
+  if (validateStage?.stage !== 'service.validate') return false
   const own = later.filter(({ nodeId }) => nodeId === validateStage?.nodeId)
   return own.some(({ stage }) => stage.startsWith('log.')) && !own.some(({ stage }) => stage === 'closure.run')
 }
