@@ -9,6 +9,7 @@ import type { ProgramConnection } from '../services/connection/program'
 import { reportFailure } from '../services/connection/report-failure'
 import { createTranslator, loadLanguage, resolveLanguage, type Language } from '../services/i18n/i18n'
 import { usePreferencesStore } from '../services/stores/preferences-store'
+import { useSessionStore } from '../services/stores/session-store'
 import App from './App.vue'
 import { createApp } from './create-app'
 import { createPageRouter } from './page-router'
@@ -22,7 +23,7 @@ export async function openPage(program: ProgramConnection): Promise<void> {
   app.use(createPinia())
   // Use hash routes, because the server would look for a file at any other path.
   app.use(createPageRouter(createWebHashHistory(), routes))
-  const client = createApiClient(program.fetch)
+  const client = createApiClient(program.fetch, () => app.runWithContext(useSessionStore).isLesson)
   app.provide(apiClientKey, client)
   app.config.errorHandler = (thrown) => reportFailure(client, thrown)
 

@@ -145,3 +145,28 @@ it("shows the user's cluster again when the user leaves a lesson for the tour", 
   await page.locator('[data-pointed]', { hasText: 'before g' }).waitFor()
   expect(await tableNames()).not.toContain('lesson')
 })
+
+it('refuses a change that was meant for a lesson which has ended meanwhile', async (context) => {
+  const { page, api, button } = await smallWindowAt(context, '/learn')
+  await button('Start: One write, three copies').click()
+  await page.locator('.lesson .advance:enabled').waitFor()
+  // The page's call waits on its way, while another client ends the lesson.
+  await page.evaluate(`{
+    const send = fetch
+    fetch = async (address, init) => {
+      if (String(address).includes('nodes.kill')) await new Promise((resolve) => (window.sendKill = resolve))
+      const response = await send(address, init)
+      if (String(address).includes('nodes.kill')) window.killAnswer = await response.clone().text()
+      return response
+    }
+  }`)
+  await button('Kill a store').click()
+  await page.getByRole('menuitem', { name: /S2/ }).click()
+  await until('the call waits', () => page.evaluate<boolean>(`'sendKill' in window`))
+  await api.lessons.stop.mutate()
+  await until('the lesson has ended', async () => (await api.session.get.query()).isLesson === undefined)
+  await page.evaluate('sendKill()')
+  await until('the call has its answer', () => page.evaluate<boolean>(`'killAnswer' in window`))
+  expect((await api.session.get.query()).nodes.filter(({ state }) => state !== 'running')).toEqual([])
+  expect(await page.evaluate('killAnswer')).toContain('The lesson has ended')
+})
