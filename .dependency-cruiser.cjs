@@ -42,8 +42,10 @@ const table = {
       mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client'],
       mayImportTypes: ['raft/core', 'cluster/node'],
     },
+    operations: { mayImport: ['rpc', 'client', 'inspection'] },
     simulation: {
       mayImport: [
+        'operations/*',
         'rpc',
         'tracing',
         'raft',
@@ -71,15 +73,18 @@ const table = {
         'simulation/linearizability',
       ],
     },
-    stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster'] },
+    stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster', 'inspection', 'operations/*'] },
     lessons: { mayImport: ['rpc', 'tracing', 'cluster', 'stepping'], mayImportTypes: ['client', 'lab'] },
   },
   app: {
     session: {
-      mayImport: ['rpc', 'client', 'inspection', 'cluster', 'workbench', 'stepping', 'lessons', 'lab'],
+      mayImport: ['rpc', 'client', 'inspection', 'operations/*', 'cluster', 'workbench', 'stepping', 'lessons', 'lab'],
       mayImportTypes: ['tracing', 'simulation'],
     },
-    api: { mayImport: ['tracing', 'inspection', 'cluster', 'lessons', 'session'], mayImportTypes: ['simulation'] },
+    api: {
+      mayImport: ['tracing', 'inspection', 'operations/*', 'cluster', 'lessons', 'session'],
+      mayImportTypes: ['simulation'],
+    },
     launcher: {},
     files: {},
     cli: {
@@ -87,6 +92,7 @@ const table = {
         'rpc',
         'client',
         'inspection',
+        'operations/*',
         'cluster',
         'stepping',
         'simulation',

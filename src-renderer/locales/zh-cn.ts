@@ -30,6 +30,7 @@ import { zhCN as engines } from '#locales/tools/engines/zh-cn'
 import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
 import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
 import { logEntryMessages } from '#locales/tools/log-entries'
+import { zhCN as operations } from '#locales/tools/operations/zh-cn'
 import { zhCN as regionMetadata } from '#locales/tools/region-metadata/zh-cn'
 import { zhCN as repairs } from '#locales/tools/repairs/zh-cn'
 import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
@@ -156,6 +157,7 @@ export const zhCN: Messages = {
   addedEngines,
   upperTests,
   toolErrors,
+  operations,
   storeRequests,
   coordinatorRequests,
   nodeErrors,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { commands } from '#app/cli/command-list'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { ClusterScheduling } from '#app/session/screens/cluster-scheduling'
 import { bytesToHex } from '#base/bytes/hex'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
-import { ClusterScheduling } from '#tools/inspection/changes/cluster-scheduling'
 import type { RegionJob } from '#tools/inspection/changes/region-change'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
@@ -44,8 +44,8 @@ const ONLY_OURS = 'works only with clusters that this program runs'
 const impossible: ReadonlyArray<readonly [command: string, said: string]> = [
   ['drain 20001', 'DingoDB cannot drain a store, so nothing was changed'],
   ['drain 20001 --undo', 'DingoDB cannot drain a store, so there is nothing to undo.'],
-  ['schedulers off', ONLY_OURS],
-  ['schedulers --set FLAGS_raft_sync=false', ONLY_OURS],
+  ['schedulers off', 'cannot configure the schedulers of DingoDB'],
+  ['schedulers --set FLAGS_raft_sync=false', 'cannot configure the schedulers of DingoDB'],
   ['store add', ONLY_OURS],
   ['store add --engine level', ONLY_OURS],
   ['store remove 20004 --force', ONLY_OURS],
@@ -136,11 +136,11 @@ describe('the actions of the window, in DingoDB', () => {
       await clock.advance(30_000)
       expect(await clock.finish(changes.get(jobId))).toMatchObject({ isFinished: true, hasFailed: false })
     }
-    await expectDone(changes.split(70_002, undefined))
-    await expectDone(changes.merge(90_001, 70_002))
-    await clock.finish(changes.transfer(70_002, 20_002, false))
-    await expectDone(changes.setStores(70_002, [20_001, 20_002, 20_003, 20_004]))
-    await expectDone(changes.setStores(70_002, [20_002, 20_003, 20_004]))
+    await expectDone(changes.start({ kind: 'split', regionId: 70_002 }))
+    await expectDone(changes.start({ kind: 'merge', regionId: 90_001, targetId: 70_002 }))
+    await clock.finish(changes.transfer({ regionId: 70_002, storeId: 20_002 }))
+    await expectDone(changes.start({ kind: 'move', regionId: 70_002, to: 20_004 }))
+    await expectDone(changes.start({ kind: 'move', regionId: 70_002, from: 20_001 }))
     expect(cluster.region(70_002)).toMatchObject({
       version: 3,
       leaderStoreId: 20_002,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { english } from '#locales/app/text'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { findingsOf, followAdvice } from '../app/cli/doctor/follow-advice'
 import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
@@ -138,7 +138,7 @@ it('ends a move away from a dead store of DingoDB in the window, too', async () 
   await clock.advance(15_000)
   const client = cluster.client()
   const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
-  const { jobId } = await clock.finish(changes.setStores(1_055, [20_001, 20_002, 20_004]))
+  const { jobId } = await clock.finish(changes.start({ kind: 'move', regionId: 1_055, from: 20_003, to: 20_004 }))
   await clock.advance(60_000)
   const change = await clock.finish(changes.get(jobId))
   expect(change).toMatchObject({ isFinished: true, hasFailed: false })

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { bytesToHex } from '#base/bytes/hex'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
-import { describeUnknownOwner } from '#tools/inspection/changes/region-owner'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { buildCatalogue, tablesOfRegions } from '#tools/inspection/tables/catalogue'
+import { describeUnknownOwner } from '#tools/operations/region-owner'
 import { DOCUMENT_REGION_ID } from '../support/fake-dingodb/fake-documents'
 import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
 import { CHANGED_REGION_ID, clusterToChange } from './cluster-to-change'
@@ -53,8 +53,12 @@ describe.each([
   it('is split only at an id in the window', async () => {
     const { cluster, clock, changes } = await open()
     const key = { hex: `${bytesToHex(cluster.region(regionId).range.start.subarray(0, 9))}81` }
-    await expect(clock.finish(changes.split(regionId, key, true))).rejects.toThrow('can only be split at the id')
-    await expect(clock.finish(changes.split(regionId, '5', true))).resolves.toMatchObject({ hasFailed: false })
+    await expect(clock.finish(changes.start({ kind: 'split', regionId, key, force: true }))).rejects.toThrow(
+      'can only be split at the id',
+    )
+    await expect(
+      clock.finish(changes.start({ kind: 'split', regionId, key: '5', force: true })),
+    ).resolves.toMatchObject({ hasFailed: false })
   })
 })
 
@@ -106,24 +110,27 @@ describe('a region of a table that the program cannot list', () => {
   it('is changed in the window only with force', async () => {
     const { cluster, clock, changes } = await withUnknownRegion()
     const attempts: Array<() => Promise<unknown>> = [
-      () => changes.split(90_001, 'r-other-c'),
-      () => changes.merge(90_002, 90_001),
-      () => changes.setStores(90_001, [20_001, 20_002]),
-      () => changes.transfer(90_001, 20_002, false),
-      () => changes.makeLeader(90_001, 20_002),
-      () => changes.prepare({ kind: 'merge', regionId: 90_002, targetId: 90_001 }),
+      () => changes.start({ kind: 'split', regionId: 90_001, key: 'r-other-c' }),
+      () => changes.start({ kind: 'merge', regionId: 90_002, targetId: 90_001 }),
+      () => changes.start({ kind: 'move', regionId: 90_001, from: 20_003 }),
+      () => changes.transfer({ regionId: 90_001, storeId: 20_002 }),
+      () => changes.plan({ kind: 'merge', regionId: 90_002, targetId: 90_001 }),
     ]
     for (const attempt of attempts) {
       await expect(clock.finish(attempt())).rejects.toMatchObject({ details: { regionId: 90_001, needsForce: true } })
     }
     expect(cluster.jobs).toEqual([])
-    await expect(clock.finish(changes.merge(90_002, 90_001, true))).resolves.toMatchObject({ hasFailed: false })
+    await expect(
+      clock.finish(changes.start({ kind: 'merge', regionId: 90_002, targetId: 90_001, force: true })),
+    ).resolves.toMatchObject({ hasFailed: false })
   })
 
   it('is not mistaken for one of a table that was just created', async () => {
     const { clock, changes, run } = await withUnknownRegion()
-    await clock.finish(changes.prepare({ kind: 'split', regionId: 90_002 }))
+    await clock.finish(changes.plan({ kind: 'move', regionId: 90_002, to: 20_004 }))
     await run('table create pairs')
-    await expect(clock.finish(changes.prepare({ kind: 'split', regionId: 70_002 }))).resolves.toBe('SplitRegion')
+    await expect(clock.finish(changes.plan({ kind: 'split', regionId: 70_002, key: 'm' }))).resolves.toMatchObject({
+      operation: 'SplitRegion',
+    })
   })
 })

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { compareReplicaRows } from '#tools/inspection/comparison/compare-replica-rows'
 import type { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
@@ -169,7 +169,9 @@ describe('a region of DingoDB with a replica that lacks rows', () => {
     cluster.store(20_001).answers['Debug'] = outOfOrder
     expect((await run('region transfer 1055 20002 --force')).stderr).toContain('20002 lacks rows')
     expect(region.leaderStoreId).toBe(20_001)
-    const warnings = await clock.finish(windowChanges(cluster).transfer(1_055, 20_003, true))
+    const warnings = await clock.finish(
+      windowChanges(cluster).transfer({ regionId: 1_055, storeId: 20_003, force: true }),
+    )
     expect(english(warnings)).toContain('20001 was not counted')
   })
 
@@ -185,20 +187,23 @@ describe('a region of DingoDB with a replica that lacks rows', () => {
   it('is checked in the window, too', async () => {
     const { clock, cluster } = await splitTable()
     const changes = windowChanges(cluster)
-    const { jobId } = await clock.finish(changes.split(90_001, undefined))
+    const { jobId } = await clock.finish(changes.start({ kind: 'split', regionId: 90_001 }))
     cluster.region(90_001).emptyStoreIds = [20_002]
     await clock.advance(10_000)
     expect(english((await clock.finish(changes.get(jobId))).warnings ?? '')).toContain('20002 lacks rows')
-    await expect(clock.finish(changes.transfer(90_001, 20_002, true))).rejects.toThrow('20002 lacks rows')
-    await expect(clock.finish(changes.makeLeader(90_001, 20_002, true))).rejects.toThrow('20002 lacks rows')
-    await expect(clock.finish(changes.merge(90_001, 70_002))).rejects.toThrow('20002 lacks rows')
+    await expect(clock.finish(changes.transfer({ regionId: 90_001, storeId: 20_002, force: true }))).rejects.toThrow(
+      '20002 lacks rows',
+    )
+    await expect(clock.finish(changes.start({ kind: 'merge', regionId: 90_001, targetId: 70_002 }))).rejects.toThrow(
+      '20002 lacks rows',
+    )
   })
 
   it('loses a new empty replica even if the user cancels its removal in the window', async () => {
     const { clock, cluster, region } = await clusterToChange()
     region.emptyStoreIds = [20_004]
     const changes = windowChanges(cluster)
-    const { jobId } = await clock.finish(changes.setStores(1_055, [...OLD_STORES, 20_004]))
+    const { jobId } = await clock.finish(changes.start({ kind: 'move', regionId: 1_055, to: 20_004 }))
     while (cluster.jobs.length < 2) await clock.advance(100)
     await expect(clock.finish(changes.cancel(jobId))).rejects.toThrow('cannot be cancelled')
     await clock.advance(60_000)

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import type { RegionJob } from '#tools/inspection/changes/region-change'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { CHANGED_REGION_ID, clusterToChange } from './cluster-to-change'
@@ -117,7 +117,9 @@ describe('moving a replica of DingoDB in the window', () => {
     const { clock, cluster, region } = await clusterToChange()
     const client = cluster.client()
     const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
-    const first = await clock.finish(changes.setStores(CHANGED_REGION_ID, [20_001, 20_002, 20_004]))
+    const first = await clock.finish(
+      changes.start({ kind: 'move', regionId: CHANGED_REGION_ID, from: 20_003, to: 20_004 }),
+    )
     /** As the page does. */
     async function untilFinished(): Promise<RegionJob> {
       let change = first

@@ -8,9 +8,10 @@ import { outageOf, namesCoordinators } from '#database/client/common/coordinator
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
-import type { Sentences } from '#locales/text'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import type { Sentences, TextId } from '#locales/text'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { differentClusterError } from '../session/connections/explain-no-contact'
 import { fallBackToStores, knownStoresOf } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
@@ -20,7 +21,6 @@ import { readTimeoutMs, splitList, usageError, type ParsedOptions } from './opti
 import { withReadableNames } from './output/names-in-errors'
 import { arrivesSoon, probeCoordinators, discoverCoordinators, discoverStores } from './probe-coordinators'
 import { explainMissingRegion } from './rows/byte-arguments'
-import type { TableReader } from './tables/find-table'
 import { readNamedTable } from './tables/named-table'
 
 const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
@@ -62,8 +62,8 @@ function connectionOptions(
 export interface CommandCluster {
   readonly connection: ConnectionOptions
   readonly reader: ClusterReader
-  /** Reads the cluster's tables. With {@link withTable}, it may know only the table of `--table`. */
-  readonly tables: TableReader
+  /** The cluster for operations. With {@link withTable}, it may know only the table of `--table`. */
+  readonly cluster: OperatedCluster
   /** Tries the coordinators again, and then the stores. @throws the errors of connecting if none answers */
   readonly reconnect: () => Promise<unknown>
 }
@@ -137,7 +137,7 @@ async function runWithClient<Result>(
       readOnly && savedCluster === undefined && (options.flag('node') || knownStores.length > 0)
     const { signal } = context
     let tag = savedCluster?.versionTag
-    let tableReader: TableReader | undefined
+    let tableReader: OperatedCluster | undefined
     /** Makes sure that the coordinators answer, and returns the table of `--table` if one call has found it. */
     const reachCoordinators = async () => {
       const tableRequest =
@@ -195,7 +195,7 @@ async function runWithClient<Result>(
       const tables =
         named === undefined ? await loadReader() : { client: () => client, catalogue: () => Promise.resolve(named) }
       tableReader = tables
-      return action(client, { connection, loadReader, tables, reconnect })
+      return action(client, { connection, loadReader, cluster: interruptible(tables, signal), reconnect })
     }
     try {
       // An interrupted write must report whether it took effect.
@@ -222,6 +222,14 @@ async function runWithClient<Result>(
     if (context.keepsConnection !== true) await tunnel?.close()
   }
 }
+
+/** Lets Ctrl+C end a read of the tables, which takes no signal. */
+const interruptible = (cluster: OperatedCluster, signal: AbortSignal): OperatedCluster => ({
+  client: cluster.client,
+  catalogue: (maxAgeMs) => unlessInterrupted(cluster.catalogue(maxAgeMs), signal),
+  invalidateTables: () => cluster.invalidateTables?.(),
+  ...(cluster.maps && { maps: cluster.maps.bind(cluster) }),
+})
 
 async function askCoordinators(client: ClusterClient, error: SandboxError, signal: AbortSignal): Promise<SandboxError> {
   const { explainOutage } = await import('#tools/inspection/health/explain-outage')
@@ -305,6 +313,8 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const { address, addresses, method, grpcCode } = details
   const isCoordinatorCall = typeof method === 'string' && coordinatorMethod.test(method)
   const withMessage = (description: Sentences) => new SandboxError(code, description, { details, cause: thrown })
+  const hint = commandHintFor(thrown)
+  if (hint !== undefined) return withMessage(hint)
   if (details['isUnderWay'] === true) return withMessage(text('commandErrors.seeProgress', { message }))
   const { regionId, storeToRemove, storeToEmpty, blockingJobId } = details
   if (typeof blockingJobId === 'number') return withMessage(text('commandErrors.cancelJob', { message, blockingJobId }))
@@ -330,6 +340,37 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   }
   if (code === 'RPC_UNAUTHENTICATED') return withMessage(text('commandErrors.passSecret', { message }))
   return thrown
+}
+
+/** The commands and options that help after an operation's refusal, by the id of its advice, or else of its text. */
+const commandHints = {
+  'operations.noTable': 'seeTables',
+  'operations.noTableOnStores': 'seeTables',
+  'operations.isVectorTable': 'vectorCommands',
+  'operations.keyMayExist': 'listKeys',
+  'operations.useNamespaceX': 'createForTransactions',
+  'regionErrors.noRegion': 'seeRegions',
+  'operations.noRegionOnStores': 'seeRegions',
+  'operations.otherRole': 'seeRoles',
+  'operations.addReplicaFirst': 'addReplicaFirst',
+  'operations.noFreeStore': 'noFreeStore',
+  'operations.leaderNotConfirmed': 'runDoctor',
+  'operations.dropTable': 'dropTable',
+  'operations.dropWithSql': 'dropWithSql',
+  'operations.dropWithOwner': 'dropWithOwner',
+  'operations.forceDrop': 'forceDrop',
+  'operations.noJob': 'seeJobs',
+  'operations.jobEnded': 'seeJobs',
+  'operations.forceCancel': 'forceCancel',
+  'operations.cleanUpOrForce': 'cleanUpOrForce',
+} as const satisfies Partial<Record<TextId, string>>
+
+/** Returns an error's text with the advice of the command line, if there is any. */
+function commandHintFor({ text: errorText, advice }: SandboxError): Sentences | undefined {
+  const last = advice ?? errorText
+  if (errorText === undefined || last === undefined || !('id' in last) || !Object.hasOwn(commandHints, last.id))
+    return undefined
+  return [errorText, text(`commandErrors.${commandHints[last.id as keyof typeof commandHints]}`)]
 }
 
 function unreachedLeaderOf(thrown: unknown): string | undefined {

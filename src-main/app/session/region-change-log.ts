@@ -24,7 +24,7 @@ const MAX_CHANGES = 1_000
  */
 const JOB_MATCH_WINDOW_MS = 600_000
 
-interface CachedChanges extends Omit<OwnChanges, 'transfers'> {
+interface CachedChanges extends OwnChanges {
   readonly atMs: number
   /** The id from which jobs must be read again. All earlier ones have finished. */
   readonly nextJobId: number
@@ -40,7 +40,6 @@ export class RegionChangeLog {
   readonly #reader: ClusterReader
   readonly #lastHour: Pick<HourRecorder, 'logGrowth'>
   readonly #cache = new WeakMap<ClusterClient, CachedChanges>()
-  readonly #transfers = new WeakMap<ClusterClient, OwnChanges['transfers']>()
 
   constructor(reader: ClusterReader, lastHour: Pick<HourRecorder, 'logGrowth'>) {
     this.#reader = reader
@@ -59,18 +58,6 @@ export class RegionChangeLog {
   }
 
   /**
-   * Awaits and records a leader transfer that bypasses the coordinators.
-   * @throws the errors of `transfer`
-   */
-  async recordTransfer(regionId: number, toStoreId: number, transfer: Promise<void>): Promise<void> {
-    const client = this.#reader.client()
-    const atMs = this.#reader.clock.wallTimeMs()
-    await transfer
-    const record = { kind: 'transfer', atMs, regionId, toStoreId, decision: undefined } as const
-    this.#transfers.set(client, [...(this.#transfers.get(client) ?? []), record].slice(-MAX_CHANGES))
-  }
-
-  /**
    * Returns the recent changes for the heat map. A page that keeps polling gets the cached ones at once, so that its
    * map advances even while the coordinators do not answer.
    */
@@ -84,7 +71,7 @@ export class RegionChangeLog {
       const refresh = this.#refreshCache(client).catch(() => undefined)
       if (atMs - cachedChanges.atMs > MAX_STALENESS_MS) await refresh
     }
-    return { ...(this.#cache.get(client) ?? cachedChanges), transfers: this.#transfers.get(client) ?? [] }
+    return this.#cache.get(client) ?? cachedChanges
   }
 
   async #listLocal(regionId: number | undefined): Promise<RegionHistory> {
@@ -95,11 +82,7 @@ export class RegionChangeLog {
       regionId === undefined
         ? changesOfJobs(jobs, this.#reader.lastNames)
         : await readRegionHistory(this.#reader, regionId)
-    const transfers = (this.#transfers.get(client) ?? []).filter(isOfRegion(regionId))
-    return [
-      ...jobChanges.map((change) => ({ ...change, decision: decisionsByJobId.get(change.jobId) })),
-      ...transfers.map((transfer) => changeWithoutJob(transfer, names)),
-    ]
+    return [...jobChanges.map((change) => ({ ...change, decision: decisionsByJobId.get(change.jobId) }))]
   }
 
   async #listRemote(regionId: number | undefined): Promise<RegionHistory> {

@@ -18,8 +18,7 @@ import { errnoOf, isUnknownMethod } from '../rpc/errors/dingo-error'
 import { toNumber } from '../rpc/messages/int64'
 import type { Deadline, OperationOptions } from './calls/deadline'
 import type { ClientCore } from './client-core'
-import { awaitLeaders } from './regions/region-creations'
-import { awaitDeletion, type DeletionOptions } from './regions/region-deletions'
+import type { LeaderWait } from './regions/region-creations'
 import { addressOf } from './regions/region-route'
 import { commonId } from './table-description'
 import { schemaNamer, type SchemaName, type Tenant } from './tenants'
@@ -128,16 +127,14 @@ export async function undefinedOnErrno<Result>(
   }
 }
 
-/** Waits until all `total` regions of a new table are ready. @throws as {@link awaitLeaders} */
-export async function awaitTable(
-  core: ClientCore,
-  deadline: Deadline,
+/** Returns the wait for {@link awaitLeaders} that ends when all `total` regions of a new table are ready. */
+export function tableWait(
   table: { readonly name: string; readonly total: number; readonly read: () => Promise<RangeDistribution[]> },
   onProgress: ((progress: RegionProgress) => void) | undefined,
-): Promise<void> {
+): LeaderWait {
   const { name, total, read } = table
   let before = -1
-  await awaitLeaders(core, deadline, {
+  return {
     poll: async () => {
       const regions = await read()
       const unreadyRegions = regions.filter((region) => !isReady(region))
@@ -147,7 +144,7 @@ export async function awaitTable(
       return ready >= total ? undefined : unreadyRegions.map(regionIdIn)
     },
     progress: () => text('regionErrors.regionsReady', { ready: Math.max(0, before), count: total, table: name }),
-  })
+  }
 }
 
 /** Applies the same rule as `isRegionReady` to a `RangeDistribution`. */
@@ -156,25 +153,3 @@ const isReady = ({ leader, status }: RangeDistribution): boolean =>
 
 /** Returns the id of a region that the coordinators list for a table. */
 export const regionIdIn = ({ id }: RangeDistribution): number => toNumber(id?.entityId ?? 0n, 'The id of a region')
-
-/** Options for dropping a table or a vector table. */
-export interface DropTableOptions extends DeletionOptions {
-  /**
-   * Whether to wait until a majority of each region's stores have deleted it. By default, the call resolves once the
-   * coordinators accept the drop.
-   */
-  readonly wait?: boolean | undefined
-}
-
-/** Drops a table, and waits for its stores if the options say so. @throws as {@link awaitDeletion} */
-export async function dropAndAwaitTable(
-  core: ClientCore,
-  deadline: Deadline,
-  table: { readonly read: () => Promise<RangeDistribution[]>; readonly drop: () => Promise<unknown> },
-  options: DropTableOptions,
-): Promise<void> {
-  // Read the regions first: after the drop, the coordinators no longer list them for the table.
-  const regions = options.wait === true ? await table.read() : []
-  await table.drop()
-  await awaitDeletion(core, 'table', regions.map(regionIdIn), deadline, options)
-}

@@ -21,20 +21,18 @@ import { toNumber } from '../rpc/messages/int64'
 import type { Deadline, OperationOptions } from './calls/deadline'
 import type { ClientCore } from './client-core'
 import { replicasToCreate, requireServedEngine } from './regions/region-client'
-import { DELETION_TIMEOUT_MS } from './regions/region-deletions'
+import { awaitLeaders } from './regions/region-creations'
 import {
   undefinedOnErrno,
-  awaitTable,
   creationTimeoutMs,
-  dropAndAwaitTable,
   listInSchemas,
   readSchemas,
   schemaIdOf,
   getSchemaByName,
   type ClusterSchema,
-  type DropTableOptions,
   type NamedSchema,
   type RegionProgress,
+  tableWait,
 } from './table-calls'
 import { commonId, createTablesRequest, layoutOf, PARTITION_PREFIX_LENGTH, TableKeys } from './table-description'
 import { expectDefaultTenant } from './tenants'
@@ -143,31 +141,25 @@ export class TableClient {
     if (table === undefined) throw tableNotFoundError(description.name, schema.name)
     if (options.wait ?? true) {
       const pendingTable = { name: table.name, total: partitionCount, read: () => this.#fetchRegions(table, deadline) }
-      await awaitTable(this.#core, deadline, pendingTable, options.onProgress) // @stage client.result:CreateTable
+      await awaitLeaders(this.#core, deadline, tableWait(pendingTable, options.onProgress))
     }
     return table
   }
 
   /**
-   * Drops a table. Without `wait`, the cluster deletes the regions afterwards.
+   * Drops a table. The cluster deletes the regions afterwards.
    * @param tableOrName a name; or a table, so that a newer one with the same name is kept
-   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time; the cluster continues
    */
   async drop(
     tableOrName: string | DefinedTable,
-    options: DropTableOptions & { readonly schema?: string | undefined } = {},
+    options: OperationOptions & { readonly schema?: string | undefined } = {},
   ): Promise<void> {
-    const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
+    const deadline = this.#core.deadline(options)
     const table =
       typeof tableOrName === 'string'
         ? await this.#getByNameOrThrow(tableOrName, options.schema, deadline)
         : tableOrName
     expectDefaultTenant(table)
-    const calls = { read: () => this.#fetchRegions(table, deadline), drop: () => this.#sendDrop(table, deadline) }
-    await dropAndAwaitTable(this.#core, deadline, calls, options) // @stage client.result:DropTable
-  }
-
-  async #sendDrop(table: DefinedTable, deadline: Deadline): Promise<void> {
     const request = { tableIds: [tableIdOf(table.schemaId, table.tableId)] }
     try {
       await this.#core.sendChange(MetaService.method.dropTables, request, deadline) // @stage client.askCoordinator:DropTable

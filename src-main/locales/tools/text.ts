@@ -4,6 +4,7 @@ import { en as labErrors } from './lab-errors/en'
 import { en as labRequests } from './lab-requests/en'
 import { en as lab } from './lab/en'
 import { logEntryMessages } from './log-entries'
+import { en as operations } from './operations/en'
 import { en as overview } from './overview/en'
 import { en as regionMetadata } from './region-metadata/en'
 import { en as repairs } from './repairs/en'
@@ -32,6 +33,7 @@ export const toolsTexts = {
   story,
   logEntry: logEntryMessages.en,
   toolErrors,
+  operations,
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */

@@ -7,7 +7,6 @@ import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { RegionEntry } from '#database/model/region'
 import type { Store } from '#database/model/store'
-import { text } from '#locales/tools/text'
 import { coordinatorListOf, type CoordinatorList } from './health/coordinator-list'
 import { readStores } from './health/read-stores'
 import type { TableNames } from './keys/key-view'
@@ -25,6 +24,7 @@ import {
   type Catalogue,
   type CatalogueTable,
   type TableList,
+  findTableById,
 } from './tables/catalogue'
 import { readSqlTables, readUnlistedTables, sqlRetryMs, type SqlTables } from './tables/read-sql-tables'
 import { haveSameIndexProblems, refreshIndexes, type IndexSummaries } from './vectors/query-index-states'
@@ -232,12 +232,8 @@ export class ClusterReader {
   }
 
   /** Reads a table from the cluster, bypassing the cache. @throws SandboxError CLIENT_NOT_FOUND */
-  async freshTable(tableId: number): Promise<CatalogueTable> {
-    const table = (await this.catalogue(0)).table(tableId)
-    if (table !== undefined) return table
-    throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noTable', { table: tableId }), {
-      details: { tableId },
-    })
+  freshTable(tableId: number): Promise<CatalogueTable> {
+    return findTableById(this, tableId, 0)
   }
 
   /** Invalidates the cached tables and maps. Call it when this program has created or dropped a table. */

@@ -5,7 +5,6 @@ import type { Clock, Random } from '#base/env'
 import { FreezableClock } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient, type ClusterClientOptions, type VectorTable } from '#database/client/cluster-client'
-import { regionIdIn } from '#database/client/table-calls'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { PlainData } from '#database/cluster/plain-data'
 import type { TraceableNodes } from '#database/cluster/traceable-nodes'
@@ -25,6 +24,11 @@ import type { RequestTrace } from '#database/tracing/trace-probe'
 import type { ComposedRequest } from '#database/tracing/tracing-views'
 import { text } from '#locales/tools/text'
 import { VectorAddResponseSchema } from '#proto/dingodb/index_pb'
+import { ClusterReader } from '../inspection/cluster-reader'
+import { type TableChangePlan, planDrop, planCreation } from '../operations/change-table'
+import { findTableToDrop } from '../operations/find-table'
+import { type OperatedCluster, withWriter } from '../operations/operated-cluster'
+import { putVector, checkVectorPut } from '../operations/rows'
 import { runComposed, type ComposedOperation } from './composed-operation'
 import { parseComposedOperation } from './parse-composed-operation'
 import { tracedTransfer, type Transfer } from './transfers'
@@ -128,14 +132,14 @@ export class ClusterStepping {
     return this.#stepThrough('Transaction', tracedTransfer(transfer))
   }
 
-  /** Starts a traced write of a vector, which pauses at each stage. @throws SandboxError INVALID_ARGUMENT */
-  async putVector(table: VectorTable, row: VectorRow): Promise<{ readonly traceId: string }> {
-    this.client.vectors.check(table, row)
+  /** Starts a traced write of a vector, which pauses at each stage. @throws as {@link checkVectorPut} */
+  async putVector(cluster: OperatedCluster, table: VectorTable, row: VectorRow): Promise<{ readonly traceId: string }> {
+    await checkVectorPut(cluster, table, row)
     return this.#stepThrough('VectorAdd', {
       firstKey: keyOfVector(table, row.id),
       responseSchema: VectorAddResponseSchema,
-      async run(client, observer) {
-        await client.vectors.put(table, [row], { observer })
+      async run(writer, observer) {
+        await putVector(withWriter(cluster, writer), table, row, { observer })
         return create(VectorAddResponseSchema)
       },
     })
@@ -151,9 +155,10 @@ export class ClusterStepping {
     operation: 'CreateTable' | 'DropTable',
     table: RequestedTable,
     step: boolean | 'each',
-    work: (traceId: string) => Promise<void>,
+    work: (traceId: string) => Promise<unknown>,
   ): Promise<{ readonly traceId: string }> {
-    const tracedWork = (trace: RequestTrace) => traceTableRequest(trace, table, () => work(trace.traceId))
+    const tracedWork = (trace: RequestTrace) =>
+      traceTableRequest(trace, table, async () => void (await work(trace.traceId)))
     return this.controller.runWork(operation, undefined, tracedWork, { step, key: table.name })
   }
 
@@ -195,9 +200,12 @@ export class ClusterStepping {
     const table = parseTableOperation(request)
     if (table !== undefined) {
       onRouted({ regionId: undefined, key: table.name })
-      await traceTableRequest(trace, { name: table.name, keys: [] }, () =>
-        table.run(this.client, trace, (this.#pollingClient ??= this.#openClient({ clock: this.#clock }))),
-      )
+      // The clock of this client keeps running, so that it notices a deletion while the last store is paused.
+      const pollingClient = (this.#pollingClient ??= this.#openClient({ clock: this.#clock }))
+      const plan = await table.plan(withWriter(new ClusterReader(() => pollingClient, this.#clock), this.client))
+      await traceTableRequest(trace, { name: table.name, keys: [] }, async () => {
+        await plan.run({ traceId: trace.traceId, timeoutMs: TRACED_WAIT_MS })
+      })
       return
     }
     await this.#runRowOperation(parseComposedOperation(request), trace, onRouted)
@@ -215,21 +223,13 @@ export class ClusterStepping {
   }
 }
 
-/** The time limit for creating a table. It is long because every new region must elect a leader. */
-const TABLE_TIMEOUT_MS = 600_000
-
-/** The wait for a deletion includes the user's pauses, so it has no practical limit. */
-const DELETION_WAIT_MS = 7 * 24 * 3_600_000
+/** The wait for the stores includes the user's pauses, so it has no practical limit. */
+export const TRACED_WAIT_MS = 7 * 24 * 3_600_000
 
 /** A parsed request to create or drop a table. */
 export interface TableOperation {
   readonly name: string
-  /**
-   * Sends the request, and resolves when the table is usable or dropped.
-   * @param pollingClient a client whose clock keeps running, so that it notices a deletion while the last store is paused
-   * @throws the error of TableClient
-   */
-  run(client: ClusterClient, trace: RequestTrace, pollingClient: ClusterClient): Promise<void>
+  plan(cluster: OperatedCluster): Promise<TableChangePlan>
 }
 
 /**
@@ -243,28 +243,11 @@ export function parseTableOperation({ operation, json }: ComposedRequest): Table
   const data = PlainData.parse(json, operation)
   const name = data.field('name').text()
   const schema = data.optional('schema')?.text()
-  if (operation === 'DropTable') {
-    return {
-      name,
-      async run(client, { traceId }, pollingClient) {
-        const table = await client.tables.get(name, { schema })
-        const regionIds = (await client.tables.regions(table)).map(regionIdIn)
-        await client.tables.drop(table, { traceId })
-        await pollingClient.regions.awaitDeletion('table', regionIds, { timeoutMs: DELETION_WAIT_MS })
-      },
-    }
-  }
+  if (operation === 'DropTable')
+    return { name, plan: async (cluster) => planDrop(cluster, await findTableToDrop(cluster, name, schema)) }
   const partitions = data.optional('partitions')?.integer(1, MAX_PARTITIONS)
   const replicas = data.optional('replicas')?.integer(1, MAX_REPLICAS)
   const engineField = data.field('engine')
   const engine = engineField.exists ? resolveEngineAlias(engineField.text()) : undefined
-  return {
-    name,
-    async run(client, { traceId }) {
-      await client.tables.create(
-        { name, schema, replicas, partitions, engine },
-        { traceId, timeoutMs: TABLE_TIMEOUT_MS },
-      )
-    },
-  }
+  return { name, plan: (cluster) => planCreation(cluster, { name, schema, replicas, partitions, engine }) }
 }

@@ -2,12 +2,14 @@ import { create, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/p
 import type { Env } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { ClientChannels } from '#database/client/client-channels'
+import type { ClusterClient } from '#database/client/cluster-client'
+import { addressOf } from '#database/client/regions/region-route'
 import type { ClusterNodeInfo, LoggedEvent } from '#database/cluster/cluster-events'
 import type { NodeCommand, NodeReport } from '#database/cluster/node/node-events'
 import { fromStepJson, toStepJson } from '#database/cluster/node/step/step-json'
 import { STEP_PROTOCOL_VERSION } from '#database/cluster/node/step/step-service'
 import type { TraceableNodes, TraceableNodesListener } from '#database/cluster/traceable-nodes'
-import { shortNodeName } from '#database/model/node-number'
+import { shortNodeName, nodeNameOf } from '#database/model/node-number'
 import { AddressMap } from '#database/rpc/address-map'
 import type { ByteStream } from '#database/rpc/byte-stream'
 import type { RpcTransport } from '#database/rpc/rpc-transport'
@@ -268,3 +270,36 @@ export class RemoteNode implements AgentConnection {
     )
   }
 }
+
+/** Returns the coordinators that answer, followed by the stores, each sorted by id. */
+export async function listTraceableNodes(
+  client: ClusterClient,
+  signal?: AbortSignal,
+): Promise<readonly RemoteNodeAddress[]> {
+  const [coordinatorMap, allStores] = await Promise.all([
+    client.inspection.coordinatorMap({ signal }),
+    client.inspection.stores({ signal }),
+  ])
+  const stores = allStores.flatMap(({ id, serverLocation }) => {
+    const serverAddress = addressOf(serverLocation)
+    return serverAddress === undefined ? [] : [{ nodeId: id, serverAddress }]
+  })
+  const addresses = coordinatorMap.coordinatorLocations.flatMap((location) => addressOf(location) ?? [])
+  const coordinators = await Promise.all(addresses.map((address) => coordinatorAt(client, address, signal)))
+  return [...namedAndSortedById(coordinators.filter((node) => node !== undefined)), ...namedAndSortedById(stores)]
+}
+
+async function coordinatorAt(client: ClusterClient, serverAddress: string, signal?: AbortSignal) {
+  try {
+    const info = await client.inspection.node(serverAddress).nodeInfo({ signal, timeoutMs: COORDINATOR_TIMEOUT_MS })
+    return info === undefined ? undefined : { nodeId: info.id, serverAddress }
+  } catch {
+    // The coordinator is down.
+    return undefined
+  }
+}
+
+const COORDINATOR_TIMEOUT_MS = 2_000
+
+const namedAndSortedById = (nodes: ReadonlyArray<Omit<RemoteNodeAddress, 'name'>>): RemoteNodeAddress[] =>
+  nodes.toSorted((one, other) => one.nodeId - other.nodeId).map((node) => ({ ...node, name: nodeNameOf(node.nodeId) }))

@@ -7,7 +7,7 @@ import { notice } from '#renderer/services/notice'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CheckField from '#renderer/ui/fields/CheckField.vue'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
-import type { CancelPlan } from '#tools/inspection/changes/cancel-job'
+import type { CancelPlan } from '#tools/operations/cancel-job'
 import { useRegionChangeStore } from './region-change-store'
 
 /** A button that cancels a region job. It asks for confirmation if cancelling would leave something behind. */

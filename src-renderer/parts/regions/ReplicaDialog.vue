@@ -70,25 +70,22 @@ watch(
 
 const optionsOf = (storeIds: readonly number[]) =>
   storeIds.map((storeId) => ({ value: storeId, label: overview.storeName(storeId) }))
-const resultingStoreIds = computed(() => [
-  ...present.value.filter((storeId) => !needsSource.value || storeId !== from.value),
-  ...(needsTarget.value && shownAction.value !== 'lead' && to.value !== undefined ? [to.value] : []),
-])
+const move = computed(() => ({
+  regionId: regionId.value,
+  ...(needsSource.value && { from: from.value }),
+  ...(needsTarget.value && shownAction.value !== 'lead' && { to: to.value }),
+}))
 const consequence = computed(() => {
-  const count = resultingStoreIds.value.length
+  const count = present.value.length - Number('from' in move.value) + Number('to' in move.value)
   return t(`regions.change.${shownAction.value}.text`, { count, majority: Math.floor(count / 2) + 1 })
 })
 
 function transferLeader(nodeId: number): Promise<void> {
   const input = { regionId: regionId.value, storeId: nodeId, force: force.value }
   return regionChanges.attempt(t('regions.change.failed.lead'), async (forceOption) => {
-    if (session.remote === undefined)
-      await client.nodes.makeLeader.mutate({ nodeId, regionId: input.regionId, ...forceOption })
-    else {
-      const warnings = await client.regions.transfer.mutate({ ...input, ...forceOption })
-      if (warnings.length > 0)
-        notice.value = { kind: 'reason', title: t('regions.change.lead.unchecked'), text: translateText(t, warnings) }
-    }
+    const warnings = await client.regions.transfer.mutate({ ...input, ...forceOption })
+    if (warnings.length > 0)
+      notice.value = { kind: 'reason', title: t('regions.change.lead.unchecked'), text: translateText(t, warnings) }
     void overview.load()
   })
 }
@@ -100,7 +97,7 @@ function confirmInSteps(): void {
     failureTitle,
     shownAction.value === 'lead'
       ? { kind: 'leader', regionId: regionId.value, storeId: to.value ?? 0 }
-      : { kind: 'stores', regionId: regionId.value, storeIds: resultingStoreIds.value },
+      : { kind: 'move', ...move.value },
   )
 }
 
@@ -111,9 +108,9 @@ function confirm(): void {
     void transferLeader(to.value ?? 0)
     return
   }
-  const input = { regionId: regionId.value, storeIds: resultingStoreIds.value }
+  const input = move.value
   void regionChanges.begin(t(`regions.change.failed.${shownAction.value}`), (forceOption) =>
-    client.regions.setStores.mutate({ ...input, ...forceOption }),
+    client.regions.move.mutate({ ...input, ...forceOption }),
   )
 }
 </script>

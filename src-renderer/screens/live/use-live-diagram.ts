@@ -31,7 +31,7 @@ import type { LiveVote } from './use-vote'
 /** Builds the Live screen's diagram for the shown moment. Its actions are available only at the latest moment. */
 export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls, 'act' | 'keep'>, vote: LiveVote) {
   const { t, locale } = useI18n()
-  const { nodes: api } = useApiClient()
+  const { regions } = useApiClient()
   const live = useLiveStore()
   const nowMs = useHostNowMs()
   const overview = useOverviewStore()
@@ -140,7 +140,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
           const regionId = region.regionId.value
           live.requestedLeader = { storeId, atMs: nowMs.value }
           // Force the transfer: like killing a store, it is an experiment with the user's own cluster.
-          if (regionId !== undefined) await api.makeLeader.mutate({ nodeId: storeId, regionId, force: true })
+          if (regionId !== undefined) await regions.transfer.mutate({ storeId, regionId, force: true })
         }),
     }
     const isolate = { id: 'isolate', label: t('live.action.isolate'), run: () => isolateStores([storeId]) }

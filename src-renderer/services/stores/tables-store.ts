@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
+import type { TableCompleteness } from '#app/session/screens/cluster-table-views'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { TableCompleteness } from '#tools/inspection/tables/cluster-table-views'
 import type { DropPreview, SchemaNode, TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
 import type { TableJob } from '#tools/inspection/tables/tables'
 import { toApiError, useApiClient } from '../connection/api-client'

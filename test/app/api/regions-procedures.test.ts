@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { createApi, type Api } from '#app/api/api'
 import { transformer } from '#app/api/common/transformer'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { storeIdsOf } from '#database/model/region'
 import { TestCluster } from '#test/support/test-cluster'
 import { openTestSandbox } from '#test/support/test-sandbox'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import type { RegionJob } from '#tools/inspection/changes/region-change'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 
@@ -88,7 +88,7 @@ it('moves a replica to another store', async () => {
   const { entry } = await cluster.run(cluster.client.regions.get(regionId))
   const present = storeIdsOf(entry)
   const free = [20_001, 20_002, 20_003, 20_004].filter((storeId) => !present.includes(storeId))
-  const move = await call('setStores', { regionId, storeIds: [...present.slice(1), ...free] })
+  const move = await call('move', { regionId, from: present[0], to: free[0] })
   expect(move.steps.map(({ kind, storeIds }) => [kind, storeIds])).toEqual([
     ['create', free],
     ['members', [...present.slice(1), ...free]],

@@ -111,7 +111,7 @@ describe('the heat map of an own cluster', () => {
   })
 
   it('marks the changes that a user makes, each once and at its key', async () => {
-    const { cluster, keys, advance, map, heat } = await recorded(4)
+    const { cluster, keys, advance, map } = await recorded(4)
     const { kv, regions } = cluster.client
     const wait = { wait: true }
     const key = keys.encode(bytes('t'))
@@ -131,7 +131,7 @@ describe('the heat map of an own cluster', () => {
     const split = await marked(regions.planTransfer(childId, first, wait))
     expect(split.rows[split.marks[0]?.row ?? -1]?.label).toBe('t')
     await marked(regions.merge(childId, regionId, wait))
-    await marked(heat.changes.recordTransfer(regionId, second, regions.transferLeadership(regionId, second)))
+    await marked(regions.planTransfer(regionId, second, wait))
     const { marks } = await marked(regions.setStores(regionId, [leaderId!, second, free], wait))
     expect(marks.map((mark) => [mark.kind, mark.regionId, mark.toStoreId, mark.count, mark.decision])).toEqual([
       ['split', regionId, undefined, 1, undefined],

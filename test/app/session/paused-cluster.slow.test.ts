@@ -55,8 +55,9 @@ const operations = {
     return mutate('regions.step', { kind: 'merge', regionId, targetId })
   },
   async move() {
-    const { regionId, leaderStoreId } = await firstTile()
-    return mutate('regions.step', { kind: 'stores', regionId, storeIds: storeIds.filter((id) => id !== leaderStoreId) })
+    const { regionId, leaderStoreId, storeIds: holders } = await firstTile()
+    const to = storeIds.find((id) => !holders.includes(id))
+    return mutate('regions.step', { kind: 'move', regionId, from: leaderStoreId, to })
   },
 }
 const names = Object.keys(operations) as Array<keyof typeof operations>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import type { Region } from '#database/model/region'
 import { PAUSE_UNTIL_SETTING } from '#database/model/scheduling'
 import { findMiddleKey } from '#tools/inspection/changes/region-change'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { PATIENT, type GrowingCluster } from './growing-cluster'
 
 /** By name, which includes the unit. */

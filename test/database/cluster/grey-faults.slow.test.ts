@@ -2,13 +2,14 @@ import { describe, expect, it } from 'vitest'
 import { ClusterClient } from '#database/client/cluster-client'
 import { physicalMs } from '#database/client/transactions/transaction-calls'
 import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
+import { operated } from '#test/support/operated'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
-import { transferLeader } from '#tools/inspection/changes/transfer-leader'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { runDoctor } from '#tools/inspection/doctor/examine'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { findNodeFailures, UnresponsiveStoreTracker } from '#tools/inspection/last-hour/find-failures'
+import { transferLeader } from '#tools/operations/steps/transfer-leader'
 
 const HOUR_MS = 3_600_000
 const value = Uint8Array.of(1)
@@ -205,8 +206,8 @@ it('transfers leadership away from a hanging disk, but not to one', async () => 
   const cluster = await Cluster.withRegion()
   expect((await cluster.leader('store')).nodeId).toBe(20001)
   cluster.simulated.machine(20001).disk.faults.add({ fault: { kind: 'hang' } })
-  await cluster.run(transferLeader(cluster.client, 1001, 20002, {}))
-  await expect(cluster.run(transferLeader(cluster.client, 1001, 20001, {}))).rejects.toThrow('its disk hangs')
+  await cluster.run(transferLeader(operated(cluster.client), 1001, 20002, {}))
+  await expect(cluster.run(transferLeader(operated(cluster.client), 1001, 20001, {}))).rejects.toThrow('its disk hangs')
 })
 
 it('names a coordinator that its leader does not reach', async () => {

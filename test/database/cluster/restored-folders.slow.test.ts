@@ -8,6 +8,7 @@ import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { dropAndWait } from '#test/support/operated'
 import { keyOf } from '#test/support/raft-region'
 import { RealCluster, until } from './real-cluster'
 
@@ -72,7 +73,7 @@ test.each([
     const created = await client.tables.create({ name: 'T', engine })
     expect(await hasRow(created)).toBe(false)
     expect(warnings).toContain('METADATA_OUTDATED')
-    await client.tables.drop(created, { wait: true })
+    await dropAndWait(client, created)
     await restore('after')
     expect(await hasRow(old)).toBe(true)
   },
@@ -101,7 +102,7 @@ test('without the file of used ids, a restored coordinator skips the ids that st
   const kept = await cluster.createRegion()
   await backUp('before')
   await write(await client.tables.create({ name: 'T' }))
-  await client.tables.drop(await client.tables.create({ name: 'DROPPED' }), { wait: true })
+  await dropAndWait(client, await client.tables.create({ name: 'DROPPED' }))
   await rm(usedIdsFile)
   await restore('before')
   await until(async () => (await cluster.leaderOf(kept)) === S1)

@@ -17,6 +17,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { PushService } from '#proto/dingodb/push_pb'
 import { RegionSchema } from '#proto/dingodb/store_internal_pb'
 import { projectDirectory } from '#test/support/capabilities'
+import { dropAndWait } from '#test/support/operated'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { TestCluster } from '#test/support/test-cluster'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
@@ -375,7 +376,7 @@ describe('creating and deleting a region', () => {
     const { table, regionId } = await newTable()
     await cluster.run(host.killNode(S2))
     await cluster.run(host.killNode(S3))
-    const dropping = client.tables.drop(table, { wait: true, timeoutMs: 3_000 })
+    const dropping = dropAndWait(client, table, 3_000)
     await expect(cluster.run(dropping)).rejects.toThrow('1 of 3 stores has finished; 2 are needed')
     expect((await entryOf(regionId)).state).toBe('REGION_DELETING')
     await cluster.run(host.startNode(S2))

@@ -36,7 +36,11 @@ export async function visitAllScreens(run: UserRun): Promise<void> {
     ({ role, isLearner }) => role === 'follower' && !isLearner,
   )
   if (follower !== undefined) {
-    await whileWatching(run, 'move the leader', program.sandbox.regionChanges.makeLeader(regionId, follower.storeId))
+    await whileWatching(
+      run,
+      'move the leader',
+      program.sandbox.regionChanges.transfer({ regionId, storeId: follower.storeId }),
+    )
     for (let looks = 0; looks < 5; looks++) await window.wait(800).then(() => run.look())
   }
   await kill(run, [...program.truth.nodes.keys()])

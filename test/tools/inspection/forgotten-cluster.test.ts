@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { describe, expect, it, vi } from 'vitest'
+import { TableJobs } from '#app/session/screens/table-jobs'
 import { SimulatedClock } from '#base/env/simulated'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { storeOf } from '#database/rpc/messages/store'
@@ -7,7 +8,6 @@ import { RegionSchema, StoreMetricsSchema, StoreSchema } from '#proto/dingodb/co
 import { GetCoordinatorMapResponseSchema } from '#proto/dingodb/coordinator_pb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { TableJobs } from '#tools/inspection/tables/table-jobs'
 
 /** With coordinators that can be silenced. */
 function someCluster() {

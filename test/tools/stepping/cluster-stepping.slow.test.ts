@@ -1,5 +1,7 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { bytesToHex } from '#base/bytes/hex'
 import { getStages, putStages, type OperationName } from '#database/tracing/common/stages'
 import { partStages } from '#database/tracing/common/trace-order'
@@ -9,8 +11,6 @@ import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { getJson, keyOf, putJson } from '#test/support/raft-region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 import { deleteRequest, putRequest } from '#tools/stepping/common/composed-request'
 
 let cluster: SteppedCluster

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { CallObserver } from '#database/client/calls/call-observer'
 import { TestCluster } from '#test/support/test-cluster'
-import { writePair } from '#tools/inspection/keys/write-pair'
+import { writePair } from '#tools/operations/steps/write-pair'
 import { replaceRequest } from '#tools/stepping/common/composed-request'
 import { parseComposedOperation } from '#tools/stepping/parse-composed-operation'
 

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { nextStep } from '#database/tracing/common/request-steps'
 import { tableJobOf } from '#database/tracing/common/table-job'
@@ -6,7 +7,6 @@ import { createReplicaSteps, dropReplicaSteps, tablePhasesOf } from '#database/t
 import { stageId } from '#database/tracing/common/trace-order'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 
 const S1 = 20001
 const S2 = 20002

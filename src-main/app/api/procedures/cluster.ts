@@ -74,12 +74,6 @@ export const nodesRouter = router({
   removeStore: procedure
     .input(nodeInput.extend({ force: z.boolean() }))
     .mutation(({ ctx, input }) => hostOf(ctx).removeStore(input.nodeId, input)),
-  /** Makes a store the leader of a region. A region of a table that this program cannot list needs `force`. */
-  makeLeader: procedure
-    .input(nodeInput.extend({ regionId: id, force: z.boolean().optional() }))
-    .mutation(({ ctx, input: { regionId, nodeId, force } }) =>
-      ctx.heat.changes.recordTransfer(regionId, nodeId, ctx.regionChanges.makeLeader(regionId, nodeId, force)),
-    ),
   status: procedure.input(nodeInput).query(({ ctx, input }) => hostOf(ctx).nodeStatus(input.nodeId)),
   disconnectLink: procedure
     .input(linkInput)

@@ -3,17 +3,19 @@ import { compareReplicaRows } from '#tools/inspection/comparison/compare-replica
 import { procedure, router } from '../trpc'
 import { id, traceId, typedBytes } from './inputs'
 
-/** No region has this many replicas. */
-const MAX_REPLICAS = 100
-
 /** Accepts the flag that allows changing a region of a table that this program cannot list. */
 const force = z.boolean().optional()
 
+const split = z.strictObject({ regionId: id, key: typedBytes.optional(), force })
+const merge = z.strictObject({ regionId: id, targetId: id, force })
+const move = z.strictObject({ regionId: id, from: id.optional(), to: id.optional(), force })
+const transfer = z.strictObject({ regionId: id, storeId: id, force })
+
 const regionChangeInput = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('split'), regionId: id, key: typedBytes.optional(), force }),
-  z.strictObject({ kind: z.literal('merge'), regionId: id, targetId: id, force }),
-  z.strictObject({ kind: z.literal('stores'), regionId: id, storeIds: z.array(id).min(1).max(MAX_REPLICAS), force }),
-  z.strictObject({ kind: z.literal('leader'), regionId: id, storeId: id, force }),
+  split.extend({ kind: z.literal('split') }),
+  merge.extend({ kind: z.literal('merge') }),
+  move.extend({ kind: z.literal('move') }),
+  transfer.extend({ kind: z.literal('leader') }),
 ])
 
 /**
@@ -22,24 +24,17 @@ const regionChangeInput = z.discriminatedUnion('kind', [
  */
 export const regionsRouter = router({
   /** Splits a region. The new region gets the keys before `key`, a key of the region's table, or by default about half. */
-  split: procedure
-    .input(z.strictObject({ regionId: id, key: typedBytes.optional(), force }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.split(input.regionId, input.key, input.force)),
+  split: procedure.input(split).mutation(({ ctx, input }) => ctx.regionChanges.start({ ...input, kind: 'split' })),
   /** Merges a region into the target, which takes over its keys. */
-  merge: procedure
-    .input(z.strictObject({ regionId: id, targetId: id, force }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.merge(input.regionId, input.targetId, input.force)),
-  /** Adds a replica, removes one, or both. */
-  setStores: procedure
-    .input(z.strictObject({ regionId: id, storeIds: z.array(id).min(1).max(MAX_REPLICAS), force }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.setStores(input.regionId, input.storeIds, input.force)),
+  merge: procedure.input(merge).mutation(({ ctx, input }) => ctx.regionChanges.start({ ...input, kind: 'merge' })),
+  /** Removes the replica on the store `from`, adds one on `to`, or both. */
+  move: procedure.input(move).mutation(({ ctx, input }) => ctx.regionChanges.start({ ...input, kind: 'move' })),
   /** Starts a region change that pauses at each stage. */
   step: procedure.input(regionChangeInput).mutation(async ({ ctx, input }) => {
     const { controller, client } = ctx.stepping.running()
-    const operation = await ctx.regionChanges.prepare(input)
-    const runChange = (trace: { readonly traceId: string }) =>
-      ctx.regionChanges.complete(input, { client, traceId: trace.traceId })
-    return controller.runWork(operation, input.regionId, runChange, { step: 'each' })
+    const plan = await ctx.regionChanges.plan(input, undefined, client)
+    const runChange = async ({ traceId }: { readonly traceId: string }) => void (await plan.run({ traceId }))
+    return controller.runWork(plan.operation, plan.regionId, runChange, { step: 'each' })
   }),
   /** Returns what each node knows now about the keys of a traced change, and the stages that were still paused then. */
   knownRanges: procedure.input(z.strictObject({ traceId })).query(async ({ ctx, input }) => {
@@ -49,9 +44,7 @@ export const regionsRouter = router({
     return { ranges, atMs: ctx.reader.nowMs, pausedIds: controller.state.pauses.map(({ stageId }) => stageId) }
   }),
   /** Transfers leadership to a store and waits until it leads. Without `force`, DingoDB refuses for a region in use. */
-  transfer: procedure
-    .input(z.strictObject({ regionId: id, storeId: id, force: z.boolean() }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.transfer(input.regionId, input.storeId, input.force)),
+  transfer: procedure.input(transfer).mutation(({ ctx, input }) => ctx.regionChanges.transfer(input)),
   /** Compares the rows of the region's replicas. It is a mutation, because it adds an entry to the Raft log. */
   compareRows: procedure
     .input(z.strictObject({ regionId: id }))

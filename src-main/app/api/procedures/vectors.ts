@@ -66,8 +66,8 @@ export const vectorsRouter = router({
   /** Puts a vector like `put`, but traces the request and pauses it at each stage. Returns the trace id at once. */
   watchPut: procedure.input(putInput).mutation(async ({ ctx, input: { tableId, replaces, ...newRow } }) => {
     const stepping = ctx.stepping.running()
-    const { table, row } = await ctx.vectors.checkPut(tableId, newRow, replaces)
-    return stepping.putVector(table, row)
+    const { cluster, table, row } = await ctx.vectors.preparePut(tableId, newRow, replaces)
+    return stepping.putVector(cluster, table, row)
   }),
   /** Deletes a row and returns it. */
   delete: procedure.input(rowInput).mutation(({ ctx, input }) => ctx.vectors.delete(input.tableId, input.id)),

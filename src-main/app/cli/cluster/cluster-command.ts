@@ -22,6 +22,7 @@ import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes, schedulingSettings, type SchedulerMode } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
 import { text } from '#locales/app/text'
+import { configureSchedulers } from '#tools/operations/configure-schedulers'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
@@ -238,7 +239,7 @@ async function runCluster(
 async function setSchedulers(host: ClusterHost, mode: SchedulerMode, signal: AbortSignal): Promise<void> {
   const { connectToCluster } = await import('#database/client/connect')
   const client = connectToCluster(hostEnv(), { coordinators: host.addresses().coordinators })
-  await client.scheduling.configure(schedulingSettings({ mode }), { signal }).finally(() => client.close())
+  await configureSchedulers(client, schedulingSettings({ mode }), signal).finally(() => client.close())
 }
 
 /** Rejects with CLUSTER_NOT_READY once all nodes have ended, unless `stopSignal` is aborted. It never resolves. */

@@ -10,9 +10,10 @@ import { roleOfReplicas, roleOfStore, storeRoleNouns } from '#database/model/sto
 import { typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import { lacksKeys, readRegionMap } from '#tools/inspection/regions/region-map'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { findTable, fullName, shortName } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { resolveKeyCodec } from '../rows/byte-arguments'
 import { readByRegion } from '../rows/pairs-by-region'
-import { findTable, fullName, shortName, type TableReader } from '../tables/find-table'
 import { decodeNamedCells } from '../tables/table-rows'
 import type { CompletionCandidate, NameQuery } from './complete-words'
 
@@ -25,7 +26,7 @@ const MAX_EXTRA_KEYS = 8
  * @throws the errors of the client
  */
 export async function clusterNames(
-  reader: TableReader,
+  reader: OperatedCluster,
   query: NameQuery,
   signal: AbortSignal,
 ): Promise<readonly CompletionCandidate[]> {
@@ -47,7 +48,10 @@ export async function clusterNames(
   }
 }
 
-async function tableNames(reader: TableReader, { typed, options }: NameQuery): Promise<readonly CompletionCandidate[]> {
+async function tableNames(
+  reader: OperatedCluster,
+  { typed, options }: NameQuery,
+): Promise<readonly CompletionCandidate[]> {
   const { tables, vectorTables } = await reader.catalogue()
   const schema = options.text('schema')
   const toCandidates = (description: string) => (table: Pick<CatalogueTable, 'schema' | 'name'>) => {
@@ -62,7 +66,7 @@ async function tableNames(reader: TableReader, { typed, options }: NameQuery): P
 
 /** Suggests stores. If the line names a region, it suggests only the nodes whose role can host that region. */
 async function storeNames(
-  reader: TableReader,
+  reader: OperatedCluster,
   { typed, region = '' }: NameQuery,
   signal: AbortSignal,
 ): Promise<readonly CompletionCandidate[]> {
@@ -85,12 +89,12 @@ async function storeNames(
 
 /** Suggests keys. For a table with columns, it suggests the values of the first key column. */
 async function keyNames(
-  reader: TableReader,
+  reader: OperatedCluster,
   { typed, options }: NameQuery,
   signal: AbortSignal,
 ): Promise<readonly CompletionCandidate[]> {
   const isHex = options.flag('hex')
-  const { keys, table, decode } = await resolveKeyCodec(reader, options, signal, findTable)
+  const { keys, table, decode } = await resolveKeyCodec(reader, options, findTable)
   const tableWithColumns = isHex || table?.rows === undefined ? undefined : table
   const ranges = keyPrefixes(typed, isHex, tableWithColumns).flatMap((start): readonly KeyRange[] => {
     const end = endOfPrefix(start)
@@ -119,7 +123,11 @@ function keyPrefixes(typed: string, isHex: boolean, table: CatalogueTable | unde
  * Returns the first keys of a range and, if it has more, some with other prefixes. Tab inserts the candidates' common
  * prefix, which must not be `user0` if there is a `user1`.
  */
-async function sampleKeys(reader: TableReader, range: KeyRange, signal: AbortSignal): Promise<readonly Uint8Array[]> {
+async function sampleKeys(
+  reader: OperatedCluster,
+  range: KeyRange,
+  signal: AbortSignal,
+): Promise<readonly Uint8Array[]> {
   const catalogue = await reader.catalogue()
   const keys: Uint8Array[] = []
   const readKeys = (start: Uint8Array, limit: number) => {

@@ -98,7 +98,7 @@ export async function writeExample(context: CommandContext, file: string): Promi
   }
 
   if (protocolFiles(language.protocol).includes(basename(file).toLowerCase()))
-    throw usageError(text('commandErrors.protocolFileName', { file: basename(file) }), text('commandErrors.otherName'))
+    throw usageError(text('commandErrors.protocolFileName', { file: basename(file) }), text('operations.otherName'))
   await createWithProtocol(context, dirname(file), new Map([[basename(file), example]]), language.protocol)
   const folder = /[/\\]/.test(file) ? file.slice(0, -basename(file).length) : './'
   const commands = language.commands({
@@ -181,7 +181,7 @@ export async function createExample(context: CommandContext, file: string, bytes
     await context.createFile(file, bytes)
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
-    throw usageError(text('commandErrors.fileExists', { file }), text('commandErrors.otherName'))
+    throw usageError(text('commandErrors.fileExists', { file }), text('operations.otherName'))
   }
   return /[/\\]/.test(file) ? file : `./${file}`
 }
@@ -197,7 +197,7 @@ async function createTypedExample(
   typesFile: string,
 ): Promise<string> {
   if (/\.d\.m?ts$/i.test(file))
-    throw usageError(text('commandErrors.typesFileName', { file: basename(file) }), text('commandErrors.otherName'))
+    throw usageError(text('commandErrors.typesFileName', { file: basename(file) }), text('operations.otherName'))
   const typesPath = join(dirname(file), typesFile)
   const types = await context.readExampleEngine(typesFile)
   const hasTypes = (await context.listFolder(dirname(file))).includes(typesFile)

@@ -5,7 +5,7 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import { mentionsStoreKeys } from '#database/model/keys/store-key'
 import { mentionsNodes, ownNodeNames } from '#database/model/node-names'
 import { withKeyNames } from '#tools/inspection/keys/key-view'
-import type { TableReader } from '../tables/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 
 /** How long to wait for the names. The command has already failed, perhaps because the coordinators do not answer. */
 const NAME_LOOKUP_TIMEOUT_MS = 1_000
@@ -14,7 +14,7 @@ interface KnownCluster {
   readonly client: ClusterClient
   /** The cluster's version tag; undefined if the command has not asked for it. */
   readonly tag: string | undefined
-  readonly tables: TableReader | undefined
+  readonly tables: OperatedCluster | undefined
 }
 
 /** Returns the error with `S1` for `store 20001` and `people/ada` for `r/1002/ada`, if the cluster answers in time. */

@@ -4,9 +4,9 @@ import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/app/text'
-import { cancelJob, planCancel } from '#tools/inspection/changes/cancel-job'
 import { readStores } from '#tools/inspection/health/read-stores'
 import { awaitedStores, jobDetail, missingStores, type JobDetail } from '#tools/inspection/regions/region-jobs'
+import { cancelJob } from '#tools/operations/cancel-job'
 import { printResult, type Command } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, usageError, writingOptions } from '../options'
@@ -53,28 +53,10 @@ DingoDB undoes nothing. If something would be left behind, the command says what
       throw usageError(text('commandErrors.invalidJobId', { job: jobIdText }), text('commandErrors.invalidJobIdAdvice'))
     }
     const { signal } = context
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      const [job] = await client.inspection.jobs({ jobId, signal })
-      if (job === undefined || job.finishedAtMs !== undefined) {
-        throw new SandboxError(
-          'CLIENT_NOT_FOUND',
-          job === undefined
-            ? text('commandErrors.noJob', { job: jobIdText })
-            : text('commandErrors.jobEnded', { job: jobIdText }),
-          { details: { jobId } },
-        )
-      }
-      const { remains, orphanId } = await planCancel(client, job, { signal })
-      const droppedRegionId = options.flag('clean-up') ? orphanId : undefined
-      if (remains !== undefined && droppedRegionId === undefined && !options.flag('force')) {
-        const advice = orphanId === undefined ? text('commandErrors.forceCancel') : text('commandErrors.cleanUpOrForce')
-        throw new SandboxError(
-          'INVALID_ARGUMENT',
-          text('commandErrors.jobNotCancelled', { job: jobIdText, remains, advice }),
-          { details: { jobId } },
-        )
-      }
-      await cancelJob(client, reader.clock, { jobId, orphanId: droppedRegionId, signal })
+    return withClient(context, options, 'writes', async (client) => {
+      const cleanUp = options.flag('clean-up')
+      const { job, orphanId } = await cancelJob(client, jobId, { cleanUp, force: options.flag('force'), signal })
+      const droppedRegionId = cleanUp ? orphanId : undefined
       const orphanIdText = String(orphanId)
       const orphanNote =
         droppedRegionId === undefined

@@ -1,44 +1,35 @@
+import { noBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { layoutOf } from '#database/client/table-description'
-import type { Job } from '#database/model/job'
-import { isRegionReady, type MappedRegion } from '#database/model/mapped-region'
+import { keyOfVector } from '#database/client/vectors/vector-table'
 import { NodeNames } from '#database/model/node-names'
-import { storeIdsOf, type RegionEntry } from '#database/model/region'
-import { roleOfReplicas, roleOfStore, storeRoleNouns } from '#database/model/store'
-import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english, text } from '#locales/app/text'
-import type { TextValue } from '#locales/text'
-import { Errno } from '#proto/dingodb/error_pb'
-import { changeReplicas } from '#tools/inspection/changes/change-replicas'
-import { checkChange, requireEqualReplicas } from '#tools/inspection/changes/check-change'
-import {
-  findMiddleKey,
-  neighboursOf,
-  regionChangeOf,
-  type RegionChangeStep,
-  type RegionJob,
-} from '#tools/inspection/changes/region-change'
-import { requestSplit } from '#tools/inspection/changes/request-split'
-import { transferLeader } from '#tools/inspection/changes/transfer-leader'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import type { Sentences } from '#locales/text'
+import { regionChangeOf, type RegionChangeStep, type RegionJob } from '#tools/inspection/changes/region-change'
 import { readStores } from '#tools/inspection/health/read-stores'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
-import { typedBoundary } from '#tools/inspection/keys/typed-key'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
-import { lacksKeys, readRegionMap } from '#tools/inspection/regions/region-map'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
+import { planSplit, splitKeyOf, planMerge, planMove, planTransfer } from '#tools/operations/change-region'
+import { findTableToChange } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import type { JobOutcome } from '#tools/operations/steps/follow-job'
 import { parseStore } from '../cluster/store-commands'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
-import { hexOption, keyOptions, resolveKeyCodec } from '../rows/byte-arguments'
+import {
+  findSelectedVectorTable,
+  hexOption,
+  keyOptions,
+  resolveKeyCodec,
+  type UserKeyCodec,
+} from '../rows/byte-arguments'
 import { readKeyArguments, hasRawKey } from '../rows/row-arguments'
 import { readVectorId } from '../rows/vector-rows'
-import { findTableToChange, findSelectedVectorTable } from '../tables/find-table'
-import { expectChangeableRegions, findRegion, forceChangeOption, parseRegionId } from './region-commands'
+import { forceChangeOption, parseRegionId } from './region-commands'
 
 const MISSING_STORE_INTERVAL_MS = 3_000
 
@@ -70,30 +61,10 @@ A region with vectors or documents can only be split at an id, even with --force
     const regionId = middleOption === undefined ? undefined : parseRegionId(middleOption)
     if (regionId !== undefined && options.positionals.length > 0) throw usageError(text('commandErrors.keyOrMiddle'))
     const keysOf = regionId === undefined ? await readKeyArguments(options, context) : undefined
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      const { signal } = context
-      const names = await reader.catalogue()
-      const vectorTable = await findSelectedVectorTable(reader, options, signal)
-      let key: Uint8Array
-      if (regionId !== undefined) {
-        key = await findMiddleKey(client, names, (await findRegion(client, regionId, signal)).entry, { signal })
-      } else if (vectorTable !== undefined) {
-        key = client.vectors.key(vectorTable, readVectorId(options))
-      } else {
-        const codec = await resolveKeyCodec(reader, options, signal, findTableToChange)
-        const [word = '', ...moreWords] = options.positionals
-        const { table } = codec
-        // Only the whole key of a row selects a hash partition.
-        const isBoundary =
-          table?.rows !== undefined &&
-          layoutOf(table.definition).strategy !== 'hash' &&
-          moreWords.length === 0 &&
-          !hasRawKey(options)
-        const [userKey = new Uint8Array()] = isBoundary ? [typedBoundary(table, word)] : (keysOf?.(codec) ?? [])
-        key = codec.encode(userKey)
-      }
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
+      const place = keysOf === undefined ? { regionId: regionId ?? 0 } : await readSplitKey(cluster, keysOf, options)
       const progress = followChange(client, options, context)
-      const newRegionId = await requestSplit(reader, key, progress.options).catch((thrown: unknown) => {
+      const plan = await planSplit(cluster, place, progress.options).catch((thrown: unknown) => {
         const [word = ''] = options.positionals
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
           throw thrown
@@ -102,10 +73,26 @@ A region with vectors or documents can only be split at an id, even with --force
           text('commandErrors.noRegionToSplitAdvice', { word }),
         )
       })
-      const summary = `${chooseTense(options, 'Split', 'Splitting')} the region at ${keyViewOf(key, names).text}. Region ${newRegionId} gets the keys before it.`
-      return progress.checkAndPrint({ key: bytesJson(key), newRegionId }, summary)
+      const keyText = keyViewOf(plan.key, await cluster.catalogue()).text
+      const { newRegionId, ...outcome } = await plan.run(progress.options)
+      const summary = `${chooseTense(options, 'Split', 'Splitting')} the region at ${keyText}. Region ${newRegionId} gets the keys before it.`
+      return progress.print(outcome, { key: bytesJson(plan.key), newRegionId }, summary)
     })
   },
+}
+
+async function readSplitKey(
+  cluster: OperatedCluster,
+  keysOf: (codec: UserKeyCodec) => readonly Uint8Array[],
+  options: ParsedOptions,
+): Promise<Uint8Array> {
+  const vectorTable = await findSelectedVectorTable(cluster, options)
+  if (vectorTable !== undefined) return keyOfVector(vectorTable, readVectorId(options))
+  const codec = await resolveKeyCodec(cluster, options, findTableToChange)
+  const [word = '', ...moreWords] = options.positionals
+  if (codec.table?.rows !== undefined && moreWords.length === 0 && !hasRawKey(options))
+    return splitKeyOf(cluster.client(), codec.table, word)
+  return codec.encode(keysOf(codec)[0] ?? noBytes)
 }
 
 const mergeCommand: Command = {
@@ -119,15 +106,12 @@ Both must belong to the same partition and have their replicas on the same store
         : options.expectPositionals('REGION')
     const sourceId = parseRegionId(source)
     const given = target === undefined ? undefined : parseRegionId(target)
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      if (given !== undefined) await Promise.all([sourceId, given].map((id) => findRegion(client, id, context.signal)))
-      const targetId = given ?? (await findMergeTarget(client, sourceId, context.signal))
-      await expectChangeableRegions(reader, [sourceId, targetId], options, context.signal)
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
       const progress = followChange(client, options, context)
-      await requireEqualReplicas(client, [sourceId, targetId], progress.options)
-      await client.regions.merge(sourceId, targetId, progress.options)
-      const text = `${chooseTense(options, 'Merged', 'Merging')} region ${sourceId} into region ${targetId}.`
-      return progress.checkAndPrint({ sourceId, targetId }, text)
+      const plan = await planMerge(cluster, { regionId: sourceId, targetId: given }, progress.options)
+      const { targetId } = plan
+      const summary = `${chooseTense(options, 'Merged', 'Merging')} region ${sourceId} into region ${targetId}.`
+      return progress.print(await plan.run(progress.options), { sourceId, targetId }, summary)
     })
   },
 }
@@ -151,18 +135,14 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
     const toText = options.text('to')
     if (fromText === undefined && toText === undefined) throw usageError(text('commandErrors.fromOrTo'))
     const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : parseStore(text)))
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      const { entry: region } = await findRegion(client, regionId, context.signal)
-      const currentStoreIds = storeIdsOf(region)
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
       const nodes = await client.inspection.nodeNames({ signal: context.signal })
-      await checkMove(client, region, { from, to }, nodes, context.signal)
-      const storeIds = [...currentStoreIds.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
-      await expectChangeableRegions(reader, [regionId], options, context.signal)
       const progress = followChange(client, options, context, nodes)
-      await changeReplicas(client, regionId, storeIds, progress.options)
+      const plan = await planMove(cluster, { regionId, from, to }, progress.options)
+      const { storeIds } = plan
       const verb = options.flag('no-wait') ? 'will have' : 'has'
-      const text = `Region ${regionId} ${verb} ${pluralize(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
-      return progress.checkAndPrint({ regionId, storeIds }, text)
+      const summary = `Region ${regionId} ${verb} ${pluralize(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
+      return progress.print(await plan.run(progress.options), { regionId, storeIds }, summary)
     })
   },
 }
@@ -182,52 +162,14 @@ In DingoDB, the command first counts the rows of the replicas, and refuses one t
     const [regionText = '', store = ''] = options.expectPositionals('REGION', 'STORE')
     const regionId = parseRegionId(regionText)
     const leaderStoreId = parseStore(store)
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      const { entry, status } = await findRegion(client, regionId, context.signal)
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
       const nodes = await client.inspection.nodeNames({ signal: context.signal })
-      const storeName = nodes.phrase(leaderStoreId)
-      if (!storeIdsOf(entry).includes(leaderStoreId)) {
-        const replicasHint = text('commandErrors.replicasOfRegion', {
-          region: regionText,
-          stores: nodes.list(storeIdsOf(entry)),
-        })
-        const isKnown = (await storesForRegion(client, entry, leaderStoreId, context.signal)).includes(leaderStoreId)
-        if (!isKnown) throw usageError(text('commandErrors.noNamedStore', { store: storeName }), replicasHint)
-        throw usageError(
-          text('commandErrors.noReplicaToLead', { store: capitalize(storeName), region: regionText }),
-          text('commandErrors.noReplicaToLeadAdvice', { replicasHint }),
-        )
-      }
-      const rowCheck = rowCheckOf(options, context)
-      // The transfer runs as a job, so that it appears in the region's history.
-      if (status.lastLeaderId !== leaderStoreId) {
-        await expectChangeableRegions(reader, [regionId], options, context.signal)
-        await transferLeader(client, regionId, leaderStoreId, rowCheck.options)
-      } else if (!(await isLeaderConfirmed(client, reader, { entry, status }, context.signal))) {
-        throw dingoError(
-          Errno.ERAFT_TRANSFER_LEADER,
-          text('commandErrors.leaderNotConfirmed', { store: storeName, region: regionText }),
-          { details: { regionId, storeId: leaderStoreId } },
-        )
-      }
-      const summary = `${capitalize(storeName)} leads region ${regionText}.`
-      return printResult(context, options, { regionId, leaderStoreId, ...rowCheck.json() }, () => summary)
+      const warnings = collectWarnings(options, context, nodes)
+      await (await planTransfer(cluster, { regionId, storeId: leaderStoreId }, warnings.options)).run()
+      const summary = `${capitalize(nodes.phrase(leaderStoreId))} leads region ${regionText}.`
+      return printResult(context, options, { regionId, leaderStoreId, ...warnings.json() }, () => summary)
     })
   },
-}
-
-/** Whether the stores confirm a region's leader. The coordinators keep naming a dead leader until a new one reports. */
-async function isLeaderConfirmed(
-  client: ClusterClient,
-  reader: ClusterReader,
-  region: MappedRegion,
-  signal: AbortSignal,
-) {
-  // The stores are not asked about a region that is still NEW.
-  if (!isRegionReady(region)) return false
-  const stores = await readStores(client, reader.nowMs, { signal })
-  const { elected, leaderless, unconfirmed } = await reader.askLeaders(client, stores, [region])
-  return ![elected, leaderless, unconfirmed].some((regions) => regions.has(region.entry.id))
 }
 
 /** The commands `region split`, `region merge`, `region move` and `region transfer`. */
@@ -238,25 +180,23 @@ export const regionChangeCommands = {
   transfer: transferCommand,
 }
 
-const outcomeJson = (options: ParsedOptions) => ({ done: !options.flag('no-wait') })
-
 const chooseTense = (options: ParsedOptions, pastTense: string, presentTense: string): string =>
   options.flag('no-wait') ? presentTense : pastTense
 
-/** Returns the options of the check before a change. Each warning is printed once, or kept for the result in JSON. */
-function rowCheckOf(options: ParsedOptions, { output, signal }: CommandContext) {
+/** Returns the options of a change. Each of its warnings is printed once, or kept for the result in JSON. */
+function collectWarnings(options: ParsedOptions, { output, signal }: CommandContext, nodes: NodeNames) {
   const warnings = new Set<string>()
-  const warn = (sentences: TextValue): void => {
-    const warning = english(sentences)
+  const onWarning = (sentences: Sentences): void => {
+    const warning = nodes.inText(english(sentences))
     if (!warnings.has(warning) && !options.flag('json')) output.note(warning)
     warnings.add(warning)
   }
   const json = () => (warnings.size === 0 ? {} : { warning: [...warnings].join(' ') })
-  return { options: { force: options.flag('force'), signal, onUnchecked: warn }, warn, json }
+  return { options: { force: options.flag('force'), signal, onWarning }, json }
 }
 
 /**
- * Returns the client's options for a region change, with callbacks that print each step when it begins, and a function
+ * Returns the options for a region change, with callbacks that print each step when it begins, and a function
  * that prints the result. Only the steps of a move need `nodes`, to name stores.
  */
 function followChange(
@@ -265,14 +205,12 @@ function followChange(
   context: CommandContext,
   nodes = new NodeNames(false),
 ) {
-  const { output, signal } = context
-  const rowCheck = rowCheckOf(options, context)
+  const { output } = context
+  const warnings = collectWarnings(options, context, nodes)
   let printedStepCount = 0
-  let lastJob: Job | undefined
   const wait = !options.flag('no-wait')
   const noteMissingStores = missingStoreNotes(client, context)
-  const onChange = ({ jobId, steps, error, isFinished, warnings }: RegionJob): void => {
-    if (warnings !== undefined) rowCheck.warn(nodes.inText(english(warnings)))
+  const onChange = ({ jobId, steps, error, isFinished }: RegionJob): void => {
     const startedSteps = steps.filter(({ state }) => state !== 'waiting')
     if (wait && !options.flag('json')) {
       for (const [index, step] of startedSteps.entries()) {
@@ -285,18 +223,11 @@ function followChange(
     if (!isFinished)
       output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${nodes.inText(english(error))}`)
   }
-  const timeoutMs = readTimeoutMs(options)
-  const onProgress = (job: Job): void => {
-    lastJob = job
-    onChange(regionChangeOf(job))
+  const print = async ({ lacksRows }: JobOutcome, json: object, summary: string): Promise<number> => {
+    await printResult(context, options, { ...json, done: wait, ...warnings.json() }, () => summary)
+    return lacksRows ? exitStatus.findings : exitStatus.ok
   }
-  const checkAndPrint = async (json: object, text: string): Promise<number> => {
-    const check = lastJob && (await checkChange(client, lastJob, { signal }))
-    if (check !== undefined && check.warnings.length > 0) rowCheck.warn(check.warnings)
-    await printResult(context, options, { ...json, ...outcomeJson(options), ...rowCheck.json() }, () => text)
-    return check?.lacksRows === true ? exitStatus.findings : exitStatus.ok
-  }
-  return { options: { ...rowCheck.options, wait, onChange, onProgress, timeoutMs }, checkAndPrint }
+  return { options: { ...warnings.options, wait, onChange, timeoutMs: readTimeoutMs(options) }, print }
 }
 
 /** Returns a function that looks for stopped stores that block a job, at most every few seconds, and names each once. */
@@ -350,76 +281,3 @@ function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep,
 }
 
 const capitalize = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1)
-
-/**
- * Returns the ids of the nodes whose role lets them host the region.
- * @throws SandboxError INVALID_ARGUMENT if the wanted node has another role.
- */
-async function storesForRegion(
-  client: ClusterClient,
-  region: RegionEntry,
-  wantedId: number,
-  signal: AbortSignal,
-): Promise<readonly number[]> {
-  const nodes = await client.inspection.stores({ signal })
-  const role = roleOfReplicas(region, nodes)
-  const ids = nodes.filter((node) => roleOfStore(node) === role).map(({ id }) => id)
-  const wantedNode = nodes.find(({ id }) => id === wantedId)
-  if (wantedNode === undefined || ids.includes(wantedId)) return ids
-  const actualRole = roleOfStore(wantedNode)
-  const actualName = `${actualRole === 'index' ? 'an' : 'a'} ${storeRoleNouns[actualRole]}`
-  throw usageError(
-    text('commandErrors.wrongNodeRole', { wantedId, actualName, regionId: region.id, role: storeRoleNouns[role] }),
-    text('commandErrors.wrongNodeRoleAdvice'),
-  )
-}
-
-async function findMergeTarget(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<number> {
-  const [region, regions] = await Promise.all([findRegion(client, regionId, signal), readRegionMap(client, { signal })])
-  const { left, right } = neighboursOf(
-    region.entry,
-    regions.filter(({ entry }) => !lacksKeys(entry)),
-  )
-  const neighbour = right ?? left
-  if (neighbour !== undefined) return neighbour
-  throw usageError(text('commandErrors.noNeighbour', { regionId }), text('commandErrors.noNeighbourAdvice'))
-}
-
-/**
- * Checks that `from` has a replica, that `to` can take one, and that the region keeps at least one.
- * @throws SandboxError INVALID_ARGUMENT
- */
-async function checkMove(
-  client: ClusterClient,
-  region: RegionEntry,
-  { from, to }: { readonly from: number | undefined; readonly to: number | undefined },
-  nodes: NodeNames,
-  signal: AbortSignal,
-): Promise<void> {
-  const present = storeIdsOf(region)
-  const regionName = `region ${region.id}`
-  if (from !== undefined && !present.includes(from)) {
-    throw usageError(
-      text('commandErrors.noReplicaToMove', { store: capitalize(nodes.phrase(from)), region: regionName }),
-      text('commandErrors.noReplicaToMoveAdvice', { stores: nodes.list(present) }),
-    )
-  }
-  if (to === undefined) {
-    if (present.length > 1) return
-    throw usageError(
-      text('commandErrors.onlyReplica', { stores: capitalize(nodes.list(present)), region: regionName }),
-      text('commandErrors.onlyReplicaAdvice'),
-    )
-  }
-  const free = (await storesForRegion(client, region, to, signal)).filter((storeId) => !present.includes(storeId))
-  if (free.includes(to)) return
-  const reason = present.includes(to)
-    ? text('commandErrors.hasReplica', { store: capitalize(nodes.phrase(to)), region: regionName })
-    : text('commandErrors.noNamedStore', { store: nodes.phrase(to) })
-  throw usageError(
-    reason,
-    free.length === 0
-      ? text('commandErrors.noFreeStore')
-      : text('commandErrors.freeStores', { stores: capitalize(nodes.list(free)), count: free.length }),
-  )
-}

@@ -1,46 +1,37 @@
-import { SandboxError } from '#base/errors/sandbox-error'
 import { formatBytes, formatCount } from '#base/strings/number-format'
 import { printableLine } from '#base/strings/visible-text'
-import type { ClusterClient } from '#database/client/cluster-client'
 import { formatEpoch } from '#database/model/epoch'
 import { describeIndexSummary, invalidVectorsText, type IndexSummary } from '#database/model/index-summary'
 import { isTransactionalKey } from '#database/model/keys/store-key'
-import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { Region, RegionEntry } from '#database/model/region'
 import { regionConcerns, type RegionConcern } from '#database/model/region-choices'
 import { english, text } from '#locales/app/text'
 import { problemMessages } from '#locales/tools/problems'
-import { requireKnownOwner, listedOwnerOf, describeUnknownOwner } from '#tools/inspection/changes/region-owner'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { differingRowLines } from '#tools/inspection/comparison/differing-row-text'
-import {
-  probeReplicasForKeys,
-  dropOrphanRegion,
-  assertNoRunningSplit,
-  runningSplits,
-} from '#tools/inspection/regions/orphan-regions'
+import { probeReplicasForKeys, runningSplits } from '#tools/inspection/regions/orphan-regions'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
 import type { RegionFacts } from '#tools/inspection/regions/region-facts'
 import { vectorIdRange } from '#tools/inspection/regions/region-keys'
 import { isPlanned, ownTableIdOf } from '#tools/inspection/regions/region-map'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { examineIndex } from '#tools/inspection/vectors/count-vectors'
+import { regionNotFound } from '#tools/operations/change-region'
+import { createRegion, dropRegion } from '#tools/operations/create-and-drop-region'
 import { printResult, unlessInterrupted, type Command } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
 import { addressJson, rangeTexts, regionJson, stateName, textTable } from '../output/format'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
 import {
-  chooseReplicas,
   engineOption,
   readEngineOption,
   readName,
   readReplicas,
   replicasOption,
+  replicaOptionsOf,
 } from '../tables/creation-options'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
-import { fullName } from '../tables/find-table'
 import { readDifferingRows, readRegions } from './read-regions'
 import { recordsText, replicasJson, replicasText } from './replica-text'
 
@@ -150,12 +141,11 @@ dingo-sandbox region create mine w0000001 w0000002`,
       end: parseBytesArgument('END', end, options, context.output),
     }
     const requestedSettings = { replicas: readReplicas(options), engine: readEngineOption(options) }
-    return withClient(context, options, 'writes', async (client) => {
-      const replicas = await chooseReplicas(client, requestedSettings, context)
-      const description = { name, range, replicas, engine: requestedSettings.engine }
-      const regionId = await client.regions.create(description, {
+    return withClient(context, options, 'writes', async (_client, { cluster }) => {
+      const description = { name, range, ...requestedSettings }
+      const { regionId, replicas } = await createRegion(cluster, description, {
+        ...replicaOptionsOf(context),
         wait: !options.flag('no-wait'),
-        signal: context.signal,
         timeoutMs: readTimeoutMs(options) ?? 30_000,
         onProgress: ({ entry }) => {
           context.output.progress(`Region ${entry.id} is ${stateName(entry.state)}`)
@@ -179,20 +169,11 @@ ${deletionDetails}`,
   ],
   async run(options, context) {
     const regionId = readRegionId(options)
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      const { signal } = context
-      const isForced = options.flag('force')
-      const { entry: region } = await findRegion(client, regionId, signal)
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
       const dropTarget = { name: `region ${regionId}`, json: { id: String(regionId) } }
-      return dropAndReport(client, options, context, dropTarget, async (waitOptions) => {
-        if (isPlanned(region) && !isForced) await dropOrphanRegion(client, regionId, { signal })
-        else {
-          if (isPlanned(region)) await assertNoRunningSplit(client, regionId, { signal })
-          if (!isForced) await expectNoTable(reader, region)
-          await client.regions.drop(regionId, { signal })
-        }
-        if (waitOptions.wait) await client.regions.awaitDeletion('region', [regionId], waitOptions)
-      })
+      return dropAndReport(client, options, context, dropTarget, (waitOptions) =>
+        dropRegion(cluster, regionId, { ...waitOptions, force: options.flag('force') }),
+      )
     })
   },
 }
@@ -200,69 +181,16 @@ ${deletionDetails}`,
 /** The commands `region list`, `region show`, `region create` and `region drop`. */
 export const regionCommands = { list: listCommand, show: showCommand, create: createCommand, drop: dropCommand }
 
-/**
- * Checks that a region is known to belong to no table, index or SQL layer.
- * @throws SandboxError INVALID_ARGUMENT
- */
-async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promise<void> {
-  const names = await reader.catalogue()
-  const table = listedOwnerOf(names, region)
-  if (table !== undefined) {
-    const isForeign = table.tenant !== undefined || table.isDocumentIndex === true
-    const ownTool = isForeign ? text('commandErrors.creatingProgram') : '"table drop"'
-    const tool = table.source === 'coordinator' ? ownTool : 'SQL'
-    throw usageError(
-      text('commandErrors.regionOfTable', { regionId: region.id, table: fullName(table) }),
-      text('commandErrors.regionOfTableAdvice', { tool }),
-    )
-  }
-  const owner = describeUnknownOwner(names, region)
-  if (owner === undefined) return
-  throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.forceDrop', { owner }))
-}
-
-/** The option of the commands that call {@link expectChangeableRegions}. */
+/** The option of the commands that change a region. */
 export const forceChangeOption: Option = {
   name: 'force',
   help: 'change the region even if it belongs to a table that this program cannot list',
 }
 
-/**
- * Checks that none of the regions belongs to an unknown table, unless `--force` is given.
- * @throws SandboxError INVALID_ARGUMENT
- */
-export const expectChangeableRegions = (
-  reader: ClusterReader,
-  regionIds: readonly number[],
-  options: ParsedOptions,
-  signal: AbortSignal,
-): Promise<void> => requireKnownOwner(reader, regionIds, { force: options.flag('force'), signal })
-
 /** Returns the command's only positional argument as a region id. */
 export function readRegionId(options: ParsedOptions): number {
   const [idText = ''] = options.expectPositionals('ID')
   return parseRegionId(idText)
-}
-
-/**
- * Reads a region from the coordinators.
- * @throws SandboxError CLIENT_NOT_FOUND, with a hint on how to list the regions.
- */
-export async function findRegion(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<MappedRegion> {
-  try {
-    return await client.regions.get(regionId, { signal })
-  } catch (thrown) {
-    if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
-    throw regionNotFound(client, regionId, thrown)
-  }
-}
-
-/** Creates the CLIENT_NOT_FOUND error for a region, with a hint on how to list the regions. */
-export function regionNotFound({ outage }: ClusterClient, regionId: number, cause?: SandboxError): SandboxError {
-  const message = outage
-    ? text('commandErrors.noRegionOnStores', { regionId })
-    : text('commandErrors.noRegion', { regionId })
-  return new SandboxError('CLIENT_NOT_FOUND', message, { details: { regionId }, cause })
 }
 
 /**

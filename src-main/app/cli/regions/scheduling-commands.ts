@@ -13,9 +13,10 @@ import { Errno } from '#proto/dingodb/error_pb'
 import type { Decision } from '#proto/sandbox/scheduling_pb'
 import { schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
 import { historyOf, type RegionHistory, type RegionHistoryEvent } from '#tools/inspection/regions/region-history'
+import { configureSchedulers } from '#tools/operations/configure-schedulers'
 import { explainUnknownStore, parseStore } from '../cluster/store-commands'
 import { printResult, type Command } from '../command'
-import { requireOwnCluster, withClient } from '../connection'
+import { withClient } from '../connection'
 import { usageError, writingOptions } from '../options'
 import { textTable } from '../output/format'
 import { parseRegionId } from './region-commands'
@@ -99,9 +100,7 @@ const schedulersCommand: Command = {
     const { signal } = context
     return withClient(context, options, isChange ? 'writes' : 'reads', async (client, { reader }) => {
       const { scheduling, inspection } = client
-      // DingoDB has the same call for flags of its own, and would change them on one coordinator.
-      if (isChange) await requireOwnCluster(client, signal)
-      if (isChange) await scheduling.configure(changedSettings, { signal })
+      if (isChange) await configureSchedulers(client, changedSettings, signal)
       const response = await scheduling.read({ signal, ...(regionId !== undefined && { regionId }) })
       const names = await reader.catalogue()
       const view = schedulingView(response, names)

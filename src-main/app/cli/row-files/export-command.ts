@@ -3,12 +3,13 @@ import { expectNoDocuments } from '#database/client/document-indexes'
 import { text } from '#locales/app/text'
 import { formatOfFile, rowFileFormats, type RowFileFormat } from '#tools/inspection/row-files/common/file-table'
 import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
+import { findTable } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { Command, CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { readByRegion } from '../rows/pairs-by-region'
 import { noCompareOption } from '../rows/read-check'
-import { findTable, type TableReader } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { refuseSqlFile } from './dialect-options'
 import { exportPath, exportFile } from './export-file'
@@ -66,7 +67,7 @@ FILE is saved, and the exit status is 6.`,
 }
 
 async function exportTable(
-  reader: TableReader,
+  reader: OperatedCluster,
   name: string,
   format: RowFileFormat,
   options: ParsedOptions,
@@ -74,7 +75,7 @@ async function exportTable(
 ): Promise<number> {
   const vectorTable = await findVectorTableToRead(reader, name, 'needed', options, context)
   if (vectorTable !== undefined) return exportVectors(reader, vectorTable, options, context)
-  const table = await findTable(reader, name, options.text('schema'), context.signal)
+  const table = await findTable(reader, name, options.text('schema'))
   expectNoDocuments(table)
   const client = reader.client()
   const names = await reader.catalogue()

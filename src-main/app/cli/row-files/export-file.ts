@@ -3,10 +3,10 @@ import { printableLine } from '#base/strings/visible-text'
 import type { KeyRange } from '#database/model/key-range'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import { readTableRegions, sizeOfRegions } from '#tools/inspection/tables/tables'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
 import { checkCommandRead, readCheckJson, reportReadCheck } from '../rows/read-check'
-import type { TableReader } from '../tables/find-table'
 import { showProgressBar } from './progress-bar'
 
 /** The rows of a table as text. */
@@ -29,7 +29,7 @@ export const exportPath = (options: ParsedOptions): string | undefined =>
 
 /** Writes rows to the file of `--output` or to standard output, shows the progress, and returns the exit status. */
 export async function exportFile(
-  reader: TableReader,
+  reader: OperatedCluster,
   source: ExportSource,
   options: ParsedOptions,
   context: CommandContext,
@@ -84,7 +84,7 @@ export async function exportFile(
 }
 
 /** Returns the number of rows that the stores have last reported, or undefined if they have not counted them. */
-async function readReportedRowCount(reader: TableReader, tableId: number): Promise<number | undefined> {
+async function readReportedRowCount(reader: OperatedCluster, tableId: number): Promise<number | undefined> {
   const table = (await reader.catalogue()).table(tableId)
   return table && sizeOfRegions(await readTableRegions(reader.client(), table)).keyCount
 }

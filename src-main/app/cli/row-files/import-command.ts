@@ -17,15 +17,16 @@ import { ImportCounter } from '#tools/inspection/row-files/common/import-counter
 import { readRows, type FileRow } from '#tools/inspection/row-files/common/read-rows'
 import { inBatches } from '#tools/inspection/row-files/common/row-batches'
 import { rowKeyChecksum } from '#tools/inspection/row-files/common/row-key'
-import { ImportRecovery } from '#tools/inspection/row-files/import-recovery'
-import { importRows, type RefusedRow } from '#tools/inspection/row-files/import-rows'
-import { importVectors } from '#tools/inspection/row-files/import-vectors'
 import { fileTableOf } from '#tools/inspection/row-files/row-files'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { findWritableTable, findVectorTable, shortName } from '#tools/operations/find-table'
+import { ImportRecovery } from '#tools/operations/import-recovery'
+import { importRows, type RefusedRow } from '#tools/operations/import-rows'
+import { importVectors } from '#tools/operations/import-vectors'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { exitStatus, markPartlyDone, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
-import { findWritableTable, findVectorTable, shortName, type TableReader } from '../tables/find-table'
 import { detectedDialectArguments, dialectOptions, readDialectOptions, withEncodingHint } from './dialect-options'
 import { openPeekableFile } from './peekable-file'
 import { showProgressBar } from './progress-bar'
@@ -121,12 +122,12 @@ async function runImport(
   if (plan !== undefined && isDry) return printImportResult(name, plan.counts, options, context)
   let partialResult: BatchImportResult | undefined
   try {
-    return await withClient(context, options, isDry ? 'reads' : 'writes', async (client, { reader }) => {
+    return await withClient(context, options, isDry ? 'reads' : 'writes', async (_client, { reader, cluster }) => {
       if (plan !== undefined) {
-        await createPlannedTable(client, plan, options, context)
+        await createPlannedTable(cluster, plan, options, context)
         partialResult = { end: 'failed', error: undefined, accepted: 0, refused: 0, doneLine: 0, sentLine: 0 }
       }
-      const table = await findTableToFill(reader, name, options.text('schema'), context.signal)
+      const table = await findTableToFill(cluster, name, options.text('schema'))
       const dialect = plan?.dialect ?? (await dialectFor(table, source))
       const fed = await importFile(reader, table, source, dialect, options, context)
       if (fed.end === 'finished') {
@@ -175,7 +176,7 @@ async function dialectFor(
 
 /** Writes the rows of a file, lists those that are refused, and shows the progress. */
 async function importFile(
-  reader: TableReader,
+  reader: OperatedCluster,
   table: CatalogueTable | VectorTable,
   { file, size, fromLine }: ImportedFile,
   dialect: Dialect | 'npy',
@@ -258,7 +259,7 @@ async function importFile(
  * @throws SandboxError INVALID_ARGUMENT
  */
 async function expectFreeRowNumber(
-  reader: TableReader,
+  reader: OperatedCluster,
   table: CatalogueTable,
   rows: AsyncIterable<FileRow>,
 ): Promise<void> {

@@ -4,7 +4,7 @@ import { english } from '#locales/app/text'
 import { mayMeanNull } from '#tools/inspection/row-files/common/infer-type'
 import type { FileRow } from '#tools/inspection/row-files/common/read-rows'
 import { describeRefusedLines, RefusedRowGroups } from '#tools/inspection/row-files/common/refused-row-groups'
-import type { RefusedRow } from '#tools/inspection/row-files/import-rows'
+import type { RefusedRow } from '#tools/operations/import-rows'
 import { formatError, jsonLine, type Output } from '../command'
 import { withEncodingHint } from './dialect-options'
 

@@ -1,17 +1,17 @@
 // Plans and creates the table for `table import --create`.
 import { SandboxError } from '#base/errors/sandbox-error'
 import { printableLine } from '#base/strings/visible-text'
-import type { ClusterClient } from '#database/client/cluster-client'
 import { english, text } from '#locales/app/text'
 import type { DialectOverrides } from '#tools/inspection/row-files/common/dialect'
 import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
 import { inferColumns } from '#tools/inspection/row-files/common/infer-columns'
 import { plannedColumns, planTable, dryRunPlan, type TablePlan } from '#tools/inspection/row-files/common/table-plan'
+import { fullName } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { printResult, type CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
 import { textTable } from '../output/format'
-import { fullName } from '../tables/find-table'
-import { prepareTable, newTableOptions, readTableOptions, tableWaitOptions } from '../tables/new-table'
+import { newTableOptions, readTableOptions, createTable } from '../tables/new-table'
 import { detectedDialectArguments } from './dialect-options'
 import { nullAdvice, RefusedRowPrinter } from './refused-row-printer'
 
@@ -97,16 +97,13 @@ async function printPlan(
 
 /** Creates the table of {@link planNewTable}, and waits until it can be used. @throws the errors of `table create` */
 export async function createPlannedTable(
-  client: ClusterClient,
+  cluster: OperatedCluster,
   { description, dialect }: Awaited<ReturnType<typeof planNewTable>>,
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<void> {
   try {
-    const table = await client.tables.create(
-      await prepareTable(client, description, context),
-      tableWaitOptions(options, context),
-    )
+    const table = await createTable(cluster, description, options, context)
     if (!options.flag('json')) await context.output.write(`Created table ${printableLine(fullName(table))}.\n`)
   } catch (thrown) {
     if (!SandboxError.is(thrown) || thrown.details['name'] !== 'ETABLE_EXISTS') throw thrown

@@ -12,8 +12,8 @@ import type { RowFileFormat } from '#tools/inspection/row-files/common/file-tabl
 import { hasHeaderLine, missingExtraColumns, createRowWriter } from '#tools/inspection/row-files/common/write-rows'
 import { canRowsExpire, fileTableOf, rowOfPair } from '#tools/inspection/row-files/row-files'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { shortName } from '#tools/operations/find-table'
 import { incompleteResultError } from '../rows/pairs-by-region'
-import { shortName } from '../tables/find-table'
 import type { ExportSource } from './export-file'
 
 /** Reads all pairs of a table, and returns the regions that it could not read. */

@@ -12,9 +12,10 @@ import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import { readVectors, type FileVector } from '#tools/inspection/row-files/common/read-vectors'
 import { batchBySize } from '#tools/inspection/row-files/common/row-batches'
 import { vectorRowJson } from '#tools/inspection/row-files/common/vector-json'
+import { shortName } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
-import { shortName, type TableReader } from '../tables/find-table'
 import { exportPath, exportFile } from './export-file'
 
 /** The leader indexes a batch before it answers, and must index all batches in flight within the timeout. */
@@ -37,7 +38,7 @@ export async function* vectorBatches(
 
 /** Exports a vector table as JSON lines, which keep every field that was read. Returns the exit status. */
 export async function exportVectors(
-  reader: TableReader,
+  reader: OperatedCluster,
   table: VectorTable,
   options: ParsedOptions,
   context: CommandContext,

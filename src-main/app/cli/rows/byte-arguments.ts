@@ -8,9 +8,10 @@ import { expectNoDocuments } from '#database/client/document-indexes'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import { text } from '#locales/app/text'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { findWritableTable, findVectorTable } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
 import { schemaOption, usageError, type Option, type ParsedOptions } from '../options'
-import { findWritableTable, type TableReader } from '../tables/find-table'
 
 export const hexOption: Option = { name: 'hex', help: 'read and print keys and values in hex' }
 
@@ -96,21 +97,26 @@ export interface UserKeyCodec {
   readonly table: CatalogueTable | undefined
 }
 
+/** Calls {@link findVectorTable} with the name in `--table`, if there is one. */
+export async function findSelectedVectorTable(cluster: OperatedCluster, options: ParsedOptions) {
+  const name = options.text('table')
+  return name === undefined ? undefined : findVectorTable(cluster, name, options.text('schema'))
+}
+
 /**
  * Returns the key conversion for the table of `--table`. Without that option, keys pass unchanged.
  * @param lookUpTable looks up the table, and so decides whether it may belong to the SQL layer
  * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT, CANCELLED
  */
 export async function resolveKeyCodec(
-  reader: TableReader,
+  reader: OperatedCluster,
   options: ParsedOptions,
-  signal: AbortSignal,
   lookUpTable = findWritableTable,
 ): Promise<UserKeyCodec> {
   const name = options.text('table')
   if (name === undefined && options.text('schema') !== undefined)
     throw usageError(text('commandErrors.needsOption', { option: 'schema', other: 'table' }))
-  const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'), signal)
+  const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'))
   return keyCodecOf(reader.client(), table)
 }
 

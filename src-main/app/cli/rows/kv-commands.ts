@@ -1,24 +1,18 @@
-import { concatBytes, noBytes } from '#base/bytes/bytes'
+import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { textOfBytes } from '#base/strings/visible-text'
-import type { ClusterClient } from '#database/client/cluster-client'
-import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
-import { rangeContains } from '#database/model/key-range'
 import { text } from '#locales/app/text'
-import { checkMayChange } from '#tools/inspection/keys/changeable-key'
-import { firstExistingKey, readValue } from '#tools/inspection/keys/scan-pairs'
-import { deletePair, readKeyExpiry, writePair } from '#tools/inspection/keys/write-pair'
+import { readKeyExpiry } from '#tools/inspection/keys/scan-pairs'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
-import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { findTable } from '#tools/operations/find-table'
+import { putRow, readRow, deleteRow } from '#tools/operations/rows'
 import { exitStatus, jsonLine, type Command } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
-import { findTable, findSelectedVectorTable } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { noteUnknownColumns, rowJson, shortCell, decodeNamedCells, type NamedCells } from '../tables/table-rows'
-import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from './byte-arguments'
+import { findSelectedVectorTable, hexOption, keyOptions, resolveKeyCodec, previewBytes } from './byte-arguments'
 import { hasRawKey, readKeyArguments, readPairArguments, readRowArgument } from './row-arguments'
 
 /** Imports the code for vector tables lazily, because most tables have no vectors. */
@@ -61,19 +55,16 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
     const row = await readRowArgument(options, context)
     const pairOf = await readPairArguments(options, context, row)
     const ttlMs = options.wholeNumber('ttl', 1, Number.MAX_SAFE_INTEGER)
-    return withTable(context, options, 'writes', async (client, { tables }) => {
-      const vectorTable = await findSelectedVectorTable(tables, options, context.signal)
+    return withTable(context, options, 'writes', async (_client, { cluster }) => {
+      const vectorTable = await findSelectedVectorTable(cluster, options)
       if (vectorTable !== undefined) {
-        const { putVector } = await importVectorRows()
-        return putVector(row, client, vectorTable, options, context)
+        const { writeVector } = await importVectorRows()
+        return writeVector(row, cluster, vectorTable, options, context)
       }
-      const codec = await resolveKeyCodec(tables, options, context.signal)
+      const codec = await resolveKeyCodec(cluster, options)
       const { keys, value, expiresAtMs } = pairOf(codec)
       const expiry = ttlMs === undefined ? { expiresAtMs } : { ttlMs }
-      const names = await tables.catalogue()
-      await checkMayChange(tables, codec.encode(keys[0] ?? noBytes), { signal: context.signal })
-      const storeKey = await firstExistingKey(client, names, keys.map(codec.encode), { signal: context.signal })
-      await writePair(client, storeKey, value, { ...expiry, signal: context.signal })
+      const storeKey = await putRow(cluster, { table: codec.table, keys }, value, { ...expiry, signal: context.signal })
       if (options.flag('json')) {
         await context.output.write(
           jsonLine({ key: bytesJson(codec.decode(storeKey)), storeKey: bytesJson(storeKey), written: true }),
@@ -107,18 +98,16 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
     if (file === '-' && options.flag('json'))
       throw usageError(text('commandErrors.notCombined', { option: 'output -', other: 'json' }))
     const keysOf = await readKeyArguments(options, context)
-    return withTable(context, options, 'reads', async (client, { tables }) => {
-      const vectorTable = await findVectorTableToRead(tables, options.text('table'), 'printed', options, context)
+    return withTable(context, options, 'reads', async (client, { cluster }) => {
+      const vectorTable = await findVectorTableToRead(cluster, options.text('table'), 'printed', options, context)
       if (vectorTable !== undefined) {
         const { getVector } = await importVectorRows()
-        return getVector(client, vectorTable, options, context)
+        return getVector(cluster, vectorTable, options, context)
       }
-      const codec = await resolveKeyCodec(tables, options, context.signal, findTable)
-      const catalogue = await tables.catalogue()
+      const codec = await resolveKeyCodec(cluster, options, findTable)
       const lacksDefinition = codec.table?.source === 'regions'
-      const { key, storeKey, value } = lacksDefinition
-        ? await searchAllPartitions(client, catalogue, codec.table, keysOf(codec), context.signal)
-        : await readFirstExisting(client, catalogue, codec, keysOf(codec), context.signal)
+      const possibleKeys = { table: codec.table, keys: keysOf(codec) }
+      const { key, storeKey, value } = await readRow(cluster, possibleKeys, { signal: context.signal })
       const found = value !== undefined
       const row =
         found && codec.table && !hasRawKey(options) ? decodeNamedCells(codec.table, storeKey, value) : undefined
@@ -166,86 +155,24 @@ const cellTexts = ([name, cell]: NamedCells[number]): readonly string[] => [name
 const formatKey = (options: ParsedOptions, key: Uint8Array): string =>
   hasRawKey(options) ? previewBytes(key) : options.positionals.join(', ')
 
-interface ReadPair {
-  readonly key: Uint8Array
-  readonly storeKey: Uint8Array
-  readonly value: Uint8Array | undefined
-}
-
-/** Reads the keys in order, and returns the first that has a value, or else the last. */
-async function readFirstExisting(
-  client: ClusterClient,
-  catalogue: Catalogue,
-  codec: UserKeyCodec,
-  keys: readonly Uint8Array[],
-  signal: AbortSignal,
-) {
-  let lastPair: ReadPair = { key: noBytes, storeKey: noBytes, value: undefined }
-  for (const key of keys) {
-    const storeKey = codec.encode(key)
-    lastPair = { key, storeKey, value: await readValue(client, catalogue, storeKey, { signal }) }
-    if (lastPair.value !== undefined) break
-  }
-  return lastPair
-}
-
-/**
- * Looks for the keys in each partition of a table whose definition is unknown, and returns the first with a value.
- * @throws SandboxError CLIENT_INCOMPLETE_READ if none has one, because the row may still exist; the errors of a read
- */
-async function searchAllPartitions(
-  client: ClusterClient,
-  catalogue: Catalogue,
-  { name, partitions }: CatalogueTable,
-  keys: readonly Uint8Array[],
-  signal: AbortSignal,
-): Promise<ReadPair> {
-  const failures: unknown[] = []
-  for (const { range } of partitions) {
-    const candidates = keys.map((key) => ({
-      key,
-      storeKey: concatBytes(range.start.subarray(0, PARTITION_PREFIX_LENGTH), key),
-    }))
-    const reads = candidates
-      .filter(({ storeKey }) => rangeContains(range, storeKey))
-      .map(async (candidate) => ({
-        ...candidate,
-        value: await readValue(client, catalogue, candidate.storeKey, { signal }),
-      }))
-    // A wrong guess can fall into a region that does not answer, which must not hide the right one.
-    for (const read of await Promise.allSettled(reads)) {
-      if (read.status === 'rejected') failures.push(read.reason)
-      else if (read.value.value !== undefined) return read.value
-    }
-  }
-  if (failures.length > 0) throw failures[0]
-  throw new SandboxError('CLIENT_INCOMPLETE_READ', text('commandErrors.keyMayExist', { name }))
-}
-
 const deleteCommand: Command = {
   details: `Exits with 0 even if the key had no value; --json shows whether it had one.
 In a table with columns, KEY is the value of its key column, or one value for each. In a vector table, it is the id.`,
   options: [...keyOptions, keyFileOption, hexOption, ...writingOptions],
   async run(options, context) {
     const keysOf = await readKeyArguments(options, context)
-    return withTable(context, options, 'writes', async (client, { tables }) => {
-      const vectorTable = await findSelectedVectorTable(tables, options, context.signal)
+    return withTable(context, options, 'writes', async (_client, { cluster }) => {
+      const vectorTable = await findSelectedVectorTable(cluster, options)
       if (vectorTable !== undefined) {
-        const { deleteVector } = await importVectorRows()
-        return deleteVector(client, vectorTable, options, context)
+        const { removeVector } = await importVectorRows()
+        return removeVector(cluster, vectorTable, options, context)
       }
-      const codec = await resolveKeyCodec(tables, options, context.signal)
-      // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
-      let key: Uint8Array = noBytes
-      let existed = false
-      for (key of keysOf(codec)) {
-        const storeKey = codec.encode(key)
-        await checkMayChange(tables, storeKey, { signal: context.signal })
-        ;({ existed } = await deletePair(client, storeKey, { signal: context.signal }))
-        if (existed) break
-      }
+      const codec = await resolveKeyCodec(cluster, options)
+      const possibleKeys = { table: codec.table, keys: keysOf(codec) }
+      const { storeKey, existed } = await deleteRow(cluster, possibleKeys, { signal: context.signal })
+      const key = codec.decode(storeKey)
       if (options.flag('json')) {
-        await context.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(codec.encode(key)), existed }))
+        await context.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(storeKey), existed }))
       } else if (!existed) {
         context.output.note(`The key ${formatKey(options, key)} had no value.`)
       }

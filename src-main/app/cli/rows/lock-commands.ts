@@ -5,7 +5,6 @@ import { isTransactionalKey } from '#database/model/keys/store-key'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import type { MappedRegion } from '#database/model/mapped-region'
 import type { NodeNames } from '#database/model/node-names'
-import { text } from '#locales/app/text'
 import { interpolate } from '#locales/text'
 import { lockMessages } from '#locales/tools/locks'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -14,14 +13,15 @@ import type { KeyView } from '#tools/inspection/keys/key-view'
 import { lacksKeys, readRegionMap } from '#tools/inspection/regions/region-map'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
-import { endTransaction, planEndTransaction } from '#tools/inspection/transactions/end-transaction'
 import { readLocks, type LockHolder, type LocksView } from '#tools/inspection/transactions/locks'
+import { regionNotFound } from '#tools/operations/change-region'
+import { endTransaction, planEndTransaction } from '#tools/operations/end-transaction'
+import { findTableToChange, findTable } from '#tools/operations/find-table'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, writingOptions } from '../options'
 import { textTable } from '../output/format'
 import { noteOmittedRegions } from '../regions/read-regions'
-import { findTableToChange, findTable } from '../tables/find-table'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes } from './byte-arguments'
 import { readKeyArguments } from './row-arguments'
 
@@ -48,7 +48,7 @@ deadlock, transactions wait for each other until one of their clients reaches it
     const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
     const limit = options.wholeNumber('limit', 1, 100_000) ?? DEFAULT_LIMIT
     return withClient(context, options, 'reads', async (client, { reader }) => {
-      const table = name === undefined ? undefined : await findTable(reader, name, undefined, context.signal)
+      const table = name === undefined ? undefined : await findTable(reader, name, undefined)
       // Read the tables before the region map: an older map would lack the regions of a new table.
       const catalogue = await reader.catalogue()
       let omittedRegionCount = 0
@@ -60,7 +60,7 @@ deadlock, transactions wait for each other until one of their clients reaches it
         ({ entry }) => !lacksKeys(entry),
       )
       if (regionId !== undefined && regions.every(({ entry }) => entry.id !== regionId)) {
-        throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noRegion', { regionId }))
+        throw regionNotFound(client, regionId)
       }
       const isSelectedRegion = ({ entry }: MappedRegion): boolean => {
         const isOfTable = table === undefined || entry.tableId === table.tableId
@@ -96,7 +96,7 @@ KEY is as for "get", or in hex as "doctor" and "lock list --json" print it.`,
   async run(options, context) {
     const keysOf = await readKeyArguments(options, context)
     return withClient(context, options, 'writes', async (_client, { reader }) => {
-      const codec = await resolveKeyCodec(reader, options, context.signal, findTableToChange)
+      const codec = await resolveKeyCodec(reader, options, findTableToChange)
       const { key, plan } = await planForLockedKey(
         reader,
         keysOf(codec).map((each) => codec.encode(each)),

@@ -1,16 +1,15 @@
 import { noBytes } from '#base/bytes/bytes'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { decodeInput } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
-import { decodeRow } from '#database/model/rows/decode-row'
 import { english, text } from '#locales/app/text'
 import { typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { rowJsonAdvice } from '#tools/inspection/row-files/common/cell-json'
 import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
+import { fullName } from '#tools/operations/find-table'
+import { expectPairFits } from '#tools/operations/rows'
 import type { CommandContext, Output } from '../command'
 import { usageError, type ParsedOptions } from '../options'
-import { fullName } from '../tables/find-table'
 import { parseBytesArgument, readByteArguments, type UserKeyCodec } from './byte-arguments'
 
 /** Whether the key is given as raw bytes, even if the table has columns. */
@@ -85,9 +84,7 @@ export async function readPairArguments(
   }
   const [key = noBytes, value = noBytes] = await readByteArguments(options, context, 'KEY', 'VALUE')
   return ({ table }) => {
-    if (table?.rows === undefined || decodeRow(table.rows, key, value) !== undefined) return { keys: [key], value }
-    throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.needsRow', { table: fullName(table) }), {
-      advice: rowJsonAdvice(table.rows),
-    })
+    expectPairFits(table, { key, value }, table?.rows && rowJsonAdvice(table.rows))
+    return { keys: [key], value }
   }
 }

@@ -13,10 +13,10 @@ import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-bre
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
 import { rangesOfTables } from '#tools/inspection/tables/catalogue'
+import { findTable } from '#tools/operations/find-table'
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type Command, type Output } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, type ParsedOptions } from '../options'
-import { findTable } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
   noteUnknownColumns,
@@ -76,15 +76,15 @@ A list of rows is not checked in this way; to save a table, use "table export".`
     if (regionId !== undefined) options.expectPositionals()
     options.refuseTogether('scalars', ['keys', 'count'])
     const limit = options.wholeNumber('limit', 0, Number.MAX_SAFE_INTEGER) ?? Infinity
-    return withTable(context, options, 'reads', async (client, { tables }) => {
+    return withTable(context, options, 'reads', async (client, { cluster }) => {
       const scalarUse = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
-      const vectorTable = await findVectorTableToRead(tables, options.text('table'), scalarUse, options, context)
-      if (vectorTable !== undefined) return listVectors(limit, client, vectorTable, options, context)
-      const catalogue = await tables.catalogue()
+      const vectorTable = await findVectorTableToRead(cluster, options.text('table'), scalarUse, options, context)
+      if (vectorTable !== undefined) return listVectors(limit, cluster, vectorTable, options, context)
+      const catalogue = await cluster.catalogue()
       const region = regionId === undefined ? undefined : (await client.regions.get(regionId, { signal })).entry
       const codec = region
         ? keyCodecOf(client, catalogue.tableOfPartition(region.partitionId))
-        : await resolveKeyCodec(tables, options, signal, findTable)
+        : await resolveKeyCodec(cluster, options, findTable)
       // With --hex, rows are printed as raw pairs.
       const table = options.flag('hex') ? undefined : codec.table
       noteUnknownColumns(table, output)

@@ -14,11 +14,11 @@ import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 import { parseScalarText, inferScalarType } from '#tools/inspection/row-files/common/parse-scalars'
 import { parseVectorId, parseVectorValues } from '#tools/inspection/row-files/common/parse-vectors'
 import { scalarCellsJson } from '#tools/inspection/row-files/common/vector-json'
+import { findTable, shortName } from '#tools/operations/find-table'
 import { exitStatus, type Command } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { textTable } from '../output/format'
-import { findTable, shortName } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 
 /** The `search` command, which finds the nearest neighbours of a vector. */
@@ -58,7 +58,7 @@ export const searchCommand: Command = {
         context,
       )
       if (table === undefined) {
-        const other = await findTable(reader, tableName, options.text('schema'), signal)
+        const other = await findTable(reader, tableName, options.text('schema'))
         throw usageError(
           text('commandErrors.notVectorTable', { table: shortName(other) }),
           text('commandErrors.notVectorTableAdvice'),

@@ -7,16 +7,15 @@ import { decodeInput } from '#base/strings/input-text'
 import { splitCommandLine } from '#base/strings/split-command-line'
 import type { Transaction } from '#database/client/transactions/transaction'
 import { stillLockedError } from '#database/client/transactions/transaction-errors'
-import { isTransactionalKey } from '#database/model/keys/store-key'
 import { english, text } from '#locales/app/text'
-import { checkMayChange } from '#tools/inspection/keys/changeable-key'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { truncateForQuote } from '#tools/inspection/row-files/common/truncate-for-quote'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { expectTransactional, findKeyInTransaction } from '#tools/operations/rows'
 import { parseStatement, type Statement } from '#tools/simulation/common/statements'
 import { formatError, exitStatus, jsonLine, markPartlyDone, type Command, type CommandContext } from '../command'
 import { withTable } from '../connection'
 import { usageError, writingOptions, type ParsedOptions } from '../options'
-import type { TableReader } from '../tables/find-table'
 import {
   parseBytesArgument,
   hexOption,
@@ -75,15 +74,10 @@ export const txnCommand: Command = {
     const [file] =
       options.positionals.length > 0 ? options.expectPositionals('FILE').filter((path) => path !== '-') : []
     const lines = file === undefined ? context.readLines() : linesOf(await context.readFile(file))
-    return withTable(context, options, 'writes', async (_client, { tables }) => {
-      const codec = await resolveKeyCodec(tables, options, context.signal)
-      if (codec.table !== undefined && !isTransactionalKey(codec.encode(noBytes))) {
-        throw usageError(
-          text('commandErrors.notTransactional', { table: codec.table.name }),
-          text('commandErrors.notTransactionalAdvice'),
-        )
-      }
-      const session = new TransactionSession(tables, codec, options, context)
+    return withTable(context, options, 'writes', async (_client, { cluster }) => {
+      const codec = await resolveKeyCodec(cluster, options)
+      if (codec.table !== undefined) expectTransactional(codec.table)
+      const session = new TransactionSession(cluster, codec, options, context)
       let status: number = exitStatus.ok
       let lineNumber = 0
       let openCount: number
@@ -137,7 +131,7 @@ function tokenizeStatement(line: string): readonly string[] {
 }
 
 class TransactionSession {
-  readonly #tables: TableReader
+  readonly #cluster: OperatedCluster
   readonly #codec: UserKeyCodec
   readonly #options: ParsedOptions
   readonly #context: CommandContext
@@ -148,8 +142,8 @@ class TransactionSession {
   /** The number of commits that have no outcome yet, or whose locks are not removed yet. */
   #commitsInFlight = 0
 
-  constructor(tables: TableReader, codec: UserKeyCodec, options: ParsedOptions, context: CommandContext) {
-    this.#tables = tables
+  constructor(cluster: OperatedCluster, codec: UserKeyCodec, options: ParsedOptions, context: CommandContext) {
+    this.#cluster = cluster
     this.#codec = codec
     this.#options = options
     this.#context = context
@@ -195,17 +189,12 @@ class TransactionSession {
       const isPessimistic = form === 'begin pessimistic'
       this.#openTransactions.set(
         name,
-        await this.#tables.client().transactions.begin({ isPessimistic, signal: this.#context.signal }),
+        await this.#cluster.client().transactions.begin({ isPessimistic, signal: this.#context.signal }),
       )
       this.#failedTransactions.delete(name)
       return undefined
     }
-    const hasKey = form.includes('KEY')
-    const key = hasKey ? this.#keyOf(keyArgument, form.includes('VALUE')) : noBytes
-    // With --table, the table was checked when it was found.
-    if (this.#codec.table === undefined && hasKey && form !== 'get KEY') {
-      await checkMayChange(this.#tables, key, { signal: this.#context.signal })
-    }
+    const key = form.includes('KEY') ? await this.#keyOf(keyArgument, form) : noBytes
     const transaction = this.#openTransactions.get(name)
     if (transaction === undefined)
       throw usageError(text('commandErrors.notBegun'), text('commandErrors.notBegunAdvice'))
@@ -272,16 +261,13 @@ class TransactionSession {
     return rows
   }
 
-  #keyOf(word: string, isWritten: boolean): Uint8Array {
+  async #keyOf(word: string, form: TransactionStatement['form']): Promise<Uint8Array> {
     const { table } = this.#codec
-    if (isWritten && table?.rows !== undefined && !this.#options.flag('hex'))
-      throw usageError(
-        text('commandErrors.needsRow', { table: table.name }),
-        text('commandErrors.rowInTransactionAdvice'),
-      )
-    // Looking for the other forms of the key would wait for the locks of the script's own transactions.
-    const [key = noBytes] = keysOfArgument(table, word, this.#options, this.#context.output)
-    return this.#codec.encode(key)
+    if (form.includes('VALUE') && table?.rows !== undefined && !this.#options.flag('hex'))
+      throw usageError(text('operations.needsRow', { table: table.name }), text('commandErrors.rowInTransactionAdvice'))
+    const keys = keysOfArgument(table, word, this.#options, this.#context.output)
+    if (form === 'get KEY') return this.#codec.encode(keys[0] ?? noBytes)
+    return findKeyInTransaction(this.#cluster, { table, keys }, { signal: this.#context.signal })
   }
 
   #bytesOf(argumentName: string, word: string): Uint8Array {

@@ -1,7 +1,7 @@
 // The parts of `put`, `get`, `delete` and `scan` that handle vector tables.
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
-import type { ClusterClient, VectorTable } from '#database/client/cluster-client'
+import type { VectorTable } from '#database/client/cluster-client'
 import { vectorRangesOf } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'
 import type { VectorRow } from '#database/model/vector-row'
@@ -13,13 +13,15 @@ import {
   vectorRowJson,
   vectorValuesJson,
 } from '#tools/inspection/row-files/common/vector-json'
+import { shortName } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { putVector, deleteVector } from '#tools/operations/rows'
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
-import { shortName } from '../tables/find-table'
 import { checkCommandRead, printCount } from './read-check'
 
 type VectorCommandArguments = readonly [
-  client: ClusterClient,
+  cluster: OperatedCluster,
   table: VectorTable,
   options: ParsedOptions,
   world: CommandContext,
@@ -46,9 +48,9 @@ export function readVectorId(options: ParsedOptions): bigint {
 }
 
 /** Writes a vector. `json` is the argument ROW, or undefined if the user gave other arguments, which is an error. */
-export async function putVector(
+export async function writeVector(
   json: string | undefined,
-  ...[client, table, options, context]: VectorCommandArguments
+  ...[cluster, table, options, context]: VectorCommandArguments
 ) {
   refuseForVectors(options, 'hex', 'key-file', 'ttl')
   if (json === undefined) {
@@ -58,17 +60,16 @@ export async function putVector(
     throw usageError(text('commandErrors.needsVectorRow', { table: shortName(table) }), example)
   }
   const row = parseVectorRow(table.index, json)
-  client.vectors.check(table, row)
-  await client.vectors.put(table, [row], { signal: context.signal })
+  await putVector(cluster, table, row, { signal: context.signal })
   if (options.flag('json')) await context.output.write(jsonLine({ id: row.id, written: true }))
   return exitStatus.ok
 }
 
 /** Prints the vector as JSON that `put` accepts. */
-export async function getVector(...[client, table, options, { output, signal }]: VectorCommandArguments) {
+export async function getVector(...[cluster, table, options, { output, signal }]: VectorCommandArguments) {
   refuseForVectors(options, 'output')
   const id = readVectorId(options)
-  const [row] = await client.vectors.get(table, [id], { signal })
+  const [row] = await cluster.client().vectors.get(table, [id], { signal })
   if (row !== undefined) {
     const json = vectorRowJson(row)
     if (row.hasBadDimension === true && !options.flag('json')) output.note(english(invalidVectorsText([String(id)])))
@@ -83,9 +84,9 @@ export async function getVector(...[client, table, options, { output, signal }]:
 }
 
 /** Deletes a vector, and succeeds even if it does not exist. */
-export async function deleteVector(...[client, table, options, { output, signal }]: VectorCommandArguments) {
+export async function removeVector(...[cluster, table, options, { output, signal }]: VectorCommandArguments) {
   const id = readVectorId(options)
-  const [existed = false] = await client.vectors.delete(table, [id], { signal })
+  const existed = await deleteVector(cluster, table, id, { signal })
   if (options.flag('json')) await output.write(jsonLine({ id, existed }))
   else if (!existed) output.note(`There was no vector ${id}.`)
   return exitStatus.ok
@@ -94,9 +95,10 @@ export async function deleteVector(...[client, table, options, { output, signal 
 /** Prints or counts the vectors whose ids are between the arguments START and END. */
 export async function listVectors(
   limit: number,
-  ...[client, table, options, { output, signal }]: VectorCommandArguments
+  ...[cluster, table, options, { output, signal }]: VectorCommandArguments
 ) {
   refuseForVectors(options, 'hex', 'prefix')
+  const client = cluster.client()
   if (options.positionals.length > 2) options.expectPositionals('START', 'END')
   const [start, end] = options.positionals.map((word) =>
     word === '' ? undefined : word === '0' ? 0n : parseVectorId(word),

@@ -4,6 +4,7 @@ import { LinkedAbortController } from '#base/linked-abort-controller'
 import { tokenizeLine } from '#base/strings/shell-words'
 import { printableLine } from '#base/strings/visible-text'
 import { text } from '#locales/app/text'
+import { findTable, findVectorTable, shortName } from '#tools/operations/find-table'
 import {
   formatError,
   exitStatus,
@@ -20,7 +21,6 @@ import { commandOverview, helpOrVersion } from '../help'
 import { clusterOptions, nearestName, ParsedOptions, usageError } from '../options'
 import { isOutputClosed } from '../output/guarded-output'
 import { parseCommand, run } from '../run'
-import { findTable, findVectorTable, shortName } from '../tables/find-table'
 import { translateLine, expandAlias } from './aliases'
 import { ShellCommandOutput } from './command-output'
 import { withoutComment, withoutSecrets } from './history-file'
@@ -315,8 +315,8 @@ export class ShellSession {
       throw usageError(text('commandErrors.invalidUse'), text('commandErrors.invalidUseAdvice'))
     const connectedContext = await this.#withConnection(context, this.#options)
     const resolveTableName = (tableName: string) =>
-      withClient(connectedContext, this.#options, 'reads', async (_client, { tables }) => {
-        const query = [tables, tableName, undefined, context.signal] as const
+      withClient(connectedContext, this.#options, 'reads', async (_client, { cluster }) => {
+        const query = [cluster, tableName, undefined] as const
         return shortName((await findVectorTable(...query)) ?? (await findTable(...query)))
       })
     this.#table = name === undefined ? undefined : await resolveTableName(name)

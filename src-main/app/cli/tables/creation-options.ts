@@ -1,11 +1,8 @@
-import { pluralize } from '#base/strings/pluralize'
-import type { ClusterClient } from '#database/client/cluster-client'
 import { resolveEngineAlias } from '#database/model/rows/table-description'
-import { text } from '#locales/app/text'
+import { text, english } from '#locales/app/text'
+import type { ReplicaOptions } from '#tools/operations/change-table'
 import type { CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
-
-const DEFAULT_REPLICAS = 3
 
 export const replicasOption: Option = {
   name: 'replicas',
@@ -50,28 +47,9 @@ export function readEngineOption(options: ParsedOptions): string | undefined {
   return name === undefined ? undefined : resolveEngineAlias(name)
 }
 
-/** Returns the given number of replicas or the default. Prints a note if too few nodes have lowered the default. */
-export async function chooseReplicas(
-  client: ClusterClient,
-  given: {
-    readonly replicas: number | undefined
-    readonly engine: string | undefined
-    readonly hasVectors?: boolean
-  },
-  { output, signal }: CommandContext,
-): Promise<number> {
-  if (given.replicas !== undefined) return given.replicas
-  const engine = given.engine ?? 'raft'
-  const onWait = () => {
-    output.progress('Waiting for stores that may still be starting')
-  }
-  const onIndexNodes = given.hasVectors === true ? await client.regions.replicasOnIndexNodes({ signal }) : undefined
-  const replicas = onIndexNodes ?? (await client.regions.replicasToCreate(engine, { signal, onWait }))
-  output.progress(undefined)
-  if (engine === 'raft' && replicas < DEFAULT_REPLICAS) {
-    const nodeCount = pluralize(replicas, onIndexNodes === undefined ? 'store' : 'index node')
-    const replicaCount = pluralize(replicas, 'replica')
-    output.note(`The cluster has ${nodeCount}, so each region gets ${replicaCount} instead of ${DEFAULT_REPLICAS}.`)
-  }
-  return replicas
-}
+/** Returns the options with which a command lets an operation choose the number of replicas. */
+export const replicaOptionsOf = ({ output, signal }: CommandContext): ReplicaOptions => ({
+  signal,
+  onWait: () => output.progress('Waiting for stores that may still be starting'),
+  onWarning: (warning) => output.note(english(warning)),
+})

@@ -21,7 +21,7 @@ export async function dropAndReport(
   options: ParsedOptions,
   context: CommandContext,
   target: { readonly name: string; readonly json: object },
-  drop: (waitOptions: DeletionOptions & { readonly wait: boolean }) => Promise<void>,
+  drop: (waitOptions: Omit<DeletionOptions, 'onObstacle'> & { readonly wait: boolean }) => Promise<void>,
 ): Promise<number> {
   const { signal, output } = context
   const isOwnCluster = isSandboxVersion(await client.inspection.versionTag({ signal }))

@@ -1,11 +1,10 @@
 import { pluralize } from '#base/strings/pluralize'
-import { expectNoDocuments } from '#database/client/document-indexes'
 import { text } from '#locales/app/text'
-import { writePair } from '#tools/inspection/keys/write-pair'
+import { findWritableTable } from '#tools/operations/find-table'
+import { putRow } from '#tools/operations/rows'
 import { printResult, type Command } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, usageError, writingOptions } from '../options'
-import { findWritableTable } from './find-table'
 
 const DEFAULT_ROWS = 3_000
 
@@ -24,20 +23,18 @@ existing rows with these keys are replaced. Each row is a request of its own, so
     const rows = options.wholeNumber('rows', 1, 999_999_999) ?? DEFAULT_ROWS
     const clientCount = options.wholeNumber('clients', 1, 1_000) ?? 1
     const { signal, output } = context
-    return withClient(context, options, 'writes', async (client, { tables }) => {
-      const table = await findWritableTable(tables, name, options.text('schema'), signal)
-      expectNoDocuments(table)
+    return withClient(context, options, 'writes', async (_client, { cluster }) => {
+      const table = await findWritableTable(cluster, name, options.text('schema'))
       if (table.rows !== undefined || table.vectors !== undefined) {
         throw usageError(text('commandErrors.notFillable', { name }), text('commandErrors.notFillableAdvice'))
       }
-      const keys = client.tables.keys(table)
       let startedRowCount = 0
       const writeRows = async () => {
         while (startedRowCount < rows) {
           const rowNumber = String(++startedRowCount)
           if (startedRowCount % 100 === 0) output.progress(`Writing row ${rowNumber} of ${rows}`)
-          const key = keys.encode(Buffer.from(`fill-${rowNumber.padStart(9, '0')}`))
-          await writePair(client, key, Buffer.from(`value ${rowNumber}`), { signal })
+          const keys = [Buffer.from(`fill-${rowNumber.padStart(9, '0')}`)]
+          await putRow(cluster, { table, keys }, Buffer.from(`value ${rowNumber}`), { signal })
         }
       }
       // After a failure, the other clients stop, too.

@@ -1,26 +1,21 @@
 import { pluralize } from '#base/strings/pluralize'
-import type {
-  ClusterClient,
-  DefinedTable,
-  RegionProgress,
-  VectorTableDescription,
-} from '#database/client/cluster-client'
-import type { CreateTableOptions } from '#database/client/table-client'
-import { DEFAULT_SCHEMA, type TableDescription } from '#database/model/rows/table-description'
+import type { VectorTableDescription } from '#database/client/cluster-client'
+import type { TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
 import { text } from '#locales/app/text'
+import { type CreatedTable, planCreation } from '#tools/operations/change-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
 import { schemaOption, readTimeoutMs, usageError, type Option, type ParsedOptions } from '../options'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
 import {
-  chooseReplicas,
   engineOption,
   readEngineOption,
   readName,
   readReplicas,
   replicasOption,
+  replicaOptionsOf,
 } from './creation-options'
-import { shortName } from './find-table'
 import { readVectorTable, vectorOptions } from './vector-tables'
 
 /** The options that describe a new table. */
@@ -47,67 +42,9 @@ export const newTableOptions: readonly Option[] = [
   ...vectorOptions,
 ]
 
-/** Creates a table with a client that is not the command's own. */
-type TableCreator = (client: ClusterClient, options: CreateTableOptions) => Promise<unknown>
-
-/**
- * Reads {@link newTableOptions} for `trace create`.
- *
- * @returns a function that checks the table against the cluster, as `table create` does
- */
-export function readNewTable(
-  name: string,
-  options: ParsedOptions,
-  context: CommandContext,
-): (client: ClusterClient) => Promise<TableCreator> {
-  const vectorTable = readVectorTable(name, readColumnOptions(options), options)
-  if (vectorTable !== undefined) {
-    return async (client) => {
-      const preparedTable = await prepareVectorTable(client, vectorTable, context)
-      return (creatingClient, createOptions) => creatingClient.vectors.create(preparedTable, createOptions)
-    }
-  }
-  const description = readTableOptions(name, options, context.output)
-  return async (client) => {
-    const preparedTable = await prepareTable(client, description, context)
-    return (creatingClient, createOptions) => creatingClient.tables.create(preparedTable, createOptions)
-  }
-}
-
-/** Completes a table's description with its number of replicas, and rejects a name that a vector table has. */
-export async function prepareTable(
-  client: ClusterClient,
-  description: ReturnType<typeof readTableOptions>,
-  context: CommandContext,
-) {
-  const replicas = await chooseReplicas(client, description, context)
-  const schema = description.schema ?? DEFAULT_SCHEMA
-  expectFreeName(await client.vectors.list({ schema, signal: context.signal }), description.name)
-  return { ...description, replicas }
-}
-
-/** Completes a vector table's description with its number of replicas, and rejects a name that an ordinary table has. */
-export async function prepareVectorTable(
-  client: ClusterClient,
-  description: VectorTableDescription,
-  context: CommandContext,
-) {
-  const replicas = await chooseReplicas(
-    client,
-    { replicas: description.replicas, engine: 'raft', hasVectors: true },
-    context,
-  )
-  const schema = description.schema ?? DEFAULT_SCHEMA
-  expectFreeName(await client.tables.list({ schema, signal: context.signal }), description.name)
-  return { ...description, replicas }
-}
-
-/** Rejects a name that a table of the other kind has. Coordinators allow it, but commands could not name both tables. */
-function expectFreeName(otherTables: ReadonlyArray<Pick<DefinedTable, 'schema' | 'name'>>, name: string): void {
-  const taken = otherTables.find((table) => table.name === name)
-  if (taken !== undefined)
-    throw usageError(text('commandErrors.tableExists', { table: shortName(taken) }), text('commandErrors.otherName'))
-}
+/** Reads {@link newTableOptions}. @throws SandboxError INVALID_ARGUMENT */
+export const readNewTable = (name: string, options: ParsedOptions, output: Output) =>
+  readVectorTable(name, readColumnOptions(options), options) ?? readTableOptions(name, options, output)
 
 /** Reads the options for a table without vectors. @throws SandboxError INVALID_ARGUMENT */
 export function readTableOptions(name: string, options: ParsedOptions, output: Output) {
@@ -161,12 +98,18 @@ function expectNoDuplicates(option: string, names: readonly string[]): void {
   if (duplicate !== undefined) throw usageError(text('commandErrors.repeatedColumn', { option, duplicate }))
 }
 
-/** Returns the options with which a command waits for the regions of a new table, and shows their progress. */
-export const tableWaitOptions = (options: ParsedOptions, context: CommandContext) => ({
-  wait: !options.flag('no-wait'),
-  signal: context.signal,
-  timeoutMs: readTimeoutMs(options) ?? 30_000,
-  onProgress: ({ ready, total }: RegionProgress) => {
-    context.output.progress(`${ready} of ${pluralize(total, 'region')} ready`)
-  },
-})
+/** Creates a table, and shows the progress of its regions unless the command has `--no-wait`. */
+export async function createTable(
+  cluster: OperatedCluster,
+  description: TableDescription | VectorTableDescription,
+  options: ParsedOptions,
+  context: CommandContext,
+): Promise<CreatedTable> {
+  const plan = await planCreation(cluster, description, replicaOptionsOf(context))
+  return plan.run({
+    wait: !options.flag('no-wait'),
+    signal: context.signal,
+    timeoutMs: readTimeoutMs(options) ?? 30_000,
+    onProgress: ({ ready, total }) => context.output.progress(`${ready} of ${pluralize(total, 'region')} ready`),
+  })
+}

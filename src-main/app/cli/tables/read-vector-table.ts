@@ -1,10 +1,11 @@
 import type { VectorTable } from '#database/client/cluster-client'
-import { isSandboxVersion } from '#database/client/inspection-client'
-import { areScalarsSafe, neverExpires } from '#database/client/vectors/vector-reads'
+import { neverExpires } from '#database/client/vectors/vector-reads'
 import { english, text } from '#locales/app/text'
+import { readableVectors } from '#tools/inspection/vectors/readable-vectors'
+import { findSqlVectors, findVectorTable } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
-import { findSqlVectors, findVectorTable, type TableReader } from './find-table'
 
 /** The option `--scalars`, which every command that calls {@link findVectorTableToRead} must offer. */
 export const scalarsOption: Option = {
@@ -22,26 +23,25 @@ const SCALARS_ADVICE = text('commandErrors.needsScalarsAdvice')
  * @throws SandboxError INVALID_ARGUMENT if they are `needed`, and the user has not allowed reading them
  */
 export async function findVectorTableToRead(
-  reader: TableReader,
+  reader: OperatedCluster,
   name: string | undefined,
   scalarUse: 'unused' | 'printed' | 'needed',
   options: ParsedOptions,
   { signal, output }: CommandContext,
 ): Promise<VectorTable | undefined> {
   const find = async (tableName: string) => {
-    const query = [reader, tableName, options.text('schema'), signal] as const
+    const query = [reader, tableName, options.text('schema')] as const
     return (await findVectorTable(...query)) ?? (await findSqlVectors(...query))
   }
   const table = name === undefined ? undefined : await find(name)
   if (table === undefined && options.flag('scalars'))
     throw usageError(text('commandErrors.scalarsNeedVectors'), text('commandErrors.seeTables'))
   if (table === undefined || scalarUse === 'unused') return table
-  if (neverExpires(table) || isSandboxVersion(await reader.client().inspection.versionTag({ signal }))) {
-    return { ...table, withTableData: true }
-  }
-  if (options.flag('scalars') || areScalarsSafe(table)) return table
+  const isDingoDb = !neverExpires(table) && !(await reader.client().inspection.isSandbox({ signal }))
+  const readable = readableVectors(table, { isDingoDb, allowsScalars: options.flag('scalars') })
+  if (readable.withoutScalars !== true) return readable
   if (scalarUse === 'needed')
     throw usageError(text('commandErrors.needsScalars', { crashWarning: CRASH_WARNING }), SCALARS_ADVICE)
   output.note(`Scalar values are left out: ${english(CRASH_WARNING)}. ${english(SCALARS_ADVICE)}`)
-  return { ...table, withoutScalars: true }
+  return readable
 }

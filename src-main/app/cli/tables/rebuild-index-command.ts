@@ -7,10 +7,12 @@ import { DebugType } from '#proto/dingodb/debug_pb'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { clusterFactsOf, type RegionFacts } from '#tools/inspection/regions/region-facts'
 import { examineIndex, leaderNodeOf } from '#tools/inspection/vectors/count-vectors'
+import { regionNotFound } from '#tools/operations/change-region'
+import { requireKnownOwner } from '#tools/operations/region-owner'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { readTimeoutMs, usageError, writingOptions } from '../options'
-import { expectChangeableRegions, forceChangeOption, parseRegionId, regionNotFound } from '../regions/region-commands'
+import { forceChangeOption, parseRegionId } from '../regions/region-commands'
 
 const POLL_INTERVAL_MS = 500
 /** The default time to wait for the build. A large index takes minutes. */
@@ -38,7 +40,7 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       const node = leaderNodeOf(client, facts, maps)
       if (node === undefined)
         throw usageError(text('commandErrors.noIndexLeader', { name }), text('commandErrors.noIndexLeaderAdvice'))
-      await expectChangeableRegions(reader, [regionId], options, signal)
+      await requireKnownOwner(reader, [regionId], { force: options.flag('force'), signal })
       const pollBuild = await watchBuilds(node, facts, signal)
       await node.rebuildIndex(regionId, { signal })
       const json = { regionId, storeId: facts.leaderStoreId }

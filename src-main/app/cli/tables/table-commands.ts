@@ -1,7 +1,8 @@
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
-import { engineNameOfTable, type DefinedTable, type VectorTableDescription } from '#database/client/cluster-client'
+import { engineNameOfTable, type DefinedTable } from '#database/client/cluster-client'
 import { rowColumnsOf } from '#database/client/table-description'
 import { type RowColumn, breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
@@ -9,24 +10,19 @@ import { keyRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/app/text'
 import { PartitionStrategy, type RangeDistribution } from '#proto/dingodb/meta_pb'
 import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
-import { printResult, type Command, type CommandContext } from '../command'
+import { readRangesOfTable } from '#tools/inspection/tables/tables'
+import { planDrop } from '#tools/operations/change-table'
+import { findTable, findTableToDrop, findVectorTable, fullName, shortName } from '#tools/operations/find-table'
+import { printResult, type Command } from '../command'
 import { withClient } from '../connection'
-import { schemaOption, clusterOptions, writingOptions, type ParsedOptions } from '../options'
+import { schemaOption, clusterOptions, writingOptions } from '../options'
 import { withoutOfflineLeaders, rangeJson, rangeTexts, textTable } from '../output/format'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
-import { findTable, findTableToDrop, findVectorTable, fullName, shortName } from './find-table'
-import {
-  prepareTable,
-  prepareVectorTable,
-  newTableOptions,
-  readColumnOptions,
-  readTableOptions,
-  tableWaitOptions,
-} from './new-table'
+import { newTableOptions, readNewTable, createTable } from './new-table'
 import { distributionCells, distributionJson, noteMissingRegions, readTableRanges, storeNameAt } from './table-regions'
 import { actualReplicasIn, readActualReplicas, replicasText } from './table-replicas'
 import { textOrderNote } from './table-rows'
-import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
+import { indexSummary, vectorTableJson, vectorTableText } from './vector-tables'
 
 const nameDetails = 'NAME can also be SCHEMA.NAME. For a table of another tenant, it is TENANT/SCHEMA.NAME.'
 
@@ -46,22 +42,18 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
   ],
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
-    const vectorTable = readVectorTable(name, readColumnOptions(options), options)
-    if (vectorTable !== undefined) return createVectorTable(vectorTable, options, context)
-    const description = readTableOptions(name, options, context.output)
-    return withClient(context, options, 'writes', async (client) => {
-      const table = await client.tables.create(
-        await prepareTable(client, description, context),
-        tableWaitOptions(options, context),
-      )
-      const regions = await client.tables.regions(table, { signal: context.signal })
-      const status = await printResult(
-        context,
-        options,
-        tableJson(table, regions),
-        () =>
-          `Created table ${printableLine(fullName(table))} (${table.tableId}) with ${pluralize(regions.length, 'region')}.`,
-      )
+    const description = readNewTable(name, options, context.output)
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
+      const table = await createTable(cluster, description, options, context)
+      const regions = (await readRangesOfTable(client, table, { signal: context.signal })) ?? []
+      const created = `${printableLine(fullName(table))} (${table.tableId}) with ${pluralize(regions.length, 'region')}`
+      const { vectors } = table
+      if (vectors !== undefined || 'dimension' in description) {
+        assert(vectors !== undefined, 'A description with a dimension creates a vector table')
+        const summary = `Created vector table ${created}: ${indexSummary(vectors.index)}.`
+        return printResult(context, options, vectorTableJson(vectors, regions), () => summary)
+      }
+      const status = await printResult(context, options, tableJson(table, regions), () => `Created table ${created}.`)
       const unsupportedColumn = description.columns?.find(({ sqlType }) => breaksSqlLayer(sqlType))
       if (unsupportedColumn !== undefined) {
         context.output.note(
@@ -77,24 +69,6 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
       return status
     })
   },
-}
-
-async function createVectorTable(description: VectorTableDescription, options: ParsedOptions, context: CommandContext) {
-  const { signal } = context
-  return withClient(context, options, 'writes', async (client) => {
-    const table = await client.vectors.create(
-      await prepareVectorTable(client, description, context),
-      tableWaitOptions(options, context),
-    )
-    const regions = await client.vectors.regions(table, { signal })
-    const created = `${printableLine(fullName(table))} (${table.indexId}) with ${pluralize(regions.length, 'region')}`
-    return printResult(
-      context,
-      options,
-      vectorTableJson(table, regions),
-      () => `Created vector table ${created}: ${indexSummary(table.index)}.`,
-    )
-  })
 }
 
 const listCommand: Command = {
@@ -159,7 +133,7 @@ const showCommand: Command = {
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     return withClient(context, options, 'reads', async (client, { reader }) => {
-      const vectorTable = await findVectorTable(reader, name, options.text('schema'), context.signal)
+      const vectorTable = await findVectorTable(reader, name, options.text('schema'))
       if (vectorTable !== undefined) {
         const { signal } = context
         const [listedRegions, stores] = await Promise.all([
@@ -176,7 +150,7 @@ const showCommand: Command = {
           vectorTableText(vectorTable, regions, storeNameAt(stores, reader.nodeNames), width),
         )
       }
-      const table = await findTable(reader, name, options.text('schema'), context.signal)
+      const table = await findTable(reader, name, options.text('schema'))
       const [listedRegions, stores, catalogue] = await Promise.all([
         readTableRanges(client, table, context.signal),
         client.inspection.stores({ signal: context.signal }),
@@ -206,12 +180,11 @@ ${deletionDetails}`,
   options: [schemaOption, noDeletionWaitOption, ...writingOptions],
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
-    return withClient(context, options, 'writes', async (client, { reader }) => {
-      const table = await findTableToDrop(reader, name, options.text('schema'), context.signal)
+    return withClient(context, options, 'writes', async (client, { cluster }) => {
+      const table = await findTableToDrop(cluster, name, options.text('schema'))
+      const plan = planDrop(cluster, table)
       const dropTarget = { name: `table ${printableLine(shortName(table))}`, json: { table: shortName(table) } }
-      return dropAndReport(client, options, context, dropTarget, (waitOptions) =>
-        'indexId' in table ? client.vectors.drop(table, waitOptions) : client.tables.drop(table, waitOptions),
-      )
+      return dropAndReport(client, options, context, dropTarget, (waitOptions) => plan.run(waitOptions))
     })
   },
 }

@@ -7,9 +7,9 @@ import { isVisibleColumn, isSortedAsText, type RowFormat } from '#database/model
 import { rowView } from '#tools/inspection/keys/row-view'
 import { cellJson } from '#tools/inspection/row-files/common/cell-json'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { fullName } from '#tools/operations/find-table'
 import type { Output } from '../command'
 import { previewBytes } from '../rows/byte-arguments'
-import { fullName } from './find-table'
 
 /** The cells of a row that users see, with the names of their columns. */
 export type NamedCells = ReadonlyArray<readonly [column: string, cell: Cell]>

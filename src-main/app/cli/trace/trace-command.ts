@@ -1,26 +1,21 @@
-import { fromBinary } from '@bufbuild/protobuf'
 import { bytesToHex } from '#base/bytes/hex'
-import { addressOf, type ClusterClient, type OperationOptions } from '#database/client/cluster-client'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { secretFile } from '#database/cluster/workspace/secret-file'
-import { isTransactionalKey } from '#database/model/keys/store-key'
-import { nodeNameOf, shortNodeName } from '#database/model/node-number'
+import { shortNodeName } from '#database/model/node-number'
 import { isRead } from '#database/tracing/common/request-steps'
-import type { ComposedRequest, TraceView } from '#database/tracing/tracing-views'
-import { KvGetResponseSchema, TxnGetResponseSchema } from '#proto/dingodb/store_pb'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import type { TableNames } from '#tools/inspection/keys/key-view'
-import { firstExistingKey } from '#tools/inspection/keys/scan-pairs'
-import { checkExpiry } from '#tools/inspection/keys/write-pair'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
-import type { ClusterStepping } from '#tools/stepping/cluster-stepping'
-import { getRequest, putRequest } from '#tools/stepping/common/composed-request'
-import type { RemoteNodeAddress } from '#tools/stepping/remote-stepping'
+import { planCreation, planDrop, type TableChangePlan } from '#tools/operations/change-table'
+import { findTableToDrop } from '#tools/operations/find-table'
+import { type OperatedCluster, withWriter } from '#tools/operations/operated-cluster'
+import { type ClusterStepping, TRACED_WAIT_MS } from '#tools/stepping/cluster-stepping'
+import { listTraceableNodes } from '#tools/stepping/remote-stepping'
+import { planTracedPut, planTracedGet, type TracedRowRequest, tracedValue } from '#tools/stepping/traced-rows'
 import { exitStatus, jsonLine, unlessInterrupted, type Command, type CommandContext } from '../command'
 import { requireOwnCluster, withClient } from '../connection'
 import { schemaOption, readTimeoutMs, writingOptions, type Option, type ParsedOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from '../rows/byte-arguments'
 import { readKeyArguments, readPairArguments } from '../rows/row-arguments'
-import { findTableToDrop } from '../tables/find-table'
+import { replicaOptionsOf } from '../tables/creation-options'
 import { newTableOptions, readNewTable } from '../tables/new-table'
 import { stepKeysHelp, stepThroughTrace, waitForCompleteTrace } from './step-through-trace'
 import { traceJson, formatTraceTree } from './trace-output'
@@ -43,13 +38,9 @@ const tracePutCommand: Command = {
   options: [...keyOptions, hexOption, ...traceOptions],
   async run(options, context) {
     const pairOf = await readPairArguments(options, context)
-    return traceKey(options, context, async (codec, client, names) => {
-      const { keys, value, expiresAtMs } = pairOf(codec)
-      const key = await firstExistingKey(client, names, keys.map(codec.encode), { signal: context.signal })
-      checkExpiry(client, { key, value, expiresAtMs })
-      const timeToLiveMs = expiresAtMs && Math.ceil(expiresAtMs - client.clock.wallTimeMs())
-      return { key: codec.decode(key), request: { ...putRequest({ key, value, timeToLiveMs }), expiresAtMs } }
-    })
+    return traceKey(options, context, (codec, cluster) =>
+      planTracedPut(cluster, { table: codec.table, ...pairOf(codec) }, { signal: context.signal }),
+    )
   },
 }
 
@@ -58,28 +49,23 @@ const traceGetCommand: Command = {
   options: [...keyOptions, hexOption, ...traceOptions],
   async run(options, context) {
     const keysOf = await readKeyArguments(options, context)
-    return traceKey(options, context, async (codec, client, names) => {
-      const key = await firstExistingKey(client, names, keysOf(codec).map(codec.encode), { signal: context.signal })
-      return { key: codec.decode(key), request: getRequest(key) }
-    })
+    return traceKey(options, context, (codec, cluster) =>
+      planTracedGet(cluster, { table: codec.table, keys: keysOf(codec) }, { signal: context.signal }),
+    )
   },
 }
-
-const currentValue = (client: ClusterClient, key: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> =>
-  isTransactionalKey(key)
-    ? client.transactions.run((transaction) => transaction.get(key), { signal })
-    : client.kv.get(key, { signal })
 
 const traceCreateCommand: Command = {
   details: `It creates the table as "table create" does.\n\n${details}`,
   options: [...newTableOptions, ...traceOptions],
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
-    const prepareCreation = readNewTable(name, options, context)
-    return runTraced(options, context, async (client) => {
-      const createTable = await prepareCreation(client)
-      return tracedTable('CreateTable', name, options, createTable)
-    })
+    const description = readNewTable(name, options, context.output)
+    return runTraced(options, context, async (cluster) =>
+      tracedTable('CreateTable', name, options, (writer) =>
+        planCreation(withWriter(cluster, writer), description, replicaOptionsOf(context)),
+      ),
+    )
   },
 }
 
@@ -88,10 +74,10 @@ const traceDropCommand: Command = {
   options: [schemaOption, ...traceOptions],
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
-    return runTraced(options, context, async (_client, reader) => {
-      const table = await findTableToDrop(reader, name, options.text('schema'), context.signal)
-      return tracedTable('DropTable', table.name, options, (client, callOptions) =>
-        'indexId' in table ? client.vectors.drop(table, callOptions) : client.tables.drop(table, callOptions),
+    return runTraced(options, context, async (cluster) => {
+      const table = await findTableToDrop(cluster, name, options.text('schema'))
+      return tracedTable('DropTable', table.name, options, async (writer) =>
+        planDrop(withWriter(cluster, writer), table),
       )
     })
   },
@@ -113,20 +99,22 @@ interface TracedOperation {
   readonly readKey?: Uint8Array | undefined
 }
 
-/** Prepares the traced creation or drop of a table. `work` gets a client whose clock stops while the request is paused. */
+/** Prepares the traced creation or drop of a table. `plan` gets a client whose clock stops while the request is paused. */
 function tracedTable(
   operation: 'CreateTable' | 'DropTable',
   name: string,
   options: ParsedOptions,
-  work: (client: ClusterClient, callOptions: OperationOptions & { readonly wait: true }) => Promise<unknown>,
+  plan: (writer: ClusterClient) => Promise<TableChangePlan>,
 ): TracedOperation {
-  const timeoutMs = readTimeoutMs(options)
   return {
     subject: name,
-    start: (stepping, isStepped) =>
-      stepping.traceTable(operation, { name, keys: [] }, isStepped, async (traceId) => {
-        await work(stepping.client, { traceId, timeoutMs, wait: true })
-      }),
+    async start(stepping, isStepped) {
+      const change = await plan(stepping.client)
+      const timeoutMs = isStepped ? TRACED_WAIT_MS : readTimeoutMs(options)
+      return stepping.traceTable(operation, { name, keys: [] }, isStepped, (traceId) =>
+        change.run({ traceId, timeoutMs }),
+      )
+    },
   }
 }
 
@@ -134,19 +122,15 @@ function tracedTable(
 function traceKey(
   options: ParsedOptions,
   context: CommandContext,
-  requestOf: (
-    codec: UserKeyCodec,
-    client: ClusterClient,
-    names: TableNames,
-  ) => Promise<{ readonly key: Uint8Array; readonly request: ComposedRequest }>,
+  plan: (codec: UserKeyCodec, cluster: OperatedCluster) => Promise<TracedRowRequest>,
 ): Promise<number> {
-  return runTraced(options, context, async (client, reader) => {
-    const codec = await resolveKeyCodec(reader, options, context.signal)
-    const { key, request } = await requestOf(codec, client, await reader.catalogue())
+  return runTraced(options, context, async (cluster) => {
+    const codec = await resolveKeyCodec(cluster, options)
+    const { key, request } = await plan(codec, cluster)
     return {
-      subject: previewBytes(key),
+      subject: previewBytes(codec.decode(key)),
       start: (stepping, step) => stepping.run(request, { step }),
-      readKey: isRead(request.operation) ? codec.encode(key) : undefined,
+      readKey: isRead(request.operation) ? key : undefined,
     }
   })
 }
@@ -155,16 +139,16 @@ function traceKey(
 function runTraced(
   options: ParsedOptions,
   context: CommandContext,
-  prepare: (client: ClusterClient, reader: ClusterReader) => Promise<TracedOperation>,
+  prepare: (cluster: OperatedCluster) => Promise<TracedOperation>,
 ): Promise<number> {
   const isStepped = options.flag('step')
   options.refuseTogether('step', ['json'])
-  return withClient(context, options, 'writes', async (client, { connection, reader }) => {
+  return withClient(context, options, 'writes', async (client, { connection, cluster }) => {
     const file = options.text('secret-file')
     const secrets = file === undefined ? undefined : secretFile(context, file)
     await requireOwnCluster(client, context.signal)
-    const { subject, start, readKey } = await prepare(client, reader)
-    const nodes = await listNodes(client, context.signal)
+    const { subject, start, readKey } = await prepare(cluster)
+    const nodes = await listTraceableNodes(client, context.signal)
     const { coordinators, addressMap } = connection
     const nodesWithSecrets = await Promise.all(
       nodes.map(async (node) => ({ ...node, secret: await secrets?.find(node.serverAddress) })),
@@ -186,7 +170,7 @@ function runTraced(
       stopWatching()
       const view = controller.trace(traceId)
       const hasRead = readKey !== undefined && view.summary.state === 'done'
-      const value = hasRead ? await tracedValue(client, readKey, view, context.signal) : undefined
+      const value = hasRead ? await tracedValue(cluster, readKey, view, context.signal) : undefined
       if (options.flag('json')) {
         const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
         await context.output.write(jsonLine({ ...traceJson(view, nameOf), ...read }))
@@ -207,51 +191,4 @@ function runTraced(
 function exitStatusOfTrace(state: string): number {
   if (state === 'done') return exitStatus.ok
   return state === 'unknown' ? exitStatus.outcomeUnknown : exitStatus.failed
-}
-
-/** Returns the coordinators that answer, followed by the stores, each sorted by id. */
-async function listNodes(client: ClusterClient, signal: AbortSignal): Promise<readonly RemoteNodeAddress[]> {
-  const [coordinatorMap, allStores] = await Promise.all([
-    client.inspection.coordinatorMap({ signal }),
-    client.inspection.stores({ signal }),
-  ])
-  const stores = allStores.flatMap(({ id, serverLocation }) => {
-    const serverAddress = addressOf(serverLocation)
-    return serverAddress === undefined ? [] : [{ nodeId: id, serverAddress }]
-  })
-  const addresses = coordinatorMap.coordinatorLocations.flatMap((location) => addressOf(location) ?? [])
-  const coordinators = await Promise.all(addresses.map((address) => coordinatorAt(client, address, signal)))
-  return [...namedAndSortedById(coordinators.filter((node) => node !== undefined)), ...namedAndSortedById(stores)]
-}
-
-async function coordinatorAt(client: ClusterClient, serverAddress: string, signal: AbortSignal) {
-  try {
-    const info = await client.inspection.node(serverAddress).nodeInfo({ signal, timeoutMs: COORDINATOR_TIMEOUT_MS })
-    return info === undefined ? undefined : { nodeId: info.id, serverAddress }
-  } catch {
-    // The coordinator is down.
-    return undefined
-  }
-}
-
-const COORDINATOR_TIMEOUT_MS = 2_000
-
-const namedAndSortedById = (nodes: ReadonlyArray<Omit<RemoteNodeAddress, 'name'>>): RemoteNodeAddress[] =>
-  nodes.toSorted((one, other) => one.nodeId - other.nodeId).map((node) => ({ ...node, name: nodeNameOf(node.nodeId) }))
-
-/** Returns the value that a traced request has read. */
-async function tracedValue(
-  client: ClusterClient,
-  storeKey: Uint8Array,
-  { stages }: TraceView,
-  signal: AbortSignal,
-): Promise<Uint8Array | undefined> {
-  const response = stages.find(({ stage }) => stage === 'client.result')?.before[0]
-  if (response !== undefined && response.bytes.length === response.length) {
-    const schema = isTransactionalKey(storeKey) ? TxnGetResponseSchema : KvGetResponseSchema
-    const { value } = fromBinary(schema, response.bytes)
-    if (value.length > 0) return value
-  }
-  // Read the key again: the trace truncates long responses, and an empty one does not show whether there is a value.
-  return currentValue(client, storeKey, signal)
 }

@@ -21,7 +21,8 @@ export interface ChangeRegionOptions extends OperationOptions {
   readonly isDone?: ((job: Job) => Promise<boolean>) | undefined
 }
 
-const CHANGE_TIMEOUT_MS = 300_000
+/** The default time limit for the job of a split, merge or move. */
+export const CHANGE_TIMEOUT_MS = 300_000
 /** The time to wait for a new leader after a transfer. DingoDB's coordinators usually know it within a second. */
 const TAKEOVER_TIMEOUT_MS = 30_000
 export const MAX_FINISHED_JOBS = 1_000

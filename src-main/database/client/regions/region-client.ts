@@ -353,7 +353,7 @@ export class RegionClient {
 
   /**
    * Moves, adds or removes a replica in one job, so that the region has one on each of these stores. DingoDB refuses a move:
-   * `changeReplicas` in `inspection/` makes it with two jobs.
+   * `planMove` in `tools/operations/` makes it with two jobs.
    *
    * @throws with `wait` as {@link awaitRegionChange}
    */

@@ -25,17 +25,15 @@ import { documentIndexOf } from '../document-indexes'
 import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import { forEachRegion, requestTtl, type BatchSender } from '../kv-client'
 import { replicasOnIndexNodes, replicasToCreate } from '../regions/region-client'
-import { DELETION_TIMEOUT_MS } from '../regions/region-deletions'
+import { awaitLeaders } from '../regions/region-creations'
 import {
   undefinedOnErrno,
-  awaitTable,
   creationTimeoutMs,
-  dropAndAwaitTable,
   listInSchemas,
   schemaIdOf,
   getSchemaByName,
-  type DropTableOptions,
   type NamedSchema,
+  tableWait,
 } from '../table-calls'
 import type { CreateTableOptions, DefinedTable } from '../table-client'
 import { commonId } from '../table-description'
@@ -98,7 +96,7 @@ export class VectorClient {
     }
     const table = await this.#getByName(name, schema, deadline)
     const read = () => this.#fetchRegions(table, deadline)
-    if (options.wait ?? true) await awaitTable(core, deadline, { name, total, read }, options.onProgress)
+    if (options.wait ?? true) await awaitLeaders(core, deadline, tableWait({ name, total, read }, options.onProgress))
     return table
   }
 
@@ -142,16 +140,13 @@ export class VectorClient {
     )
   }
 
-  /** Drops a vector table. Without `wait`, the cluster deletes the regions afterwards, as in `TableClient.drop`. */
-  async drop(table: VectorTable, options: DropTableOptions = {}): Promise<void> {
+  /** Drops a vector table. The cluster deletes the regions afterwards. */
+  async drop(table: VectorTable, options: OperationOptions = {}): Promise<void> {
     expectDefaultTenant(table)
-    const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
     // An earlier attempt may have dropped the table.
-    const drop = () =>
-      undefinedOnErrno(Errno.EINDEX_NOT_FOUND, () =>
-        this.#core.sendChange(MetaService.method.dropIndex, idOf(table), deadline),
-      )
-    await dropAndAwaitTable(this.#core, deadline, { read: () => this.#fetchRegions(table, deadline), drop }, options)
+    await undefinedOnErrno(Errno.EINDEX_NOT_FOUND, () =>
+      this.#core.sendChange(MetaService.method.dropIndex, idOf(table), this.#core.deadline(options)),
+    )
   }
 
   async regions(table: VectorTable, options: OperationOptions = {}): Promise<RangeDistribution[]> {

@@ -162,7 +162,6 @@ export const en = {
   changeCancelled: 'Region {region} was not changed: job {job} was cancelled.',
   withoutLeader: 'Region {region} has no leader',
   regionsReady: 'the region of table {table} is not ready | {ready} of {count} regions of table {table} are ready',
-  tableIncomplete: 'The table {table} is not complete',
   beingDeleted: {
     table: 'The table is being deleted: {progress}.',
     region: 'The region is being deleted: {progress}.',

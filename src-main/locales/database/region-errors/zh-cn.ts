@@ -151,7 +151,6 @@ export const zhCN: Texts<typeof en> = {
   changeCancelled: 'Region {region} 未更改：任务 {job} 已取消。',
   withoutLeader: 'Region {region} 没有 leader',
   regionsReady: '表 {table} 的 {count} 个 Region 中有 {ready} 个已就绪',
-  tableIncomplete: '表 {table} 尚未创建完成',
   beingDeleted: { table: '表正在删除：{progress}。', region: 'Region 正在删除：{progress}。' },
   storesFinished: '{stores} 中已有 {count} 个完成；{needed}',
   storesNeeded: '需要 {count} 个',

@@ -5,7 +5,7 @@ import type { ColumnFamily, GetEngineResponse, KeyPlace as Place, TableFile } fr
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
-import { type KeyInput, possibleStoreKeys } from '../keys/keyspace'
+import { type KeyInput, storeKeysOf, possibleKeysOf } from '../keys/keyspace'
 import { typedRowKeys } from '../keys/typed-key'
 import { findRegionOfKey } from '../regions/region-of-key'
 
@@ -137,7 +137,7 @@ export async function compactEngine(
 
 /** Finds where a node stores a key, by family. @throws SandboxError INVALID_ARGUMENT for a key that cannot be read */
 export async function readKeyLocation(reader: ClusterReader, nodeId: number, input: KeyInput): Promise<KeyLocation> {
-  const keys = [...(await possibleStoreKeys(input, reader))]
+  const keys = [...storeKeysOf(reader.client(), await possibleKeysOf(input, reader))]
   const { node, maps } = await inspectNode(reader, nodeId)
   const table = input.kind === 'table' ? maps.names.table(input.tableId) : undefined
   const typed = input.kind === 'table' && typeof input.text === 'string' ? input.text : ''

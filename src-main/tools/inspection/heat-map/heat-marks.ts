@@ -24,13 +24,11 @@ export interface OwnChanges {
   readonly decisions: ReadonlyArray<Plain<Decision>>
   /** Jobs that were started by a scheduler or a user. */
   readonly jobs: readonly Job[]
-  /** Transfers that were requested directly from a leader, so they have no job. */
-  readonly transfers: readonly UnplacedChange[]
 }
 
 /** Finds the keys of the changes, oldest first. Leaves out those of dropped tables. */
 export function placeOwnChanges(
-  { decisions, jobs, transfers }: OwnChanges,
+  { decisions, jobs }: OwnChanges,
   axis: readonly AxisPart[],
   names: TableNames,
 ): PlacedChange[] {
@@ -42,7 +40,7 @@ export function placeOwnChanges(
     byJob.set(rawDecision.id, kind && { kind, atMs, key, regionId, toStoreId: toStoreId || undefined, decision })
   }
   for (const { id, status, finishedAtMs } of jobs) if (finishedAtMs !== undefined && status !== 'DONE') byJob.delete(id)
-  const changes = [...byJob.values(), ...transfers].filter((change) => change !== undefined)
+  const changes = [...byJob.values()].filter((change) => change !== undefined)
   const starts = new Map(changes.length === 0 ? [] : axis.map(({ region, start }) => [region.entry.id, start]))
   const placedChanges: PlacedChange[] = []
   // Newest first, so that a region which was merged since is found in its neighbour.

@@ -4,10 +4,12 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { CoverageOptions } from '#database/client/client-core'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
+import { TRANSIENT_ERROR_CODES } from '#database/client/regions/region-creations'
 import { changesRow, readLockedValue, readLockOutcome } from '#database/client/transactions/lock-outcome'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isEmptyRange, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey, partitionIdOf } from '#database/model/keys/store-key'
+import { isValidWallTime } from '#database/model/keys/timestamp'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { TableNames } from './key-view'
@@ -152,4 +154,21 @@ export async function firstExistingKey(
   if (keys.length < 2) return firstKey
   for (const key of keys) if ((await readValue(client, tables, key, options)) !== undefined) return key
   return firstKey
+}
+
+/**
+ * Returns the key's expiry as wall time in ms, null if it has none, or undefined if the cluster does not report it.
+ * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CLIENT_TIMED_OUT
+ */
+export async function readKeyExpiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
+  if (isTransactionalKey(key)) return null
+  try {
+    const [newestVersion] = await client.kv.versions(key, 1)
+    return newestVersion && (isValidWallTime(newestVersion.expiresAtMs ?? Infinity) ? newestVersion.expiresAtMs : null)
+  } catch (thrown) {
+    // After a transient error the caller's write might succeed, and would remove the expiry.
+    if (TRANSIENT_ERROR_CODES.has(SandboxError.from(thrown).code)) throw thrown
+    // Some stores cannot list versions. Any other problem shows when the value is read or written.
+    return undefined
+  }
 }

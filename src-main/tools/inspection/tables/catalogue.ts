@@ -325,3 +325,19 @@ function managedBySqlError({ schema, name, tableId }: CatalogueTable): SandboxEr
 /** Whether DingoDB's SQL layer may use the cluster: it has tables there, or its catalogue cannot be read. */
 export const mayHaveSqlLayer = ({ tables, sqlError, unreadableEntries }: Catalogue): boolean =>
   sqlError !== undefined || unreadableEntries > 0 || tables.some(({ source }) => source !== 'coordinator')
+
+/**
+ * Finds a table, a vector table or an index by its id, even if it is newer than the cached catalogue.
+ * @param maxAgeMs how old the catalogue may be; with 0, it is read again
+ * @throws SandboxError CLIENT_NOT_FOUND
+ */
+export async function findTableById(
+  reader: { catalogue(maxAgeMs?: number): Promise<Catalogue> },
+  tableId: number,
+  maxAgeMs?: number,
+): Promise<CatalogueTable> {
+  const table = (await reader.catalogue(maxAgeMs)).table(tableId)
+  if (table !== undefined) return table
+  if (maxAgeMs !== 0) return findTableById(reader, tableId, 0)
+  throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noTable', { table: tableId }), { details: { tableId } })
+}

@@ -6,6 +6,7 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import { Semaphore } from '#base/queues'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import type { DeletionCount } from '#database/client/regions/region-deletions'
+import { regionIdIn, undefinedOnErrno } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
 import {
   codecForNewRows,
@@ -31,10 +32,14 @@ import {
   type TableProblem,
 } from '#database/model/rows/table-description'
 import { describedRowFormat } from '#database/model/rows/table-rows'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { Errno } from '#proto/dingodb/error_pb'
-import { CreateTablesRequestSchema, ReservedSchemaIds, TableDefinitionSchema } from '#proto/dingodb/meta_pb'
+import {
+  CreateTablesRequestSchema,
+  ReservedSchemaIds,
+  TableDefinitionSchema,
+  type RangeDistribution,
+} from '#proto/dingodb/meta_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import { keyViewOf, NO_TABLES, type TableNames, type TableSource } from '../keys/key-view'
@@ -272,20 +277,19 @@ export async function readTableRegions(
   options: OperationOptions = {},
 ): Promise<MappedRegion[]> {
   if ((table.source ?? 'coordinator') !== 'coordinator') return readRegionsByRange(client, table, options)
-  try {
-    const ranges = await (table.vectors
-      ? client.vectors.regions(table.vectors, options)
-      : client.tables.regions(table, options))
-    const regionIds = ranges.map(({ id }) => Number(id?.entityId ?? 0n))
-    return await readRegionsById(client, regionIds, options)
-  } catch (thrown) {
-    if (
-      errnoOf(thrown) ===
-      (table.vectors !== undefined || table.isDocumentIndex === true ? Errno.EINDEX_NOT_FOUND : Errno.ETABLE_NOT_FOUND)
-    )
-      return []
-    throw thrown
-  }
+  return readRegionsById(client, (await readRangesOfTable(client, table, options))?.map(regionIdIn) ?? [], options)
+}
+
+/** Reads the regions that the coordinators list for one of their tables. Returns undefined if it was dropped. */
+export function readRangesOfTable(
+  { tables, vectors }: ClusterClient,
+  table: DefinedTable & Pick<CatalogueTable, 'vectors'>,
+  options: OperationOptions,
+): Promise<RangeDistribution[] | undefined> {
+  const isIndex = table.vectors !== undefined || table.isDocumentIndex === true
+  return undefinedOnErrno(isIndex ? Errno.EINDEX_NOT_FOUND : Errno.ETABLE_NOT_FOUND, () =>
+    table.vectors ? vectors.regions(table.vectors, options) : tables.regions(table, options),
+  )
 }
 
 /** Finds a table's regions by key range, because the coordinators do not know the SQL layer's tables. */

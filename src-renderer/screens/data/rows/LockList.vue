@@ -24,8 +24,8 @@ import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import StatusBadge from '#renderer/ui/StatusBadge.vue'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
-import type { EndTransactionPlan } from '#tools/inspection/transactions/end-transaction'
 import type { LockHolder, TimedLocksView } from '#tools/inspection/transactions/locks'
+import type { EndTransactionPlan } from '#tools/operations/end-transaction'
 
 /** Lists the transactions that hold locks: since when, on which rows, and who waits for them. */
 const { tableId, regions } = defineProps<{

@@ -1,6 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import '#app/cli/completion/print-completions'
-import '#app/cli/completion/cluster-names'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SeededRandom } from '#base/env'
@@ -9,11 +8,12 @@ import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { DOCUMENT_REGION_ID } from '#test/support/fake-dingodb/fake-documents'
 import { VECTOR_REGION_ID } from '#test/support/fake-dingodb/fake-indexes'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 import { connectAssistant } from '../mcp/mcp-session'
 import { CommandLine } from '../support'
+import '#app/cli/completion/print-completions'
+import '#app/cli/completion/cluster-names'
 
 /** Stores 20001 to 20004, index nodes 20005 to 20007, and the document node 20008. */
 async function setUp() {

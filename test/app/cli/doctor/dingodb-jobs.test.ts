@@ -1,13 +1,13 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { InspectionClient } from '#database/client/inspection-client'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { beginFailingSplit, beginSplit, cancelJob, SPLIT } from '#test/support/fake-dingodb/fake-jobs'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
-import { cancelJob as cancelAndDrop } from '#tools/inspection/changes/cancel-job'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { cancelJob as cancelAndDrop } from '#tools/operations/cancel-job'
 import { CommandLine } from '../support'
 
 const { newRegionId } = SPLIT
@@ -138,8 +138,10 @@ describe('a split in DingoDB that waits for a store', () => {
 
   it('keeps the new region if the stores got the split command just before the cancellation', async () => {
     const { clock, cluster } = await whileSplitWaits()
-    Object.assign(cluster.jobs[0] ?? {}, { nextStep: 1n })
-    const cancelled = cancelAndDrop(cluster.client(), clock, { jobId: SPLIT.jobId, orphanId: newRegionId })
+    const [job = {}] = cluster.jobs
+    const cancelled = cancelAndDrop(cluster.client(), SPLIT.jobId, { cleanUp: true })
+    await clock.advance(1_000)
+    Object.assign(job, { nextStep: 1n })
     await expect(clock.finish(cancelled)).rejects.toThrow(/was not dropped.*may already be splitting/)
     expect(cluster.regions.has(newRegionId)).toBe(true)
   })

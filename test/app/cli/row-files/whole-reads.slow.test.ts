@@ -6,6 +6,7 @@ import { InspectionClient } from '#database/client/inspection-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
 import { Op, StoreService } from '#proto/dingodb/store_pb'
 import { callStore, lockForEver } from '#test/support/call-store'
+import { dropAndWait } from '#test/support/operated'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readPairs } from '#tools/inspection/keys/pair-page'
@@ -119,7 +120,7 @@ describe.each(['r', 'x'] as const)('a range without a region (namespace %s)', (n
   it.each(['table export bank --output bank.csv', 'scan --table bank --count', 'scan r y'])(
     'fails "%s" if the table is dropped meanwhile',
     async (command) => {
-      afterFirstPage(() => cluster.client.tables.drop(table, { wait: true }))
+      afterFirstPage(() => dropAndWait(cluster.client, table))
       expect(await run(command)).toMatchObject(failure('no region'))
       expect(textOf(line.files.get('bank.csv'))).toBe('the good file')
     },
@@ -285,7 +286,7 @@ describe('an export without transactions', () => {
     const points = await cluster.run(vectors.table('points'))
     const rows = Array.from({ length: 1_025 }, (_, at) => ({ id: BigInt(at + 1), values: Float32Array.of(at, 1) }))
     await cluster.run(vectors.put(points, rows))
-    afterFirstPage(() => vectors.drop(points, { wait: true }))
+    afterFirstPage(() => dropAndWait(cluster.client, points))
     expect(await run('table export points')).toMatchObject(failure('no region'))
   })
 })

@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { simulatedEnv } from '#base/env/simulated'
 import { RegionType } from '#proto/dingodb/common_pb'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { CommandLine } from '../support'
 
 const rangeOf = (start: string, end: string) => ({

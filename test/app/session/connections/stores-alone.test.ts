@@ -2,12 +2,12 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { ConnectionTestStep } from '#app/session/connections/connection'
 import { testConnection } from '#app/session/connections/connection-test'
 import { RemoteCluster, type RemoteConnection } from '#app/session/connections/remote-cluster'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { ClusterClient } from '#database/client/cluster-client'
 import { CommandLine } from '#test/app/cli/support'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { verdictOf } from '#tools/inspection/health/common/verdict'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { RemoteWorld } from './remote-world'
 
 const COORDINATOR_ID = 22_001
@@ -134,4 +134,16 @@ it('notices the split of a known region from the stores alone', async () => {
   await world.run(world.env.clock.sleep(10_000))
   await poll()
   expect(overviews.lastHour.view()?.events).toMatchObject([{ kind: 'split', subject: 'T' }])
+})
+
+it('does not read a table of the coordinators under a name in another case', async () => {
+  await run('table create Test')
+  await run('put a 1 --table Test')
+  await killCoordinator()
+  expect(await run('get a --table Test', store)).toMatchObject({ status: 0, stdout: '1\n' })
+  expect(await run('get a --table test', store)).toMatchObject({
+    status: 3,
+    stdout: '',
+    stderr: expect.stringContaining('Did you mean Test?'),
+  })
 })

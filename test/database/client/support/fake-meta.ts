@@ -76,16 +76,18 @@ export class FakeMeta {
       },
       getTableRange: ({ tableId }) => {
         const table = this.tables.find((each) => each.tableId?.entityId === tableId?.entityId)
-        const hasLeader = this.looksWithoutLeader-- <= 0
-        return {
-          tableRange: {
-            rangeDistribution: (table?.tableDefinition?.tablePartition?.partitions ?? []).map((partition, index) => ({
-              id: { entityId: BigInt(80_001 + index), parentEntityId: partition.id?.entityId ?? 0n },
-              ...(partition.range === undefined ? {} : { range: partition.range }),
-              ...(hasLeader ? { leader: { host: 'store-0', port: 1 } } : {}),
-            })),
-          },
-        }
+        if (table === undefined) throw dingoError(Errno.ETABLE_NOT_FOUND, 'Unknown table.')
+        const mayLead = this.looksWithoutLeader-- <= 0
+        const partitions = table.tableDefinition?.tablePartition?.partitions ?? []
+        const rangeDistribution = partitions.map(({ id, range }, index) => {
+          const region = this.#cluster.regions.find(({ partitionId }) => partitionId === Number(id?.entityId))
+          return {
+            id: { entityId: BigInt(80_001 + index), parentEntityId: id?.entityId ?? 0n },
+            ...(range && { range }),
+            ...(mayLead && region?.leader !== -1 && { leader: { host: 'store-0', port: 1 } }),
+          }
+        })
+        return { tableRange: { rangeDistribution } }
       },
     })
   }

@@ -179,8 +179,7 @@ describe('the picture of a split, merge or move', () => {
       const leaving = holders.find((id) => id !== user.leader)
       const coming = user.storeIds.find((id) => !holders.includes(id))
       const keys = () => [user.keysOn(leaving), user.keysOn(coming)]
-      const storeIds = user.storeIds.filter((id) => id !== leaving)
-      await user.begin({ kind: 'stores', regionId: user.regionId, storeIds })
+      await user.begin({ kind: 'move', regionId: user.regionId, from: leaving, to: coming })
       await user.walk('send-snapshot')
       expect(keys()).toEqual(['10 20 30 …', ''])
       await user.walk('leave-joint')

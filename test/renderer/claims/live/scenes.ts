@@ -95,7 +95,7 @@ const scenesOfUser = {
     await user.do(page.client.tracing.setMode.mutate({ mode: 'non-stop' }))
     await user.put('ben', 'red')
     await user.stepTo('check')
-    await user.do(page.client.nodes.makeLeader.mutate({ regionId, nodeId: followers[0] ?? 0 }))
+    await user.do(page.client.regions.transfer.mutate({ regionId, storeId: followers[0] ?? 0 }))
     await user.awaitLeader(leader)
     await user.stepTo('cannot-continue')
     expect(page.headline).toMatch(/cannot carry out the request/)
@@ -216,7 +216,7 @@ const scenesOfUser = {
     await user.awaitLeader(leader)
     // Its client still knows the first leader.
     user.page.live.requestedLeader = { storeId: followers[1] ?? 0, atMs: user.page.live.shown?.atMs ?? 0 }
-    await user.do(user.page.client.nodes.makeLeader.mutate({ regionId, nodeId: followers[1] ?? 0 }))
+    await user.do(user.page.client.regions.transfer.mutate({ regionId, storeId: followers[1] ?? 0 }))
     await user.awaitLeader(followers[0] ?? 0)
     await user.put('ben', 'red')
     await user.stepTo()
@@ -325,9 +325,9 @@ const scenesOfUser = {
 
   async 'a replica that is removed and added again'(user: User) {
     await user.createTable()
-    const { regionId, storeIds, followers } = user
-    await user.change({ kind: 'stores', regionId, storeIds: storeIds.filter((id) => id !== followers[0]) })
-    await user.change({ kind: 'stores', regionId, storeIds: [...storeIds] })
+    const { regionId, followers } = user
+    await user.change({ kind: 'move', regionId, from: followers[0] })
+    await user.change({ kind: 'move', regionId, to: followers[0] })
   },
 
   async 'a merge that is cancelled, because its leader is killed'(user: User) {
@@ -381,16 +381,17 @@ const scenesOfUser = {
 
   async 'a leader that moves'(user: User) {
     await user.createTable({ replicas: user.storeIds.length - 1 })
-    await user.change({ kind: 'stores', regionId: user.regionId, storeIds: [...user.followers] })
+    const to = user.storeIds.find((id) => user.page.live.shown?.replicas.has(id) !== true)
+    await user.change({ kind: 'move', regionId: user.regionId, from: user.leader, to })
   },
 
   async 'a replica that moves'(user: User) {
     await user.createTable({ replicas: user.storeIds.length - 1 })
     await user.put('ada', 'blue', false)
     const holders = [...(user.page.live.shown?.replicas.keys() ?? [])]
-    const leaving = holders.find((id) => id !== user.leader)
-    const storeIds = user.storeIds.filter((id) => id !== leaving)
-    await user.show(user.page.client.regions.step.mutate({ kind: 'stores', regionId: user.regionId, storeIds }))
+    const from = holders.find((id) => id !== user.leader)
+    const to = user.storeIds.find((id) => !holders.includes(id))
+    await user.show(user.page.client.regions.step.mutate({ kind: 'move', regionId: user.regionId, from, to }))
     await user.page.until(() => user.page.click('changePicture.showLogs'))
     for (const round of [/without a vote/, /new voters: S\d and S\d$/, /ends the transition/, /confirms the members/]) {
       await user.stepTo('replicate-change')

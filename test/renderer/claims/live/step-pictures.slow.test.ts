@@ -241,7 +241,8 @@ it('marks the status of a leader that steps down, and the entry that it replaces
 it('marks the snapshot that a new replica gets, and not the entries that follow it', async () => {
   const play = async (user: Watcher) => {
     const { page, regionId } = user
-    await user.do(page.client.regions.setStores.mutate({ regionId, storeIds: [...user.storeIds] }), 5_000)
+    const to = user.storeIds.find((id) => page.live.shown?.replicas.has(id) !== true)
+    await user.do(page.client.regions.move.mutate({ regionId, to }), 5_000)
     const { sentence } = await marksAt(user, /got a snapshot/)
     expect(page.texts('[data-marked]'), sentence).toEqual(page.texts('.entry.snapshot'))
     expect(page.texts('[data-marked]')).toHaveLength(1)

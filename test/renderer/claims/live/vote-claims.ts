@@ -106,14 +106,14 @@ export const voteClaims = ofLive({
   'live.event.electedByLeader': (said, truth) =>
     elected(truth, said, (then) => wasHandedOver(then, said['store'])?.from === idOf(said['leader'])),
   'live.event.electedByUser': (said, truth) =>
-    elected(truth, said, (then) => then.command('nodes.makeLeader')?.input['nodeId'] === idOf(said['store'])),
+    elected(truth, said, (then) => then.command('regions.transfer')?.input['storeId'] === idOf(said['store'])),
   'live.event.electedByScheduler': (said, truth) =>
     elected(
       truth,
       said,
       (then) =>
         wasHandedOver(then, said['store']) !== undefined &&
-        then.command('nodes.makeLeader')?.input['nodeId'] !== idOf(said['store']),
+        then.command('regions.transfer')?.input['storeId'] !== idOf(said['store']),
     ),
   'live.aboutLeaderless': ({ time }, truth) => !truth.canWrite && isLeaderlessFor(time, truth),
 

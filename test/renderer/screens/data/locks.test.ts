@@ -10,8 +10,8 @@ import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, keyView, pair, segment } from '#test/renderer/support/key-views'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { KeyVersionsView } from '#tools/inspection/keys/key-versions'
-import type { EndTransactionPlan } from '#tools/inspection/transactions/end-transaction'
 import type { LockHolder, TimedLocksView } from '#tools/inspection/transactions/locks'
+import type { EndTransactionPlan } from '#tools/operations/end-transaction'
 import { detail, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }

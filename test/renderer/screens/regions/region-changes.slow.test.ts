@@ -175,9 +175,9 @@ it('offers to add a store when all have a replica, and then moves a follower the
     stores: [...overview.stores, { ...first!, storeId: 20_004, name: 'S4' }],
   })
   await flushPromises()
-  api.answers.set('regions.setStores', () => someChange({ steps: [step('create', 'running')] }))
+  api.answers.set('regions.move', () => someChange({ steps: [step('create', 'running')] }))
   await click('[role=dialog] button', /^Move$/)
-  expect(lastCall('regions')?.input).toEqual({ regionId: 80_001, storeIds: [20_001, 20_002, 20_004] })
+  expect(lastCall('regions')?.input).toEqual({ regionId: 80_001, from: 20_003, to: 20_004 })
 })
 
 it('reports why the cluster refuses a change', async () => {
@@ -209,9 +209,9 @@ it('moves a replica by keyboard to a store without one', async () => {
   expect(document.querySelector('[role=dialog]')).toBeNull()
   await click(places, /Leader/)
   await click(places, /No replica/)
-  api.answers.set('regions.setStores', () => someChange({ steps: [step('create', 'running')] }))
+  api.answers.set('regions.move', () => someChange({ steps: [step('create', 'running')] }))
   await click('[role=dialog] button', /^Move$/)
-  expect(lastCall('regions')?.input).toEqual({ regionId: 80_001, storeIds: [20_002, 20_003, 20_004] })
+  expect(lastCall('regions')?.input).toEqual({ regionId: 80_001, from: 20_001, to: 20_004 })
 })
 
 it('makes a change step by step on Live', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { RealClock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { KvClient } from '#database/client/kv-client'
@@ -7,7 +8,6 @@ import { DumpRegionResponse_ValueFlag as Flag } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { bytes, FakeCluster, text } from '#test/database/client/support/fake-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { VALUE_PREVIEW_BYTES } from '#tools/inspection/keys/pair-page'
 
 const NONE = new Uint8Array(0)

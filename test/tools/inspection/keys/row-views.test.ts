@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { endOfPrefix } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { RowValue } from '#database/model/rows/cells'
 import { FakeCluster } from '#test/database/client/support/fake-cluster'
 import { bytesOf, defaultDirectory, readLines } from '#test/sql-layer/recorded-tables'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 import { recordedCatalogue, sqlCluster } from '../support/sql-cluster'
 
 const NONE = new Uint8Array(0)

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { simulatedEnv } from '#base/env/simulated'
 import { bytesOf } from '#test/sql-layer/recorded-tables'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 
 it('shows tables and rows of the SQL layer as columns, without side effects', async () => {
   const { clock } = simulatedEnv({ seed: 1 })

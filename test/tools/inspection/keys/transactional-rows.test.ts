@@ -1,8 +1,9 @@
 import { beforeEach, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { countRegionRows } from '#tools/inspection/keys/count-rows'
-import { ClusterKeyspaceViews, type KeyInput } from '#tools/inspection/keys/keyspace'
+import type { KeyInput } from '#tools/inspection/keys/keyspace'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 

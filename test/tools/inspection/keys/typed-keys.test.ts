@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { bytesToHex } from '#base/bytes/hex'
 import { describedRowFormat, partitionBoundary } from '#database/model/rows/table-rows'
 import { FakeCluster } from '#test/database/client/support/fake-cluster'
 import { TestCluster } from '#test/support/test-cluster'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyLocation } from '#tools/inspection/engines/engine'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { formatUserKey } from '#tools/inspection/keys/row-names'
 
 function setUp() {
@@ -109,7 +109,13 @@ describe('a key that is typed for a running cluster', () => {
   it.each(['Rio de Janeiro', '"berlin", 7'])('splits a region at %s, which is then shown as typed', async (typed) => {
     const { cluster, reader, keyspace } = await openCluster()
     const segments = async () => (await cluster.run(keyspace.line())).segments
-    await cluster.run(new ClusterRegionChanges(reader).split((await segments())[0]?.regionId ?? 0, typed))
+    await cluster.run(
+      new ClusterRegionChanges(reader).start({
+        kind: 'split',
+        regionId: (await segments())[0]?.regionId ?? 0,
+        key: typed,
+      }),
+    )
     await cluster.run(cluster.env.clock.sleep(5_000))
     expect((await segments())[1]?.startKey.text).toBe(`t/${typed}`)
   })

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 
 it('names the keys of each region, also after a split within a partition', async () => {
   const cluster = new FakeCluster()

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
@@ -6,7 +7,6 @@ import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 // A simulated clock would not wait while the export loads its code.
 import '#tools/inspection/row-files/export-rows'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 
 const WRITES = new Set(['KvBatchPut', 'KvBatchPutIfAbsent', 'TxnPrewrite'])
 

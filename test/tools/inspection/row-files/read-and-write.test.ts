@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { noBytes } from '#base/bytes/bytes'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import type { RowFilePart } from '#tools/inspection/row-files/export-rows'
-import { importRows } from '#tools/inspection/row-files/import-rows'
+import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { importRows } from '#tools/operations/import-rows'
 // A simulated clock would not wait while the export loads its code.
 import '#tools/inspection/row-files/export-rows'
-import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 
 const columns = [
   { name: 'id', sqlType: 'BIGINT' },

@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { ClusterVectors } from '#app/session/screens/cluster-vectors'
 import { ClusterClient, type VectorTable } from '#database/client/cluster-client'
 import type { VectorRow } from '#database/model/vector-row'
 import { ScalarFieldType, VectorWithIdSchema, type ScalarField } from '#proto/dingodb/common_pb'
@@ -8,7 +9,6 @@ import { CommandLine } from '#test/app/cli/support'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseScalarCells, scalarCellsJson } from '#tools/inspection/row-files/common/vector-json'
-import { ClusterVectors } from '#tools/inspection/vectors/cluster-vectors'
 
 const TTL_MS = 600_000
 

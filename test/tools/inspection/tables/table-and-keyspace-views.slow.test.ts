@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
 const NONE = new Uint8Array(0)

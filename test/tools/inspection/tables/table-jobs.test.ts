@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { TableJobs } from '#app/session/screens/table-jobs'
 import { SimulatedClock } from '#base/env/simulated'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { FakeCluster } from '#test/database/client/support/fake-cluster'
-import { TableJobs } from '#tools/inspection/tables/table-jobs'
 
 const job = (client: ClusterClient, table: string) =>
   ({ client, kind: 'create', schema: 'DINGO', table, tableId: undefined, total: 1 }) as const

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { SimulatedClock } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { TableDescription } from '#database/model/rows/table-description'
@@ -6,7 +7,6 @@ import { partitionBoundary } from '#database/model/rows/table-rows'
 import { RegionState } from '#proto/dingodb/common_pb'
 import { bytes, FakeCluster, refusedCreations, text } from '#test/database/client/support/fake-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
 function setUp(clock?: SimulatedClock) {

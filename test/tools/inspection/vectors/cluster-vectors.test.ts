@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
+import { ClusterVectors } from '#app/session/screens/cluster-vectors'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
-import { ClusterVectors } from '#tools/inspection/vectors/cluster-vectors'
 import type { SearchSubject } from '#tools/inspection/vectors/vector-view-types'
 
 let cluster: TestCluster

@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { create, fromJson, toJson, type DescMethodUnary, type JsonObject } from '@bufbuild/protobuf'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
+import { ClusterVectors } from '#app/session/screens/cluster-vectors'
 import { ClusterClient } from '#database/client/cluster-client'
 import { vectorKey } from '#database/model/keys/vector-key'
 import { wireRangeOf } from '#database/rpc/messages/region'
@@ -14,8 +16,6 @@ import { Report } from '#test/sql-layer/report'
 import { TestCluster } from '#test/support/test-cluster'
 import { readSequences, type VectorCall } from '#test/vector-replay/vector-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
-import { ClusterVectors } from '#tools/inspection/vectors/cluster-vectors'
 
 let cluster: TestCluster
 let recorded: readonly VectorCall[]
@@ -119,13 +119,15 @@ describe('a vector table of DingoDB', () => {
     const found = await cluster.run(vectors.search(tableId, { name: 'p3' }, 1))
     expect(found).toMatchObject({ lacksScalars: false, rows: [{ scalars: { name: 'p2' } }] })
     await expect(cluster.run(vectors.delete(tableId, 1n))).rejects.toMatchObject({ code: 'CLIENT_READ_ONLY' })
-    await cluster.run(vectors.checkPut(tableId, { id: 1n, values: [1, 2] }, true))
+    await cluster.run(vectors.preparePut(tableId, { id: 1n, values: [1, 2] }, true))
     expect(sent.filter(({ request }) => !JSON.stringify(request).includes('"withoutTableData":true'))).toEqual([])
   })
 
   it('refuses to replace or delete a row whose scalar values are not read', async () => {
     const { vectors, tableId } = await open('points')
-    await expect(cluster.run(vectors.checkPut(tableId, { id: 1n, values: [1, 2] }, true))).rejects.toThrow('would lose')
+    await expect(cluster.run(vectors.preparePut(tableId, { id: 1n, values: [1, 2] }, true))).rejects.toThrow(
+      'would lose',
+    )
     await expect(cluster.run(vectors.delete(tableId, 1n))).rejects.toThrow('would lose')
   })
 

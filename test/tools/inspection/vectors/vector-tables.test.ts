@@ -1,14 +1,14 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { TestCluster } from '#test/support/test-cluster'
-import { ClusterRegionChanges } from '#tools/inspection/changes/cluster-region-changes'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyLocation } from '#tools/inspection/engines/engine'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { ClusterKeyspaceViews } from '#tools/inspection/keys/keyspace'
 import { WHOLE_KEY_SPACE } from '#tools/inspection/keys/scan-pairs'
 import { readLogPage } from '#tools/inspection/regions/raft-log'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
-import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 
 let cluster: TestCluster
 let reader: ClusterReader
@@ -56,7 +56,7 @@ describe('the screens, in a cluster with a vector table', () => {
   })
 
   it('split its region at an id', async () => {
-    await cluster.run(new ClusterRegionChanges(reader).split(regionId, '2'))
+    await cluster.run(new ClusterRegionChanges(reader).start({ kind: 'split', regionId, key: '2' }))
     await cluster.until(async () => (await cluster.client.regions.list()).length === 2)
   })
 })

@@ -3,12 +3,11 @@ import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AdviceStep } from '#database/client/common/advice-steps'
-import { storeIdsOf } from '#database/model/region'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import { cancelJob } from '#tools/inspection/changes/cancel-job'
-import { changeReplicas } from '#tools/inspection/changes/change-replicas'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { endTransaction, planEndTransaction } from '#tools/inspection/transactions/end-transaction'
+import { cancelJob } from '#tools/operations/cancel-job'
+import { planMove } from '#tools/operations/change-region'
+import { endTransaction, planEndTransaction } from '#tools/operations/end-transaction'
 import type { RunParts } from '../run-parts'
 import { timeLimitsOf } from '../time-limits'
 
@@ -41,6 +40,7 @@ export async function performSteps(parts: RunParts, steps: readonly AdviceStep[]
 async function performStep(parts: RunParts, client: ClusterClient, step: AdviceStep): Promise<unknown> {
   const { host } = parts.cluster
   const nodeIds = advisedNodeIds(parts, step)
+  const reader = new ClusterReader(() => client, client.clock)
   switch (step.action) {
     case 'start-node':
     case 'restart-node':
@@ -62,21 +62,19 @@ async function performStep(parts: RunParts, client: ClusterClient, step: AdviceS
     }
     case 'add-replica':
     case 'remove-replica': {
-      const otherIds = storeIdsOf((await client.regions.get(step.regionId)).entry).filter((id) => id !== step.storeId)
-      const storeIds = step.action === 'add-replica' ? [...otherIds, step.storeId] : otherIds
-      return changeReplicas(client, step.regionId, storeIds, { wait: true, onChange: () => undefined })
+      const change = step.action === 'add-replica' ? { to: step.storeId } : { from: step.storeId }
+      return (await planMove(reader, { regionId: step.regionId, ...change })).run()
     }
     case 'add-store':
       return host.addStore()
     case 'remove-store':
       return host.removeStore(step.storeId)
     case 'resolve-lock': {
-      const reader = new ClusterReader(() => client, client.clock)
       const key = hexToBytes(step.keyHex) ?? noBytes
       return endTransaction(reader, key, (await planEndTransaction(reader, key)).startTs)
     }
     case 'cancel-job':
-      return cancelJob(client, client.clock, { jobId: step.jobId, orphanId: undefined })
+      return cancelJob(client, step.jobId, {})
     // A run only waits for these. If their problem does not end by itself, the check fails.
     case 'wait':
     case 'rebuild-index':

@@ -1,6 +1,5 @@
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, VectorTableDescription } from '#database/client/cluster-client'
-import type { CreateTableOptions } from '#database/client/table-client'
 import {
   checkTable,
   DEFAULT_SCHEMA,
@@ -9,13 +8,28 @@ import {
   type TableDescription,
 } from '#database/model/rows/table-description'
 import { MAX_SHOWN_REGIONS, type RequestedTable, type TableRegionKeys } from '#database/tracing/common/table-stages'
-import type { ClusterReader } from '../cluster-reader'
-import { regionKeys } from '../regions/region-keys'
-import { definedVectorTable, assertTableWritable } from './catalogue'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { regionKeys } from '#tools/inspection/regions/region-keys'
+import { findTableById } from '#tools/inspection/tables/catalogue'
+import type {
+  DropPreview,
+  PlannedRegionView,
+  SchemaNode,
+  TableDetail,
+  TablePreview,
+} from '#tools/inspection/tables/table-view-types'
+import {
+  previewTable,
+  readDropPreview,
+  readTableDetail,
+  readTableRegions,
+  tableTree,
+  type TableJob,
+} from '#tools/inspection/tables/tables'
+import { planCreation, planDrop } from '#tools/operations/change-table'
+import { pinCluster, type OperatedCluster, withWriter, writerOf } from '#tools/operations/operated-cluster'
 import { exampleTable, writeExampleRows } from './example-table'
 import { runCreateTable, runDropTable, TableJobs, type JobDescription, type JobProgress } from './table-jobs'
-import type { DropPreview, PlannedRegionView, SchemaNode, TableDetail, TablePreview } from './table-view-types'
-import { previewTable, readDropPreview, readTableDetail, readTableRegions, tableTree, type TableJob } from './tables'
 
 /** The reasons why the list of tables may be incomplete. */
 export interface TableCompleteness {
@@ -35,7 +49,7 @@ export interface TableTracer {
     operation: 'CreateTable' | 'DropTable',
     table: RequestedTable,
     stepMode: StepMode,
-    work: (traceId: string) => Promise<void>,
+    work: (traceId: string) => Promise<unknown>,
   ): Promise<{ readonly traceId: string }>
 }
 
@@ -90,49 +104,42 @@ export class ClusterTableViews {
 
   /** Validates a table's description, and starts a job that creates the table in the background. */
   async create(description: TableDescription, stepMode: StepMode = false): Promise<TableJob> {
-    const client = this.#reader.client()
-    const writer = this.#getWriteClient()
+    const cluster = this.#cluster()
+    const client = cluster.client()
     const { problems, replicas, regions } = await previewTable(client, description)
     const allProblems = [...checkTable(description), ...problems]
     if (allProblems.length > 0) throw invalidTable(description.name, allProblems)
-    const { schema = DEFAULT_SCHEMA, name: table } = description
-    const total = partitionCountOf(description)
-    const job = { client, kind: 'create', schema, table, tableId: undefined, total } as const
-    const hasRaft = (description.engine ?? 'raft') === 'raft'
-    return this.#startJob(job, { keys: regions.map(plannedKeys), hasRaft }, stepMode, (progress) =>
-      runCreateTable(progress, (options) => writer.tables.create({ ...description, replicas }, options), this.#reader),
-    )
+    const plan = await planCreation(cluster, { ...description, replicas })
+    const table = { keys: regions.map(plannedKeys), hasRaft: (description.engine ?? 'raft') === 'raft' }
+    const job = creationJob(client, description, partitionCountOf(description))
+    return this.#startJob(job, table, stepMode, (progress) => runCreateTable(progress, plan))
   }
 
   /** Starts a job that creates a vector table in the background. */
   async createVectors(description: VectorTableDescription, stepMode: StepMode = false) {
-    const client = this.#reader.client()
-    const writeClient = this.#getWriteClient()
+    const cluster = this.#cluster()
+    const client = cluster.client()
     const { name, schema = DEFAULT_SCHEMA, boundaries = [] } = description
     // Vectors and ordinary tables can be on different nodes, so only the name is checked here.
     const problems = [...checkTable({ name }), ...(await previewTable(client, { name, schema })).problems]
     const nameProblems = problems.filter(({ path }) => path === 'name')
     if (nameProblems.length > 0) throw invalidTable(name, nameProblems)
-    const create = async (options: CreateTableOptions) => {
-      const vectors = await writeClient.vectors.create(description, options)
-      return { ...definedVectorTable(vectors), vectors }
-    }
+    const plan = await planCreation(cluster, description)
     const ids = boundaries.map(String)
     const keys = ['', ...ids].map((from, index) => ({ from, to: ids[index] ?? '', areIds: true }) as const)
-    const job = { client, kind: 'create', schema, table: name, tableId: undefined, total: keys.length } as const
-    return this.#startJob(job, { keys }, stepMode, (progress) => runCreateTable(progress, create, this.#reader))
+    const job = creationJob(client, description, keys.length)
+    return this.#startJob(job, { keys }, stepMode, (progress) => runCreateTable(progress, plan))
   }
 
   /** Creates the table `people` with its rows, in the background. */
   createExample(): TableJob {
-    const client = this.#reader.client()
-    const { name: table } = exampleTable
-    const total = partitionCountOf(exampleTable)
-    const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table, tableId: undefined, total } as const
+    const cluster = this.#cluster()
+    const job = creationJob(cluster.client(), exampleTable, partitionCountOf(exampleTable))
     return this.#jobs.begin(job, async (progress) => {
-      const writeClient = this.#getWriteClient()
-      await runCreateTable(progress, (options) => writeClient.tables.create(exampleTable, options), this.#reader)
-      await writeExampleRows(writeClient)
+      const { tableId } = await runCreateTable(progress, await planCreation(cluster, exampleTable))
+      // A lesson may be shown by now, and the reader has its tables then.
+      const reader = new ClusterReader(cluster.client, this.#reader.clock)
+      await writeExampleRows(withWriter(reader, writerOf(cluster)), tableId)
     })
   }
 
@@ -148,20 +155,21 @@ export class ClusterTableViews {
    * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT for a table of the SQL layer
    */
   async drop(tableId: number, stepMode: StepMode = false): Promise<TableJob> {
-    const client = this.#reader.client()
-    const writeClient = this.#getWriteClient()
-    const table = await this.#reader.freshTable(tableId)
-    assertTableWritable(table)
+    const cluster = this.#cluster()
+    const client = cluster.client()
+    const table = await findTableById(cluster, tableId, 0)
+    const plan = planDrop(cluster, table)
     const regions = (await readTableRegions(client, table))
       .map(({ entry }) => entry)
       .sort((one, other) => one.id - other.id)
-    const regionIds = regions.map(({ id }) => id)
     const keys = regions.flatMap((region) => regionKeys(region, table) ?? [])
     const { schema, name } = table
-    const job = { client, kind: 'drop', schema, table: name, tableId, total: regionIds.length } as const
-    return this.#startJob(job, { keys }, stepMode, (progress) =>
-      runDropTable(progress, writeClient, table, regionIds, this.#reader),
-    )
+    const job = { client, kind: 'drop', schema, table: name, tableId, total: regions.length } as const
+    return this.#startJob(job, { keys }, stepMode, (progress) => runDropTable(progress, plan))
+  }
+
+  #cluster(): OperatedCluster {
+    return pinCluster(this.#reader, this.#getWriteClient())
   }
 
   /** Starts a job. It is traced for later viewing, unless it is large and runs at full speed. */
@@ -169,7 +177,7 @@ export class ClusterTableViews {
     job: JobDescription,
     table: Omit<RequestedTable, 'name'>,
     step: StepMode,
-    work: (progress: JobProgress) => Promise<void>,
+    work: (progress: JobProgress) => Promise<unknown>,
   ): Promise<TableJob> {
     const tracer = this.#getTracer()
     if (tracer === undefined || (step === false && job.total > MAX_SHOWN_REGIONS)) return this.#jobs.begin(job, work)
@@ -206,6 +214,12 @@ export class ClusterTableViews {
     this.#jobs.forgetEnded()
   }
 }
+
+const creationJob = (
+  client: ClusterClient,
+  { schema = DEFAULT_SCHEMA, name }: Pick<TableDescription, 'schema' | 'name'>,
+  total: number,
+): JobDescription => ({ client, kind: 'create', schema, table: name, tableId: undefined, total })
 
 function plannedKeys({ from, to, hashOf }: PlannedRegionView): TableRegionKeys {
   return hashOf === undefined ? { from, to } : { hashPart: hashOf.remainder, hashParts: hashOf.count }

@@ -1,5 +1,7 @@
-import type { ClusterClient } from '#database/client/cluster-client'
 import type { TableDescription } from '#database/model/rows/table-description'
+import { findTableById } from '#tools/inspection/tables/catalogue'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { putRow } from '#tools/operations/rows'
 
 const encode = (text: string) => new TextEncoder().encode(text)
 
@@ -29,7 +31,9 @@ const rows = {
 }
 
 /** Writes the example rows to the table `people`. @throws the errors of the client */
-export async function writeExampleRows(client: ClusterClient): Promise<void> {
-  const keys = client.tables.keys(await client.tables.get(exampleTable.name))
-  await Promise.all(Object.entries(rows).map(([key, value]) => client.kv.put(keys.encode(encode(key)), encode(value))))
+export async function writeExampleRows(cluster: OperatedCluster, tableId: number): Promise<void> {
+  const table = await findTableById(cluster, tableId)
+  await Promise.all(
+    Object.entries(rows).map(([key, value]) => putRow(cluster, { table, keys: [encode(key)] }, encode(value))),
+  )
 }

@@ -7,9 +7,9 @@ import {
   type SchedulerName,
 } from '#database/model/scheduling'
 import { plainOf } from '#database/rpc/messages/plain'
-import { text } from '#locales/tools/text'
-import type { ClusterReader } from '../cluster-reader'
-import { decisionView, schedulingView, type SchedulingView } from './scheduling-view'
+import { decisionView, schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { configureSchedulers } from '#tools/operations/configure-schedulers'
 
 /**
  * Gives the screens access to the schedulers of the open cluster. Every method throws the errors of the client, or
@@ -45,10 +45,7 @@ export class ClusterScheduling {
     readonly mode?: SchedulerMode | undefined
     readonly limits?: LimitPreset | undefined
   }): Promise<void> {
-    const { inspection, scheduling } = this.#reader.client()
-    // DingoDB has the same call for flags of its own, and would change them on one coordinator.
-    if (!(await inspection.isSandbox())) throw new SandboxError('RPC_FAILED', text('regionErrors.refused.schedulers'))
-    await scheduling.configure(schedulingSettings(choice))
+    await configureSchedulers(this.#reader.client(), schedulingSettings(choice))
   }
 
   /** Runs a scheduler once, and returns its decision: the change that it made, or why there is none. */

@@ -15,9 +15,15 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
-import { readStores, runningStoreIds } from '../health/read-stores'
-import { regionChangeOf, type RegionJob } from './region-change'
+import { regionChangeOf, type RegionJob } from '#tools/inspection/changes/region-change'
+import {
+  countReplicas,
+  describeLacking,
+  describeUncounted,
+  type ReplicaCounts,
+} from '#tools/inspection/comparison/count-replicas'
+import { readStores, runningStoreIds } from '#tools/inspection/health/read-stores'
+import type { CallerOptions } from '../operated-cluster'
 
 /** The time within which the stores report a change to the coordinators. */
 const EFFECT_TIMEOUT_MS = 30_000
@@ -131,11 +137,9 @@ export const areSameStores = (left: readonly number[], right: readonly number[])
   left.length === right.length && left.every((storeId) => right.includes(storeId))
 
 /** What to do if the rows of a region cannot be checked before a change. */
-export interface RowCheckOptions extends Pick<OperationOptions, 'signal'> {
+export interface RowCheckOptions extends CallerOptions {
   /** Whether to make the change nevertheless. It never overrides a count that has found missing rows. */
   readonly force?: boolean | undefined
-  /** Called with the reasons if a forced change goes ahead unchecked. */
-  readonly onUnchecked?: ((warning: readonly Text[]) => void) | undefined
 }
 
 /**
@@ -174,7 +178,7 @@ export function requireEqualCounts(region: number, result: ReplicaCounts, option
       },
     )
   }
-  options.onUnchecked?.([text('regionErrors.rowsNotChecked', { region }), ...result.notChecked])
+  options.onWarning?.([text('regionErrors.rowsNotChecked', { region }), ...result.notChecked])
 }
 
 /**

@@ -1,16 +1,24 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions, VectorTable } from '#database/client/cluster-client'
 import { firstVectors } from '#database/client/vectors/vector-pages'
-import { areScalarsSafe, neverExpires } from '#database/client/vectors/vector-reads'
 import { isBinaryIndex } from '#database/model/vector-index'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { ClusterReader } from '../cluster-reader'
-import { vectorValuesOf } from '../row-files/common/parse-vectors'
-import { assertTableWritable } from '../tables/catalogue'
-import type { SearchSubject, SimilarVectors, VectorRowView, VectorPage, WaitingForRegion } from './vector-view-types'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { vectorValuesOf } from '#tools/inspection/row-files/common/parse-vectors'
+import { assertTableWritable, findTableById } from '#tools/inspection/tables/catalogue'
+import { readableVectors } from '#tools/inspection/vectors/readable-vectors'
+import type {
+  SearchSubject,
+  SimilarVectors,
+  VectorRowView,
+  VectorPage,
+  WaitingForRegion,
+} from '#tools/inspection/vectors/vector-view-types'
+import { pinCluster, type OperatedCluster } from '#tools/operations/operated-cluster'
+import { putVector, deleteVector } from '#tools/operations/rows'
 
 /** The number of leading components of each vector that a list includes. */
 const PREVIEW_DIMENSIONS = 8
@@ -41,7 +49,8 @@ export class ClusterVectors {
 
   /** Returns a vector table or SQL vector index, marked `withoutScalars` if reading them could crash a node. */
   async table(tableId: number): Promise<VectorTable> {
-    return (await this.#findTable(tableId)).vectors
+    const { withTableData: _, ...table } = await this.#findTable(pinCluster(this.#reader), tableId)
+    return table
   }
 
   /** Allows a table's scalar values to be read, even if that could crash a DingoDB node, until the cluster is closed. */
@@ -67,9 +76,8 @@ export class ClusterVectors {
 
   /** Reads one row with all numbers of its vector. */
   async row(tableId: number, id: bigint): Promise<VectorRowView> {
-    const table = await this.table(tableId)
-    const row = await this.#readRowWithTableData(table, id, this.#reader.client())
-    return { row, isPartial: this.#isPartial(table) }
+    const cluster = pinCluster(this.#reader)
+    return readWholeRow(cluster, await this.#findTable(cluster, tableId), id)
   }
 
   /**
@@ -92,80 +100,61 @@ export class ClusterVectors {
     }
   }
 
-  /** Validates and writes a row. @throws the errors of {@link checkPut} */
-  async put(...args: Parameters<ClusterVectors['checkPut']>): Promise<void> {
-    const { vectors } = this.#getWriteClient()
-    const { table, row } = await this.checkPut(...args)
-    await vectors.put(table, [row])
+  /** Validates and writes a row. @throws the errors of {@link preparePut} */
+  async put(...args: Parameters<ClusterVectors['preparePut']>): Promise<void> {
+    const { cluster, table, row } = await this.preparePut(...args)
+    await putVector(cluster, table, row)
   }
 
   /**
    * Validates a put, and returns the table and row to write. Stores have no put-if-absent for vectors, so it reads the
    * row first. A replaced row keeps its scalar types and, unless it `isPartial`, its `table_data` and expiry.
-   * @throws SandboxError CLIENT_KEY_EXISTS without `replaces`; INVALID_ARGUMENT for a row that does not fit or has
-   * expired, for an index of the SQL layer, and for replacing a row whose scalar values are not read
+   * @throws SandboxError CLIENT_KEY_EXISTS without `replaces`; INVALID_ARGUMENT for a vector that does not fit, for an index of the SQL layer, and for replacing a row whose scalar values are not read
    */
-  async checkPut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
-    const table = await this.#writableTable(tableId, replaces)
-    const { vectors } = this.#getWriteClient()
-    const existingRow = await this.#readRowWithTableData(table, row.id, this.#reader.client())
+  async preparePut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
+    const cluster = pinCluster(this.#reader, this.#getWriteClient())
+    const table = await this.#writableTable(cluster, tableId, replaces)
+    const { row: existingRow } = await readWholeRow(cluster, table, row.id)
     if (existingRow !== undefined && !replaces) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
     }
     // Prefer the stored fields: another client may have changed them since the page read the row.
     const { scalarTypes, tableData, expiresAtMs } = existingRow ?? row
     const rowToWrite = { ...row, values: vectorValuesOf(table.index, row.values), scalarTypes, tableData, expiresAtMs }
-    vectors.check(table, rowToWrite)
-    return { table, row: rowToWrite }
+    return { cluster, table, row: rowToWrite }
   }
 
   /**
    * Deletes a row, and returns it for undo.
-   * @throws SandboxError INVALID_ARGUMENT where {@link checkPut} would refuse to replace the row
+   * @throws SandboxError INVALID_ARGUMENT where {@link preparePut} would refuse to replace the row
    */
   async delete(tableId: number, id: bigint): Promise<VectorRowView> {
-    const { vectors } = this.#getWriteClient()
-    const table = await this.#writableTable(tableId, true)
-    const row = await this.#readRowWithTableData(table, id, this.#reader.client())
-    if (row !== undefined) await vectors.delete(table, [id])
-    return { row, isPartial: this.#isPartial(table) }
+    const cluster = pinCluster(this.#reader, this.#getWriteClient())
+    const table = await this.#writableTable(cluster, tableId, true)
+    const view = await readWholeRow(cluster, table, id)
+    if (view.row !== undefined) await deleteVector(cluster, table, id)
+    return view
   }
 
-  async #findTable(tableId: number) {
-    const catalogueTable = (await this.#reader.catalogue()).table(tableId) ?? (await this.#reader.freshTable(tableId))
-    const { vectors, name } = catalogueTable
+  async #findTable(cluster: OperatedCluster, tableId: number): Promise<VectorTable> {
+    const { vectors, name } = await findTableById(cluster, tableId)
     if (vectors === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: name }))
-    const areScalarsAllowed = this.#tablesWithAllowedScalars.get(this.#reader.client())?.has(tableId) === true
-    const readsScalars = areScalarsAllowed || !this.#isDingoDb() || areScalarsSafe(vectors)
-    return { ...catalogueTable, vectors: readsScalars ? vectors : { ...vectors, withoutScalars: true as const } }
+    const allowsScalars = this.#tablesWithAllowedScalars.get(cluster.client())?.has(tableId) === true
+    return readableVectors(vectors, { isDingoDb: this.#isDingoDb(), allowsScalars })
   }
 
-  async #writableTable(tableId: number, needsScalars: boolean): Promise<VectorTable> {
-    const catalogueTable = await this.#findTable(tableId)
-    assertTableWritable(catalogueTable)
-    if (!needsScalars || catalogueTable.vectors.withoutScalars !== true) return catalogueTable.vectors
-    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: catalogueTable.name }))
-  }
-
-  /** Returns whether a table's rows may have fields that cannot be read. See {@link VectorRowView}. */
-  #isPartial(table: VectorTable): boolean {
-    return this.#isDingoDb() && !neverExpires(table)
-  }
-
-  #readRowWithTableData(table: VectorTable, id: bigint, client?: ClusterClient): Promise<VectorRow | undefined> {
-    return this.#readRow(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
-  }
-
-  /** Reads one row by id. It uses a scan, which also works in a table that is partitioned by hash. */
-  async #readRow(table: VectorTable, id: bigint, options: OperationOptions, client = this.#reader.client()) {
-    return (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+  async #writableTable(cluster: OperatedCluster, tableId: number, needsScalars: boolean): Promise<VectorTable> {
+    const table = await this.#findTable(cluster, tableId)
+    assertTableWritable(await findTableById(cluster, tableId))
+    if (!needsScalars || table.withoutScalars !== true) return table
+    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: table.name }))
   }
 
   /** Returns the query vector of a search and, if the subject names a row, that row as `like`. */
   async #resolveSubject(table: VectorTable, subject: SearchSubject, options: OperationOptions) {
     if ('values' in subject) return { like: undefined, values: vectorValuesOf(table.index, subject.values) }
     const id = 'id' in subject ? subject.id : await this.#idOfName(table, subject.name, options)
-    const like = id === undefined ? undefined : await this.#readRow(table, id, options)
+    const like = id === undefined ? undefined : await readRowById(this.#reader.client(), table, id, options)
     if (like !== undefined) return { like, values: like.values }
     const errorText =
       'id' in subject
@@ -203,6 +192,15 @@ export class ClusterVectors {
     return undefined
   }
 }
+
+/** Reads one row by id. It uses a scan, which also works in a table that is partitioned by hash. */
+const readRowById = async (client: ClusterClient, table: VectorTable, id: bigint, options: OperationOptions = {}) =>
+  (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+
+const readWholeRow = async (cluster: OperatedCluster, table: VectorTable, id: bigint): Promise<VectorRowView> => ({
+  row: await readRowById(cluster.client(), table, id),
+  isPartial: table.withTableData !== true,
+})
 
 const withPreviewValues = <Row extends VectorRow>(row: Row): Row => ({
   ...row,

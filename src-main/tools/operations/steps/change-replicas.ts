@@ -1,31 +1,27 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
-import type { ChangeRegionOptions } from '#database/client/regions/region-changes'
 import type { Job } from '#database/model/job'
 import { storeIdsOf, type Region } from '#database/model/region'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
-import { readStores, runningStoreIds } from '../health/read-stores'
+import { mayHaveInheritedRows, prepareCopy } from '#tools/inspection/changes/prepare-copy'
+import { regionChangeOf, type RegionChangeStep, type RegionJob } from '#tools/inspection/changes/region-change'
+import { requireNoLostMembership } from '#tools/inspection/changes/wiped-store'
 import {
-  areSameStores,
-  checkChange,
-  endedWithoutDeletion,
-  requireEqualCounts,
-  type RowCheckOptions,
-} from './check-change'
-import { mayHaveInheritedRows, prepareCopy } from './prepare-copy'
-import { regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
-import { requireNoLostMembership } from './wiped-store'
+  countReplicas,
+  describeLacking,
+  describeUncounted,
+  type ReplicaCounts,
+} from '#tools/inspection/comparison/count-replicas'
+import { readStores, runningStoreIds } from '#tools/inspection/health/read-stores'
+import { type OperatedCluster, writerOf } from '../operated-cluster'
+import { areSameStores, requireEqualCounts, type RowCheckOptions } from './check-change'
+import { type FollowOptions, type JobOutcome, requestOptions, followLatestJob, followJob } from './follow-job'
 
-/** The options of {@link changeReplicas}. `timeoutMs` limits the wait for each job, and is 300,000 by default. */
-export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress' | 'isDone'>, RowCheckOptions {
-  /** Called when a job is accepted, and with each later state while waiting. The steps are those of the whole change. */
-  readonly onChange: (change: RegionJob) => void
-}
+type ChangeReplicasOptions = FollowOptions & RowCheckOptions
 
 /**
  * How long to retry starting a job. The coordinators learn of a change from the stores' reports, which can take half a
@@ -50,26 +46,32 @@ const transientRefusals: ReadonlySet<Errno | undefined> = new Set([
  * even without `wait`, and checks the rows of the new replica. Only then does a second job remove the old one,
  * even with `force`.
  *
- * @returns the steps before the last job, or undefined if `onChange` has reported the end of the change
  * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run; CLIENT_UNSAFE_MOVE if the change could
  * lose rows. `storeToRemove` in the details names a store whose replica the user should remove next.
  */
 export async function changeReplicas(
+  cluster: OperatedCluster,
+  regionId: number,
+  storeIds: readonly number[],
+  options: ChangeReplicasOptions,
+): Promise<JobOutcome> {
+  const client = cluster.client()
+  if (isSandboxVersion(await client.inspection.versionTag({ signal: options.signal }))) {
+    await writerOf(cluster).regions.setStores(regionId, storeIds, requestOptions(options))
+    return followLatestJob(cluster, regionId, options)
+  }
+  await changeReplicasOfDingoDb(client, regionId, storeIds, options)
+  cluster.invalidateTables?.()
+  return { lacksRows: false }
+}
+
+async function changeReplicasOfDingoDb(
   client: ClusterClient,
   regionId: number,
   storeIds: readonly number[],
   options: ChangeReplicasOptions,
-): Promise<readonly RegionChangeStep[] | undefined> {
-  const { signal, onChange } = options
-  if (isSandboxVersion(await client.inspection.versionTag({ signal }))) {
-    if (options.wait === true)
-      await client.regions.setStores(regionId, storeIds, { ...options, ...jobWatcher(client, onChange, signal) })
-    else {
-      await client.regions.setStores(regionId, storeIds, { signal })
-      onChange(regionChangeOf(await client.regions.latestChange(regionId, { signal })))
-    }
-    return []
-  }
+): Promise<void> {
+  const { signal } = options
   const { entry: region } = await client.regions.get(regionId, { signal })
   const currentStoreIds = storeIdsOf(region)
   const addedStoreIds = storeIds.filter((storeId) => !currentStoreIds.includes(storeId))
@@ -101,26 +103,13 @@ export async function changeReplicas(
     await prepareCopy(client, region, result, runningStores, signal)
     return addReplica(jobs, currentStoreIds, { region: regionId, from, to }, options)
   }
-  await jobs.follow(await jobs.start(storeIds, result), options.wait, onChange)
-  return []
+  await jobs.follow(await jobs.start(storeIds, result), options.wait, options.onChange)
 }
 
 const withoutStore = (region: Region, storeId: number | undefined): Region => ({
   ...region,
   peers: region.peers.filter((peer) => peer.storeId !== storeId),
 })
-
-/** Returns the options of a wait that reports each state of a job, and does not wait for a dead store to delete its replica. */
-function jobWatcher(client: ClusterClient, onChange: (change: RegionJob) => void, signal: AbortSignal | undefined) {
-  return {
-    onProgress: (job: Job) => onChange(regionChangeOf(job)),
-    async isDone(job: Job) {
-      const ended = await endedWithoutDeletion(client, job, signal)
-      if (ended !== undefined) onChange(ended)
-      return ended !== undefined
-    },
-  }
-}
 
 /**
  * Checks that the new store and a majority of all given stores are running. DingoDB accepts a store that died less than
@@ -168,8 +157,8 @@ async function addReplica(
   jobs: PeerJobs,
   oldStoreIds: readonly number[],
   addition: Addition,
-  { wait, onChange }: ChangeReplicasOptions,
-): Promise<readonly RegionChangeStep[] | undefined> {
+  { wait, onChange = () => undefined }: ChangeReplicasOptions,
+): Promise<void> {
   const { region, from, to } = addition
   const finalStoreIds = [...oldStoreIds.filter((storeId) => storeId !== from), to]
   const waitingStep = { regionId: region, otherRegionId: undefined, state: 'waiting' } as const
@@ -222,7 +211,7 @@ async function addReplica(
     return undoAddition(jobs, oldStoreIds, addition, result, onRemoval)
   }
   onChange({ ...added, isFinished: from === undefined, steps: [...earlierSteps, ...removalSteps] })
-  if (from === undefined) return undefined
+  if (from === undefined) return
 
   let removalJob: Job | undefined
   try {
@@ -233,7 +222,6 @@ async function addReplica(
     if (removalJob !== undefined && errnoOf(thrown) === undefined) throw thrown
     throw unfinishedError(addition, thrown, text('regionErrors.halfMoved.added', { region, from, to }))
   }
-  return earlierSteps
 }
 
 /** Removes a new replica that differs from the others, before a failover can elect it. Then it throws CLIENT_UNSAFE_MOVE. */
@@ -291,14 +279,14 @@ class PeerJobs {
   readonly #client: ClusterClient
   readonly #regionId: number
   readonly #onlineStoreIds: ReadonlySet<number>
-  readonly #options: Pick<ChangeReplicasOptions, 'signal' | 'timeoutMs'>
+  readonly #options: Pick<ChangeReplicasOptions, 'signal' | 'timeoutMs' | 'onWarning'>
   #hasChangedRegion = false
 
   constructor(client: ClusterClient, regionId: number, running: ReadonlySet<number>, options: ChangeReplicasOptions) {
     this.#client = client
     this.#regionId = regionId
     this.#onlineStoreIds = running
-    this.#options = { signal: options.signal, timeoutMs: options.timeoutMs }
+    this.#options = { signal: options.signal, timeoutMs: options.timeoutMs, onWarning: options.onWarning }
   }
 
   /**
@@ -346,16 +334,13 @@ class PeerJobs {
   }
 
   /** Reports a job's state, and returns the last one. With `wait`, it continues until the map shows the job's effect. */
-  async follow(job: Job, wait: boolean | undefined, onChange: (change: RegionJob) => void): Promise<RegionJob> {
+  async follow(job: Job, wait: boolean | undefined, onChange: FollowOptions['onChange']): Promise<RegionJob> {
     let change = regionChangeOf(job)
-    const report = (latest: RegionJob) => onChange((change = latest))
-    if (wait === true) {
-      await this.#client.regions.awaitJob(this.#regionId, job, {
-        ...this.#options,
-        ...jobWatcher(this.#client, report, this.#options.signal),
-      })
-      await checkChange(this.#client, job, this.#options)
-    } else onChange(change)
+    const report = (latest: RegionJob) => {
+      change = latest
+      onChange?.(latest)
+    }
+    await followJob(this.#client, this.#regionId, job, { ...this.#options, wait, onChange: report })
     return change
   }
 

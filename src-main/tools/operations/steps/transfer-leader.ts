@@ -1,13 +1,19 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
+import { type MappedRegion, isRegionReady } from '#database/model/mapped-region'
 import type { Store } from '#database/model/store'
+import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
-import { countReplicas } from '../comparison/count-replicas'
-import { ignoreCallFailure } from '../health/failure-coverage'
-import { readStores } from '../health/read-stores'
-import { contactStore, identifyStore } from '../health/store-identity'
+import { Errno } from '#proto/dingodb/error_pb'
+import { countReplicas } from '#tools/inspection/comparison/count-replicas'
+import { ignoreCallFailure } from '#tools/inspection/health/failure-coverage'
+import { readStores } from '#tools/inspection/health/read-stores'
+import { contactStore, identifyStore } from '#tools/inspection/health/store-identity'
+import { probeLeaders } from '#tools/inspection/regions/probe-leaders'
+import { type OperatedCluster, writerOf } from '../operated-cluster'
 import { requireEqualCounts, type RowCheckOptions } from './check-change'
+import { type FollowOptions, requestOptions } from './follow-job'
 
 const PROBE_TIMEOUT_MS = 1_000
 
@@ -19,11 +25,12 @@ const PROBE_TIMEOUT_MS = 1_000
  * @throws SandboxError RPC_UNAVAILABLE if the store is down or its disk hangs; CLIENT_UNSAFE_MOVE; as RegionClient.planTransfer
  */
 export async function transferLeader(
-  client: ClusterClient,
+  cluster: OperatedCluster,
   regionId: number,
   storeId: number,
-  options: RowCheckOptions,
+  options: RowCheckOptions & FollowOptions,
 ): Promise<void> {
+  const client = cluster.client()
   const { force = false, signal } = options
   const store = (await readStores(client, client.clock.wallTimeMs(), { signal })).find(({ id }) => id === storeId)
   const storeDownError = (cause?: unknown) =>
@@ -43,7 +50,8 @@ export async function transferLeader(
       const missingStoreIds = result.missingStoreIds.filter((id) => id === storeId)
       requireEqualCounts(regionId, { ...result, lackingStoreIds, missingStoreIds }, options)
     } else if (store !== undefined) await requireWorkingDisk(client, store, regionId, signal)
-    await client.regions.planTransfer(regionId, storeId, { signal, wait: true, force })
+    await writerOf(cluster).regions.planTransfer(regionId, storeId, { ...requestOptions(options), wait: true, force })
+    cluster.invalidateTables?.()
   } catch (thrown) {
     const isRefusal = SandboxError.is(thrown, 'DINGODB_ERROR') || SandboxError.is(thrown, 'CLIENT_UNSAFE_MOVE')
     if (!isRefusal || store === undefined) throw thrown
@@ -51,6 +59,28 @@ export async function transferLeader(
     const node = await contactStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(ignoreCallFailure)
     throw node === undefined ? storeDownError(thrown) : thrown
   }
+}
+
+/**
+ * Checks that the stores confirm a region's leader. The coordinators keep naming a dead one until a new one reports.
+ * @throws SandboxError DINGODB_ERROR ERAFT_TRANSFER_LEADER
+ */
+export async function confirmLeader(
+  client: ClusterClient,
+  region: MappedRegion,
+  storeId: number,
+  signal?: AbortSignal,
+) {
+  const regionId = region.entry.id
+  // The stores are not asked about a region that is still NEW.
+  if (isRegionReady(region)) {
+    const stores = await readStores(client, client.clock.wallTimeMs(), { signal })
+    const question = { stores, regions: [region], withFollowers: true, timeoutMs: 2 * PROBE_TIMEOUT_MS }
+    const { elected, leaderless, unconfirmed } = await probeLeaders(client, client.clock, question)
+    if (![elected, leaderless, unconfirmed].some((regions) => regions.has(regionId))) return
+  }
+  const message = text('operations.leaderNotConfirmed', { store: storeId, region: regionId })
+  throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, storeId } })
 }
 
 /** The coordinators notice a hanging disk only later, and each attempt to transfer would pause the region's writes. */

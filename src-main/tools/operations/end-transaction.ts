@@ -1,8 +1,8 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { EndEffect } from '#locales/tools/locks'
 import { text } from '#locales/tools/text'
-import type { ClusterReader } from '../cluster-reader'
-import { readBlockingTransaction, type BlockingTransaction } from './locks'
+import type { ClusterReader } from '../inspection/cluster-reader'
+import { readBlockingTransaction, type BlockingTransaction } from '../inspection/transactions/locks'
 
 /** The effect of ending a transaction, which the user is asked to confirm. */
 export interface EndTransactionPlan {

@@ -1,4 +1,3 @@
-import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
@@ -6,8 +5,9 @@ import { commandsOf, type Job } from '#database/model/job'
 import type { Sentences } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { dropOrphanRegion } from '../regions/orphan-regions'
-import { regionChangeOf } from './region-change'
+import { regionChangeOf } from '../inspection/changes/region-change'
+import { dropOrphanRegion } from './create-and-drop-region'
+import type { CallerOptions } from './operated-cluster'
 
 /** The effects of cancelling a job. */
 export interface CancelPlan {
@@ -52,20 +52,41 @@ export async function planCancel(client: ClusterClient, job: Job, options: Opera
 }
 
 /**
- * Cancels a job, and then drops the region that its split leaves behind.
+ * Cancels a job that has not ended. If DingoDB would leave something behind, that needs `force`, or for the empty region
+ * of a split `cleanUp`, which drops it.
  *
- * @param orphanId from {@link planCancel}; undefined drops nothing
- * @throws as RegionClient.cancelJob; as {@link dropOrphanRegion} with `isCancelled` in the details
+ * @returns the job as it was before, and the plan that was carried out
+ * @throws SandboxError CLIENT_NOT_FOUND, with `hasEnded` in the details if that is the reason; INVALID_ARGUMENT; as
+ * RegionClient.cancelJob; as {@link dropOrphanRegion} with `isCancelled` in the details
  */
 export async function cancelJob(
   client: ClusterClient,
-  clock: Pick<Clock, 'sleep'>,
-  { jobId, orphanId, signal }: OperationOptions & { readonly jobId: number; readonly orphanId?: number | undefined },
-): Promise<void> {
+  jobId: number,
+  { cleanUp = false, force = false, signal }: CallerOptions & { readonly cleanUp?: boolean; readonly force?: boolean },
+): Promise<CancelPlan & { readonly job: Job }> {
+  const [job] = await client.inspection.jobs({ jobId, signal })
+  if (job === undefined || job.finishedAtMs !== undefined) {
+    throw new SandboxError('CLIENT_NOT_FOUND', text(job ? 'operations.jobEnded' : 'operations.noJob', { job: jobId }), {
+      details: { jobId, ...(job && { hasEnded: true }) },
+    })
+  }
+  const plan = await planCancel(client, job, { signal })
+  const { remains, orphanId } = plan
+  const dropsOrphan = cleanUp && orphanId !== undefined
+  if (remains !== undefined && !dropsOrphan && !force) {
+    throw new SandboxError('INVALID_ARGUMENT', text('operations.notCancelled', { job: jobId, remains }), {
+      advice: text(orphanId === undefined ? 'operations.forceCancel' : 'operations.cleanUpOrForce'),
+      details: { jobId },
+    })
+  }
   await client.regions.cancelJob(jobId, { signal })
-  if (orphanId === undefined) return
+  if (dropsOrphan) await dropOrphanOfJob(client, jobId, orphanId, signal)
+  return { ...plan, job }
+}
+
+async function dropOrphanOfJob(client: ClusterClient, jobId: number, orphanId: number, signal?: AbortSignal) {
   try {
-    await clock.sleep(COMMAND_DELIVERY_MS, signal)
+    await client.clock.sleep(COMMAND_DELIVERY_MS, signal)
     // The job may have advanced since `planCancel` looked at it.
     const [job] = await client.inspection.jobs({ jobId, signal })
     const splitStep = job && splitStepOf(job)

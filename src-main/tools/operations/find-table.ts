@@ -1,11 +1,9 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { VectorTable } from '#database/client/cluster-client'
 import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
-import { text } from '#locales/app/text'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
-import { unlessInterrupted } from '../command'
-import { usageError, type ParsedOptions } from '../options'
+import { text } from '#locales/tools/text'
+import { type CatalogueTable, assertTableWritable, findTableById } from '../inspection/tables/catalogue'
+import type { OperatedCluster } from './operated-cluster'
 
 /** Returns a table's name as `SCHEMA.NAME`. */
 export const fullName = ({ schema, name }: Pick<CatalogueTable, 'schema' | 'name'>): string => `${schema}.${name}`
@@ -14,27 +12,23 @@ export const fullName = ({ schema, name }: Pick<CatalogueTable, 'schema' | 'name
 export const shortName = (table: Pick<CatalogueTable, 'schema' | 'name'>): string =>
   table.schema === DEFAULT_SCHEMA ? table.name : fullName(table)
 
-/** The part of a cluster reader in which commands look up tables. */
-export type TableReader = Pick<ClusterReader, 'catalogue' | 'client'> & Partial<Pick<ClusterReader, 'maps'>>
-
-type TableQuery = readonly [reader: TableReader, name: string, schema: string | undefined, signal: AbortSignal]
+type TableQuery = readonly [cluster: OperatedCluster, name: string, schema: string | undefined]
 
 /**
  * Finds a table or index for reading, among those of the coordinators and of DingoDB's SQL layer. The name is `NAME` or
  * `SCHEMA.NAME`. As is usual in SQL, a table of the SQL layer is also found in another case or without its schema, if
  * only one matches. The coordinators can have both `people` and PEOPLE, so their tables need the exact name.
- * @throws SandboxError CLIENT_NOT_FOUND, CANCELLED; the errors of the client
+ * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT for a vector table; the errors of the client
  */
 export async function findTable(...query: TableQuery): Promise<CatalogueTable> {
-  const { exact, similar, missing } = await matchTables(...query)
-  const table = exact ?? (similar.length === 1 ? similar.find(({ source }) => source !== 'coordinator') : undefined)
-  if (table === undefined) throw missing
-  return table
+  const { toRead, missing } = await matchTables(...query)
+  if (toRead === undefined) throw missing
+  return toRead
 }
 
 /**
- * Finds a table by its exact name, for a command that changes it. Repeating `table drop people` must not drop PEOPLE,
- * or a table of another schema.
+ * Finds a table by its exact name, for a change. Repeating `table drop people` must not drop PEOPLE, or a table of
+ * another schema.
  */
 export async function findTableToChange(...query: TableQuery): Promise<CatalogueTable> {
   const { exact, missing } = await matchTables(...query)
@@ -56,28 +50,25 @@ export async function findWritableTable(...query: TableQuery): Promise<Catalogue
  * Finds a vector table by its exact name. Returns undefined if there is none, or if an ordinary table has the same
  * name, which DingoDB's clients allow.
  */
-export async function findVectorTable(...[reader, name, schema, signal]: TableQuery): Promise<VectorTable | undefined> {
-  const { tables, vectorTables } = await unlessInterrupted(reader.catalogue(), signal)
+export async function findVectorTable(...[cluster, name, schema]: TableQuery): Promise<VectorTable | undefined> {
+  const { tables, vectorTables } = await cluster.catalogue()
   return tables.some(isNamed(name, schema)) ? undefined : vectorTables.find(isNamed(name, schema))
 }
 
 /** Finds a vector index of the SQL layer, matching names like {@link findTable}. Returns undefined for other names. */
 export async function findSqlVectors(...query: TableQuery): Promise<VectorTable | undefined> {
-  const [reader, , , signal] = query
-  let found = await matchTables(...query)
-  if (found.exact === undefined && found.similar.length === 0 && !found.hasSqlTables && reader.maps !== undefined) {
-    // Without the SQL layer's list of tables, its indexes can only be found in the region map.
-    await unlessInterrupted(reader.maps(), signal)
-    found = await matchTables(...query)
-  }
-  const { exact, similar } = found
-  return (exact ?? (similar.length === 1 ? similar[0] : undefined))?.vectors
+  const [cluster] = query
+  const { toRead, hasSqlTables } = await matchTables(...query)
+  if (toRead !== undefined || hasSqlTables || cluster.maps === undefined) return toRead?.vectors
+  // Without the SQL layer's list of tables, its indexes can only be found in the region map.
+  await cluster.maps()
+  return (await matchTables(...query)).toRead?.vectors
 }
 
-/** Calls {@link findVectorTable} with the name in `--table`, if there is one. */
-export async function findSelectedVectorTable(reader: TableReader, options: ParsedOptions, signal: AbortSignal) {
-  const name = options.text('table')
-  return name === undefined ? undefined : findVectorTable(reader, name, options.text('schema'), signal)
+/** Finds a table or a vector table by its exact name. @throws as {@link findTableToChange} */
+export async function findTableToDrop(...query: TableQuery): Promise<CatalogueTable> {
+  const vectors = await findVectorTable(...query)
+  return vectors === undefined ? findTableToChange(...query) : findTableById(query[0], vectors.indexId)
 }
 
 const isNamed = (name: string, schema: string | undefined) => (table: Pick<CatalogueTable, 'schema' | 'name'>) =>
@@ -90,15 +81,18 @@ const endsWithName = (table: CatalogueTable, wantedName: string): boolean =>
       .endsWith(separator + wantedName.toUpperCase()),
   )
 
-/** Returns the exact and the similar matches for a table name, and in `missing` the error to throw if none will do. */
-async function matchTables(...[reader, name, schema, signal]: TableQuery) {
-  const catalogue = await unlessInterrupted(reader.catalogue(), signal)
+/** Without the coordinators, their tables are known by their regions, too. Only the SQL layer uses the namespace `t`. */
+const isOfSqlLayer = ({ source, partitions }: CatalogueTable): boolean =>
+  source === 'sql' || (source === 'regions' && partitions.some(({ range }) => range.start[0] === 't'.charCodeAt(0)))
+
+/** Returns the table with exactly this name, the one that a read may take, and the error to throw if none will do. */
+async function matchTables(...[cluster, name, schema]: TableQuery) {
+  const catalogue = await cluster.catalogue()
   const all = catalogue.tables.flatMap((table) => [table, ...table.indexes])
   const wanted = schema === undefined ? name : `${schema}.${name}`
   const exact = all.find(isNamed(name, schema))
-  if (exact === undefined && catalogue.vectorTables.some(isNamed(name, schema))) {
-    throw usageError(text('commandErrors.notForVectors', { wanted }), text('commandErrors.notForVectorsAdvice'))
-  }
+  if (exact === undefined && catalogue.vectorTables.some(isNamed(name, schema)))
+    throw new SandboxError('INVALID_ARGUMENT', text('operations.isVectorTable', { table: wanted }))
   const findByName = (normalize: (text: string) => string) =>
     all.filter((table) => {
       // A table of another tenant is only found with the name of the tenant.
@@ -108,7 +102,6 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
     })
   const sameCaseMatches = findByName((text) => text)
   const similar = sameCaseMatches.length > 0 ? sameCaseMatches : findByName((text) => text.toUpperCase())
-  let advice = text('commandErrors.seeTables')
   const suggestions = [
     ...similar,
     // Regions name only the id of their schema.
@@ -118,26 +111,15 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
     ...(similar.length > 0 ? [] : all.filter((table) => table.tenant !== undefined && endsWithName(table, wanted))),
     ...catalogue.vectorTables.filter((table) => table.name.toUpperCase() === name.toUpperCase()),
   ]
-  if (suggestions.length > 0)
-    advice = text('commandErrors.didYouMeanTable', { suggestions: suggestions.map(shortName).join(' or ') })
-  else if (catalogue.sqlError !== undefined) {
-    advice = text('commandErrors.unreadSqlTables', { message: catalogue.sqlError.message })
-  }
-  const details = { table: name, ...(schema !== undefined && { schema }) }
+  const advice =
+    suggestions.length > 0
+      ? text('operations.didYouMean', { names: suggestions.map(shortName).join(' or ') })
+      : catalogue.sqlError && text('operations.unreadSqlTables', { reason: catalogue.sqlError.fullText })
   const missing = new SandboxError(
     'CLIENT_NOT_FOUND',
-    [
-      reader.client().outage
-        ? text('commandErrors.noTableOnStores', { table: wanted })
-        : text('commandErrors.noTable', { table: wanted }),
-      advice,
-    ],
-    { details },
+    text(cluster.client().outage ? 'operations.noTableOnStores' : 'operations.noTable', { table: wanted }),
+    { advice, details: { table: name, ...(schema !== undefined && { schema }) } },
   )
-  return { exact, similar, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }
-}
-
-/** Finds a table or a vector table by its exact name. @throws as {@link findWritableTable} */
-export async function findTableToDrop(...query: Parameters<typeof findWritableTable>) {
-  return (await findVectorTable(...query)) ?? (await findWritableTable(...query))
+  const toRead = exact ?? (similar.length === 1 ? similar.find(isOfSqlLayer) : undefined)
+  return { exact, toRead, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }
 }

@@ -3,13 +3,11 @@ import { Emitter } from '#base/emitter'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { CreateTableOptions, DefinedTable } from '#database/client/table-client'
 import { isRegionReady, type MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf } from '#database/model/region'
 import { text } from '#locales/tools/text'
-import type { ClusterReader } from '../cluster-reader'
-import type { CatalogueTable } from './catalogue'
-import { readTableRegions, type TableJob } from './tables'
+import { readTableRegions, type TableJob } from '#tools/inspection/tables/tables'
+import type { planCreation, CreatedTable, planDrop, TableRunOptions } from '#tools/operations/change-table'
 
 /** The time for which a finished job stays in the list. */
 const JOB_RETENTION_MS = 600_000
@@ -40,7 +38,7 @@ export class TableJobs {
   }
 
   /** Adds a job and starts its `work`, which resolves when the job is done. */
-  begin(description: JobDescription, work: (progress: JobProgress) => Promise<void>): TableJob {
+  begin(description: JobDescription, work: (progress: JobProgress) => Promise<unknown>): TableJob {
     const progress = this.add(description)
     progress.trackWork(work(progress))
     return progress.job
@@ -130,7 +128,7 @@ export class JobProgress {
   }
 
   /** Ends the job when `work` ends. */
-  trackWork(work: Promise<void>): void {
+  trackWork(work: Promise<unknown>): void {
     void work.then(
       () => {
         this.end('done')
@@ -181,79 +179,39 @@ export class JobProgress {
   }
 }
 
-/**
- * Creates a table, and polls its regions until each has a leader.
- * @param create sends the request. It uses its own client, so that polling continues while the debugger pauses it.
- * @throws SandboxError the errors of TableClient.create; CLIENT_NOT_FOUND if the table is dropped meanwhile; CANCELLED
- */
-export async function runCreateTable(
+/** Runs a planned creation, and shows the state of each region in the job. */
+export function runCreateTable(
   progress: JobProgress,
-  create: (options: CreateTableOptions) => Promise<DefinedTable & Pick<CatalogueTable, 'vectors'>>,
-  reader: ClusterReader,
-): Promise<void> {
-  const { client, signal } = progress
-  const { total, traceId } = progress.job
-  const table = await create({ wait: false, signal, traceId })
-  progress.update({ tableId: table.tableId })
-  reader.invalidateTables()
-  const poll = async () => {
-    const regions = (await readTableRegions(client, table, { signal })).sort(
-      (left, right) => left.entry.id - right.entry.id,
-    )
-    if (regions.length === 0 || regions.some(isBeingDeleted)) {
-      const errorText = text('tableErrors.deletedMeanwhile', { schema: table.schema, table: table.name })
-      throw new SandboxError('CLIENT_NOT_FOUND', errorText, { details: { tableId: table.tableId } })
-    }
-    const unreadyRegions = regions.filter((region) => !isRegionReady(region))
-    const ready = regions.length - unreadyRegions.length
-    progress.update({ regions: regions.map(toJobRegion), ready })
-    return ready >= total ? undefined : unreadyRegions.map(({ entry }) => entry.id)
-  }
-  await client.regions.awaitLeaders(
-    {
-      poll,
-      progress: () => text('regionErrors.tableIncomplete', { table: table.name }),
-      onObstacle: (obstacle) => {
-        progress.update({ error: obstacle?.serialize() })
-      },
-    },
-    { signal, timeoutMs: MAX_JOB_WAIT_MS },
-  )
-  reader.invalidateTables()
-}
-
-const isBeingDeleted = ({ entry: { state } }: MappedRegion): boolean =>
-  state === 'REGION_DELETE' || state === 'REGION_DELETING' || state === 'REGION_DELETED'
-
-/**
- * Drops a table, and resolves when more than half of the stores of each region have deleted it.
- * @param writer the client that sends the request. Progress is polled with the job's client.
- * @throws SandboxError CANCELLED, and the errors of TableClient.drop
- */
-export async function runDropTable(
-  progress: JobProgress,
-  writer: ClusterClient,
-  table: CatalogueTable,
-  regionIds: readonly number[],
-  reader: ClusterReader,
-): Promise<void> {
-  const { client, signal } = progress
-  const options = { signal, traceId: progress.job.traceId }
-  await (table.vectors ? writer.vectors.drop(table.vectors, options) : writer.tables.drop(table, options))
-  reader.invalidateTables()
-  await client.regions.awaitDeletion('table', regionIds, {
-    signal,
-    timeoutMs: MAX_JOB_WAIT_MS,
-    onProgress: ({ left, count }) => {
-      const ready = regionIds.length - left.length
-      progress.update({ regions: left.map(toJobRegion), ready, deletion: count, error: undefined })
-    },
-    onObstacle: (obstacle) => {
-      progress.update({ error: obstacle.serialize() })
+  plan: Awaited<ReturnType<typeof planCreation>>,
+): Promise<CreatedTable> {
+  return plan.run({
+    ...runOptionsOf(progress),
+    async onPoll(table) {
+      progress.update({ tableId: table.tableId })
+      const regions = await readTableRegions(progress.client, table, { signal: progress.signal })
+      regions.sort((left, right) => left.entry.id - right.entry.id)
+      progress.update({ regions: regions.map(toJobRegion), ready: regions.filter(isRegionReady).length })
     },
   })
-  reader.invalidateTables()
 }
+
+/** Runs a planned drop, and shows the regions that are left in the job. */
+export function runDropTable(progress: JobProgress, plan: ReturnType<typeof planDrop>): Promise<void> {
+  return plan.run({
+    ...runOptionsOf(progress),
+    onProgress: ({ left, count }) => {
+      const ready = Math.max(0, progress.job.total - left.length)
+      progress.update({ regions: left.map(toJobRegion), ready, deletion: count, error: undefined })
+    },
+  })
+}
+
+const runOptionsOf = (progress: JobProgress): TableRunOptions => ({
+  signal: progress.signal,
+  traceId: progress.job.traceId,
+  timeoutMs: MAX_JOB_WAIT_MS,
+  onObstacle: (obstacle) => progress.update({ error: obstacle?.serialize() }),
+})
 
 const toJobRegion = ({ entry, status }: MappedRegion): TableJob['regions'][number] => ({
   regionId: entry.id,

@@ -4,10 +4,10 @@ import { isSqlCatalogueKey, isTransactionalKey } from '#database/model/keys/stor
 import type { RegionEntry } from '#database/model/region'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import type { ClusterReader } from '../cluster-reader'
-import { mayHaveSqlLayer, type Catalogue, type CatalogueTable } from '../tables/catalogue'
+import { mayHaveSqlLayer, type Catalogue, type CatalogueTable } from '../inspection/tables/catalogue'
+import type { OperatedCluster } from './operated-cluster'
 
-export interface OwnerCheckOptions extends Pick<OperationOptions, 'signal'> {
+interface OwnerCheckOptions extends Pick<OperationOptions, 'signal'> {
   /** Whether the user wants the change even for a region of an unknown table. Default false. */
   readonly force?: boolean | undefined
 }
@@ -40,7 +40,7 @@ export function describeUnknownOwner(catalogue: Catalogue, entry: RegionEntry): 
  * client
  */
 export async function requireKnownOwner(
-  reader: Pick<ClusterReader, 'catalogue' | 'client'>,
+  reader: OperatedCluster,
   regionIds: readonly number[],
   { force = false, signal }: OwnerCheckOptions = {},
 ): Promise<void> {

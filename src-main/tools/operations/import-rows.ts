@@ -11,12 +11,12 @@ import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '#database/rpc/errors/call-errors'
 import { text } from '#locales/tools/text'
-import { checkExpiry } from '../keys/write-pair'
-import type { CatalogueTable } from '../tables/catalogue'
-import type { DuplicateKeyDetector } from './common/duplicate-key-detector'
-import type { FileRow } from './common/read-rows'
+import type { DuplicateKeyDetector } from '../inspection/row-files/common/duplicate-key-detector'
+import type { FileRow } from '../inspection/row-files/common/read-rows'
+import { pairOfRow } from '../inspection/row-files/row-files'
+import type { CatalogueTable } from '../inspection/tables/catalogue'
+import { checkExpiry } from './check-expiry'
 import { ImportRecovery, isNodeOutage } from './import-recovery'
-import { pairOfRow } from './row-files'
 
 /** A row of a file that was not imported, with the reason. */
 export interface RefusedRow {

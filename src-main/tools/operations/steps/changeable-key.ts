@@ -3,9 +3,9 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { isTransactionalKey, partitionIdOf } from '#database/model/keys/store-key'
 import { text } from '#locales/tools/text'
-import type { ClusterReader } from '../cluster-reader'
-import { ownTableIdOf } from '../regions/region-map'
-import { assertTableWritable, mayHaveSqlLayer } from '../tables/catalogue'
+import { ownTableIdOf } from '#tools/inspection/regions/region-map'
+import { assertTableWritable, mayHaveSqlLayer } from '#tools/inspection/tables/catalogue'
+import type { OperatedCluster } from '../operated-cluster'
 
 /**
  * Checks that a user may change a key: it must belong to a table of the coordinators, or to a region without a table.
@@ -13,7 +13,7 @@ import { assertTableWritable, mayHaveSqlLayer } from '../tables/catalogue'
  * the errors of the client
  */
 export async function checkMayChange(
-  reader: Pick<ClusterReader, 'catalogue' | 'client'>,
+  reader: OperatedCluster,
   key: Uint8Array,
   options: OperationOptions = {},
 ): Promise<void> {

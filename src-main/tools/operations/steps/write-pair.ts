@@ -1,13 +1,9 @@
 import { compareBytes } from '#base/bytes/bytes'
-import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import type { KvWriteOptions } from '#database/client/kv-client'
-import { TRANSIENT_ERROR_CODES } from '#database/client/regions/region-creations'
-import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isTransactionalKey } from '#database/model/keys/store-key'
-import { isValidWallTime } from '#database/model/keys/timestamp'
-import { text } from '#locales/tools/text'
 import { Op } from '#proto/dingodb/store_pb'
+import { checkExpiry, cannotExpireError } from '../check-expiry'
 
 /**
  * Writes a pair, in a transaction of its own if the key is transactional.
@@ -89,21 +85,11 @@ async function replaceRawPair(
 const isSameValue = (one: Uint8Array | undefined, other: Uint8Array | undefined): boolean =>
   one === undefined || other === undefined ? one === other : compareBytes(one, other) === 0
 
-/** Checks that a pair can be written with its expiry. @throws SandboxError INVALID_ARGUMENT */
-export function checkExpiry({ clock }: ClusterClient, { key, value, expiresAtMs }: ExpiringPair): void {
-  if (expiresAtMs === undefined) return
-  if (isTransactionalKey(key)) throw cannotExpireError()
-  if (value.length === 0) throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.fatal.emptyWithTtl'))
-  if (expiresAtMs <= clock.wallTimeMs()) throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.rowExpired'))
-}
-
-const cannotExpireError = () => new SandboxError('INVALID_ARGUMENT', text('tableErrors.cannotExpire'))
-
 /**
  * Undoes the deletion of a transactional key, given the timestamp from {@link deletePair}. Returns undefined if the
  * store has already removed the old value.
  */
-export function restoreRow(
+export function restoreTransactionalRow(
   client: ClusterClient,
   key: Uint8Array,
   deletionTs: bigint,
@@ -120,19 +106,13 @@ export function restoreRow(
   })
 }
 
-/**
- * Returns the key's expiry as wall time in ms, null if it has none, or undefined if the cluster does not report it.
- * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CLIENT_TIMED_OUT
- */
-export async function readKeyExpiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
-  if (isTransactionalKey(key)) return null
-  try {
-    const [newestVersion] = await client.kv.versions(key, 1)
-    return newestVersion && (isValidWallTime(newestVersion.expiresAtMs ?? Infinity) ? newestVersion.expiresAtMs : null)
-  } catch (thrown) {
-    // After a transient error the caller's write might succeed, and would remove the expiry.
-    if (TRANSIENT_ERROR_CODES.has(SandboxError.from(thrown).code)) throw thrown
-    // Some stores cannot list versions. Any other problem shows when the value is read or written.
-    return undefined
-  }
+/** Undoes the deletion of a raw key. Returns undefined if the store has already removed the old value. */
+export async function restoreRawPair({ kv, clock }: ClusterClient, key: Uint8Array, deletionTs: bigint) {
+  const versions = await kv.versions(key, 2)
+  if (versions.some(({ timestamp }) => timestamp > deletionTs)) return 'rewritten'
+  const oldVersion = versions.find(({ timestamp }) => timestamp < deletionTs)
+  if (oldVersion?.value === undefined) return undefined
+  const { expiresAtMs } = oldVersion
+  if (expiresAtMs !== undefined && expiresAtMs <= clock.wallTimeMs()) return 'expired'
+  return (await kv.putIfAbsent(key, oldVersion.value, { expiresAtMs })) ? 'restored' : 'rewritten'
 }

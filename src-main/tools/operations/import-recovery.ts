@@ -7,7 +7,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { LostWriteDetector } from './lost-write-detector'
+import { LostWriteDetector } from './steps/lost-write-detector'
 
 /** The time for retrying a batch, in multiples of the client's timeout: an election can take longer than one. */
 const RETRY_TIMEOUT_MULTIPLIER = 2

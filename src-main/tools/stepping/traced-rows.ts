@@ -1,0 +1,65 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import type { OperationOptions } from '#database/client/calls/deadline'
+import { isTransactionalKey } from '#database/model/keys/store-key'
+import type { TraceView, ComposedRequest } from '#database/tracing/tracing-views'
+import { TxnGetResponseSchema, KvGetResponseSchema } from '#proto/dingodb/store_pb'
+import { type PossibleKeys, storeKeysOf } from '../inspection/keys/keyspace'
+import { firstExistingKey } from '../inspection/keys/scan-pairs'
+import type { RowPair } from '../inspection/row-files/row-files'
+import { checkExpiry } from '../operations/check-expiry'
+import type { OperatedCluster } from '../operations/operated-cluster'
+import { findKeyToChange, readRow } from '../operations/rows'
+import { putRequest, getRequest } from './common/composed-request'
+
+type SignalOption = Pick<OperationOptions, 'signal'>
+
+/** A request for one row that can be traced, with the row's key in the store. */
+export interface TracedRowRequest {
+  readonly key: Uint8Array
+  readonly request: ComposedRequest
+}
+
+/**
+ * Returns the request that writes a row as `putRow` does.
+ * @throws as {@link findKeyToChange}; SandboxError INVALID_ARGUMENT if the row cannot have this expiry
+ */
+export async function planTracedPut(
+  cluster: OperatedCluster,
+  row: PossibleKeys & RowPair,
+  options: SignalOption = {},
+): Promise<TracedRowRequest> {
+  const client = cluster.client()
+  const { value, expiresAtMs } = row
+  const key = await findKeyToChange(cluster, row, options)
+  checkExpiry(client, { key, value, expiresAtMs })
+  const timeToLiveMs = expiresAtMs && Math.ceil(expiresAtMs - client.clock.wallTimeMs())
+  return { key, request: { ...putRequest({ key, value, timeToLiveMs }), expiresAtMs } }
+}
+
+/** Returns the request that reads a row. @throws the errors of a read */
+export async function planTracedGet(
+  cluster: OperatedCluster,
+  row: PossibleKeys,
+  options: SignalOption = {},
+): Promise<TracedRowRequest> {
+  const client = cluster.client()
+  const key = await firstExistingKey(client, await cluster.catalogue(), storeKeysOf(client, row), options)
+  return { key, request: getRequest(key) }
+}
+
+/** Returns the value that a traced request has read. */
+export async function tracedValue(
+  cluster: OperatedCluster,
+  storeKey: Uint8Array,
+  { stages }: TraceView,
+  signal?: AbortSignal,
+): Promise<Uint8Array | undefined> {
+  const response = stages.find(({ stage }) => stage === 'client.result')?.before[0]
+  if (response !== undefined && response.bytes.length === response.length) {
+    const schema = isTransactionalKey(storeKey) ? TxnGetResponseSchema : KvGetResponseSchema
+    const { value } = fromBinary(schema, response.bytes)
+    if (value.length > 0) return value
+  }
+  // Read the key again: the trace truncates long responses, and an empty one does not show whether there is a value.
+  return (await readRow(cluster, { keys: [storeKey] }, { signal })).value
+}
