@@ -57,6 +57,15 @@ type TextFunction<Catalogue> = <const Id extends IdsIn<Catalogue>>(
   ...parameters: keyof Values<Catalogue, Id> extends never ? [] : [Values<Catalogue, Id>]
 ) => Text
 
+/** Names the nodes of one cluster in messages. `NodeNames` in the database implements it. */
+export interface NodeNamer {
+  /** Returns the words for a node parameter and its noun, such as `S1` for `store` and `20001`. */
+  readonly mention: (noun: string, ids: string, isChinese: boolean) => string
+}
+
+/** A message declares that a parameter is a node by the noun before it, as in `store {leader}` or `节点 {peer}`. */
+const NODE_NOUN = /(?:(?<![\w-])(?:[Ss]tore|[Nn]ode|[Cc]oordinator)s?|节点)(?= $)/
+
 /** The English messages of the groups that this thread has imported. */
 const loadedMessages = {}
 
@@ -69,30 +78,38 @@ export function loadTexts<Catalogue extends object>(catalogue: Catalogue): TextF
 /**
  * Renders a text in English, for the command line, files and logs. The parameter `count` chooses between a message's
  * singular and plural, which ` | ` separates.
+ * Nodes keep their ids, which scripts and logs need.
  */
-export function english(content: TextValue): string {
+export const english = (content: TextValue): string => englishWithNames(content, undefined)
+
+/** Renders a text as {@link english} does, with the names of its nodes. */
+export function englishWithNames(content: TextValue, names: NodeNamer | undefined): string {
   if (typeof content !== 'object') return String(content)
-  if (!('id' in content)) return content.map(english).join(' ')
+  if (!('id' in content)) return content.map((each) => englishWithNames(each, names)).join(' ')
   const { id, parameters } = content
-  return fillMessage(findParsedMessage(id) ?? parseMessage([id]), parameters)
+  return fillMessage(findParsedMessage(id) ?? parseMessage([id]), parameters, names)
 }
 
 /**
  * Replaces each `{name}` in a message that has no id, in any language. A placeholder without a parameter stays. If there
  * is a parameter `count`, it chooses between singular and plural as in {@link english}.
  */
-export const interpolate = (message: string, parameters: Text['parameters']): string =>
-  fillMessage(parseMessage('count' in parameters ? message.split(PLURAL_SEPARATOR) : [message]), parameters)
+export const interpolate = (message: string, parameters: Text['parameters'], names?: NodeNamer): string =>
+  fillMessage(parseMessage('count' in parameters ? message.split(PLURAL_SEPARATOR) : [message]), parameters, names)
 
 /** Returns the names of a message's placeholders. */
 export const placeholdersIn = (message: string): readonly string[] => parseMessage([message]).names
 
-function fillMessage({ singular, plural }: ParsedMessage, parameters: Text['parameters']): string {
+function fillMessage({ singular, plural }: ParsedMessage, parameters: Text['parameters'], names?: NodeNamer): string {
   const parts = parameters['count'] === 1 || parameters['count'] === '1' ? singular : plural
   return parts.reduce((message, part, position) => {
     if (position % 2 === 0) return message + part
     const value = parameters[part]
-    return message + (value === undefined ? `{${part}}` : english(value))
+    if (value === undefined) return `${message}{${part}}`
+    const noun = names && NODE_NOUN.exec(parts[position - 1] ?? '')?.[0]
+    if (names === undefined || noun === undefined) return message + englishWithNames(value, names)
+    const isChinese = /\p{Script=Han}/u.test(parts.join(''))
+    return message.slice(0, -`${noun} `.length) + names.mention(noun, english(value), isChinese)
   })
 }
 

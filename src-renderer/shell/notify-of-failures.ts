@@ -1,10 +1,9 @@
 import { watch } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { eventText } from '#tools/inspection/last-hour/common/hour-event-text'
 import { isFailure } from '#tools/inspection/last-hour/common/last-hour'
 import { translateText } from '../services/messages/translate-text'
 import { useLastHourStore } from '../services/stores/last-hour-store'
-import { useOverviewStore } from '../services/stores/overview-store'
 import { useSessionStore } from '../services/stores/session-store'
 
 /**
@@ -12,8 +11,7 @@ import { useSessionStore } from '../services/stores/session-store'
  * user has allowed it for the page.
  */
 export function notifyOfFailures(): void {
-  const { t } = useI18n()
-  const overview = useOverviewStore()
+  const { t } = useClusterI18n()
   const session = useSessionStore()
   const lastHour = useLastHourStore()
   watch(
@@ -28,7 +26,7 @@ export function notifyOfFailures(): void {
           isFailure(event) && !known.has(event.id) && (event.afterMs !== undefined || before.untilMs > before.sinceMs),
       )
       if (newFailures.length === 0) return
-      const body = newFailures.map((event) => overview.names.inText(translateText(t, eventText(event)))).join('\n')
+      const body = newFailures.map((event) => translateText(t, eventText(event))).join('\n')
       new Notification(session.remote?.name ?? '', { body })
     },
   )

@@ -1,3 +1,6 @@
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { english, readSentences } from '#locales/database/text'
+import { englishWithNames, type NodeNamer, type TextValue } from '#locales/text'
 import { nodeOfMember } from './member-id'
 import { shortNodeName } from './node-number'
 import { roleOfStore, storeRoleNouns } from './store'
@@ -8,9 +11,8 @@ interface NamedStore {
   readonly type?: string | undefined
 }
 
-/** Matches a node's noun and one or more ids, in English or Chinese. An address such as `10.0.0.1` is not an id. */
-const NODE_MENTION =
-  /((?<![\w-])(?:[Ss]tore|[Nn]ode|[Cc]oordinator)s?|节点) (\d+(?:(?:, and |, | and |、| ?和 ?)\d+)*)(?![\w]|[.:-]\d)/g
+/** Matches one or more ids with the words between them. An address such as `10.0.0.1` is not an id. */
+const ID_LIST = /^\d[^.:]*$/
 
 const chineseNouns = { store: 'Store', index: '索引节点', document: '文档节点' } as const
 
@@ -18,7 +20,7 @@ const chineseNouns = { store: 'Store', index: '索引节点', document: '文档�
  * Names the nodes of one cluster for users: `S1` and `C1` if this program runs them, and otherwise their ids. The ids alone do not
  * show which applies, because DingoDB's scripts use the same ones.
  */
-export class NodeNames {
+export class NodeNames implements NodeNamer {
   readonly #hasOwnNodes: boolean
   readonly #stores: readonly NamedStore[]
 
@@ -40,20 +42,31 @@ export class NodeNames {
 
   /** Returns `S1 and S2`, `stores 20001 and 20002` or `index nodes 21001 and 21002`. */
   readonly list = (storeIds: readonly number[]): string =>
-    this.inText(
-      `${storeIds.length === 1 ? 'store' : 'stores'} ${new Intl.ListFormat('en').format(storeIds.map(String))}`,
-    )
+    this.mention(storeIds.length === 1 ? 'store' : 'stores', new Intl.ListFormat('en').format(storeIds.map(String)))
 
-  /**
-   * Replaces `store 20001` by the phrase for that node. Nodes and the client write their messages with ids, which scripts and logs
-   * need. Do not pass the user's keys or values.
-   */
-  readonly inText = (message: string): string =>
-    message.replace(NODE_MENTION, (mention, noun: string, ids: string) => {
-      if (!this.#hasOwnNodes) return `${this.#nounFor(noun, ids, /\p{Script=Han}/u.test(message))} ${ids}`
-      const shortNames = ids.replace(/\d+/g, (id) => shortNodeName(nodeOfMember(Number(id))))
-      return /^\d/.test(shortNames) ? mention : shortNames
-    })
+  /** Returns `S1`, `Store 20001` or `Index node 21001`, for the beginning of an English sentence. */
+  readonly subject = (storeId: number): string => this.mention('Store', String(storeId))
+
+  /** Returns the words for a noun and a list of ids. Anything else, such as an address, stays as it is. */
+  readonly mention = (noun: string, ids: string, isChinese = false): string => {
+    if (!ID_LIST.test(ids)) return `${noun} ${ids}`
+    if (!this.#hasOwnNodes) return `${this.#nounFor(noun, ids, isChinese)} ${ids}`
+    const shortNames = ids.replace(/\d+/g, (id) => this.short(nodeOfMember(Number(id))))
+    return /^\d/.test(shortNames) ? `${noun} ${ids}` : shortNames
+  }
+
+  /** Renders a text in English, with the names of its nodes. */
+  readonly english = (content: TextValue): string => englishWithNames(content, this)
+
+  /** Returns an error's English message with the names of its nodes. The message of another program stays as it is. */
+  readonly messageOf = ({
+    message,
+    text,
+    advice,
+  }: Pick<SerializedSandboxError, 'message' | 'text' | 'advice'>): string =>
+    [text, advice]
+      .flatMap((part) => readSentences(part) ?? [])
+      .reduce<string>((named, part) => named.replace(english(part), () => this.english(part)), message)
 
   /** Replaces the noun "store" by the role of the nodes with these ids, such as "index node", keeping its case and number. */
   #nounFor(noun: string, ids: string, isChinese: boolean): string {
@@ -69,9 +82,6 @@ export class NodeNames {
     return noun.startsWith('S') ? roleNoun.charAt(0).toUpperCase() + roleNoun.slice(1) : roleNoun
   }
 }
-
-/** Returns whether {@link NodeNames.inText} may change the text, so that callers can skip a needless call to the cluster. */
-export const mentionsNodes = (message: string): boolean => message.search(NODE_MENTION) >= 0
 
 /** The names of the nodes in a cluster that this program runs or simulates. */
 export const ownNodeNames = new NodeNames(true)

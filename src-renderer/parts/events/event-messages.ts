@@ -73,7 +73,7 @@ export function useEventMessages() {
       case 'phase':
         return t(`event.phase.${what.phase}`)
       case 'warning':
-        return overview.names.inText(what.message)
+        return overview.names.messageOf(what.warning)
       case 'regionLeader':
         return what.term === undefined
           ? t('event.regionLeaderWithoutTerm', { region: name, store: nameOf(what.storeId) })

@@ -1,5 +1,6 @@
 import type { SessionView } from '#app/session/session-view'
 import { pushAll } from '#base/collections'
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { Entity } from '#renderer/services/entity'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
@@ -8,7 +9,7 @@ import type { RegionTile } from '#tools/inspection/regions/region-row'
 export interface SeenEvent {
   readonly what:
     | { readonly kind: 'phase'; readonly phase: SessionView['phase'] }
-    | { readonly kind: 'warning'; readonly message: string }
+    | { readonly kind: 'warning'; readonly warning: SerializedSandboxError }
     | { readonly kind: 'coordinatorLeader' | 'noCoordinatorLeader' }
     | { readonly kind: 'storeSilent' | 'storeAnswers' | 'storeJoined' }
     | { readonly kind: 'regionLeader'; readonly storeId: number; readonly term: number | undefined }
@@ -51,7 +52,7 @@ export function sessionEvents(before: SessionView | undefined, after: SessionVie
   }
   const lastWarningAtMs = before.warnings.at(-1)?.atMs ?? -1
   for (const { atMs, warning } of isOtherCluster ? [] : after.warnings) {
-    if (atMs > lastWarningAtMs) events.push(createEvent({ kind: 'warning', message: warning.message }))
+    if (atMs > lastWarningAtMs) events.push(createEvent({ kind: 'warning', warning }))
   }
   return events
 }

@@ -1,5 +1,4 @@
 import { computed, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { describeClusterCondition, type ClusterCondition } from '#database/client/common/cluster-conditions'
 import { stuckJobReasons, describeStuckJob, type StuckJobCondition } from '#database/client/common/stuck-job'
 import { regionConcerns, type RegionConcern } from '#database/model/region-choices'
@@ -7,6 +6,7 @@ import type { TextValue } from '#locales/text'
 import type { NodeProblem } from '#locales/tools/problems'
 import { text } from '#renderer/locales/text'
 import { formatEntityParam } from '#renderer/services/entity'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -49,7 +49,7 @@ export function useVerdict(): ComputedRef<Verdict | undefined> {
 
 /** Returns the problems of the open cluster in the user's language, the most serious first. All screens show this list. */
 export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const remoteOverview = useRemoteOverviewStore()
@@ -165,9 +165,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
         }
       case 'checks': {
         const { title, effect, advice } = headingOf(problem.kind, count)
-        const reasons = problem.checks.map((check) =>
-          overview.names.inText(translateText(t, describeUnfinishedCheck(check))),
-        )
+        const reasons = problem.checks.map((check) => translateText(t, describeUnfinishedCheck(check)))
         return {
           title,
           effect: translateText(t, [effect, ...reasons]),
@@ -180,27 +178,14 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     }
   }
 
-  function withNodeNames(texts: ProblemTexts): ProblemTexts {
-    const { inText } = overview.names
-    const { title, effect, advice } = texts
-    return {
-      ...texts,
-      title: inText(title),
-      effect: inText(effect),
-      ...(advice !== undefined && { advice: inText(advice) }),
-    }
-  }
-
   return computed(() => {
     const isLocal = session.remote === undefined
     return (verdict.value?.findings ?? [])
       .filter((problem) => !(isLocal ? isReportedBySession(problem) : isOnlyUnsaved(problem)))
       .map((problem) => {
         const { kind, severity, about } = problem
-        const texts = describeProblem(problem)
         return {
-          // Do not substitute node names in the texts about locks, which contain the user's keys.
-          ...(about === 'cluster' ? texts : withNodeNames(texts)),
+          ...describeProblem(problem),
           id: `${severity} ${kind}`,
           kind,
           about,

@@ -1,6 +1,6 @@
-import { useI18n } from 'vue-i18n'
 import type { ProblemKind } from '#locales/tools/problems'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount, formatList, formatTime } from '#renderer/ui/format'
@@ -11,7 +11,7 @@ const MAX_NAMED_NODES = 3
 
 /** Returns functions that describe the problems of stores and coordinators. */
 export function useNodeProblemMessages() {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const overview = useOverviewStore()
   const heartbeatAge = useHeartbeatAge()
   const { headingOf } = useProblemHeadings()

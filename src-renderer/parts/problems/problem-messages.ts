@@ -1,5 +1,5 @@
-import { useI18n } from 'vue-i18n'
 import type { ConditionKind, ProblemKind } from '#locales/tools/problems'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -35,7 +35,7 @@ export interface ProblemLocation extends ProblemPlace {
 
 /** Returns a function that gives the title, effect and advice of a problem. `doctor` prints the same texts. */
 export function useProblemMessages() {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const session = useSessionStore()
   const tracing = useTracingStore()
   const overview = useOverviewStore()
@@ -81,7 +81,7 @@ export function useProblemMessages() {
   /** Describes a problem that affects `count` regions or nodes. */
   return (kind: ProblemKind, count = 1, problemLocation: ProblemLocation = {}) => {
     const effect = t(`problem.${kind}.effect`)
-    const advice = overview.names.inText(adviceText(kind, problemLocation))
+    const advice = adviceText(kind, problemLocation)
     return {
       title: t(`problem.${kind}.title`, { count: formatCount(count, locale.value) }, count),
       effect,
@@ -97,7 +97,7 @@ export function useProblemMessages() {
  * stores do not answer".
  */
 export function useProblemHeadings() {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const describeProblem = useProblemMessages()
   const spellCount = (count: number) => t('overview.numbers').split(' ')[count - 1] ?? formatCount(count, locale.value)
   const headingOf = (kind: ProblemKind, count = 1, problemLocation?: ProblemLocation) => {

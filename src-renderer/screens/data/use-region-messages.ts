@@ -1,14 +1,14 @@
-import { useI18n } from 'vue-i18n'
 import { roleOfStore } from '#database/model/store'
 import { useRowsStore, type RegionRows } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 
 /** Returns functions that describe the regions in the list of rows: their headings, row counts, and why rows are missing. */
 export function useRegionMessages(regions: () => TableRegions) {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const rowsStore = useRowsStore()
   const overview = useOverviewStore()
   const session = useSessionStore()
@@ -24,8 +24,8 @@ export function useRegionMessages(regions: () => TableRegions) {
     const store = silentStoreOf(region)
     const hasRows = region.rows.length > 0
     if (store !== undefined) {
-      if (session.isSaved) return overview.names.inText(t('data.storeWasSilent', { store }))
-      return overview.names.inText(t(hasRows ? 'data.storeSilentRows' : 'regionErrors.storeSilent', { store }))
+      if (session.isSaved) return t('data.storeWasSilent', { store })
+      return t(hasRows ? 'data.storeSilentRows' : 'regionErrors.storeSilent', { store })
     }
     const segment = segmentOf(region)
     if (segment === undefined || leaderOf(region) === undefined)
@@ -41,9 +41,7 @@ export function useRegionMessages(regions: () => TableRegions) {
 
   function whyNotRead(region: RegionRows, why: string): string {
     const store = silentStoreOf(region)
-    return overview.names.inText(
-      store === undefined ? t('data.notRead', { why }) : t('regionErrors.storeSilent', { store }),
-    )
+    return store === undefined ? t('data.notRead', { why }) : t('regionErrors.storeSilent', { store })
   }
 
   function countText(region: RegionRows): string {

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -18,7 +18,7 @@ import RequestGrid from './RequestGrid.vue'
 import TimeCursor from './TimeCursor.vue'
 
 /** Shows the request metrics that the nodes of a remote cluster publish, once the user has switched them on. */
-const { t, locale } = useI18n()
+const { t, locale } = useClusterI18n()
 const client = useApiClient()
 const session = useSessionStore()
 const overview = useOverviewStore()
@@ -107,7 +107,7 @@ watch(
           {{ t('metrics.requests.readAll') }}
         </ActionButton>
         <ActionButton v-if="trialStore" :disabled="isReading" @click="readMetrics(trialStore.storeId)">
-          {{ overview.names.inText(t('metrics.requests.try', { store: trialStore.storeId })) }}
+          {{ t('metrics.requests.try', { store: trialStore.storeId }) }}
         </ActionButton>
       </div>
     </template>
@@ -116,7 +116,7 @@ watch(
       <li v-for="{ nodeId, role, failure } in failedNodes" :key="`${role} ${nodeId}`" class="alarm">
         {{
           t(`metrics.requests.failure.${failure ?? 'no-answer'}`, {
-            node: overview.names.inText(t(`metrics.requests.${role}`, { nodeId })),
+            node: t(`metrics.requests.${role}`, { nodeId }),
           })
         }}
       </li>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import Card from '#renderer/ui/Card.vue'
 import { formatCount, formatDurationMs } from '#renderer/ui/format'
 import type { GridColumn } from '#renderer/ui/grid/data-grid'
@@ -17,13 +16,12 @@ interface Row extends MethodMetrics {
 }
 
 const MAX_ROWS_IN_VIEW = 14
-const { t, locale } = useI18n()
-const overview = useOverviewStore()
+const { t, locale } = useClusterI18n()
 
 const rows = computed<readonly Row[]>(() =>
   nodes
     .flatMap(({ nodeId, role, methods }) =>
-      methods.map((method) => ({ ...method, node: overview.names.inText(t(`metrics.requests.${role}`, { nodeId })) })),
+      methods.map((method) => ({ ...method, node: t(`metrics.requests.${role}`, { nodeId }) })),
     )
     .sort((left, right) => right.perSecond - left.perSecond),
 )

@@ -1,9 +1,8 @@
 import { computed, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { eventLabel, isStillSeen } from '#renderer/services/messages/last-hour-messages'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatTime } from '#renderer/ui/format'
 import { isChangeFinding, type HourEvent } from '#tools/inspection/last-hour/common/last-hour'
@@ -21,8 +20,7 @@ export interface HourRow {
 
 /** Returns the events of the last hour with their texts, oldest first. */
 export function useHourRows(): ComputedRef<readonly HourRow[]> {
-  const { t, locale } = useI18n()
-  const overview = useOverviewStore()
+  const { t, locale } = useClusterI18n()
   const lastHour = useLastHourStore()
   const session = useSessionStore()
   const nowMs = () => lastHour.hour?.untilMs ?? 0
@@ -42,7 +40,7 @@ export function useHourRows(): ComputedRef<readonly HourRow[]> {
     (lastHour.hour?.events ?? []).map((event) => ({
       event,
       when: periodText(event),
-      label: overview.names.inText(translateText(t, eventLabel(event, nowMs()))),
+      label: translateText(t, eventLabel(event, nowMs())),
     })),
   )
 }

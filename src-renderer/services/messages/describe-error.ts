@@ -5,7 +5,7 @@ import { NodeNames } from '#database/model/node-names'
 import type { Messages } from '#renderer/locales/messages'
 import { readSentences } from '#renderer/locales/text'
 import { inBrowser, onWebsite } from '../commands/platform'
-import { translateText } from './translate-text'
+import { namingNodes, translateText } from './translate-text'
 
 /** An error as users read it: what failed, where, why, and what to do next. */
 export interface ErrorDescription {
@@ -182,8 +182,11 @@ export function describeError(
   error: SerializedSandboxError,
   nodeNames = new NodeNames(false),
 ): ErrorDescription {
-  const raw = describeByCode(t, error, nodeNames)
-  const description = { ...raw, why: nodeNames.inText(raw.why), next: nodeNames.inText(raw.next) }
+  const description = describeByCode(
+    namingNodes(t, () => nodeNames),
+    error,
+    nodeNames,
+  )
   // The reason can quote a cause that already ends with the same advice. Remove it there, so that it appears once.
   const { why, next } = description
   return next !== '' && why !== next && why.endsWith(next)

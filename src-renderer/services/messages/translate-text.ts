@@ -1,4 +1,4 @@
-import type { TextValue } from '#locales/text'
+import { interpolate, type NodeNamer, type Text, type TextValue } from '#locales/text'
 
 /** A simplified type for vue-i18n's `t`, whose own type makes the compiler compare every id with every key. */
 type Translate = (key: string, parameters: Readonly<Record<string, string | number>>) => string
@@ -15,4 +15,17 @@ export function translateText(t: Translate, message: TextValue): string {
     return [name, typeof value === 'number' ? value : translateText(t, value)] as const
   })
   return t(message.id, Object.fromEntries(values))
+}
+
+/** Returns a variant of `t` that names the nodes in its messages, such as `S1` for `store {store}`. */
+export function namingNodes<T extends Translate>(t: T, names: () => NodeNamer): T {
+  const translate = t as (key: string, ...rest: unknown[]) => string
+  return ((key: string, parameters?: Text['parameters'] | number, ...rest: unknown[]) => {
+    if (typeof parameters !== 'object') return parameters === undefined ? translate(key) : translate(key, parameters)
+    // vue-i18n chooses the message and its plural form. It keeps the other placeholders, so that only the message
+    // decides which parameters are nodes.
+    const { count, ...values } = parameters
+    const placeholders = Object.fromEntries(Object.keys(values).map((name) => [name, `{${name}}`]))
+    return interpolate(translate(key, { ...placeholders, count }, ...rest), values, names())
+  }) as Translate as T
 }

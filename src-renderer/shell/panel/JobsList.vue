@@ -2,22 +2,20 @@
 // Lists the jobs that create or drop tables, with their progress.
 
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { formatDurationMs, formatTime } from '#renderer/ui/format'
 import type { GridColumn } from '#renderer/ui/grid/data-grid'
 import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
-const { t, locale } = useI18n()
-const overview = useOverviewStore()
+const { t, locale } = useClusterI18n()
 const jobs = useTableJobsStore()
 
 const progressText = (job: TableJob) => t('panel.jobProgress', { ready: job.ready, total: job.total })
-const errorText = ({ error }: TableJob) => (error ? overview.names.inText(errorMessageOf(t, error)) : '')
+const errorText = ({ error }: TableJob) => (error ? errorMessageOf(t, error) : '')
 const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
   {
     id: 'time',

@@ -1,10 +1,10 @@
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
 import { useClusterProblems, useVerdict } from '#renderer/parts/problems/cluster-problems'
 import { useFullDiskMessages } from '#renderer/parts/problems/full-disks'
 import { entityAddress, type Entity } from '#renderer/services/entity'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -25,7 +25,7 @@ export interface Problem {
 
 /** Collects the cluster's current problems, followed by its warnings, newest first. */
 export function useProblems() {
-  const { t } = useI18n()
+  const { t } = useClusterI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const verdict = useVerdict()
@@ -92,7 +92,7 @@ export function useProblems() {
         id: `warning-${atMs}-${index}`,
         tone: 'note',
         title: node === undefined ? t('problem.warning') : shortNodeName(node.name),
-        why: overview.names.inText(errorMessageOf(t, warning)),
+        why: errorMessageOf(t, warning),
         next: '',
         atMs,
         address: undefined,

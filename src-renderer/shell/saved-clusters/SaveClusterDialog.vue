@@ -1,13 +1,12 @@
 <script setup lang="ts">
 import { ref } from 'vue'
-import { useI18n } from 'vue-i18n'
 import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CheckField from '#renderer/ui/fields/CheckField.vue'
@@ -20,8 +19,7 @@ import type { MissingParts } from '#tools/inspection/saved-cluster/save-cluster'
 const KEYS_PER_REGION = 100
 
 /** The command and dialog that save the open cluster to a file. */
-const { t, locale } = useI18n()
-const overview = useOverviewStore()
+const { t, locale } = useClusterI18n()
 const client = useApiClient()
 const session = useSessionStore()
 const isOpen = ref(false)
@@ -68,9 +66,7 @@ async function save(): Promise<void> {
 function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts, check: ReadCheck | undefined): string {
   const stores = formatList(storeIds.map(String), locale.value)
   return [
-    ...(storeIds.length > 0
-      ? [overview.names.inText(t('savedCluster.missing.stores', { stores }, storeIds.length))]
-      : []),
+    ...(storeIds.length > 0 ? [t('savedCluster.missing.stores', { stores }, storeIds.length)] : []),
     ...(regionIds.length > 0 ? [t('savedCluster.missing.rows', regionIds.length)] : []),
     ...(sqlTables ? [t('savedCluster.missing.sqlTables')] : []),
     ...(check?.notes ?? []).map((note) => translateText(t, note)),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { errorCodes, type ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { ownNodeNames } from '#database/model/node-names'
 import type { Text } from '#locales/text'
 import { text } from '#renderer/locales/text'
 import {
@@ -30,6 +31,15 @@ describe('error texts', () => {
       why: '集群在 9 ms 后仍未就绪：3 个 Store 中只有 2 个已注册。',
       next: '请查看各节点的状态。',
     })
+  })
+
+  it.each([
+    ['en', 'S1 reports: “store 20002 {store} | x”.'],
+    ['zh-CN', 'S1 报告：“store 20002 {store} | x”。'],
+  ] as const)('names the nodes of an error in %s, and leaves the words that it quotes as they are', (language, why) => {
+    const cause = text('conditions.reason', { store: 20_001, reason: 'store 20002 {store} | x' })
+    const translate = createTranslator(language).global.t as unknown as typeof t
+    expect(describeError(translate, new SandboxError('RPC_FAILED', cause).serialize(), ownNodeNames).why).toBe(why)
   })
 
   it('does not repeat the advice for the code if the cause ends with it', () => {

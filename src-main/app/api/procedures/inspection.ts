@@ -133,7 +133,7 @@ export const inspectionRouter = router({
     .query(({ ctx, input }) => ctx.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
   job: procedure
     .input(z.strictObject({ jobId: id }))
-    .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client(), input.jobId))),
+    .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client(), input.jobId), ctx.reader.nodeNames)),
   raftLog: procedure
     .input(z.strictObject({ ...replicaFields, fromIndex: z.int().min(0), limit: z.int().min(1).max(500) }))
     .query(({ ctx, input }) => readLogPage(ctx.reader, input)),

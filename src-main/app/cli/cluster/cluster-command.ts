@@ -318,7 +318,7 @@ function problemLine(error: SerializedSandboxError, json: boolean, about?: strin
   const { code, message, details } = error
   if (json)
     return jsonLine({ warning: { code, message, details, ...(about === undefined ? {} : { about }) } }).trimEnd()
-  const line = `${code}: ${ownNodeNames.inText(message)}`
+  const line = `${code}: ${ownNodeNames.messageOf(error)}`
   return about === undefined ? line : `${about}: ${line}`
 }
 

@@ -70,12 +70,16 @@ its whole replica, and only the numbers of stored versions and bytes are compare
         ({ storeId }) => filter.storeId === undefined || storeId === filter.storeId,
       )
       for (const { storeId, error } of unread) {
-        context.output.note(reader.nodeNames.inText(`Store ${storeId} was not compared: ${error.message}`))
+        context.output.note(
+          `${reader.nodeNames.subject(storeId)} was not compared: ${reader.nodeNames.messageOf(error)}`,
+        )
       }
       const { replicaCoverage, ...facts } = comparison
       const gap =
-        comparison.unread.length === 0 && typeof replicaCoverage === 'object' ? english(replicaCoverage) : undefined
-      if (gap !== undefined) context.output.note(reader.nodeNames.inText(`The comparison is incomplete. ${gap}`))
+        comparison.unread.length === 0 && typeof replicaCoverage === 'object'
+          ? reader.nodeNames.english(replicaCoverage)
+          : undefined
+      if (gap !== undefined) context.output.note(`The comparison is incomplete. ${gap}`)
       if (options.flag('csv')) {
         await context.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
       } else {

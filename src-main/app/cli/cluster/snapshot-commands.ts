@@ -40,11 +40,11 @@ If --keys reaches the end of a region in DingoDB, its replicas are compared as i
         hideKeys: options.flag('hide-keys'),
         skipsComparison: options.flag('no-compare'),
         signal: context.signal,
-        onProgress: (part) => context.output.progress(`Reading ${nodeNames.inText(part)}`),
+        onProgress: (part) => context.output.progress(`Reading ${part}`),
       })
       return { ...savedCluster, nodes: nodeNames }
     })
-    const missingLines = describeMissingParts(missing).map(nodes.inText)
+    const missingLines = describeMissingParts(missing, nodes)
     if (file === '-') {
       for (const line of missingLines) context.output.note(line)
       await context.output.write(bytes)
@@ -90,9 +90,9 @@ const diffCommand: Command = {
   },
 }
 
-function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts): readonly string[] {
+function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts, nodes: NodeNames): readonly string[] {
   return [
-    ...storeIds.map((id) => `Store ${id} did not answer: what it knows about its replicas is missing.`),
+    ...storeIds.map((id) => `${nodes.subject(id)} did not answer: what it knows about its replicas is missing.`),
     ...(regionIds.length > 0 ? [`The rows of ${pluralize(regionIds.length, 'region')} could not be read.`] : []),
     ...(sqlTables ? ['The list of SQL tables could not be read.'] : []),
   ]
@@ -106,12 +106,13 @@ export function describeClusterDifference(
   { thing, id, name, field, before, after }: ClusterDifference,
   nodeNames: NodeNames,
 ): string {
+  const noun = `${thing.charAt(0).toUpperCase()}${thing.slice(1)}`
   const subject =
-    nodeNames.inText(`${thing.charAt(0).toUpperCase()}${thing.slice(1)} ${id}`) + (name === '' ? '' : ` (${name})`)
+    (thing === 'store' ? nodeNames.subject(Number(id)) : `${noun} ${id}`) + (name === '' ? '' : ` (${name})`)
   if (field === undefined) return `${subject} is ${after === undefined ? 'gone' : 'new'}.`
   const formatValue = (value = '') => {
     if (field === 'replicas') return value.replace(/\d+/g, (storeId) => nodeNames.short(Number(storeId)))
-    return field === 'leader' ? nodeNames.inText(value) : value
+    return field === 'leader' && value !== '' ? nodeNames.phrase(Number(value.split(' ')[1])) : value
   }
   return `${subject}: ${field} is ${formatValue(after) || 'none'}, was ${formatValue(before) || 'none'}.`
 }

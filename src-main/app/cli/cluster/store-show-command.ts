@@ -67,7 +67,7 @@ function storeIdAt(address: string, stores: readonly Store[]): number {
   throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noStoreAt', { address: printableLine(address) }))
 }
 
-const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.inText(`Store ${store.id}`)
+const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.subject(store.id)
 
 function serverText(server: StoreServer, source: StoreSource, width: number | undefined): string {
   const formatAge = (ageMs: number) =>

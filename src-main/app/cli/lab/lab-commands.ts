@@ -258,7 +258,7 @@ function divergenceLines({ differsBetween }: ReplayReport): readonly string[] {
 function violationText({ violation, events }: RunResult): readonly string[] {
   if (violation === undefined) return []
   const place = violation.regionId === undefined ? '' : ` in region ${violation.regionId}`
-  return [`The check ${violation.check} failed${place} at event ${events}: ${ownNodeNames.inText(violation.message)}`]
+  return [`The check ${violation.check} failed${place} at event ${events}: ${ownNodeNames.english(violation.text)}`]
 }
 
 function resultJson({ events, virtualMs, traceHash, violation }: RunResult) {

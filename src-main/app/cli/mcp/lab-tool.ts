@@ -94,7 +94,7 @@ async function explainRun({ signal }: CommandContext, text: string) {
       ...(await storyLines(run, signal, Infinity)),
       ...(violation === undefined
         ? []
-        : [`The check ${violation.check} failed: ${ownNodeNames.inText(violation.message)}`]),
+        : [`The check ${violation.check} failed: ${ownNodeNames.english(violation.text)}`]),
     ],
     // `addressOfRun` fails only if the run is too long for a link.
     address: await addressOfRun({ text: formatRun(run), position }).catch(() => undefined),

@@ -4,7 +4,6 @@ import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
-import { english } from '#locales/app/text'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { eventText } from '#tools/inspection/last-hour/common/hour-event-text'
 import { bySeverity, HOUR_MS, type HourEvent, type LastHour } from '#tools/inspection/last-hour/common/last-hour'
@@ -107,7 +106,7 @@ export const lastHourTool = ({ options }: McpSettings, poller: LastHourPoller) =
       const hour = saved === undefined ? await unlessInterrupted(poller.refresh(), context.signal) : saved.lastHour
       const nodes = saved === undefined ? poller.nodeNames : new NodeNames(isSandboxVersion(saved.versionTag))
       if (hour !== undefined)
-        return { lines: hourLines(hour).map(nodes.inText), next: file === undefined ? [] : [clusterLink('/overview')] }
+        return { lines: hourLines(hour, nodes), next: file === undefined ? [] : [clusterLink('/overview')] }
       return {
         lines: ['This saved cluster has no recording of its last hour. Only the window records and saves one.'],
         next: ['doctor shows the problems at the time it was saved.'],
@@ -118,7 +117,7 @@ export const lastHourTool = ({ options }: McpSettings, poller: LastHourPoller) =
 const dateText = (atMs: number): string => formatWallTime(atMs).replace(/\.\d+$/, '')
 const timeText = (atMs: number): string => dateText(atMs).slice(-8)
 
-function hourLines({ sinceMs, untilMs, events }: LastHour): readonly string[] {
+function hourLines({ sinceMs, untilMs, events }: LastHour, nodes: NodeNames): readonly string[] {
   const fromMs = Math.max(sinceMs, untilMs - HOUR_MS)
   const seconds = Math.round((untilMs - fromMs) / 1000)
   const durationText = seconds < 120 ? pluralize(seconds, 'second') : pluralize(Math.round(seconds / 60), 'minute')
@@ -131,15 +130,15 @@ function hourLines({ sinceMs, untilMs, events }: LastHour): readonly string[] {
   return [
     `Watched for ${durationText}, from ${dateText(fromMs)} to ${timeText(untilMs)} (UTC). Nothing is known about the time before.`,
     ...(events.length === 0 ? ['No failure or change was seen.'] : []),
-    ...events.filter((event) => shownEvents.includes(event)).map(eventLine),
+    ...events.filter((event) => shownEvents.includes(event)).map((event) => eventLine(event, nodes)),
     ...(omittedCount > 0 ? [`Left out: ${pluralize(omittedCount, 'less serious event')}.`] : []),
     `The cluster was read about every ${POLL_SECONDS} s, so times can be late, and shorter failures can be missing.`,
   ]
 }
 
-function eventLine(event: HourEvent): string {
+function eventLine(event: HourEvent, nodes: NodeNames): string {
   const { subject, afterMs, fromMs, toMs, isLasting, times } = event
-  const description = english(
+  const description = nodes.english(
     eventText({ ...event, subject: /^\d{0,20}$/.test(subject) ? subject : quoteUntrusted(subject) }),
   )
   const endText = isLasting ? ', ongoing' : toMs === undefined ? '' : ` to ${timeText(toMs)}`

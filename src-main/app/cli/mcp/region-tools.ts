@@ -281,9 +281,9 @@ function replicaProblem(
   nodes: NodeNames,
   showsRows: boolean,
 ): string | undefined {
-  const store = nodes.inText(`Store ${storeId}`)
+  const store = nodes.subject(storeId)
   if (error !== undefined) {
-    return `${store} gave no answer: ${nodes.inText(formatClusterError(SandboxError.deserialize(error), showsRows))}`
+    return `${store} gave no answer: ${formatClusterError(SandboxError.deserialize({ ...error, message: nodes.messageOf(error) }), showsRows)}`
   }
   if (fields === undefined) return `${store} does not have its replica.`
   const committedIndex = maxOf(replicas.map((replica) => replica.raft?.committedIndex ?? 0))

@@ -3,7 +3,7 @@ import { LinkedAbortController } from '#base/linked-abort-controller'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { mentionsStoreKeys } from '#database/model/keys/store-key'
-import { mentionsNodes, ownNodeNames } from '#database/model/node-names'
+import { ownNodeNames } from '#database/model/node-names'
 import { withKeyNames } from '#tools/inspection/keys/key-view'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 
@@ -31,11 +31,12 @@ export async function withReadableNames(
   const withinTimeout = <Value>(lookup: Promise<Value>) =>
     Promise.race([lookup, client.clock.sleep(NAME_LOOKUP_TIMEOUT_MS, lookupSignal)]).catch(() => undefined)
   let { message } = error
-  if (mentionsNodes(message)) {
+  // Only an error that names a node is worth a call to the cluster.
+  if (ownNodeNames.messageOf(error) !== message) {
     const nodeNames = isSandboxVersion(tag)
       ? ownNodeNames
       : await withinTimeout(client.inspection.nodeNames({ signal: lookupSignal }))
-    if (nodeNames) message = nodeNames.inText(message)
+    if (nodeNames) message = nodeNames.messageOf(error)
   }
   const catalogue = tables !== undefined && mentionsStoreKeys(message) && (await withinTimeout(tables.catalogue()))
   if (catalogue) message = withKeyNames(message, catalogue)

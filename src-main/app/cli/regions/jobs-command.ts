@@ -25,14 +25,14 @@ const listCommand: Command = {
         }),
         readStores(client, reader.nowMs, { signal: context.signal }),
       ])
+      const nodeNames = new NodeNames(reader.hasOwnNodes, stores)
       const jobs = rawJobs
         .map((job) => ({
-          ...jobDetail(job),
+          ...jobDetail(job, options.flag('json') ? undefined : nodeNames),
           awaitedStoreIds: awaitedStores(job),
           missingStoreIds: missingStores(job, stores),
         }))
         .sort((left, right) => right.jobId - left.jobId)
-      const nodeNames = new NodeNames(reader.hasOwnNodes, stores)
       return printResult(context, options, { jobs }, (width) => formatJobs(jobs, finished, nodeNames, width))
     })
   },
@@ -95,7 +95,7 @@ function formatJobs(
     job.awaitedStoreIds.map(nodeNames.short).join(' '),
     timeText(job.createdAtMs),
     timeText(job.finishedAtMs),
-    nodeNames.inText(job.lastError ?? ''),
+    job.lastError ?? '',
   ])
   const blockedJobs = jobs.filter(({ missingStoreIds }) => missingStoreIds.length > 0)
   return [

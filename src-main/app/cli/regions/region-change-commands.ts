@@ -4,7 +4,7 @@ import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { NodeNames } from '#database/model/node-names'
-import { english, text } from '#locales/app/text'
+import { text } from '#locales/app/text'
 import type { Sentences } from '#locales/text'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from '#tools/inspection/changes/region-change'
 import { readStores } from '#tools/inspection/health/read-stores'
@@ -166,7 +166,7 @@ In DingoDB, the command first counts the rows of the replicas, and refuses one t
       const nodes = await client.inspection.nodeNames({ signal: context.signal })
       const warnings = collectWarnings(options, context, nodes)
       await (await planTransfer(cluster, { regionId, storeId: leaderStoreId }, warnings.options)).run()
-      const summary = `${capitalize(nodes.phrase(leaderStoreId))} leads region ${regionText}.`
+      const summary = `${nodes.subject(leaderStoreId)} leads region ${regionText}.`
       return printResult(context, options, { regionId, leaderStoreId, ...warnings.json() }, () => summary)
     })
   },
@@ -187,7 +187,7 @@ const chooseTense = (options: ParsedOptions, pastTense: string, presentTense: st
 function collectWarnings(options: ParsedOptions, { output, signal }: CommandContext, nodes: NodeNames) {
   const warnings = new Set<string>()
   const onWarning = (sentences: Sentences): void => {
-    const warning = nodes.inText(english(sentences))
+    const warning = nodes.english(sentences)
     if (!warnings.has(warning) && !options.flag('json')) output.note(warning)
     warnings.add(warning)
   }
@@ -221,7 +221,7 @@ function followChange(
     }
     printedStepCount = Math.max(printedStepCount, startedSteps.length)
     if (!isFinished)
-      output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${nodes.inText(english(error))}`)
+      output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${nodes.english(error)}`)
   }
   const print = async ({ lacksRows }: JobOutcome, json: object, summary: string): Promise<number> => {
     await printResult(context, options, { ...json, done: wait, ...warnings.json() }, () => summary)
@@ -279,5 +279,3 @@ function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep,
       return `delete the replica on ${nodes.list(storeIds)}`
   }
 }
-
-const capitalize = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1)

@@ -170,9 +170,7 @@ function failureLines(
   const leaderByRegion = new Map(regions.map(({ entry, status }) => [entry.id, status.lastLeaderId]))
   const groups = groupBy(failures, ({ regionId, error }) => {
     const leader = leaderByRegion.get(regionId)
-    return error.code === 'CLIENT_TIMED_OUT' && leader !== undefined
-      ? nodeNames.inText(`Store ${leader}`)
-      : `Region ${regionId}`
+    return error.code === 'CLIENT_TIMED_OUT' && leader !== undefined ? nodeNames.subject(leader) : `Region ${regionId}`
   })
   return [...groups].map(([subject, [first, ...otherFailures]]) => {
     if (first === undefined || subject.startsWith('Region')) return `${subject}: ${first?.error.message ?? ''}`

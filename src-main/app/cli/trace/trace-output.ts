@@ -57,7 +57,7 @@ export function formatTraceTree(
     `${'  '.repeat(stageDepth(event, depths))}${nameOf(event.nodeId)} ${stageTitle(event)}${sourceClause(event)}${event.fate === undefined ? '' : ` (${event.fate})`}`,
     event.error === undefined
       ? causeText(event.cause, names)
-      : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
+      : `${event.error.code}: ${ownNodeNames.messageOf(event.error)}`,
   ])
   const hasPauses = stages.some(({ heldMs }) => heldMs > 0)
   const head = [headline(summary, hasPauses), ...(outcome === undefined ? [] : [outcome])]
@@ -90,7 +90,7 @@ function headline(summary: TraceView['summary'], wasPaused: boolean): string {
     running: 'running',
     held: 'paused',
   }
-  const reason = error === undefined ? '' : ` (${error.code}: ${ownNodeNames.inText(error.message)})`
+  const reason = error === undefined ? '' : ` (${error.code}: ${ownNodeNames.messageOf(error)})`
   return `${operation ?? 'An operation'} of ${key}${regionClause}: ${stateLabels[state]}${durationClause}${reason}`
 }
 

@@ -1,5 +1,6 @@
 import { groupBy } from '#base/collections'
 import type { NodeFaultKind } from '#database/model/node-fault'
+import { NodeNames } from '#database/model/node-names'
 import type { SwitchName } from '#database/model/switches'
 import { text } from '#locales/database/text'
 import type { Sentences, Text } from '#locales/text'
@@ -155,7 +156,7 @@ export function describeClusterCondition(
     case 'node-engine-failed':
     case 'node-recovered':
     case 'node-unchecked':
-      return describeNodeFault(condition, list)
+      return describeNodeFault(condition, list, new NodeNames(hasOwnNodes))
     case 'coordinator-outage':
       return describeOutage(condition)
     case 'rows-differ':
@@ -256,11 +257,15 @@ function joinTexts([first, ...others]: readonly Text[]): Text | string {
 /** A workspace has up to five coordinators and nine stores. */
 const MAX_RESTORED_NODES = 14
 
-function describeNodeFault({ kind, nodes }: NodeFaultCondition, list: ConditionFormats['list']): ConditionDescription {
+function describeNodeFault(
+  { kind, nodes }: NodeFaultCondition,
+  list: ConditionFormats['list'],
+  nodeNames: NodeNames,
+): ConditionDescription {
   // Each restored node has its own old files, and may name other regions that have lost writes.
   const limit = kind === 'node-was-outdated' ? MAX_RESTORED_NODES : MAX_NAMED_NODES
   const listedNodes = nodes.slice(0, limit).map(({ storeId, address, reason }) => ({
-    node: storeId === undefined ? `Coordinator ${address}` : `Store ${storeId}`,
+    node: storeId === undefined ? `Coordinator ${address}` : nodeNames.subject(storeId),
     reason,
   }))
   const names = listedNodes.map(({ node }) => node)

@@ -10,6 +10,7 @@ import {
 import { outageOf } from '#database/client/common/coordinator-outage'
 import { stuckJobReasons } from '#database/client/common/stuck-job'
 import { formatWallTime } from '#database/model/keys/timestamp'
+import { NodeNames } from '#database/model/node-names'
 import { interpolate } from '#locales/text'
 import { problemMessages, type ConditionKind, type ProblemKind } from '#locales/tools/problems'
 import { english, text } from '#locales/tools/text'
@@ -65,10 +66,10 @@ export function createFinding(
     .map((place) => adviceFor(problem, place, context))
   const shownAdvice = about === 'stores' ? allAdvice : allAdvice.slice(0, 1)
   const sentences = shownAdvice.map((each) => {
-    if (each.sentences !== undefined) return english(each.sentences)
+    if (each.sentences !== undefined) return context.names.english(each.sentences)
     const command = firstCommandOf(each) ?? ''
     const commands = { command, locks: `"${command}"`, drop: `"${command}"` }
-    return usualAdvice ?? interpolate(advice, { ...adviceParameters, ...commands, region, store })
+    return usualAdvice ?? interpolate(advice, { ...adviceParameters, ...commands, region, store }, context.names)
   })
   const steps = listSteps(allAdvice)
   const countCommands = (listed: typeof steps) => listed.filter(({ command }) => command !== undefined).length
@@ -96,7 +97,12 @@ function listSteps(advice: ReadonlyArray<{ readonly steps: readonly AdviceStep[]
 export const formatList = (items: readonly string[]): string => new Intl.ListFormat('en').format(items)
 
 /** Describes a condition of the cluster that was seen at the wall time `nowMs`. */
-export function conditionFinding(condition: ClusterCondition, nowMs: number, hasOwnNodes: boolean): DoctorFinding {
+export function conditionFinding(
+  condition: ClusterCondition,
+  nowMs: number,
+  hasOwnNodes: boolean,
+  nodes = new NodeNames(hasOwnNodes),
+): DoctorFinding {
   const time = (atMs: number) => `${formatWallTime(atMs).replace(/\.\d+$/, '')} (UTC)`
   const {
     title,
@@ -107,9 +113,9 @@ export function conditionFinding(condition: ClusterCondition, nowMs: number, has
   return {
     severity: conditionSeverity[condition.kind],
     problem: condition.kind,
-    message: `${english(title)}. ${english(effect)}`,
-    details: conditionDetails(condition, time(nowMs)),
-    advice: english(advice),
+    message: `${nodes.english(title)}. ${nodes.english(effect)}`,
+    details: conditionDetails(condition, time(nowMs), nodes),
+    advice: nodes.english(advice),
     steps: listSteps([{ steps }]),
     regionIds: regionIdsOf(condition),
     storeIds: storeIdsOf(condition),
@@ -131,8 +137,8 @@ export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
  * Returns the detail lines of a condition. Text that can quote keys belongs here, because an AI assistant gets the
  * details only with --rows.
  */
-function conditionDetails(condition: ClusterCondition, time: string): readonly string[] {
-  if (condition.kind === 'job-stuck') return stuckJobReasons(condition).map((reason) => english(reason))
+function conditionDetails(condition: ClusterCondition, time: string, nodes: NodeNames): readonly string[] {
+  if (condition.kind === 'job-stuck') return stuckJobReasons(condition).map((reason) => nodes.english(reason))
   if (condition.kind === 'rows-differ') return differingRowLines(condition.differences[0])
   return [english(text('conditions.seenAt', { time }))]
 }
@@ -165,11 +171,11 @@ export function formatDoctorFinding({ severity, problem, message, details, advic
 }
 
 /** Describes a difference in one line, such as `region 1055 (SHOP.ORDERS) on store 20001: 1-0, coordinators: 1-1`. */
-export function describeRegionDifference(difference: RegionDifference): string {
+export function describeRegionDifference(difference: RegionDifference, nodes: NodeNames): string {
   const { kind, regionId, tableName, storeId, coordinators, store } = difference
   const region = regionId === undefined ? '' : `region ${regionId}`
   const table = tableName === undefined ? '' : region === '' ? tableName : ` (${tableName})`
-  const location = `${region}${table}${storeId === undefined ? '' : ` on store ${storeId}`}`
+  const location = `${region}${table}${storeId === undefined ? '' : ` on ${nodes.phrase(storeId)}`}`
   if (kind === 'apply-lag' || kind === 'replication-lag')
     return `${location}: ${pluralize(Number(store), 'entry', 'entries')}`
   if (kind.startsWith('index-')) return `${location}: ${formatStoreValue(difference)}`

@@ -40,18 +40,9 @@ const MAX_NAMED_NODES = 3
 
 /** Returns the finding that describes a problem. Only `verdictOf` decides what is a problem, and how serious it is. */
 export function findingOf(problem: FoundProblem, evidence: ClusterEvidence): DoctorFinding {
-  const finding = findingWithIds(problem, evidence)
-  // The details of a cluster-wide problem can quote the user's keys, whose digits must not be replaced as node ids.
-  if (problem.about === 'cluster') return finding
-  const { inText } = evidence.nodes
-  const details = problem.kind === 'rows-differ' ? finding.details : finding.details.map(inText)
-  return { ...finding, message: inText(finding.message), details, advice: inText(finding.advice) }
-}
-
-function findingWithIds(problem: FoundProblem, evidence: ClusterEvidence): DoctorFinding {
   const { overview, known, comparison, nodes } = evidence
   const { stores, conditions, hasOwnNodes = true } = overview
-  if (problem.about === 'condition') return conditionFinding(problem.condition, overview.takenAtMs, hasOwnNodes)
+  if (problem.about === 'condition') return conditionFinding(problem.condition, overview.takenAtMs, hasOwnNodes, nodes)
   return createFinding(problem, factsOf(problem, evidence), {
     hasOwnNodes,
     stores,
@@ -80,7 +71,7 @@ function factsOf(problem: Exclude<FoundProblem, ProblemAbout<'condition'>>, evid
     case 'checks':
       return {
         named: formatChecks(problem.checks),
-        details: problem.checks.map((check) => english(describeUnfinishedCheck(check))),
+        details: problem.checks.map((check) => evidence.nodes.english(describeUnfinishedCheck(check))),
       }
     case 'cluster':
       return clusterFacts(problem.kind, evidence)
@@ -98,7 +89,8 @@ function storeFacts(problem: ProblemAbout<'stores'>, { overview, comparison, nod
   const stores = overview.stores.filter(({ storeId }) => storeIds.includes(storeId))
   const describeState = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
     if (kind === 'disk-full') return `${Math.floor(100 * (1 - freeBytes / totalBytes))} % full`
-    if (kind === 'store-not-compared') return comparison?.unread.find((each) => each.storeId === storeId)?.error.message
+    const unread = comparison?.unread.find((each) => each.storeId === storeId)
+    if (kind === 'store-not-compared') return unread && nodes.messageOf(unread.error)
     if (overview.outage !== undefined) return 'heartbeats unknown'
     // The list of stores is older than the calls that timed out, so the age would seem too high.
     if (kind === 'store-not-reached') return 'sends heartbeats'
@@ -169,7 +161,7 @@ function regionLines(
     .map((difference) => ({
       regionId: difference.regionId,
       storeId: difference.storeId,
-      detail: describeRegionDifference(withNamedStores(difference, nodes)),
+      detail: describeRegionDifference(withNamedStores(difference, nodes), nodes),
     }))
   if (problem.about === 'difference') return comparisonLines
   const linesByRegion = groupBy(comparisonLines, ({ regionId }) => regionId)

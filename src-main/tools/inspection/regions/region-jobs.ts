@@ -1,8 +1,11 @@
 import type { Job, JobCheck, JobOperation } from '#database/model/job'
 import { parseWallTime } from '#database/model/keys/timestamp'
+import type { NodeNames } from '#database/model/node-names'
 import { storeIdsOf } from '#database/model/region'
-import type { RegionCommand } from '#database/model/region-command'
+import type { CommandError, RegionCommand } from '#database/model/region-command'
 import type { Store } from '#database/model/store'
+import { fromErrorMessage } from '#database/rpc/errors/dingo-error'
+import { commandErrorMessage } from '#database/rpc/messages/region-command'
 import type { RegionChangeRecord } from '#proto/dingodb/store_internal_pb'
 
 /** A job of the coordinators, in DingoDB's terms. */
@@ -61,10 +64,10 @@ export interface ReplicaChangeEvent {
   readonly atMs: number | undefined
 }
 
-/** Converts a job of the coordinators to the form that screens show. */
-export function jobDetail(job: Job): JobDetail {
+/** Converts a job of the coordinators to the form that screens show. Without `names`, its errors have the ids of nodes. */
+export function jobDetail(job: Job, names?: NodeNames): JobDetail {
   const tasks = job.steps.map((operations) => ({
-    commands: operations.flatMap(({ commands }) => commands).map(commandView),
+    commands: operations.flatMap(({ commands }) => commands).map((command) => commandView(command, names)),
     checks: operations.flatMap(checkView),
   }))
   const commands = tasks.flatMap((task) => task.commands)
@@ -111,14 +114,20 @@ export function awaitedStores({ steps, nextStep, finishedAtMs }: Job): readonly 
 export const missingStores = (job: Job, stores: readonly Store[]): readonly number[] =>
   awaitedStores(job).filter((storeId) => stores.some(({ id, state }) => id === storeId && state !== 'STORE_NORMAL'))
 
-const commandView = ({ id, type, regionId, storeId, status, error }: RegionCommand): JobCommandView => ({
+const commandView = (
+  { id, type, regionId, storeId, status, error }: RegionCommand,
+  names?: NodeNames,
+): JobCommandView => ({
   commandId: id,
   type,
   regionId,
   storeId,
   status,
-  error: status === 'STATUS_FAIL' ? error?.message || status : undefined,
+  error: status === 'STATUS_FAIL' ? (error && messageOf(error, names)) || status : undefined,
 })
+
+const messageOf = (error: CommandError, names?: NodeNames): string =>
+  error.message && (names?.messageOf(fromErrorMessage(commandErrorMessage(error))) ?? error.message)
 
 function checkView({ storeId, isDone, check }: JobOperation): JobCheckView[] {
   if (check === undefined) return []

@@ -6,10 +6,12 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { needsCoordinatorsError } from '#database/client/common/coordinator-outage'
+import { isSandboxVersion } from '#database/client/inspection-client'
 import { readRaftStatuses } from '#database/client/regions/read-raft-statuses'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import { NodeNames } from '#database/model/node-names'
 import type { Region } from '#database/model/region'
 import { roleOfReplicas, roleOfStore, type Store } from '#database/model/store'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
@@ -126,9 +128,10 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   // Read the version without recording: the rest of that response contains people's names.
   const versionTag = await sourceClient.inspection.versionTag({ signal }).catch(() => '')
   const sqlTimeZone = await sourceClient.transactionalReads.sqlTimeZone({ signal }).catch(() => undefined)
+  const nodeNames = new NodeNames(isSandboxVersion(versionTag), stores)
   const silentStoreIds: number[] = []
   await inParallel(stores, async (store) => {
-    onProgress(`store ${store.id}`)
+    onProgress(nodeNames.phrase(store.id))
     const ledRegions = withVectors.filter(({ status }) => status.lastLeaderId === store.id).map(({ entry }) => entry)
     if (!(await recordStore(recordingClient, recorder, store, ledRegions, signal))) silentStoreIds.push(store.id)
     budget.check()

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { useIntervalFn } from '@vueuse/core'
 import { computed, ref, shallowRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { bytesToHex } from '#base/bytes/hex'
 import { maxOf } from '#base/collections'
@@ -11,9 +10,9 @@ import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useHostNowMs } from '#renderer/services/host-age'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -47,8 +46,7 @@ const badgeTones = {
   unknown: 'waiting',
 } as const
 
-const { t, locale } = useI18n()
-const overview = useOverviewStore()
+const { t, locale } = useClusterI18n()
 const client = useApiClient()
 const session = useSessionStore()
 const comparison = useComparisonStore()
@@ -102,7 +100,7 @@ const unreadRegionWarnings = computed(() => {
     const text =
       store === undefined
         ? t('data.locks.noLeader', { regions: regionCountText })
-        : overview.names.inText(t('data.locks.silentStore', { store, regions: regionCountText }))
+        : t('data.locks.silentStore', { store, regions: regionCountText })
     return { text, why }
   })
 })

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { useElementSize } from '@vueuse/core'
 import { computed, nextTick, useId, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
@@ -9,6 +8,7 @@ import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onMac } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useVirtualRows } from '#renderer/ui/grid/virtual-rows'
@@ -46,7 +46,7 @@ const emit = defineEmits<{ select: [rows: MarkedRows]; open: [] }>()
 
 const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
 const RESIZE_STEPS_PX: Readonly<Record<string, number>> = { ArrowRight: 24, ArrowLeft: -24 }
-const { t } = useI18n()
+const { t } = useClusterI18n()
 const activeId = useId()
 const rowsStore = useRowsStore()
 const scroller = useTemplateRef<HTMLElement>('scroller')

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { describeDifferingKey, describeDifferingRows, type DifferingRow } from '#database/client/common/differing-rows'
 import { text } from '#renderer/locales/text'
 import { keyCallsLink } from '#renderer/services/key-calls-link'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -13,7 +13,7 @@ import { formatDateTime } from '#renderer/ui/format'
 /** Shows the first key at which a region's replicas differ, and what each of them has stored there. */
 const { row } = defineProps<{ row: DifferingRow }>()
 
-const { t, locale } = useI18n()
+const { t, locale } = useClusterI18n()
 const overview = useOverviewStore()
 const session = useSessionStore()
 
@@ -22,7 +22,7 @@ const note = computed(() => {
     index: row.logIndex,
     time: formatDateTime(row.foundAtMs, locale.value),
   })
-  return overview.names.inText(translateText(t, [foundAtText, ...describeDifferingRows({ differences: [row] }).advice]))
+  return translateText(t, [foundAtText, ...describeDifferingRows({ differences: [row] }).advice])
 })
 const callsOf = (storeId: number) => keyCallsLink(storeId, row.columnFamily, row.storedKeyHex)
 </script>
