@@ -9,6 +9,7 @@ import { WEBSITE_URL } from './src-main/app/browser/common/website'
 import { compileDocuments } from './src-main/app/browser/compile-documents'
 import { addLinkPreview } from './src-main/app/browser/link-preview'
 import { replaceNodeModules } from './src-main/app/browser/node/replace-node-modules'
+import { declarationFiles } from './src-main/app/library/declaration-files'
 
 const root = import.meta.dirname
 const at = (...parts: string[]) => resolve(root, ...parts)
@@ -45,6 +46,7 @@ const policyInPage: Plugin = {
 export default defineConfig({
   main: {
     define,
+    plugins: [declarationFiles(root, at('src-main/app/library/library.ts'))],
     build: {
       outDir: at('out/main'),
       license,
@@ -61,7 +63,7 @@ export default defineConfig({
           'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
           'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
           'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),
-          'test-engine': at('src-main/app/cli/engine/test-engine.ts'),
+          library: at('src-main/app/library/library.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },
         output: {

@@ -6,7 +6,7 @@ import { commonRules, envRules, nodeRules, oldestNodeRules, pageRules } from './
 const REAL_ENVIRONMENT_FILES = [
   'src-main/base/env/{real/**,time/real-clock.ts,time/turns.ts}',
   'src-main/app/{browser,electron}/**',
-  'src-main/app/{cli,files,server,launcher}/**',
+  'src-main/app/{cli,library,files,server,launcher}/**',
 ]
 
 // oxlint lacks this rule, and needs none: its parser refuses octal numbers in modules.
@@ -33,6 +33,12 @@ export default {
       },
     },
     { files: ['src-{main,renderer}/**/*.ts'], rules: { 'local/error-texts': 'error' } },
+    {
+      files: ['src-main/{app,tools}/**/*.ts'],
+      // Simulations and lessons play other clients in clusters of their own. The load writes and deletes only keys of its own.
+      excludeFiles: ['src-main/tools/{operations,simulation,lessons}/**', 'src-main/app/session/write-load.ts'],
+      rules: { 'local/operations-only': 'error' },
+    },
     { files: ['src-main/**/*.ts'], excludeFiles: REAL_ENVIRONMENT_FILES, rules: envRules },
     {
       files: [
@@ -46,7 +52,7 @@ export default {
       files: [
         'src-main/base/env/real/**/*.ts',
         'src-main/app/electron/**/*.ts',
-        'src-main/app/{cli,files,server,launcher}/**/*.{ts,mjs,cjs}',
+        'src-main/app/{cli,library,files,server,launcher}/**/*.{ts,mjs,cjs}',
       ],
       rules: oldestNodeRules,
     },

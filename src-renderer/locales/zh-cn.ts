@@ -1,5 +1,6 @@
 import { zhCN as commandErrors } from '#locales/app/command-errors/zh-cn'
 import { zhCN as indexState } from '#locales/app/index-state/zh-cn'
+import { zhCN as libraryErrors } from '#locales/app/library-errors/zh-cn'
 import { zhCN as programErrors } from '#locales/app/program-errors/zh-cn'
 import { zhCN as addressErrors } from '#locales/base/address-errors/zh-cn'
 import { zhCN as advice } from '#locales/base/advice/zh-cn'
@@ -164,6 +165,7 @@ export const zhCN: Messages = {
   argumentErrors,
   commandErrors,
   programErrors,
+  libraryErrors,
   engines,
   error,
   learn,

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { openLibraryClient } from '#app/library/library-client'
 import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { bytesToHex } from '#base/bytes/hex'
+import { SeededRandom } from '#base/env/seeded-random'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { buildCatalogue, tablesOfRegions } from '#tools/inspection/tables/catalogue'
 import { describeUnknownOwner } from '#tools/operations/region-owner'
@@ -129,8 +131,27 @@ describe('a region of a table that the program cannot list', () => {
     const { clock, changes, run } = await withUnknownRegion()
     await clock.finish(changes.plan({ kind: 'move', regionId: 90_002, to: 20_004 }))
     await run('table create pairs')
-    await expect(clock.finish(changes.plan({ kind: 'split', regionId: 70_002, key: 'm' }))).resolves.toMatchObject({
-      operation: 'SplitRegion',
+    await expect(clock.finish(changes.plan({ kind: 'move', regionId: 70_002, to: 20_004 }))).resolves.toMatchObject({
+      regionId: 70_002,
     })
   })
+})
+
+it('keeps the library from harming DingoDB, as it does the commands', async () => {
+  const { cluster, clock, run, endedNodes } = await open()
+  await run('table create pairs')
+  const remote = { client: cluster.client(), version: 'DingoDB 4.0.0' }
+  const library = openLibraryClient({ clock, random: new SeededRandom(1) }, { coordinators: [] }, remote)
+  const table = await clock.finish(library.table('pairs'))
+  await expect(clock.finish(table.put('k', '', { ttlMs: 3_600_000 }))).rejects.toThrow('would crash a DingoDB store')
+  for (const key of ['a', 'z']) await clock.finish(table.put(key, '1'))
+  const [region] = await clock.finish(table.regions())
+  expect(region?.stores).toEqual(['20001', '20002', '20003'])
+  cluster.region(region!.id).emptyStoreIds = [20_002]
+  await expect(clock.finish(table.split('k'))).rejects.toMatchObject({ code: 'CLIENT_UNSAFE_MOVE' })
+  await expect(clock.finish(table.move(region!.id, { from: 20_003 }))).rejects.toMatchObject({
+    code: 'CLIENT_UNSAFE_MOVE',
+  })
+  await expect(clock.finish(table.tracePut('a', '2'))).rejects.toThrow('Only clusters of this program')
+  expect(endedNodes()).toEqual([])
 })

@@ -157,6 +157,10 @@ describe('shipped code runs on Node 20.19', () => {
 })
 
 describe('an empty catch block needs a reason', () => {
+  const merge = 'export const merge = (client: { regions: { merge(): void } }) => client.regions.merge()'
+  testScript('src-main/app/cli/*.ts', merge, 'operations-only')
+  testScript('src-main/tools/stepping/*.ts', merge, 'operations-only')
+  testScript('src-main/tools/operations/*.ts', merge)
   testScript('test/*.js', 'try { Object.keys({}) } catch {}', 'no-empty')
   testScript('test/*.js', 'try { Object.keys({}) } catch { /* Nothing depends on it. */ }')
 })

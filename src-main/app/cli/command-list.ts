@@ -117,6 +117,13 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./cluster/store-commands')).storeCommands.remove,
   },
   {
+    path: ['fault'],
+    task: 'operate',
+    words: 'FAULT',
+    summary: 'kill, pause or disconnect nodes of a local cluster',
+    load: async () => (await import('./cluster/fault-command')).faultCommand,
+  },
+  {
     path: ['drain'],
     task: 'operate',
     words: 'STORE',

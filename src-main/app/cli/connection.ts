@@ -9,7 +9,7 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
 import type { Sentences, TextId } from '#locales/text'
-import { ClusterReader } from '#tools/inspection/cluster-reader'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { differentClusterError } from '../session/connections/explain-no-contact'
@@ -31,6 +31,17 @@ const WAIT_NOTICE_AFTER_MS = 1_000
 const DISCOVER_COORDINATORS_AFTER_MS = 2_000
 const STORES_ALONE_NOTE = [text('conditions.storesAlone.title'), text('conditions.storesAlone.unknown')]
 
+/** Returns the coordinators that the options or the environment name. @throws SandboxError INVALID_ARGUMENT */
+export function givenCoordinators(
+  options: ParsedOptions,
+  environment: CommandContext['environment'],
+): readonly string[] {
+  const lists = [...options.texts('coordinators'), ...options.texts('node')]
+  // An empty variable counts as unset, as is usual in shells.
+  const given = lists.length > 0 ? lists.join(',') : environment[COORDINATORS_VARIABLE] || DEFAULT_COORDINATORS
+  return splitList(given).map((address) => checkAddress(address))
+}
+
 /**
  * Combines the options, the environment and a saved connection into the client's settings.
  * @throws SandboxError INVALID_ARGUMENT
@@ -41,12 +52,7 @@ function connectionOptions(
   knownConnection: KnownConnection | undefined,
   tunnel: Tunnel | undefined,
 ): Omit<ConnectionOptions, 'readOnly'> {
-  const variable = environment[COORDINATORS_VARIABLE]
-  // An empty variable counts as unset, as is usual in shells.
-  const fallback = variable === undefined || variable === '' ? DEFAULT_COORDINATORS : variable
-  const lists = [...options.texts('coordinators'), ...options.texts('node')]
-  const given = lists.length > 0 ? lists.join(',') : fallback
-  const coordinators = knownConnection?.coordinators ?? splitList(given).map((address) => checkAddress(address))
+  const coordinators = knownConnection?.coordinators ?? givenCoordinators(options, environment)
   const rules = options.texts('address').map((pair) => {
     const [from = '', to = '', ...extraParts] = pair.split('=')
     if (extraParts.length > 0) throw usageError(text('commandErrors.addressPair', { pair }))
@@ -309,7 +315,7 @@ export async function requireOwnCluster(client: ClusterClient, signal: AbortSign
 /** Adds the option or command that helps to errors about coordinators and unfinished changes. Returns others unchanged. */
 export function explainConnectionFailure(thrown: unknown): unknown {
   if (!(thrown instanceof SandboxError)) return thrown
-  const { code, message, details } = thrown
+  const { code, fullText: message, details } = thrown
   const { address, addresses, method, grpcCode } = details
   const isCoordinatorCall = typeof method === 'string' && coordinatorMethod.test(method)
   const withMessage = (description: Sentences) => new SandboxError(code, description, { details, cause: thrown })

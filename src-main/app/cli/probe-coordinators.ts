@@ -53,7 +53,7 @@ export const discoverStores = (
 export async function probeCoordinators(
   { access, signal }: Pick<CommandContext, 'access' | 'signal'>,
   client: ClusterClient,
-  { addressMap, timeoutMs = PROBE_TIMEOUT_MS }: ConnectionOptions,
+  { addressMap, timeoutMs = PROBE_TIMEOUT_MS }: Pick<ConnectionOptions, 'addressMap' | 'timeoutMs'>,
   tunnel: Tunnel | undefined,
 ): Promise<string> {
   const probe = async (address: string) => {

@@ -3,12 +3,14 @@ import type { Env } from '#base/env'
 import { watchCode } from '#base/env/real'
 import { resolveRealPath } from '#base/env/real/real-path'
 import { rawEngines } from '#database/cluster/engines/raw-engines'
+import { secretsPath } from '#database/cluster/host-env'
 import { readProcessMetrics } from '#database/cluster/process-metrics'
 import { describeRuntime, type HostKind } from '#database/cluster/program'
 import { defaultThreads, killLeftoverProcesses, openRealCluster } from '#database/cluster/real-cluster-parts'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { sweepEphemeralWorkspaces } from '#database/cluster/workspace/ephemeral-workspaces'
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
+import { serveFaults } from '#tools/faults/fault-service'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { createEngineRunner } from '#tools/workbench/process/engine-runner'
 import type { Machine } from './machine'
@@ -31,7 +33,11 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
     runtime: describeRuntime(),
     processId: process.pid,
     rpc: grpcTransport,
-    openHost: (options) => openRealCluster({ ...options, env, entries }),
+    async openHost(options) {
+      const cluster = await openRealCluster({ ...options, env, entries })
+      void serveFaults(cluster, env, secretsPath())
+      return cluster
+    },
     sweepTemporaryClusters: () => sweepEphemeralWorkspaces(env.disk, (folders) => killLeftoverProcesses(env, folders)),
     engines: rawEngines,
     hostMetrics: readProcessMetrics,

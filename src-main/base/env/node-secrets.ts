@@ -6,9 +6,10 @@ export interface NodeSecret {
    * Writes the secret to two files that only this account can read: `file`, and one for {@link NodeSecrets.find}.
    *
    * @param address `host:port`; the node must already listen on it
+   * @param isShared whether to write the second file; the default is true
    * @throws SandboxError DISK_IO
    */
-  publish(address: string, file: string): Promise<void>
+  publish(address: string, file: string, isShared?: boolean): Promise<void>
   /** Removes the published files, except those that another node has replaced meanwhile. */
   withdraw(): Promise<void>
 }

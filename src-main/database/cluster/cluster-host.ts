@@ -65,6 +65,7 @@ export class ClusterHost implements TraceableNodes {
   readonly subscribe = this.#events.event
   readonly #traceListeners = new TraceListeners(this.#nodes)
   readonly #closeController = new AbortController()
+  readonly #closeSteps: Array<() => Promise<void>> = []
   readonly #options: ClusterOptions
   readonly #stores: ClusterStores
   readonly #isolation: NodeIsolation
@@ -265,6 +266,14 @@ export class ClusterHost implements TraceableNodes {
     return this.#requireNode(nodeId).status()
   }
 
+  /** Disconnects a node from all others. @throws SandboxError NODE_NOT_FOUND */
+  async isolateNode(nodeId: NodeId): Promise<void> {
+    this.#requireNode(nodeId)
+    // Disconnect all links at once: a starting node responds late, perhaps only after the links were repaired.
+    const others = [...this.#nodes.keys()].filter((other) => other !== nodeId)
+    await Promise.all(others.map((other) => this.faults.disconnectLink(nodeId, other)))
+  }
+
   /** Whether a node is down or paused, a link is disconnected or delayed, or a disk is slow. */
   get needsRepair(): boolean {
     const isHealthy = ({ state }: ClusterNodeInfo) => state === 'running' || state === 'starting'
@@ -309,6 +318,11 @@ export class ClusterHost implements TraceableNodes {
     await Promise.all([...this.#nodes.values()].map((node) => node.settled()))
   }
 
+  /** Registers a step that {@link close} runs before it stops the nodes. */
+  onClose(step: () => Promise<void>): void {
+    this.#closeSteps.push(step)
+  }
+
   /** Stops the cluster, unlocks the workspace, and removes an ephemeral one. May be called twice. */
   close(): Promise<void> {
     return (this.#closePromise ??= this.#shutDown())
@@ -317,7 +331,7 @@ export class ClusterHost implements TraceableNodes {
   async #shutDown(): Promise<void> {
     this.#closeController.abort(new SandboxError('CANCELLED', text('clusterErrors.closed')))
     try {
-      await this.stop()
+      await Promise.all(this.#closeSteps.map((step) => step())).finally(() => this.stop())
     } finally {
       await this.#channels?.close()
       await this.#workspace.close()

@@ -7,8 +7,11 @@ import { userDataDirectory } from './workspace/user-data-directory'
 
 /** Creates the real environment of this machine. All entry points get theirs from this function. */
 export function hostEnv(): Env {
-  return realEnv({ secretsDirectory: joinDiskPath(userDataPath(), 'node-secrets') })
+  return realEnv({ secretsDirectory: secretsPath() })
 }
+
+/** Returns the folder in which this account's nodes publish their secrets, as a Disk path. */
+export const secretsPath = (): string => joinDiskPath(userDataPath(), 'node-secrets')
 
 /** Returns the default data folder of the window and the HTTP server, as a Disk path. */
 export function userDataPath(): string {

@@ -9,6 +9,7 @@ import { joinDiskPath } from './workspace/disk-path'
 
 /** Options of a single start, which the workspace does not keep. */
 export interface StartChoices {
+  readonly sharesSecrets?: boolean | undefined
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   readonly recording?: RecordingOptions | undefined
 }
@@ -19,7 +20,7 @@ export interface StartChoices {
  */
 export function nodeConfigs(
   { directory, record, addedEngines, ids }: Pick<ClusterWorkspace, 'directory' | 'record' | 'addedEngines' | 'ids'>,
-  { remoteAccess = [], recording }: StartChoices = {},
+  { remoteAccess = [], recording, sharesSecrets }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { engine, storeEngines, host, settings, ports } = record
   const nodesWithAddresses = recordedNodes(record).map(({ nodeId, role, name }) => {
@@ -46,6 +47,7 @@ export function nodeConfigs(
     stores,
     settings,
     remoteAccess,
+    ...(sharesSecrets === false && { sharesSecret: false }),
     ...(node.role === 'store' && addedEngines.length > 0 && { addedEngines }),
     ...(recording !== undefined && {
       recording: { path: joinDiskPath(recording.directory, node.name), hidesValues: recording.hidesValues },

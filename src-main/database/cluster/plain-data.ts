@@ -37,6 +37,11 @@ export class PlainData {
     }
   }
 
+  /** The value as it was given. */
+  get value(): unknown {
+    return this.#value
+  }
+
   get exists(): boolean {
     return this.#value !== undefined
   }
@@ -61,10 +66,15 @@ export class PlainData {
     return typeof this.#value === 'string'
   }
 
+  /** Returns the names of this object's fields. */
+  fieldNames(): readonly string[] {
+    if (typeof this.#value !== 'object' || this.#value === null) throw this.#invalid('{…}')
+    return Object.keys(this.#value)
+  }
+
   /** Reads an object whose values are all strings. */
   texts(): Readonly<Record<string, string>> {
-    if (typeof this.#value !== 'object' || this.#value === null) throw this.#invalid('{…}')
-    return Object.fromEntries(Object.keys(this.#value).map((name) => [name, this.field(name).string()]))
+    return Object.fromEntries(this.fieldNames().map((name) => [name, this.field(name).string()]))
   }
 
   /** Reads a string that is not empty. */
@@ -118,11 +128,20 @@ export class PlainData {
 
   /** Creates the error for an invalid value. `possible` shows the valid values as JSON, which needs no translation. */
   #invalid(possible: string): SandboxError {
-    const given =
-      this.#value === undefined
-        ? text('clusterErrors.missing')
-        : (JSON.stringify(this.#value) ?? typeof this.#value).slice(0, 80)
+    const given = this.#value === undefined ? text('clusterErrors.missing') : describeValue(this.#value).slice(0, 80)
     const wrong = { field: this.#path, document: this.#document, given, possible }
     return new SandboxError(this.#code, text('clusterErrors.wrongField', wrong), { details: { field: this.#path } })
+  }
+}
+
+/** Returns a value as JSON, or its type if JSON cannot show it. The library passes any values of its users. */
+function describeValue(value: unknown): string {
+  if (typeof value === 'number' || typeof value === 'bigint')
+    return typeof value === 'bigint' ? `${value}n` : String(value)
+  try {
+    return JSON.stringify(value) ?? typeof value
+  } catch {
+    // It has a cycle or a bigint inside.
+    return typeof value
   }
 }

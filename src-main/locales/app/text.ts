@@ -2,6 +2,7 @@ import { loadTexts, type IdsIn } from '../text'
 import { toolsTexts } from '../tools/text'
 import { en as commandErrors } from './command-errors/en'
 import { en as indexState } from './index-state/en'
+import { en as libraryErrors } from './library-errors/en'
 import { en as programErrors } from './program-errors/en'
 
 export { english } from '../text'
@@ -11,6 +12,7 @@ export const appTexts = {
   ...toolsTexts,
   indexState,
   programErrors,
+  libraryErrors,
   commandErrors,
 }
 

@@ -28,6 +28,8 @@ import { requireEqualReplicas } from './steps/check-change'
 import { type JobOutcome, type FollowOptions, requestOptions, followLatestJob } from './steps/follow-job'
 import { confirmLeader, transferLeader } from './steps/transfer-leader'
 
+export type { JobOutcome }
+
 /** The options of a change of regions. */
 export interface ChangeOptions extends CallerOptions {
   /**

@@ -12,7 +12,7 @@ import type { TraceableNodes, TraceableNodesListener } from '#database/cluster/t
 import { shortNodeName, nodeNameOf } from '#database/model/node-number'
 import { AddressMap } from '#database/rpc/address-map'
 import type { ByteStream } from '#database/rpc/byte-stream'
-import type { RpcTransport } from '#database/rpc/rpc-transport'
+import type { RpcTransport, ChannelOptions } from '#database/rpc/rpc-transport'
 import type { AgentConnection } from '#database/tracing/agent-messages'
 import { EventLog, type EventChannel } from '#database/tracing/events/event-log'
 import { text } from '#locales/tools/text'
@@ -131,7 +131,7 @@ export interface RemoteStepping {
  * @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, RPC_UNAUTHENTICATED
  */
 export async function openRemoteStepping(
-  env: Pick<Env, 'clock' | 'random' | 'secrets'>,
+  env: Pick<Env, 'clock' | 'random'> & Pick<ChannelOptions['env'], 'secrets'>,
   rpc: Pick<RpcTransport, 'createChannels' | 'openStream'>,
   { coordinators, nodes: addresses, addressMap = new AddressMap(), describeKey }: RemoteSteppingOptions,
 ): Promise<RemoteStepping> {

@@ -1,6 +1,9 @@
 import { fromBinary } from '@bufbuild/protobuf'
+import type { Clock } from '#base/env'
+import type { Timer } from '#base/env/time/clock'
 import type { OperationOptions } from '#database/client/calls/deadline'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import type { TraceController } from '#database/tracing/controller/trace-controller'
 import type { TraceView, ComposedRequest } from '#database/tracing/tracing-views'
 import { TxnGetResponseSchema, KvGetResponseSchema } from '#proto/dingodb/store_pb'
 import { type PossibleKeys, storeKeysOf } from '../inspection/keys/keyspace'
@@ -62,4 +65,41 @@ export async function tracedValue(
   }
   // Read the key again: the trace truncates long responses, and an empty one does not show whether there is a value.
   return (await readRow(cluster, { keys: [storeKey] }, { signal })).value
+}
+
+/** The time to wait for the followers' stages. They apply the entry later, or never if they are down. */
+const FOLLOWER_TIMEOUT_MS = 1_000
+
+/** Resolves when the operation has ended and its stages have arrived. */
+export function waitForCompleteTrace(
+  tracing: TraceController,
+  traceId: string,
+  { clock, signal }: { readonly clock: Pick<Clock, 'setTimer'> } & SignalOption,
+): Promise<void> {
+  return new Promise((resolve) => {
+    let timer: Timer | undefined
+    const finish = () => {
+      timer?.cancel()
+      unsubscribe()
+      signal?.removeEventListener('abort', finish)
+      resolve()
+    }
+    const check = () => {
+      const { summary, stages } = tracing.trace(traceId)
+      if (summary.state === 'running' || summary.state === 'held') return
+      timer ??= clock.setTimer(FOLLOWER_TIMEOUT_MS, finish)
+      const countStages = (stage: string) => stages.filter((event) => event.stage === stage).length
+      // `log.record` comes later, when the record is durable.
+      const isRecorded = countStages('log.record') === countStages('log.append')
+      const isApplied = isRecorded && countStages('rawEngine.write') > countStages('raft.send')
+      // An added Engine can answer without the raw engine.
+      const isServed =
+        countStages('rawEngine.get') > 0 || stages.some(({ cause }) => cause.id === 'causes.engine.added')
+      const isAnswered = isServed && countStages('service.respond') > 0
+      if (isApplied || isAnswered) finish()
+    }
+    const unsubscribe = tracing.onState(check)
+    signal?.addEventListener('abort', finish)
+    check()
+  })
 }

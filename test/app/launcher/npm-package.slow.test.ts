@@ -193,6 +193,51 @@ describe('the npm package', () => {
 describe('a cluster of the npm package', () => {
   requireCapabilityOfAll('rocksdb')
 
+  /** Writes the README's example as a test. */
+  async function writeExample(file: string, runner: string): Promise<string> {
+    const [, example = ''] = /```ts\n([^]*?)```/.exec(readFileSync(join(installed, 'README.md'), 'utf8')) ?? []
+    expect(example).toContain("'node:test'")
+    const cwd = dirname(dirname(installed))
+    await writeFile(join(cwd, file), example.replace("'node:test'", `'${runner}'`))
+    return cwd
+  }
+
+  it("runs the README's example under node:test", async () => {
+    const cwd = await writeExample('example.mjs', 'node:test')
+    expect((await runFile(process.execPath, ['--test', 'example.mjs'], { cwd })).stdout).toContain('pass 1')
+  })
+
+  it("runs the README's example under vitest", async () => {
+    const cwd = await writeExample('example.test.ts', 'vitest')
+    const vitest = join(projectDirectory, 'node_modules/vitest/vitest.mjs')
+    const env = { PATH: process.env['PATH'], SystemRoot: process.env['SystemRoot'], NO_COLOR: '1', ...environment }
+    expect((await runFile(process.execPath, [vitest, 'run', 'example.test.ts'], { cwd, env })).stdout).toContain(
+      '1 passed',
+    )
+  })
+
+  it("has types for the README's example, and for await using", async () => {
+    const cwd = await writeExample('example.mts', 'node:test')
+    const code = `import { connect, SandboxError, startCluster, type Table } from 'dingodb-store-sandbox'
+      await using cluster = await startCluster()
+      await using client = await connect(cluster.addresses.coordinators)
+      export const table: Table = await client.table('people')
+      // @ts-expect-error
+      export const isLate = (thrown: unknown) => thrown instanceof SandboxError && thrown.code === 'NO_SUCH_CODE'
+      // @ts-expect-error
+      await startCluster({ store: 3 })`
+    await writeFile(join(cwd, 'using.mts'), code)
+    const types = ['--typeRoots', join(projectDirectory, 'node_modules/@types'), '--types', 'node']
+    const tsc = [
+      join(projectDirectory, 'node_modules/typescript/bin/tsc'),
+      '--noEmit',
+      '--strict',
+      '--skipDefaultLibCheck',
+    ]
+    const files = ['--module', 'nodenext', 'example.mts', 'using.mts']
+    expect((await runFile(process.execPath, [...tsc, ...types, ...files], { cwd })).stdout).toBe('')
+  })
+
   it('stores a row that other commands read', async () => {
     const cluster = await startCluster(['--ephemeral', '--base-port', '0'], installed, environment)
     try {

@@ -7,7 +7,7 @@ import type { ClusterEvent, ClusterNodeInfo, ClusterStartReport } from '#databas
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import { MAX_BASE_PORT } from '#database/cluster/cluster-ports'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
-import { hostEnv } from '#database/cluster/host-env'
+import { hostEnv, secretsPath } from '#database/cluster/host-env'
 import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
 import { readNodeConfigFile, readyLine, runNode } from '#database/cluster/node/containers/node-process'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
@@ -22,6 +22,7 @@ import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes, schedulingSettings, type SchedulerMode } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
 import { text } from '#locales/app/text'
+import { serveFaults } from '#tools/faults/fault-service'
 import { configureSchedulers } from '#tools/operations/configure-schedulers'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
@@ -45,7 +46,7 @@ export const clusterCommand: Command = {
   details: `When the cluster is ready, the command prints one line of JSON with all addresses to standard output. SIGINT or
 SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
 and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
-WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`,
+WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, unless "fault" was used, which can start them again.`,
   options: [
     { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
     { name: 'stores', placeholder: 'N', help: 'number of stores, 1 to 9 (default: 3)' },
@@ -211,14 +212,17 @@ async function runCluster(
   const startup = host.start(({ phase, done, total }) => {
     output.progress(`Starting the cluster: ${phase}, ${done} of ${total}`)
   })
+  let hasHadFaults = false
+  const servingFaults = serveFaults(host, hostEnv(), secretsPath(), () => (hasHadFaults = true))
   const report = await Promise.race([startup, untilAborted(signal)])
-  endUnusedNodeThreads()
+  void endUnusedNodeThreads()
   if (report === undefined) {
     output.note('Cancelling the start. Press Ctrl+C again to quit at once.')
     startup.catch(() => undefined)
     return exitStatus.interrupted
   }
   if (newMode !== undefined) await setSchedulers(host, newMode, signal)
+  await servingFaults
   await output.write(jsonLine(readyEvent(host, report)))
   if (isElsewhere && !json) {
     const addresses = host.addresses().coordinators.join(',')
@@ -230,7 +234,7 @@ async function runCluster(
       problemLine({ code: 'CLUSTER_NOT_READY', message: `The cluster works without ${names}.`, details: {} }, json),
     )
   }
-  await Promise.race([untilAborted(signal), rejectWhenAllNodesEnd(host, signal)])
+  await Promise.race([untilAborted(signal), rejectWhenAllNodesEnd(host, () => signal.aborted || hasHadFaults)])
   output.note('Stopping the cluster. Press Ctrl+C again to quit at once.')
   return exitStatus.ok
 }
@@ -242,12 +246,12 @@ async function setSchedulers(host: ClusterHost, mode: SchedulerMode, signal: Abo
   await configureSchedulers(client, schedulingSettings({ mode }), signal).finally(() => client.close())
 }
 
-/** Rejects with CLUSTER_NOT_READY once all nodes have ended, unless `stopSignal` is aborted. It never resolves. */
-function rejectWhenAllNodesEnd(host: ClusterHost, stopSignal: AbortSignal): Promise<never> {
+/** Rejects with CLUSTER_NOT_READY once all nodes have ended, unless that is intended. It never resolves. */
+function rejectWhenAllNodesEnd(host: ClusterHost, isIntended: () => boolean): Promise<never> {
   return new Promise((_resolve, reject) => {
     const check = () => {
       const nodes = host.nodes()
-      if (stopSignal.aborted || nodes.some(({ state }) => !endedStates.has(state))) return
+      if (isIntended() || nodes.some(({ state }) => !endedStates.has(state))) return
       const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
       const cause =
         failed.length === 0

@@ -12,10 +12,16 @@ import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
-import { planSplit, splitKeyOf, planMerge, planMove, planTransfer } from '#tools/operations/change-region'
+import {
+  planSplit,
+  splitKeyOf,
+  planMerge,
+  planMove,
+  planTransfer,
+  type JobOutcome,
+} from '#tools/operations/change-region'
 import { findTableToChange } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
-import type { JobOutcome } from '#tools/operations/steps/follow-job'
 import { parseStore } from '../cluster/store-commands'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'

@@ -1,4 +1,3 @@
-import type { Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { StepKind } from '#database/tracing/breakpoint'
 import type { TracingControl, PausedOperation } from '#database/tracing/tracing-views'
@@ -80,43 +79,6 @@ function nextPause(
     }
     const unsubscribe = tracing.onState(check)
     signal.addEventListener('abort', check)
-    check()
-  })
-}
-
-/** The time to wait for the followers' stages. They apply the entry later, or never if they are down. */
-const FOLLOWER_TIMEOUT_MS = 1_000
-
-/** Resolves when the operation has ended and its stages have arrived. */
-export function waitForCompleteTrace(
-  tracing: TracingControl,
-  traceId: string,
-  { clock, signal }: Pick<CommandContext, 'clock' | 'signal'>,
-): Promise<void> {
-  return new Promise((resolve) => {
-    let timer: Timer | undefined
-    const finish = () => {
-      timer?.cancel()
-      unsubscribe()
-      signal.removeEventListener('abort', finish)
-      resolve()
-    }
-    const check = () => {
-      const { summary, stages } = tracing.trace(traceId)
-      if (summary.state === 'running' || summary.state === 'held') return
-      timer ??= clock.setTimer(FOLLOWER_TIMEOUT_MS, finish)
-      const countStages = (stage: string) => stages.filter((event) => event.stage === stage).length
-      // `log.record` comes later, when the record is durable.
-      const isRecorded = countStages('log.record') === countStages('log.append')
-      const isApplied = isRecorded && countStages('rawEngine.write') > countStages('raft.send')
-      // An added Engine can answer without the raw engine.
-      const isServed =
-        countStages('rawEngine.get') > 0 || stages.some(({ cause }) => cause.id === 'causes.engine.added')
-      const isAnswered = isServed && countStages('service.respond') > 0
-      if (isApplied || isAnswered) finish()
-    }
-    const unsubscribe = tracing.onState(check)
-    signal.addEventListener('abort', finish)
     check()
   })
 }

@@ -9,7 +9,13 @@ import { findTableToDrop } from '#tools/operations/find-table'
 import { type OperatedCluster, withWriter } from '#tools/operations/operated-cluster'
 import { type ClusterStepping, TRACED_WAIT_MS } from '#tools/stepping/cluster-stepping'
 import { listTraceableNodes } from '#tools/stepping/remote-stepping'
-import { planTracedPut, planTracedGet, type TracedRowRequest, tracedValue } from '#tools/stepping/traced-rows'
+import {
+  planTracedPut,
+  planTracedGet,
+  type TracedRowRequest,
+  tracedValue,
+  waitForCompleteTrace,
+} from '#tools/stepping/traced-rows'
 import { exitStatus, jsonLine, unlessInterrupted, type Command, type CommandContext } from '../command'
 import { requireOwnCluster, withClient } from '../connection'
 import { schemaOption, readTimeoutMs, writingOptions, type Option, type ParsedOptions } from '../options'
@@ -17,7 +23,7 @@ import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec
 import { readKeyArguments, readPairArguments } from '../rows/row-arguments'
 import { replicaOptionsOf } from '../tables/creation-options'
 import { newTableOptions, readNewTable } from '../tables/new-table'
-import { stepKeysHelp, stepThroughTrace, waitForCompleteTrace } from './step-through-trace'
+import { stepKeysHelp, stepThroughTrace } from './step-through-trace'
 import { traceJson, formatTraceTree } from './trace-output'
 
 const traceOptions: readonly Option[] = [

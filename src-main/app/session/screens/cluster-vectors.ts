@@ -49,8 +49,8 @@ export class ClusterVectors {
 
   /** Returns a vector table or SQL vector index, marked `withoutScalars` if reading them could crash a node. */
   async table(tableId: number): Promise<VectorTable> {
-    const { withTableData: _, ...table } = await this.#findTable(pinCluster(this.#reader), tableId)
-    return table
+    // Lists and searches show no `table_data`.
+    return { ...(await this.#findTable(pinCluster(this.#reader), tableId)), withTableData: undefined }
   }
 
   /** Allows a table's scalar values to be read, even if that could crash a DingoDB node, until the cluster is closed. */

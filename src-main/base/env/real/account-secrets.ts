@@ -52,9 +52,14 @@ class PublishedSecret implements NodeSecret {
     return typeof candidate === 'string' && timingSafeEqual(hash(candidate), hash(this.#secret))
   }
 
-  async publish(address: string, file: string): Promise<void> {
+  async publish(address: string, file: string, isShared = true): Promise<void> {
     const text = formatSecret(address, this.#secret)
-    await this.#write(file, text)
+    // The second file comes first, because `file` may be in the same directory.
+    const sharing = isShared ? this.#share(address, text) : Promise.resolve()
+    await sharing.finally(() => this.#write(file, text))
+  }
+
+  async #share(address: string, text: string): Promise<void> {
     try {
       await makeDirectories(dirname(this.#directory))
       await fs.mkdir(this.#directory, { mode: 0o700 }).catch(ignoreErrorCode('EEXIST'))

@@ -52,7 +52,7 @@ export interface VectorTable {
   /** Whether all reads and searches leave out the scalar values; see `areScalarsSafe`. */
   readonly withoutScalars?: true
   /** Whether `get` and `scan` also read `table_data`; see `neverExpires`. */
-  readonly withTableData?: true
+  readonly withTableData?: true | undefined
 }
 
 export interface VectorPartition {

@@ -64,6 +64,8 @@ export interface NodeConfig {
   readonly hasLostData?: boolean
   /** The Disk path of the file in which a coordinator records allocated ids. For the default, see {@link usedIdsPathOf}. */
   readonly usedIdsFile?: string
+  /** Whether the node also writes its secret to the user's data folder, where commands find it. The default is true. */
+  readonly sharesSecret?: boolean
   /** The services that callers on other machines may use with the node's secret. The default is none. */
   readonly remoteAccess?: readonly RemotePermission[]
   /**
@@ -124,6 +126,7 @@ export function readNodeConfig(data: PlainData): NodeConfig {
     ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').boolean() }),
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').boolean() }),
     ...(data.field('usedIdsFile').exists && { usedIdsFile: data.field('usedIdsFile').text() }),
+    ...(data.optional('sharesSecret')?.boolean() === false && { sharesSecret: false }),
     ...(data.field('remoteAccess').exists && {
       remoteAccess: data
         .field('remoteAccess')

@@ -59,7 +59,11 @@ export class NodeServers {
     // After a kill, another node may already use this address.
     cleanups.push(({ isOrderly }) => (isOrderly ? this.#secret?.withdraw() : undefined))
     try {
-      await this.#secret?.publish(formatHostPort(config.server), joinDiskPath(config.directory, SECRET_FILE))
+      await this.#secret?.publish(
+        formatHostPort(config.server),
+        joinDiskPath(config.directory, SECRET_FILE),
+        config.sharesSecret,
+      )
     } catch (thrown) {
       // The node can still serve its clients.
       onWarning(SandboxError.from(thrown))

@@ -31,6 +31,12 @@ export const en = {
   nodes: { store: 'stores', index: 'index nodes', document: 'document nodes' },
   leaderNotConfirmed:
     'The coordinators name store {store} as the leader of region {region}, but the stores do not confirm it.',
+  noLeader:
+    'Region {region} has had no leader for {time} ms. Check that a majority of its stores run and reach each other.',
+  noLocalCluster:
+    'No cluster that this account runs on this machine has a coordinator at {addresses}, so nothing was changed.',
+  localClustersOnly:
+    'Faults need a cluster of the window or of "dingo-sandbox cluster", and a data folder that it can write to.',
   regionOfTable: 'Region {region} belongs to the table {table}, which could no longer store keys in that range.',
   dropTable: 'Drop the whole table, or force the change.',
   dropWithSql: 'Drop the whole table with SQL, or force the change.',

@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
-import { type MappedRegion, isRegionReady } from '#database/model/mapped-region'
+import type { MappedRegion } from '#database/model/mapped-region'
 import type { Store } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
@@ -10,7 +10,7 @@ import { countReplicas } from '#tools/inspection/comparison/count-replicas'
 import { ignoreCallFailure } from '#tools/inspection/health/failure-coverage'
 import { readStores } from '#tools/inspection/health/read-stores'
 import { contactStore, identifyStore } from '#tools/inspection/health/store-identity'
-import { probeLeaders } from '#tools/inspection/regions/probe-leaders'
+import { confirmLeaders } from '../find-leader'
 import { type OperatedCluster, writerOf } from '../operated-cluster'
 import { requireEqualCounts, type RowCheckOptions } from './check-change'
 import { type FollowOptions, requestOptions } from './follow-job'
@@ -72,13 +72,7 @@ export async function confirmLeader(
   signal?: AbortSignal,
 ) {
   const regionId = region.entry.id
-  // The stores are not asked about a region that is still NEW.
-  if (isRegionReady(region)) {
-    const stores = await readStores(client, client.clock.wallTimeMs(), { signal })
-    const question = { stores, regions: [region], withFollowers: true, timeoutMs: 2 * PROBE_TIMEOUT_MS }
-    const { elected, leaderless, unconfirmed } = await probeLeaders(client, client.clock, question)
-    if (![elected, leaderless, unconfirmed].some((regions) => regions.has(regionId))) return
-  }
+  if ((await confirmLeaders(client, [region], signal))(region) === storeId) return
   const message = text('operations.leaderNotConfirmed', { store: storeId, region: regionId })
   throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, storeId } })
 }

@@ -214,13 +214,7 @@ export class ActionRunner {
           this.#cluster.machine(nodeId).clock.suspend()
         }),
       'resume NODE': (name) => this.#withNodes([name], (nodeId) => this.#host.resumeNode(nodeId)),
-      'disconnect NODE': (name) =>
-        this.#withNodes([name], (nodeId) =>
-          this.#isolateNode(
-            nodeId,
-            this.#host.nodes().map((node) => node.nodeId),
-          ),
-        ),
+      'disconnect NODE': (name) => this.#withNodes([name], (nodeId) => this.#host.isolateNode(nodeId)),
       'disconnect NODE from NODE': (name, otherNode) =>
         this.#withNodes([name, otherNode], (from, to) => this.#host.faults.disconnectLink(from, to)),
       'disconnect NODE to NODE': (name, otherNode) =>
@@ -368,12 +362,6 @@ export class ActionRunner {
     disk.damage(path, { position: 8, length: 4 })
     this.damagedLogs.add(nodeId)
     this.#monitor.diskLost(nodeId)
-  }
-
-  async #isolateNode(nodeId: NodeId, others: readonly NodeId[]): Promise<void> {
-    const { faults } = this.#host
-    // Disconnect all links at once: a starting node responds late, perhaps only after the links were repaired.
-    await Promise.all(others.filter((other) => other !== nodeId).map((other) => faults.disconnectLink(nodeId, other)))
   }
 
   /** Starts a node. One with a faulty disk is killed first, because a graceful stop might hang. */

@@ -30,6 +30,7 @@ const preloadedWorkers = new Map<string, Worker>()
  * thread, it does not keep the program running.
  */
 export function preloadNodeThread(entryPath: string): void {
+  if (preloadedWorkers.has(entryPath)) return
   const worker = new Worker(entryPath, { resourceLimits: RESOURCE_LIMITS })
   preloadedWorkers.set(entryPath, worker)
   // The cluster then starts another worker, and reports its error.
@@ -38,9 +39,10 @@ export function preloadNodeThread(entryPath: string): void {
 }
 
 /** Ends the preloaded threads that no node has used, for example because all nodes run in processes. */
-export function endUnusedNodeThreads(): void {
-  for (const worker of preloadedWorkers.values()) void worker.terminate()
+export async function endUnusedNodeThreads(): Promise<void> {
+  const workers = [...preloadedWorkers.values()]
   preloadedWorkers.clear()
+  await Promise.all(workers.map((worker) => worker.terminate()))
 }
 
 interface HostedNode {

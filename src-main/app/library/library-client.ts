@@ -1,0 +1,173 @@
+import { noBytes } from '#base/bytes/bytes'
+import type { Env, NodeSecrets } from '#base/env'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { SerialQueue } from '#base/queues'
+import { isHostPort } from '#base/strings/host-port'
+import type { ClusterClientOptions, ClusterClient } from '#database/client/cluster-client'
+import { connectToCluster } from '#database/client/connect'
+import type { Transaction as ClientTransaction } from '#database/client/transactions/transaction'
+import { hostEnv } from '#database/cluster/host-env'
+import { PlainData } from '#database/cluster/plain-data'
+import { formatStoreKey } from '#database/model/keys/store-key'
+import { resolveEngineAlias } from '#database/model/rows/table-description'
+import { AddressMap } from '#database/rpc/address-map'
+import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
+import { text } from '#locales/app/text'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
+import { parseVersionTag } from '#tools/inspection/health/node-versions'
+import { storeKeysOf } from '#tools/inspection/keys/keyspace'
+import { type CatalogueTable, findTableById } from '#tools/inspection/tables/catalogue'
+import { planCreation } from '#tools/operations/change-table'
+import { shortName, findTable } from '#tools/operations/find-table'
+import { expectTransactional, findKeyInTransaction } from '#tools/operations/rows'
+import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/traced-rows'
+import { probeCoordinators, discoverCoordinators } from '../cli/probe-coordinators'
+import { type TableParts, LibraryTable, ownBytes } from './library-table'
+import type { Client, Table, Transaction, Bytes } from './library-types'
+import { readOptions, readTimeoutOption, readBytes } from './read-options'
+
+type ClientEnv = Pick<Env, 'clock' | 'random'> & { readonly secrets?: Pick<NodeSecrets, 'find'> | undefined }
+type Connection = Pick<ClusterClientOptions, 'coordinators' | 'timeoutMs' | 'readOnly' | 'identity'> & {
+  readonly addressMap?: AddressMap
+}
+
+/** Opens the client of `connect`, once a coordinator has answered. */
+export async function connectLibraryClient(given: string | readonly string[], options: unknown): Promise<Client> {
+  const data = readOptions(options, 'connect', ['allowChanges', 'timeoutMs', 'addresses'])
+  const coordinators = [given]
+    .flat()
+    .flatMap((list) => String(list).split(','))
+    .map((address) => address.trim())
+  const invalid = coordinators.length === 0 ? '' : coordinators.find((address) => !isHostPort(address))
+  if (invalid !== undefined) {
+    throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.invalidAddress', { address: invalid }), {
+      advice: text('commandErrors.invalidAddressAdvice'),
+    })
+  }
+  const rules = Object.entries(data.optional('addresses')?.texts() ?? {}).map(([from, to]) => ({ from, to }))
+  const connection = {
+    coordinators,
+    addressMap: new AddressMap(rules, { coordinators }),
+    timeoutMs: readTimeoutOption(data),
+    readOnly: data.optional('allowChanges')?.boolean() !== true,
+  }
+  const env = hostEnv()
+  const client = connectToCluster(env, connection)
+  try {
+    const context = { access: env.remoteAccess, signal: new AbortController().signal }
+    const tag = await probeCoordinators(context, client, connection, undefined)
+    // The client can then continue without the given coordinators.
+    await discoverCoordinators(client, context.signal)
+    return openLibraryClient(env, connection, { client, version: parseVersionTag(tag) })
+  } catch (thrown) {
+    await client.close()
+    throw thrown
+  }
+}
+
+/** Returns the library's client for a cluster. Without `remote`, that is one which this process runs. */
+export function openLibraryClient(
+  env: ClientEnv,
+  connection: Connection,
+  remote?: { readonly client: ClusterClient; readonly version: string | undefined },
+): Client {
+  const client = remote?.client ?? connectToCluster(env, connection)
+  const facts = remote && { timeZone: undefined, version: remote.version }
+  const reader = new ClusterReader(
+    () => client,
+    client.clock,
+    () => facts,
+  )
+  const traces = new SerialQueue()
+  const parts: TableParts = {
+    reader,
+    // Only one program at a time can trace a cluster.
+    trace: (request) => traces.run(() => runTrace(env, connection, client, request)),
+  }
+  const open = async (table: CatalogueTable) => new LibraryTable(parts, table, await reader.catalogue())
+  const close = () => client.close()
+  return {
+    tables: async () => (await reader.catalogue(0)).tables.map(shortName).toSorted(),
+    async table(name) {
+      reader.invalidateTables()
+      return open(await findTable(reader, String(name), undefined))
+    },
+    async createTable(name, options = {}) {
+      const data = readOptions(options, 'createTable', ['splitAt', 'replicas', 'transactional', 'engine'])
+      const engine = data.optional('engine')?.text()
+      const boundaries =
+        data
+          .optional('splitAt')
+          ?.list()
+          .map(({ value }) => readBytes(value as Bytes)) ?? []
+      const plan = await planCreation(reader, {
+        name: new PlainData({ name }, 'createTable()').field('name').text(),
+        partitions: boundaries.length === 0 ? undefined : { boundaries },
+        replicas: data.optional('replicas')?.integer(1),
+        namespace: data.optional('transactional')?.boolean() === true ? 'x' : undefined,
+        engine: engine && resolveEngineAlias(engine),
+      })
+      return open(await findTableById(reader, (await plan.run()).tableId))
+    },
+    async transaction(work) {
+      let last: ClientTransaction | undefined
+      const result = await client.transactions.run((transaction) => work(transactionOf(parts, (last = transaction))))
+      // The caller may close the client next, which would leave the other rows locked.
+      await last?.finished
+      return result
+    },
+    async doctor() {
+      const { verdict, namedFindings } = await diagnoseCluster(client)
+      return { verdict, findings: namedFindings.map(({ steps: _, ...finding }) => finding) }
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  }
+}
+
+async function runTrace(env: ClientEnv, connection: Connection, client: ClusterClient, { request }: TracedRowRequest) {
+  // Tracing has clients of its own, and even a traced read takes control of the nodes.
+  if (client.isReadOnly) throw new SandboxError('CLIENT_READ_ONLY', text('libraryErrors.traceNeedsChanges'))
+  if (!(await client.inspection.isSandbox()))
+    throw new SandboxError('RPC_FAILED', text('libraryErrors.traceNeedsSandbox'))
+  const { listTraceableNodes, openRemoteStepping } = await import('#tools/stepping/remote-stepping')
+  const nodes = await listTraceableNodes(client)
+  const remote = await openRemoteStepping(env, grpcTransport, { ...connection, nodes, describeKey: formatStoreKey })
+  try {
+    const { controller } = remote.stepping
+    controller.watch()
+    const { traceId } = await remote.stepping.run(request, { step: false })
+    await waitForCompleteTrace(controller, traceId, env)
+    const view = controller.trace(traceId)
+    if (view.summary.error !== undefined) throw SandboxError.deserialize(view.summary.error)
+    return view
+  } finally {
+    await remote.close()
+  }
+}
+
+function transactionOf(parts: TableParts, transaction: ClientTransaction): Transaction {
+  const { reader } = parts
+  const open = (table: Table) => {
+    const opened = LibraryTable.of(parts, table)
+    expectTransactional(opened.definition)
+    return opened
+  }
+  return {
+    async get(table, key) {
+      const [storeKey = noBytes] = storeKeysOf(reader.client(), open(table).keysOf(key))
+      return ownBytes(await transaction.get(storeKey))
+    },
+    async put(table, key, value) {
+      const pair = open(table).pairOf(key, value)
+      await transaction.put(await findKeyInTransaction(reader, pair), pair.value)
+    },
+    async delete(table, key) {
+      await transaction.delete(await findKeyInTransaction(reader, open(table).keysOf(key)))
+    },
+    async *scan(table, options) {
+      yield* open(table).scanWith(options, (range, required) => transaction.scan(range, required))
+    },
+  }
+}

@@ -1,0 +1,98 @@
+import { resolve } from 'node:path'
+import { realEnv } from '#base/env/real/real-env'
+import { SandboxError } from '#base/errors/sandbox-error'
+import type { ClusterHost } from '#database/cluster/cluster-host'
+import type { NodeEntries } from '#database/cluster/cluster-options'
+import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
+import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
+import { openRealCluster } from '#database/cluster/real-cluster-parts'
+import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
+import { shortNodeName } from '#database/model/node-number'
+import { text } from '#locales/app/text'
+import { resolveStoreEngine } from '../cli/cluster/engine-option'
+import type { Cluster } from './library-types'
+import { type readClusterOptions, readNode, readOptions } from './read-options'
+
+type ClusterChoices = ReturnType<typeof readClusterOptions>
+
+/** Starts the cluster of `startCluster`. After a failure, nothing of it is left. */
+export async function startLibraryCluster(choices: ClusterChoices, entries: NodeEntries): Promise<Cluster> {
+  // This environment knows no folder of the user.
+  const env = realEnv()
+  let host: ClusterHost | undefined
+  try {
+    host = await openRealCluster({
+      env,
+      entries,
+      directory: choices.directory && resolve(choices.directory),
+      topology: choices.topology,
+      engine: choices.engine && (await findRawEngine(choices.engine)),
+      storeEngines: await Promise.all(choices.storeEngines.map(findRawEngine)),
+      addedEngines: choices.addedEngines.map((path) => resolve(path)),
+      basePort: 0,
+      schedulers: choices.schedulers ? 'on' : 'off',
+      sharesSecrets: false,
+    })
+    const [{ failed }, { openLibraryClient }] = await Promise.all([host.start(), import('./library-client')])
+    // A test must not begin with fewer nodes than it has asked for.
+    const error = host.nodes().find(({ nodeId }) => nodeId === failed[0]?.nodeId)?.lastError
+    if (error !== undefined) throw SandboxError.deserialize(error)
+    const secrets = nodeFolderSecrets(env.disk, host.nodes.bind(host))
+    const connection = {
+      coordinators: host.addresses().coordinators,
+      timeoutMs: choices.timeoutMs,
+      identity: host.identity,
+    }
+    return clusterOf(host, openLibraryClient({ ...env, secrets }, connection))
+  } catch (thrown) {
+    // The failure of the start says more than one of cleaning up after it.
+    await host?.close().catch(() => undefined)
+    throw SandboxError.from(thrown)
+  } finally {
+    await endUnusedNodeThreads()
+  }
+}
+
+async function findRawEngine({ name, settings }: NonNullable<ClusterChoices['engine']>): Promise<RawEngineSpec> {
+  const engine = await resolveStoreEngine(name, [])
+  if (typeof engine === 'object') return { ...engine, settings }
+  if (Object.keys(settings).length === 0) return engine
+  throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.noSettings', { engine }))
+}
+
+function clusterOf(host: ClusterHost, client: Cluster['client']): Cluster {
+  const { faults } = host
+  const close = () => client.close().finally(() => host.close())
+  return {
+    get addresses() {
+      return host.addresses()
+    },
+    directory: resolve(host.directory),
+    client,
+    nodes: () =>
+      host.nodes().map(({ name, nodeId, role, state, serverAddress }) => ({
+        name: shortNodeName(name),
+        id: nodeId,
+        role,
+        state,
+        address: serverAddress,
+      })),
+    kill: async (node) => host.killNode(readNode(node)),
+    stop: async (node) => host.stopNode(readNode(node)),
+    start: async (node) => host.startNode(readNode(node)),
+    restart: async (node) => host.restartNode(readNode(node)),
+    pause: async (node) => host.pauseNode(readNode(node)),
+    resume: async (node) => host.resumeNode(readNode(node)),
+    async disconnect(node, other, options = {}) {
+      const oneWay = readOptions(options, 'disconnect', ['oneWay']).optional('oneWay')?.boolean() ?? false
+      if (other === undefined && !oneWay) return host.isolateNode(readNode(node))
+      return faults.disconnectLink(readNode(node), readNode(other ?? ''), oneWay ? 'one-way' : 'both')
+    },
+    delay: async (from, to, delayMs) => faults.delayLink(readNode(from), readNode(to), delayMs, 'one-way'),
+    reconnect: () => faults.reconnectAll(),
+    slowDisk: async (node, delayMs) => faults.slowDisk(readNode(node), delayMs),
+    repair: () => host.repairAll(),
+    close,
+    [Symbol.asyncDispose]: close,
+  }
+}

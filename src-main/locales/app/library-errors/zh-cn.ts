@@ -1,0 +1,14 @@
+import type { Texts } from '#locales/text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  unknownOption: '{method}() 没有选项 {option}。',
+  invalidNode: '“{node}”不是节点。请给出 S1、C1 这样的名称，或 20001 这样的 ID。',
+  notBytes: '键或值必须是字符串或 Uint8Array，不能是 {type}。',
+  noSettings: '引擎 {engine} 不接受设置，只有你自己的引擎才接受。',
+  otherTable: '事务需要由同一个客户端查找或创建的表。',
+  otherRegion: '表 {table} 没有 Region {region}。它的 Region ID 见 regions()。',
+  changeDone: '更改已完成，但现在有副本缺少行。',
+  traceNeedsChanges: '跟踪会接管节点，因此请使用 allowChanges 连接。',
+  traceNeedsSandbox: '只能跟踪本程序的集群：DingoDB 不会报告它的各个阶段。',
+}
