@@ -11,9 +11,9 @@ import { LeaderSearch } from '../rpc/leader-search'
 import { messageOf, type PlainFields } from '../rpc/messages/plain'
 import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
 import { SharedTimestampCalls } from '../rpc/shared-timestamp-calls'
+import { RetryBackOff } from './calls/back-off'
 import { Deadline, describeLastError, type OperationOptions } from './calls/deadline'
 import { explainRefusal } from './calls/dingodb-refusals'
-import { retryBackOffMs } from './calls/retry-policy'
 import { throttleChannels } from './calls/throttled-channels'
 import { RegionCaller } from './regions/region-caller'
 import type { RegionRoute } from './regions/region-route'
@@ -245,13 +245,12 @@ export class ClientCore {
     deadline: Deadline,
     findRoute: () => Promise<Result | undefined>,
   ): Promise<Result> {
-    for (let attempts = 1; ; attempts += 1) {
+    const backOff = new RetryBackOff(deadline, this.random)
+    for (;;) {
       const route = await findRoute()
       if (route !== undefined) return route
-      await deadline.pause(
-        retryBackOffMs(attempts, this.random),
-        undefined,
-        text('requestErrors.findingRegion', { key: formatStoreKey(key) }),
+      await backOff.pause(() =>
+        deadline.timeoutError(undefined, text('requestErrors.findingRegion', { key: formatStoreKey(key) })),
       )
     }
   }

@@ -10,6 +10,7 @@ import { formatStoreKey } from '../model/keys/store-key'
 import type { VectorRow } from '../model/vector-row'
 import { isUnknownMethod } from '../rpc/errors/dingo-error'
 import { lastTimestampOf } from '../rpc/messages/timestamps'
+import { RetryBackOff } from './calls/back-off'
 import type { OperationOptions } from './calls/deadline'
 import { retryBackOffMs } from './calls/retry-policy'
 import type { ClientCore } from './client-core'
@@ -186,16 +187,13 @@ export class ClusterSnapshot {
     const isPage = this.#purpose === 'page'
     const deadline = this.#core.deadline(options, isPage ? PAGE_TIMESTAMP_TIMEOUT_MS : undefined)
     const request = { opType: TsoOpType.OP_QUERY_TSO_INFO }
+    const backOff = new RetryBackOff(deadline, this.#core.random)
     try {
-      for (let attempts = 1; ; attempts += 1) {
+      for (;;) {
         const next = lastTimestampOf(await this.#core.callCoordinator(MetaService.method.tsoService, request, deadline))
         // A new leader of DingoDB's coordinators has no timestamp at first (tso_control.cc).
         if (next > 1n) return next - 1n
-        await deadline.pause(
-          retryBackOffMs(attempts, this.#core.random),
-          undefined,
-          text('requestErrors.readingTimestamp'),
-        )
+        await backOff.pause(() => deadline.timeoutError(undefined, text('requestErrors.readingTimestamp')))
       }
     } catch (thrown) {
       if (isPage || isNotServed(thrown)) return NEWEST

@@ -16,6 +16,7 @@ import {
   type GetCoordinatorMapResponse,
 } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { wasCutShort } from './attempt-time'
 import { isOtherClusterError } from './cluster-identity'
 import { callCancelled, deadlineExceeded, methodName } from './errors/call-errors'
 import { dingoErrorHints, errnoOf } from './errors/dingo-error'
@@ -134,6 +135,7 @@ export class CoordinatorChannel {
     let address = this.#leaderAddress ?? this.#addresses[0] ?? ''
     let failureCount = 0
     let failure: SandboxError | undefined
+    let refusalMs = 0
     let mayBeDone = false
     for (;;) {
       if (signal?.aborted === true) throw callCancelled(address, methodName(method))
@@ -141,9 +143,7 @@ export class CoordinatorChannel {
       const remainingMs = Math.ceil(deadlineMs - this.#clock.monotonicMs())
       if (remainingMs <= 0) {
         const lastError = failure ?? deadlineExceeded(address, methodName(method), timeoutMs)
-        if (!this.#firstContact.hasContact) throw this.#firstContact.unreachableError(methodName(method), lastError)
-        const explainedError = this.#reports.explain(methodName(method), lastError)
-        throw mayBeDone ? withUnknownOutcome(explainedError) : explainedError
+        throw this.#timeoutError(methodName(method), lastError, mayBeDone)
       }
       // A large call gets the whole timeout, so it goes only to a confirmed leader.
       const leader = this.#leaderAddress ?? (isLarge ? undefined : this.#assumedLeader)
@@ -159,6 +159,7 @@ export class CoordinatorChannel {
       }
       address = leader
       const callOptions = { timeoutMs: remainingMs, untimed, traceId, onSlice, budget, onLeftOut }
+      const sentAtMs = this.#clock.monotonicMs()
       const send = (attemptSignal = signal) =>
         this.#send(leader, method, request, { ...callOptions, signal: attemptSignal })
       try {
@@ -168,7 +169,11 @@ export class CoordinatorChannel {
         this.#leaderAddress ??= address
         return response
       } catch (thrown) {
+        if (failure !== undefined && this.#firstContact.hasContact && wasCutShort(thrown, refusalMs)) {
+          throw this.#timeoutError(methodName(method), failure, true)
+        }
         failure = SandboxError.from(thrown)
+        if (errnoOf(failure) !== undefined) refusalMs = this.#clock.monotonicMs() - sentAtMs
         const isOutcomeUnknown = mayHaveTakenEffect(failure)
         // The first address may be that of a store.
         const mayBeOtherNode = isUnimplemented(failure) && address !== this.#leaderAddress && this.#addresses.length > 1
@@ -184,6 +189,12 @@ export class CoordinatorChannel {
       // Back off, because coordinators can keep redirecting to each other, or to a leader that is gone.
       if (++failureCount > ATTEMPTS_BEFORE_BACKOFF) await this.#backOff(failureCount, deadlineMs, signal)
     }
+  }
+
+  #timeoutError(method: string, lastError: SandboxError, mayBeDone: boolean): SandboxError {
+    if (!this.#firstContact.hasContact) return this.#firstContact.unreachableError(method, lastError)
+    const explainedError = this.#reports.explain(method, lastError)
+    return mayBeDone ? withUnknownOutcome(explainedError) : explainedError
   }
 
   /**

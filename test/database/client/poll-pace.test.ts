@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { SimulatedClock } from '#base/env/simulated'
-import { Deadline, PollBackOff } from '#database/client/calls/deadline'
+import { PollBackOff } from '#database/client/calls/back-off'
+import { Deadline } from '#database/client/calls/deadline'
 import { text } from '#locales/database/text'
 
 /** Polls with the given durations. @returns the start of each poll, in ms */

@@ -62,15 +62,11 @@ export class Deadline {
   }
 
   /**
-   * Waits before a retry.
-   * @param lastFailure the cause to give the timeout error
-   * @param operation the name of the operation in the error message
-   * @throws SandboxError CANCELLED; CLIENT_TIMED_OUT at once if the wait would exceed the deadline
+   * Waits on the operation's clock.
+   * @throws SandboxError CANCELLED
    */
-  async pause(delayMs: number, lastFailure: unknown, operation: Text): Promise<void> {
-    const remainingMs = this.remainingMs
-    if (delayMs >= remainingMs) throw this.timeoutError(lastFailure, operation)
-    await this.#clock.sleep(delayMs, this.signal)
+  sleep(delayMs: number): Promise<void> {
+    return this.#clock.sleep(delayMs, this.signal)
   }
 
   /** Creates the CLIENT_TIMED_OUT error of an operation, which quotes its last failure. */
@@ -86,38 +82,3 @@ export class Deadline {
 /** Returns a sentence about the last error for the end of a message, or none if there was no error. */
 export const describeLastError = (failure: unknown): readonly Text[] =>
   failure instanceof Error ? [text('requestErrors.lastError', { reason: SandboxError.from(failure).fullText })] : []
-
-const FIRST_PAUSE_MS = 20
-const MAX_PAUSE_MS = 250
-/** The pause after a poll, as a multiple of the poll's duration. A slow poll means much data or a busy cluster. */
-const SLOW_POLL_PAUSE_FACTOR = 4
-const MAX_PAUSE_AFTER_SLOW_POLL_MS = 2_000
-
-/** Exponential back-off between the polls of one operation, within its deadline. */
-export class PollBackOff {
-  readonly #deadline: Deadline
-  readonly #operation: Text
-  #pauseMs = FIRST_PAUSE_MS
-  #remainingMsAtPollStart: number
-
-  /** Starts the back-off. `operation` is named in the timeout error. */
-  constructor(deadline: Deadline, operation: Text) {
-    this.#deadline = deadline
-    this.#operation = operation
-    this.#remainingMsAtPollStart = deadline.remainingMs
-  }
-
-  /**
-   * Waits before the next poll.
-   * @param waitReason the current reason for waiting, for the timeout error
-   * @throws SandboxError CLIENT_TIMED_OUT, CANCELLED
-   */
-  async pause(waitReason?: unknown): Promise<void> {
-    const remainingMs = this.#deadline.remainingMs
-    const pollMs = this.#remainingMsAtPollStart - remainingMs
-    const slowPollPauseMs = Math.min(pollMs * SLOW_POLL_PAUSE_FACTOR, MAX_PAUSE_AFTER_SLOW_POLL_MS, remainingMs / 2)
-    await this.#deadline.pause(Math.max(this.#pauseMs, slowPollPauseMs), waitReason, this.#operation)
-    this.#remainingMsAtPollStart = this.#deadline.remainingMs
-    this.#pauseMs = Math.min(MAX_PAUSE_MS, this.#pauseMs * 1.5)
-  }
-}

@@ -10,6 +10,7 @@ import { markCovered } from '#base/coverage-points'
 import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatStoreKey } from '#database/model/keys/store-key'
+import { wasCutShort } from '#database/rpc/attempt-time'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { responseError, throwIfError, type FallibleResponse } from '#database/rpc/errors/response-error'
 import type { LeaderSearch, VoterGroup } from '#database/rpc/leader-search'
@@ -66,10 +67,6 @@ export interface RegionResponse<Output extends DescMessage> {
 
 /** The number of redirects after which the client backs off, so that the nodes can agree on leader and epoch. */
 const REDIRECTS_WITHOUT_PAUSE = 2
-/** The remaining time below which an attempt counts as the last. It exceeds one back-off plus a store's wait for its index. */
-const LAST_ATTEMPT_MS = 1_500
-/** The time limit below which even a healthy node may fail to respond. */
-const SHORT_CALL_MS = 100
 /** The gRPC statuses that can occur after the store has executed the call, for example if its response is damaged. */
 const STATUSES_AFTER_CALL: ReadonlySet<unknown> = new Set(['INTERNAL', 'UNKNOWN', 'DATA_LOSS'])
 
@@ -136,6 +133,7 @@ export class RegionCaller {
         foundBy = 'cache'
         retry.checkCancelled()
       }
+      const remainingMsAtSend = deadline.remainingMs
       const response = await this.#sendOnce(call, request, retry, route, address) // @stage client.kvPut client.kvGet
       if (response === undefined) continue
       const error = errorIn(response)
@@ -143,6 +141,7 @@ export class RegionCaller {
         this.#router.cache.setLeader(route, address)
         return { response, route, address, isRepeated: retry.isOutcomeUnknown } // @stage client.result
       }
+      retry.recordRefusal(error, remainingMsAtSend - deadline.remainingMs)
       await this.#handleError(error, retry, route, address)
     }
   }
@@ -236,7 +235,6 @@ export class RegionCaller {
 
   /** Prepares the next attempt after a store's error: updates the route cache and backs off, or throws if it is final. */
   async #handleError(error: ErrorMessage, retry: RetryState, route: RegionRoute, address: string): Promise<void> {
-    retry.recordRefusal(error)
     const action = retryActionFor(error.errcode)
     switch (action) {
       case 'redirect': {
@@ -294,8 +292,8 @@ class RetryState {
   #backOffCount = 0
   /** The last failure of a call that had enough time. A timeout names it. */
   #reportableFailure: unknown
-  /** Whether the last attempt may time out while the store waits for its vector index before refusing. */
-  #mayTimeOutOnIndex = false
+  /** How long the store took for its last refusal. It can wait before it refuses, for example for its vector index. */
+  #refusalMs = 0
   readonly #isRead: boolean
 
   constructor(
@@ -336,11 +334,10 @@ class RetryState {
     this.#reportableFailure = this.#failureToReport(failure)
   }
 
-  recordRefusal(error: ErrorMessage): void {
+  recordRefusal(error: ErrorMessage, tookMs: number): void {
     this.failures++
     this.recordFailure(responseError({ error }))
-    this.#mayTimeOutOnIndex =
-      error.errcode === Errno.EVECTOR_INDEX_NOT_READY && this.deadline.remainingMs < LAST_ATTEMPT_MS
+    this.#refusalMs = tookMs
   }
 
   /**
@@ -369,13 +366,16 @@ class RetryState {
     if (this.#isRead) return
     markCovered('a client does not learn whether it has written')
     this.isOutcomeUnknown = true
-    if (!this.mayRepeat) throw this.#outcomeUnknownError(this.lastFailure)
+    if (this.mayRepeat) return
+    const isCutShort = this.#reportableFailure !== this.lastFailure
+    throw this.#outcomeUnknownError(isCutShort ? this.#timeoutError(this.lastFailure) : this.lastFailure)
   }
 
   async backOff(): Promise<void> {
     this.redirects = 0
     const pauseMs = retryBackOffMs(++this.#backOffCount, this.#random)
-    await this.guard(() => this.deadline.pause(pauseMs, this.#reportableFailure, this.#description))
+    if (pauseMs >= this.deadline.remainingMs) throw this.finalError(this.#timeoutError(this.#reportableFailure))
+    await this.guard(() => this.deadline.sleep(pauseMs))
   }
 
   async guard<Result>(step: () => Promise<Result>): Promise<Result> {
@@ -394,9 +394,7 @@ class RetryState {
 
   /** Returns the failure to report. If the deadline cut the last call short, the previous failure explains more. */
   #failureToReport(failure: unknown): unknown {
-    if (!SandboxError.is(failure, 'RPC_DEADLINE_EXCEEDED')) return failure
-    const isCutShort = this.#mayTimeOutOnIndex || Number(failure.details.timeoutMs) < SHORT_CALL_MS
-    return isCutShort ? (this.#reportableFailure ?? failure) : failure
+    return wasCutShort(failure, this.#refusalMs) ? (this.#reportableFailure ?? failure) : failure
   }
 
   /** Returns the error that ends the call: the failure, or CLIENT_OUTCOME_UNKNOWN if an earlier attempt may have written. */

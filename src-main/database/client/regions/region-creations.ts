@@ -9,7 +9,8 @@ import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { CoordinatorService, RegionCmdType, type Job } from '#proto/dingodb/coordinator_pb'
 import { Errno, type Error as ErrorMessage } from '#proto/dingodb/error_pb'
-import { PollBackOff, type Deadline, type OperationOptions } from '../calls/deadline'
+import { PollBackOff } from '../calls/back-off'
+import type { Deadline, OperationOptions } from '../calls/deadline'
 import { DEFAULT_TIMEOUT_MS, type ClientCore } from '../client-core'
 
 interface CreationRefusal {

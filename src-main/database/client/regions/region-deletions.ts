@@ -6,7 +6,8 @@ import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf } from '#database/model/region'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
-import { describeLastError, PollBackOff, type Deadline, type OperationOptions } from '../calls/deadline'
+import { PollBackOff } from '../calls/back-off'
+import { describeLastError, type Deadline, type OperationOptions } from '../calls/deadline'
 import { DEFAULT_TIMEOUT_MS, type ClientCore } from '../client-core'
 import { findMappedRegion } from './find-mapped-region'
 import { readJobs } from './read-jobs'
@@ -74,8 +75,7 @@ export async function awaitDeletion(
       } catch (thrown) {
         const error = SandboxError.from(thrown)
         if (!TRANSIENT_ERROR_CODES.has(error.code)) throw error
-        // The last call has only the remaining time, so its failure says nothing about the coordinators.
-        if (deadline.remainingMs > 0) obstacle = error
+        obstacle = error
         onObstacle?.(error)
       }
       if (remainingIds.length > 0) await backOff.pause()

@@ -21,8 +21,8 @@ import {
   type LockInfo,
   type TxnCheckTxnStatusResponse,
 } from '#proto/dingodb/store_pb'
+import { RetryBackOff } from '../calls/back-off'
 import type { Deadline } from '../calls/deadline'
-import { retryBackOffMs } from '../calls/retry-policy'
 import type { ClientCore } from '../client-core'
 import { RegionClient } from '../regions/region-client'
 import type { TransactionalReads } from '../transactional-reads'
@@ -101,6 +101,7 @@ export class LockResolver {
   async #endAtPrimary(blockingLock: LockInfo, deadline: Deadline): Promise<TransactionOutcome> {
     const { lockTs } = blockingLock
     let lock: LockInfo | undefined
+    const backOff = new RetryBackOff(deadline, this.#core.random)
     for (let attempts = 0; ; attempts += 1) {
       // The check pushes the transaction's commit above `callerStartTs`. Its own start timestamp has no such effect.
       const { primary, ended } = await this.#checkPrimary(
@@ -116,8 +117,9 @@ export class LockResolver {
       }
       lock = await this.lockOf(primary.primaryLock, deadline)
       if (attempts <= 1) continue
-      const pauseMs = retryBackOffMs(attempts, this.#core.random)
-      await deadline.pause(pauseMs, undefined, text('requestErrors.ending', { transaction: String(lockTs) }))
+      await backOff.pause(() =>
+        deadline.timeoutError(undefined, text('requestErrors.ending', { transaction: String(lockTs) })),
+      )
     }
   }
 

@@ -2,8 +2,8 @@ import { endOfPrefix } from '#base/bytes/bytes'
 import { endsWithin } from '#base/env/ends-within'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { LockInfo } from '#proto/dingodb/store_pb'
+import { RetryBackOff } from '../calls/back-off'
 import type { OperationOptions } from '../calls/deadline'
-import { retryBackOffMs } from '../calls/retry-policy'
 import { DEFAULT_TIMEOUT_MS, type ClientCore } from '../client-core'
 import type { TransactionalReads } from '../transactional-reads'
 import { LockResolver } from './lock-resolver'
@@ -83,7 +83,8 @@ export class TransactionClient {
     options: TransactionOptions = {},
   ): Promise<Result> {
     const deadline = this.#core.deadline(options)
-    for (let attempts = 1; ; attempts += 1) {
+    const backOff = new RetryBackOff(deadline, this.#core.random)
+    for (;;) {
       const transaction = await this.begin({ lockLifeMs: RUN_LOCK_TTL_MS, ...options, ...deadline.callOptions() })
       try {
         const result = await work(transaction)
@@ -94,9 +95,7 @@ export class TransactionClient {
         // Wait for the locks to be released, because the caller may close the client next.
         await endsWithin(this.#core.clock, RELEASE_TIMEOUT_MS, transaction.finished)
         if (!SandboxError.is(thrown, 'CLIENT_CONFLICT')) throw thrown
-        const pauseMs = retryBackOffMs(attempts, this.#core.random)
-        if (pauseMs >= deadline.remainingMs) throw thrown
-        await this.#core.clock.sleep(pauseMs, deadline.signal)
+        await backOff.pause(() => thrown)
       }
     }
   }

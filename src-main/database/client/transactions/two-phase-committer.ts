@@ -55,8 +55,9 @@ import {
   type TxnPrewriteResponse,
   type TxnResultInfo,
 } from '#proto/dingodb/store_pb'
+import { PollBackOff } from '../calls/back-off'
 import { MAX_KEYS_PER_CALL } from '../calls/call-sizes'
-import { PollBackOff, type Deadline } from '../calls/deadline'
+import type { Deadline } from '../calls/deadline'
 import type { ClientCore } from '../client-core'
 import { InspectionClient } from '../inspection-client'
 import { forEachRegion, type BatchSender } from '../kv-client'
