@@ -2,8 +2,7 @@ import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { missingFileError } from '#app/browser/common/missing-file'
-import { storeNumber } from '#database/model/node-number'
-import { entityLabel } from '../services/messages/entity-label'
+import { nodeLabel } from '../services/messages/node-label'
 import { notice } from '../services/notice'
 import { useNodeControlStore } from '../services/stores/node-control-store'
 import { useOverviewStore } from '../services/stores/overview-store'
@@ -16,13 +15,7 @@ export function reportFailedActions(): void {
   const nodeControl = useNodeControlStore()
   const overview = useOverviewStore()
 
-  const nameOf = (nodeId: number) => {
-    const isStore = overview.storesById.has(nodeId)
-    return entityLabel(
-      isStore ? { kind: 'store', storeId: nodeId } : { kind: 'coordinator', nodeId },
-      overview.overview,
-    )
-  }
+  const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
   useRouter().onError((_thrown, { path }) => {
     const title = t(`screen.${screenOf(path)?.name ?? 'learn'}`)
     notice.value = { kind: 'error', title, error: missingFileError().serialize() }
@@ -41,7 +34,7 @@ export function reportFailedActions(): void {
     () => nodeControl.addedStoreId,
     (storeId) => {
       if (storeId === undefined) return
-      const title = t('cluster.store.added', { store: `S${storeNumber(storeId)}` })
+      const title = t('cluster.store.added', { store: nameOf(storeId) })
       notice.value = { kind: 'undo', title, undo: () => void nodeControl.removeStore(storeId, false) }
     },
   )

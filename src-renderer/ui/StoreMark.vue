@@ -6,7 +6,7 @@ import { storeHue } from './store-hue'
 const { ordinal } = defineProps<{
   /** The store's number in the order of ids, from 1. */
   ordinal: number
-  label?: string
+  label: string
   /** The address that makes the badge a link. */
   href?: string | undefined
 }>()
@@ -20,7 +20,7 @@ const hue = computed(() => storeHue(ordinal))
     :href
     class="store-mark mono nowrap"
     :style="{ '--hue': hue.line, '--hue-soft': hue.fill }"
-    >{{ label ?? `S${ordinal}` }}</component
+    >{{ label }}</component
   >
 </template>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { storeNumber } from '#database/model/node-number'
+import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
@@ -31,7 +31,7 @@ const text = computed(() =>
   <ConfirmDialog
     v-model:open="isDialogOpen"
     danger
-    :title="t('cluster.store.removeTitle', { store: `S${storeNumber(storeId)}` })"
+    :title="t('cluster.store.removeTitle', { store: nodeLabel(storeId, overview.overview) })"
     :text
     :confirm-label="t('cluster.store.removeConfirm')"
     @confirm="nodeControl.removeStore(storeId, replicaCount > 0)"

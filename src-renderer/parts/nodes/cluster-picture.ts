@@ -4,6 +4,7 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { outageOf, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
 import type { NodeFaultKind } from '#database/model/node-fault'
+import { ownNodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import type { CoordinatorView, ClusterOverview, StoreView } from '#tools/inspection/health/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
@@ -154,7 +155,7 @@ function storeOf(
     role: 'store',
     nodeId,
     ordinal: view?.ordinal ?? ordinal,
-    mark: view?.name ?? `S${ordinal}`,
+    mark: view?.name ?? ownNodeNames.short(nodeId),
     condition,
     isStale: condition !== 'running' || view?.answers === false,
     serverAddress: info?.serverAddress ?? view?.serverAddress ?? '',

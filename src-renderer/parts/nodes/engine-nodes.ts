@@ -1,6 +1,8 @@
 import { computed } from 'vue'
+import { ownNodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import { roleOfStore, type StoreRole } from '#database/model/store'
+import { entityLabel } from '#renderer/services/messages/entity-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
@@ -21,19 +23,19 @@ export interface EngineNode {
 export function useEngineNodes() {
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const ownNodes = (role: 'store' | 'coordinator', labelPrefix: string) =>
+  const ownNodes = (role: 'store' | 'coordinator') =>
     (session.view?.nodes ?? [])
       .filter((node) => node.role === role)
       .sort((left, right) => left.nodeId - right.nodeId)
       .map(({ nodeId, state }, index) => {
         const ordinal = role === 'store' ? storeNumber(nodeId) : index + 1
         const isDown = !['running', 'starting'].includes(state)
-        return { nodeId, role, ordinal, label: `${labelPrefix}${ordinal}`, isDown }
+        return { nodeId, role, ordinal, label: ownNodeNames.short(nodeId), isDown }
       })
   const hasFiles = computed(() => session.remote === undefined || session.view?.capabilities.inspect === true)
   const stores = computed<readonly EngineNode[]>(() =>
     session.remote === undefined
-      ? ownNodes('store', 'S')
+      ? ownNodes('store')
       : (overview.overview?.stores ?? []).map(({ storeId, type, ordinal, name, answers }) => ({
           nodeId: storeId,
           role: roleOfStore({ type }),
@@ -44,12 +46,12 @@ export function useEngineNodes() {
   )
   const coordinators = computed<readonly EngineNode[]>(() =>
     session.remote === undefined
-      ? ownNodes('coordinator', 'C')
+      ? ownNodes('coordinator')
       : (hasFiles.value ? (overview.overview?.coordinators ?? []) : []).map(({ nodeId, answers }, index) => ({
           nodeId,
           role: 'coordinator' as const,
           ordinal: index + 1,
-          label: `C${index + 1}`,
+          label: entityLabel({ kind: 'coordinator', nodeId }, overview.overview),
           isDown: !answers,
         })),
   )

@@ -5,6 +5,7 @@ import { useMediaQuery } from '@vueuse/core'
 import { computed, defineAsyncComponent, onBeforeUnmount, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
+import { ownNodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
@@ -69,10 +70,11 @@ const stores = computed<readonly ChartedStore[]>(() => {
   const overviewStores = overview.overview?.stores
   if (overviewStores !== undefined) return overviewStores
   const storeNodes = session.view?.nodes.filter(({ role }) => role === 'store') ?? []
-  return storeNodes.map(({ nodeId }) => {
-    const ordinal = storeNumber(nodeId)
-    return { storeId: nodeId, ordinal, name: `S${ordinal}` }
-  })
+  return storeNodes.map(({ nodeId }) => ({
+    storeId: nodeId,
+    ordinal: storeNumber(nodeId),
+    name: ownNodeNames.short(nodeId),
+  }))
 })
 
 const toggleAll = () => router.push({ query: { ...route.query, view: showsAll.value ? undefined : 'all' } })

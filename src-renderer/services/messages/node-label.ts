@@ -1,4 +1,4 @@
-import { NodeNames } from '#database/model/node-names'
+import { ownNodeNames } from '#database/model/node-names'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import { entityLabel } from './entity-label'
 
@@ -8,11 +8,8 @@ import { entityLabel } from './entity-label'
  */
 export function nodeLabel(nodeId: number, overview: ClusterOverview | undefined): string | undefined {
   if (nodeId === 0) return undefined
-  if (overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true) {
-    return entityLabel({ kind: 'coordinator', nodeId }, overview)
-  }
-  return (
-    overview?.stores.find(({ storeId }) => storeId === nodeId)?.name ??
-    new NodeNames(overview?.hasOwnNodes !== false).short(nodeId)
-  )
+  // Only a local cluster reports events of its nodes before its first overview.
+  if (overview === undefined) return ownNodeNames.short(nodeId)
+  const isCoordinator = overview.coordinators.some((coordinator) => coordinator.nodeId === nodeId)
+  return entityLabel(isCoordinator ? { kind: 'coordinator', nodeId } : { kind: 'store', storeId: nodeId }, overview)
 }

@@ -5,6 +5,7 @@ import { nodeNamesOf } from '#database/model/node-names'
 import type { ClusterOverview, StoreView } from '#tools/inspection/health/overview'
 import { useApiClient } from '../connection/api-client'
 import { LatestRequest } from '../connection/latest-request'
+import { entityLabel } from '../messages/entity-label'
 import { useSessionStore } from './session-store'
 
 interface LedRegion {
@@ -39,7 +40,7 @@ export const useOverviewStore = defineStore('overview', () => {
   })
   const names = computed(() => nodeNamesOf(overview.value))
   /** Returns a store's name, such as `S1`, or its id in a DingoDB cluster. */
-  const storeName = (storeId: number): string => storesById.value.get(storeId)?.name ?? names.value.short(storeId)
+  const storeName = (storeId: number): string => entityLabel({ kind: 'store', storeId }, overview.value)
   /** Returns the stores of the same type as the given ones, which can therefore host the same region. */
   function storesLike([firstStoreId = 0]: readonly number[]) {
     const storeType = storesById.value.get(firstStoreId)?.type

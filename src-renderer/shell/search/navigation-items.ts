@@ -1,6 +1,7 @@
 import { bytesToHex } from '#base/bytes/hex'
 import { nodeNameOf } from '#database/model/node-number'
 import { entityAddress, type Entity } from '#renderer/services/entity'
+import { entityLabel } from '#renderer/services/messages/entity-label'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
@@ -47,8 +48,13 @@ export function clusterItems(
       ...createItem({ kind: 'store', storeId }, 'store', name, `${storeId} ${serverAddress}`),
       keywords: nodeKeywordsOf(storeId),
     })),
-    ...(overview?.coordinators ?? []).map(({ nodeId, serverAddress }, index) => ({
-      ...createItem({ kind: 'coordinator', nodeId }, 'coordinator', `C${index + 1}`, `${nodeId} ${serverAddress}`),
+    ...(overview?.coordinators ?? []).map(({ nodeId, serverAddress }) => ({
+      ...createItem(
+        { kind: 'coordinator', nodeId },
+        'coordinator',
+        entityLabel({ kind: 'coordinator', nodeId }, overview),
+        `${nodeId} ${serverAddress}`,
+      ),
       keywords: nodeKeywordsOf(nodeId),
     })),
     ...(overview?.tiles ?? []).map(({ regionId, name }) =>

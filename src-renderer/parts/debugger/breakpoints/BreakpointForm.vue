@@ -9,6 +9,7 @@ import { messageStages, regionOperationOf } from '#database/tracing/common/stage
 import type { ConditionSyntaxError } from '#database/tracing/condition'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { entityLabel } from '#renderer/services/messages/entity-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSteppingActions } from '#renderer/services/tracing-control'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -97,7 +98,10 @@ const nodeOptions = computed(() => [
   { value: ANY_NODE, label: t('tracing.breakpoint.any') },
   { value: 0, label: t('tracing.client') },
   ...(overview.overview?.stores ?? []).map(({ storeId, name }) => ({ value: storeId, label: name })),
-  ...(overview.overview?.coordinators ?? []).map(({ nodeId }, index) => ({ value: nodeId, label: `C${index + 1}` })),
+  ...(overview.overview?.coordinators ?? []).map(({ nodeId }) => ({
+    value: nodeId,
+    label: entityLabel({ kind: 'coordinator', nodeId }, overview.overview),
+  })),
 ])
 const hasMessageStage = computed(() => {
   const { stage } = form.value

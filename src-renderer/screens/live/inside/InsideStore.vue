@@ -165,7 +165,7 @@ watch(
           :aria-pressed="store.storeId === storeId"
           @click="chosenStoreId = store.storeId"
         >
-          <StoreMark :ordinal="store.ordinal" />
+          <StoreMark :ordinal="store.ordinal" :label="store.name" />
         </button>
         <button
           v-if="chosenStoreId !== undefined"

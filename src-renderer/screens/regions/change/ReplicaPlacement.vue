@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import ReplicaDialog from '#renderer/parts/regions/ReplicaDialog.vue'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useRovingTabindex } from '#renderer/ui/move-focus'
 import { createEscapeHandler } from '#renderer/ui/overlays/escape'
-import StoreMark from '#renderer/ui/StoreMark.vue'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 
 /** Shows which stores have a replica of a region. A replica can be moved to a free store by dragging or keyboard. */
@@ -17,10 +17,10 @@ const list = useTemplateRef<HTMLElement>('list')
 useRovingTabindex(list, 'button')
 
 const stores = computed(() =>
-  overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).map(({ storeId, ordinal }) => {
+  overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).map(({ storeId }) => {
     const replica = detail.replicas.find((each) => each.storeId === storeId)
     const role = storeId === detail.row.leaderStoreId ? ('leader' as const) : replica?.role
-    return { storeId, ordinal, role }
+    return { storeId, role }
   }),
 )
 const hasFreeStore = computed(() => stores.value.some(({ role }) => role === undefined))
@@ -60,7 +60,7 @@ watch(isConfirming, (isOpen) => {
 <template>
   <section :aria-label="t('regions.change.places.title')">
     <ul ref="list" class="flex gap-2 wrap" @keydown.esc="cancel">
-      <li v-for="{ storeId, ordinal, role } in stores" :key="storeId">
+      <li v-for="{ storeId, role } in stores" :key="storeId">
         <button
           class="row gap-2"
           type="button"
@@ -74,7 +74,7 @@ watch(isConfirming, (isOpen) => {
           @dragover="role === undefined && $event.preventDefault()"
           @drop.prevent="selectStore(storeId)"
         >
-          <StoreMark :ordinal />
+          <StoreBadge :store-id plain />
           {{ t(`regions.change.places.role.${role ?? 'none'}`) }}
         </button>
       </li>

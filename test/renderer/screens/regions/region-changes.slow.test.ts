@@ -214,6 +214,17 @@ it('moves a replica by keyboard to a store without one', async () => {
   expect(lastCall('regions')?.input).toEqual({ regionId: 80_001, from: 20_001, to: 20_004 })
 })
 
+it('names the stores of DingoDB by their ids where a replica is dragged', async () => {
+  await open(writableRemote())
+  const overview = someOverview([someTile(80_001)])
+  const withFreeStore = [...overview.stores, { ...overview.stores[0]!, storeId: 20_004 }]
+  const stores = withFreeStore.map((store) => ({ ...store, name: String(store.storeId) }))
+  useOverviewStore(api.pinia).receive({ ...overview, stores, hasOwnNodes: false })
+  await flushPromises()
+  const marks = document.querySelectorAll('section[aria-label="Stores with a replica"] .store-mark')
+  expect(Array.from(marks, (mark) => mark.textContent)).toEqual(['20001', '20002', '20003', '20004'])
+})
+
 it('makes a change step by step on Live', async () => {
   await open()
   api.answers.set('regions.step', () => ({ traceId: 'a1' }))
