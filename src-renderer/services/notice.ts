@@ -20,5 +20,5 @@ export type Notice =
       readonly error?: SerializedSandboxError | undefined
     }
 
-/** The latest notice until it is dismissed. */
+/** The latest notice, until it is closed or times out. `NoticeCard` keeps showing those with errors. */
 export const notice = shallowRef<Notice>()

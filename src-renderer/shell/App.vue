@@ -146,11 +146,11 @@ watch(
 }
 
 /* A notice must not cover the buttons of the bars. */
-.touring > .notice {
+.touring > .notices {
   bottom: calc(20px + var(--tour-height));
 }
 
-.panel:has(> .pause-bar) ~ .notice {
+.panel:has(> .pause-bar) ~ .notices {
   bottom: calc(76px + var(--tour-height, 0px));
 }
 

@@ -56,7 +56,7 @@ defineExpose({
   position: fixed;
   right: var(--space-4);
   bottom: 48px;
-  /* Below a notice, which disappears by itself. */
+  /* Below a notice, which the user can close. */
   z-index: 14;
   width: min(400px, calc(100vw - 32px));
 }
