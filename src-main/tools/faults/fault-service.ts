@@ -71,6 +71,7 @@ const fileOf = (directory: string, coordinator: string): string =>
  */
 export function serveFaults(host: ClusterHost, env: Env, directory: string, onFault?: () => void): Promise<void> {
   const secret = env.secrets?.create()
+  if (secret === undefined) return Promise.resolve()
   const registry = new ServiceRegistry()
   registry.add(FaultService, {
     async injectFault({ coordinatorAddress, statement }) {
@@ -100,7 +101,7 @@ export function serveFaults(host: ClusterHost, env: Env, directory: string, onFa
       .run(async () => {
         const { address } = await starting
         for (const coordinator of host.addresses().coordinators) {
-          if (!published.has(coordinator)) await secret?.publish(address, fileOf(directory, coordinator))
+          if (!published.has(coordinator)) await secret.publish(address, fileOf(directory, coordinator))
           published.add(coordinator)
         }
       })
@@ -111,7 +112,7 @@ export function serveFaults(host: ClusterHost, env: Env, directory: string, onFa
     unsubscribe()
     return steps.run(async () => {
       await (await starting.catch(() => undefined))?.closeNow()
-      await secret?.withdraw()
+      await secret.withdraw()
     })
   })
   return publish()

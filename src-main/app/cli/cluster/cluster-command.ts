@@ -23,7 +23,7 @@ import { schedulerModes, schedulingSettings, type SchedulerMode } from '#databas
 import { remotePermissions } from '#database/rpc/node-access'
 import { text } from '#locales/app/text'
 import { serveFaults } from '#tools/faults/fault-service'
-import { configureSchedulers } from '#tools/operations/configure-schedulers'
+import { configureSchedulers } from '#tools/operations/schedulers'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'

@@ -1,19 +1,13 @@
-import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
-import type { SchedulingClient } from '#database/client/scheduling-client'
 import type { DecisionView } from '#database/model/decision-view'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { ownNodeNames } from '#database/model/node-names'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '#database/model/scheduling'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/app/text'
-import { interpolate, type Text } from '#locales/text'
-import { describeDecision, decisionMessages, needsStore } from '#locales/tools/decisions'
-import { Errno } from '#proto/dingodb/error_pb'
-import type { Decision } from '#proto/sandbox/scheduling_pb'
+import { describeDecision, decisionMessages } from '#locales/tools/decisions'
 import { schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
 import { historyOf, type RegionHistory, type RegionHistoryEvent } from '#tools/inspection/regions/region-history'
-import { configureSchedulers } from '#tools/operations/configure-schedulers'
+import { configureSchedulers, awaitDrain } from '#tools/operations/schedulers'
 import { explainUnknownStore, parseStore } from '../cluster/store-commands'
 import { printResult, type Command } from '../command'
 import { withClient } from '../connection'
@@ -21,7 +15,6 @@ import { usageError, writingOptions } from '../options'
 import { textTable } from '../output/format'
 import { parseRegionId } from './region-commands'
 
-const POLL_INTERVAL_MS = 1_000
 const MAX_SHOWN_CHANGES = 20
 
 const drainCommand: Command = {
@@ -35,33 +28,17 @@ DingoDB cannot drain a store: use "region move" there.`,
     const store = ownNodeNames.phrase(storeId)
     const word = ownNodeNames.short(storeId)
     const { signal, output } = context
-    return withClient(context, options, 'writes', async ({ clock, scheduling }) => {
+    return withClient(context, options, 'writes', async (client) => {
       const isUndo = options.flag('undo')
-      await scheduling.setLeaving(storeId, !isUndo, { signal }).catch(explainUnknownStore(storeId))
+      await client.scheduling.setLeaving(storeId, !isUndo, { signal }).catch(explainUnknownStore(storeId))
       if (isUndo)
         return printResult(context, options, { storeId, leaving: false }, () => `${store} can get replicas again.`)
       let lastLine = ''
-      for (;;) {
-        const decision = await nextMove(scheduling, signal)
-        if (decision === undefined) {
-          await clock.sleep(POLL_INTERVAL_MS, signal)
-          continue
-        }
-        const replicas = decision.stores.find(({ storeId: id }) => Number(id) === storeId)?.replicas ?? 0
-        if (replicas === 0) break
-        const left = pluralize(replicas, 'replica')
-        const obstacle = stuckReason(decision)
-        if (obstacle !== undefined) {
-          throw new SandboxError('STORE_IN_USE', text('commandErrors.drainStuck', { store, left, obstacle, word }), {
-            details: { nodeId: storeId, replicas },
-          })
-        }
-        const reason = await waitingReason(scheduling, decision, signal)
-        const line = `${left} left on ${store}${reason === undefined ? '' : `: ${reason}`}`
+      await awaitDrain(client, storeId, signal, (replicas, reason) => {
+        const line = `${pluralize(replicas, 'replica')} left on ${store}${reason === undefined ? '' : `: ${reason}`}`
         if (line !== lastLine && !options.flag('json')) output.note(line)
         lastLine = line
-        await clock.sleep(POLL_INTERVAL_MS, signal)
-      }
+      })
       const summary = `${store} is empty. To remove it: dingo-sandbox store remove ${word}`
       return printResult(context, options, { storeId, leaving: true, replicas: 0 }, () => summary)
     })
@@ -120,41 +97,6 @@ const schedulersCommand: Command = {
 
 /** The commands `drain` and `schedulers`. */
 export const schedulingCommands = { drain: drainCommand, schedulers: schedulersCommand }
-
-/** Returns the drain's next move or what prevents it, or undefined while a new coordinator leader awaits the stores' reports. */
-async function nextMove(scheduling: SchedulingClient, signal: AbortSignal): Promise<Decision | undefined> {
-  try {
-    return await scheduling.run('drain', { isDryRun: true, signal })
-  } catch (thrown) {
-    if (errnoOf(thrown) === Errno.ERETRY_LATER) return undefined
-    throw thrown
-  }
-}
-
-/** Returns why no replica can move until the user acts, or undefined if the drain is not stuck. */
-function stuckReason(decision: Decision): Text | undefined {
-  const { reason, rejections } = decision
-  if (needsStore(decision)) return text('commandErrors.noStoreForReplica')
-  if (reason !== 'no-region-ready' || rejections.some((each) => each.reason !== 'not-replicated')) return undefined
-  const regions = rejections.map(({ regionId }) => `region ${regionId}`)
-  return text('commandErrors.unmovableRegions', { regions: regions.join(', ') })
-}
-
-/** Returns why the scheduler is waiting, or undefined while replicas move. */
-async function waitingReason(
-  scheduling: SchedulingClient,
-  { change, regionId, rejections }: Decision,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  if (change !== '') {
-    const { isResting } = await scheduling.read({ regionId: Number(regionId), signal })
-    return isResting ? 'the schedulers pause during breakpoints and steps, or by a setting' : undefined
-  }
-  const rejection = rejections.find(({ reason }) => reason !== 'being-changed')
-  if (rejection === undefined) return undefined
-  const texts: Readonly<Record<string, string>> = decisionMessages.en.obstacle
-  return interpolate(texts[rejection.reason] ?? rejection.reason, { region: String(rejection.regionId) })
-}
 
 function parseSetting(given: string): readonly [string, string] {
   const [, name, value] = /^(\w+)=(.+)$/.exec(given) ?? []

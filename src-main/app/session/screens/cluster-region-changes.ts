@@ -99,7 +99,7 @@ export class ClusterRegionChanges {
         () => change && show({ ...change.latestJob, isFinished: true }),
         (thrown: unknown) => {
           if (change === undefined) reject(SandboxError.from(thrown))
-          else if (hasTwoJobs || !change.latestJob.hasFailed)
+          else if (hasTwoJobs || !change.latestJob.isFinished)
             show(markFailed(change.latestJob, SandboxError.from(thrown)))
         },
       )

@@ -9,7 +9,7 @@ import {
 import { plainOf } from '#database/rpc/messages/plain'
 import { decisionView, schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { configureSchedulers } from '#tools/operations/configure-schedulers'
+import { configureSchedulers } from '#tools/operations/schedulers'
 
 /**
  * Gives the screens access to the schedulers of the open cluster. Every method throws the errors of the client, or

@@ -105,7 +105,6 @@ export const en = {
   noFreeStore: 'No other store is free. Add one with: dingo-sandbox store add.',
   invalidRegionId: '"{idText}" is not a region id.',
   invalidRegionIdAdvice: 'Give a whole number above 0; see "region list".',
-  drainStuck: '{store} still has {left}, because {obstacle}. To stop: dingo-sandbox drain {word} --undo',
   invalidMode: '"{modeText}" is no mode of the schedulers.',
   invalidModeAdvice: 'Write {schedulerModes}.',
   invalidSetting: '"{given}" is no setting.',
@@ -227,14 +226,6 @@ export const en = {
   seeTables: 'See "table list".',
   needsScalars: 'This needs the scalar values, and {crashWarning}.',
   needsScalarsAdvice: 'If the table has no such vectors, add --scalars.',
-  noVectorIndex: 'Region {regionId} has no vector index.',
-  noVectorIndexAdvice: 'Only the vector tables of DingoDB have one.',
-  noIndexLeader: 'No store leads {name}, and only a leader has an index.',
-  noIndexLeaderAdvice: 'Run "doctor".',
-  leaderLostInBuild:
-    'During the build, {store} stopped leading region {regionId}. Check the index with "region show {regionId}".',
-  buildTimedOut:
-    'After {timeoutText}, {store} has no new index for region {regionId}. It may still be building: see its log, and "region show {regionId}".',
   noSchema: 'The cluster has no schema {schema}.',
   vectorPartitions: 'A vector table is partitioned by its ids.',
   vectorPartitionsAdvice: 'Use --split-at ID.',
@@ -249,10 +240,6 @@ export const en = {
   didYouMeanOption: 'Did you mean --{suggestion}? See --help.',
   forceCancel: 'To cancel it anyway, add --force, and then run "doctor".',
   cleanUpOrForce: 'Add --clean-up to drop that region too, or --force to leave it.',
-  noStoreForReplica:
-    'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add',
-  unmovableRegions:
-    'regions without a Raft group cannot move: {regions}. To drop one with its data: dingo-sandbox region drop ID',
   scalarsCrash: 'a DingoDB 4.0 node crashes when it reads them for a vector that has a ttl but no scalar values',
   seedFailed: '{progressText} A check failed: to get that run, use --seed {failedSeed}.',
   noSeedFailed: '{progressText} No check failed in them. To continue, use --seed {nextSeed}.',

@@ -47,5 +47,16 @@ export const en = {
   notCancelled: 'Job {job} was not cancelled. {remains}',
   forceCancel: 'To cancel it anyway, force it.',
   cleanUpOrForce: 'Drop that region too, or force the cancellation to leave it.',
+  noVectorIndex: 'Region {regionId} has no vector index. Only the vector tables of DingoDB have one.',
+  noIndexLeader: 'No store leads region {regionId}, and only a leader has an index. Run "doctor".',
+  leaderLostInBuild:
+    'During the build, store {store} stopped leading region {regionId}. Check the index with "region show {regionId}".',
+  buildTimedOut:
+    'After {seconds} seconds, store {store} has no new index for region {regionId}. It may still be building: see its log, and "region show {regionId}".',
+  drainStuck: 'Store {store} still has {left}, because {obstacle}. To stop: dingo-sandbox drain {word} --undo',
+  noStoreForReplica:
+    'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add',
+  unmovableRegions:
+    'regions without a Raft group cannot move: {regions}. To drop one with its data: dingo-sandbox region drop ID',
   otherCluster: 'Another cluster is open now, so the change was not made.',
 } as const

@@ -42,5 +42,14 @@ export const zhCN: Texts<typeof en> = {
   notCancelled: '任务 {job} 没有取消。{remains}',
   forceCancel: '如仍要取消，请强制执行。',
   cleanUpOrForce: '请同时删除该 Region，或强制取消并保留它。',
+  noVectorIndex: 'Region {regionId} 没有向量索引。只有 DingoDB 的向量表才有。',
+  noIndexLeader: 'Region {regionId} 没有 leader，而只有 leader 才有索引。请运行“doctor”。',
+  leaderLostInBuild:
+    '构建期间，Store {store} 不再是 Region {regionId} 的 leader。请用“region show {regionId}”检查索引。',
+  buildTimedOut:
+    '{seconds} 秒后，Store {store} 仍没有 Region {regionId} 的新索引。它可能还在构建：请查看其日志和“region show {regionId}”。',
+  drainStuck: 'Store {store} 仍有 {left}，因为{obstacle}。如需停止：dingo-sandbox drain {word} --undo',
+  noStoreForReplica: '没有其他运行中的 Store 能接收副本。请启动一个离线的 Store，或添加一个：dingo-sandbox store add',
+  unmovableRegions: '没有 Raft 组的 Region 不能迁移：{regions}。如需删除 Region 及其数据：dingo-sandbox region drop ID',
   otherCluster: '现在打开的是另一个集群，因此没有执行这项更改。',
 }
