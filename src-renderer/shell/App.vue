@@ -5,7 +5,6 @@ import { useTitle } from '@vueuse/core'
 import { computed, defineAsyncComponent, provide, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { useSeenEventsStore } from '../parts/events/seen-events-store'
 import FailureBoundary from '../parts/frame/FailureBoundary.vue'
 import { useClusterCommands } from '../parts/nodes/cluster-commands'
 import LinkDialog from '../parts/nodes/LinkDialog.vue'
@@ -73,8 +72,6 @@ leaveMissingScreens()
 reportFailedActions()
 useLastAddresses()
 notifyOfFailures()
-// Create the store now, so that it records events before their list is opened.
-useSeenEventsStore()
 
 const title = useTitle()
 watch(

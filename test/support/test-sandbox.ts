@@ -48,6 +48,7 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     overviews: absentPart(),
     regionRows: absentPart(),
     lastHour: absentPart(),
+    events: absentPart(),
     regionChanges: absentPart(),
     scheduling: absentPart(),
     tables: absentPart(),

@@ -31,7 +31,7 @@ export class ClusterHeat {
 
   constructor(parts: ClusterHeatParts) {
     this.#parts = parts
-    this.changes = new RegionChangeLog(parts.reader, parts.lastHour)
+    this.changes = new RegionChangeLog(parts.reader)
   }
 
   /** Returns the load on the keys within a window of time and keys. The map is empty if nothing is recorded. */

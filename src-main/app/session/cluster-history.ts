@@ -1,5 +1,6 @@
 import { groupBy } from '#base/collections'
 import { Emitter } from '#base/emitter'
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type {
   LoggedEvent,
   ClusterNodeInfo,
@@ -28,6 +29,7 @@ export type HistoryEventKind =
   | 'links-repaired'
   | 'disk-slowed'
   | 'disk-repaired'
+  | 'warning'
   /** `nodeId` asks for votes. */
   | 'election-started'
   /** `nodeId` leads the regions. */
@@ -49,6 +51,7 @@ export interface HistoryEvent {
   readonly links: readonly LinkState[]
   /** The affected regions with their terms. Region 0 is the Raft group of the coordinators. */
   readonly regions: readonly RegionTerm[]
+  readonly warning?: SerializedSandboxError
 }
 
 export interface RegionTerm {
@@ -56,9 +59,10 @@ export interface RegionTerm {
   readonly term: number
 }
 
-type NewEvent = Pick<HistoryEvent, 'kind' | 'by' | 'nodeId'> & Partial<Pick<HistoryEvent, 'links' | 'regions'>>
+type NewEvent = Pick<HistoryEvent, 'kind' | 'by' | 'nodeId' | 'warning'> &
+  Partial<Pick<HistoryEvent, 'links' | 'regions'>>
 
-/** Records the latest events of the open cluster: node states, injected faults and elections. */
+/** Records the latest events of the open cluster: node states, injected faults, elections and warnings. */
 export class ClusterHistory {
   readonly #events: HistoryEvent[] = []
   readonly #eventEmitter = new Emitter<HistoryEvent>()
@@ -123,6 +127,9 @@ export class ClusterHistory {
         break
       case 'disks':
         this.#onDisksChange(event.slow)
+        break
+      case 'warning':
+        this.#addOrMerge({ kind: 'warning', by: 'cluster', nodeId: event.nodeId, warning: event.warning })
         break
       default:
     }
@@ -213,7 +220,7 @@ export class ClusterHistory {
   }
 
   /** Returns the index of a recent event of the same kind to merge with, unless its links or regions have changed since. */
-  #findMergeTarget({ kind, nodeId, links, regions }: Required<NewEvent>): number | undefined {
+  #findMergeTarget({ kind, nodeId, links, regions }: Omit<HistoryEvent, 'id' | 'atMs'>): number | undefined {
     const regionIds = new Set(regions.map(({ regionId }) => regionId))
     const sinceMs = this.#atMs - MERGE_WINDOW_MS
     for (let index = this.#events.length - 1; index >= 0; index--) {

@@ -68,7 +68,7 @@ export class LiveLog {
     this.#parts = parts
     this.#log = this.#newLog()
     parts.history.onEvent((event) => {
-      if (event.regions.length === 0) this.#faults.push(event)
+      if (event.regions.length === 0 && event.kind !== 'warning') this.#faults.push(event)
     })
     parts.session.onClusterEvent((event) => this.#onEvent(event))
     parts.session.onChange(({ phase }) => {

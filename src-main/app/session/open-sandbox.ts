@@ -21,6 +21,7 @@ import { ClusterHistory } from './cluster-history'
 import { ClusterMetricsRecorder } from './cluster-metrics-recorder'
 import { Connections } from './connections/connections'
 import { SavedConnections } from './connections/saved-connections'
+import { EventLister } from './event-lister'
 import { chooseFallbackEngine } from './fallback-engine'
 import { FileOpener } from './file-opener'
 import { createChallengeJudge } from './lab/challenge-judge'
@@ -89,6 +90,7 @@ export interface Sandbox extends ClusterLogs {
   readonly vectors: ClusterVectors
   readonly metrics: ClusterMetricsRecorder
   readonly heat: ClusterHeat
+  readonly events: EventLister
   /** Suspends leader balancing, except in a remote cluster, until the returned function is called. */
   readonly keepLeaders: () => () => void
   readonly overviewWatch: OverviewPoller
@@ -225,6 +227,8 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
   }
   const userLogs = recordLogs(session, 'live', userTables)
   const lessonLogs = recordLogs(lessonSession, 'lesson', reader.lastNames)
+  const logs = shownLogs(session, userLogs, lessonLogs)
+  const heat = new ClusterHeat({ reader, metrics, lastHour })
   const stepping = new SessionStepping({
     session,
     startTracing: ({ host, createChannels }) => {
@@ -335,8 +339,9 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     keyspace: new ClusterKeyspaceViews(reader, writer),
     vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
     metrics,
-    heat: new ClusterHeat({ reader, metrics, lastHour }),
-    ...shownLogs(session, userLogs, lessonLogs),
+    heat,
+    ...logs,
+    events: new EventLister({ session, reader, history: logs.history, lastHour, changes: heat.changes }),
     keepLeaders: () =>
       suspendLeaderBalancing(clock, () => {
         const { phase, remote } = session.view

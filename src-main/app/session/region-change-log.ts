@@ -1,33 +1,36 @@
 import { maxOf, minOf } from '#base/collections'
+import { endsWithin } from '#base/env/ends-within'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { plainOf } from '#database/rpc/messages/plain'
 import { decisionView } from '#tools/inspection/changes/scheduling-view'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { OwnChanges } from '#tools/inspection/heat-map/heat-marks'
-import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
-import {
-  changesOfJobs,
-  changeWithoutJob,
-  readRegionHistory,
-  type RegionHistory,
-  type RegionHistoryEvent,
-} from '#tools/inspection/regions/region-history'
+import { changesOfJobs, readRegionHistory, type RegionHistoryEvent } from '#tools/inspection/regions/region-history'
 
 /** The time for which the changes are cached. Schedulers decide only every five seconds. */
 const CHANGES_TTL_MS = 2_000
 const MAX_STALENESS_MS = 10_000
 /** The maximum number of changes kept, which is the same as in the coordinators. */
 const MAX_CHANGES = 1_000
-/**
- * The time within which an observed change counts as the result of a remote cluster's job. The change appears only in a
- * later region map.
- */
-const JOB_MATCH_WINDOW_MS = 600_000
+/** How long the list waits for the coordinators. A fault must appear at once, even if they are its victims. */
+const MAX_WAIT_MS = 500
 
 interface CachedChanges extends OwnChanges {
   readonly atMs: number
   /** The id from which jobs must be read again. All earlier ones have finished. */
   readonly nextJobId: number
+  /** Why the last read has failed. */
+  readonly error?: SandboxError
+}
+
+/** The changes that the coordinators' jobs have made. */
+export interface KnownChanges {
+  readonly changes: readonly RegionHistoryEvent[]
+  /** Why changes may be missing. */
+  readonly error?: SandboxError | undefined
+  /** Whether the coordinators have just answered. */
+  readonly isCurrent: boolean
 }
 
 const NO_CHANGES: CachedChanges = { atMs: -Infinity, nextJobId: 0, decisions: [], jobs: [] }
@@ -38,23 +41,25 @@ const NO_CHANGES: CachedChanges = { atMs: -Infinity, nextJobId: 0, decisions: []
  */
 export class RegionChangeLog {
   readonly #reader: ClusterReader
-  readonly #lastHour: Pick<HourRecorder, 'logGrowth'>
   readonly #cache = new WeakMap<ClusterClient, CachedChanges>()
 
-  constructor(reader: ClusterReader, lastHour: Pick<HourRecorder, 'logGrowth'>) {
+  constructor(reader: ClusterReader) {
     this.#reader = reader
-    this.#lastHour = lastHour
   }
 
   /**
-   * Returns the changes of one region and its ancestors, or of all regions, newest first. For all regions of a remote cluster,
-   * it makes no calls, and has only the changes that the program saw.
-   *
-   * @throws the errors of the client
+   * Returns the changes of all regions, oldest first. A remote cluster would have to send all its jobs, so it is asked only for
+   * the history of one region.
    */
-  async list(regionId?: number): Promise<RegionHistory> {
-    const changes = await (this.#reader.isRemote ? this.#listRemote(regionId) : this.#listLocal(regionId))
-    return changes.sort((left, right) => (right.atMs ?? 0) - (left.atMs ?? 0)).slice(0, MAX_CHANGES)
+  async list(regionId: number | undefined): Promise<KnownChanges> {
+    const client = this.#reader.client()
+    if (!this.#reader.isRemote) return this.#listLocal(client)
+    try {
+      const changes = regionId === undefined ? [] : await readRegionHistory(this.#reader, regionId)
+      return { changes: changes.reverse(), isCurrent: true }
+    } catch (thrown) {
+      return { changes: [], error: SandboxError.from(thrown), isCurrent: false }
+    }
   }
 
   /**
@@ -67,35 +72,34 @@ export class RegionChangeLog {
     const cachedChanges = this.#cache.get(client) ?? NO_CHANGES
     if (atMs - cachedChanges.atMs >= CHANGES_TTL_MS) {
       this.#cache.set(client, { ...cachedChanges, atMs })
-      // A failure is ignored, because the next heat map tries again.
-      const refresh = this.#refreshCache(client).catch(() => undefined)
+      const refresh = this.#refreshCache(client)
       if (atMs - cachedChanges.atMs > MAX_STALENESS_MS) await refresh
     }
     return this.#cache.get(client) ?? cachedChanges
   }
 
-  async #listLocal(regionId: number | undefined): Promise<RegionHistory> {
-    const client = this.#reader.client()
-    const [{ jobs, decisions }, names] = await Promise.all([this.#refreshCache(client), this.#reader.catalogue()])
+  async #listLocal(client: ClusterClient): Promise<KnownChanges> {
+    const isCurrent = await endsWithin(this.#reader.clock, MAX_WAIT_MS, this.#refreshCache(client))
+    const { jobs, decisions, error } = this.#cache.get(client) ?? NO_CHANGES
+    const names = this.#reader.lastNames
     const decisionsByJobId = new Map(decisions.map((decision) => [decision.id, decisionView(decision, names)]))
-    const jobChanges =
-      regionId === undefined
-        ? changesOfJobs(jobs, this.#reader.lastNames)
-        : await readRegionHistory(this.#reader, regionId)
-    return [...jobChanges.map((change) => ({ ...change, decision: decisionsByJobId.get(change.jobId) }))]
+    const changes = changesOfJobs(jobs, names)
+      .reverse()
+      .map((change) => ({ ...change, decision: decisionsByJobId.get(change.jobId) }))
+    return { changes, error, isCurrent: isCurrent && error === undefined }
   }
 
-  async #listRemote(regionId: number | undefined): Promise<RegionHistory> {
-    const jobChanges = regionId === undefined ? [] : await readRegionHistory(this.#reader, regionId)
-    const growth = this.#lastHour.logGrowth()
-    if (growth?.clusterFacts === undefined) return jobChanges
-    const { names } = growth.clusterFacts.maps
-    const observedChanges = growth.changes.filter(isOfRegion(regionId)).map((change) => changeWithoutJob(change, names))
-    return [...jobChanges, ...observedChanges.filter((change) => !jobChanges.some((job) => isResultOf(change, job)))]
+  /** Refreshes the decisions and jobs of a local cluster. After a failure, the cache keeps them, and has the error. */
+  async #refreshCache(client: ClusterClient): Promise<void> {
+    const changes = await this.#readChanges(client).catch((thrown: unknown) => ({
+      ...(this.#cache.get(client) ?? NO_CHANGES),
+      error: SandboxError.from(thrown),
+    }))
+    this.#cache.set(client, changes)
   }
 
-  /** Refreshes the decisions and jobs of a local cluster. It reads only the jobs that may have changed since the last time. */
-  async #refreshCache(client: ClusterClient): Promise<CachedChanges> {
+  /** Reads only the jobs that may have changed since the last time. */
+  async #readChanges(client: ClusterClient): Promise<CachedChanges> {
     const cachedChanges = this.#cache.get(client) ?? NO_CHANGES
     const atMs = this.#reader.clock.monotonicMs()
     const options = { timeoutMs: CHANGES_TTL_MS }
@@ -105,19 +109,11 @@ export class RegionChangeLog {
     ])
     const unfinishedJobIds = jobs.flatMap(({ id, finishedAtMs }) => (finishedAtMs === undefined ? id : []))
     const successorIds = jobs.map(({ id }) => id + 1)
-    const changes = {
+    return {
       atMs,
       decisions: decisions.map((decision) => plainOf(decision)),
       jobs: [...cachedChanges.jobs.filter(({ id }) => id < cachedChanges.nextJobId), ...jobs].slice(-MAX_CHANGES),
       nextJobId: minOf([...unfinishedJobIds, maxOf(successorIds, cachedChanges.nextJobId)]),
     }
-    this.#cache.set(client, changes)
-    return changes
   }
 }
-
-const isOfRegion = (regionId: number | undefined) => (change: { readonly regionId: number }) =>
-  regionId === undefined || change.regionId === regionId
-
-const isResultOf = (seen: RegionHistoryEvent, job: RegionHistoryEvent): boolean =>
-  job.kind === seen.kind && job.state !== 'failed' && Math.abs((seen.atMs ?? 0) - (job.atMs ?? 0)) < JOB_MATCH_WINDOW_MS

@@ -198,6 +198,11 @@ export class ClusterReader {
     return this.#namedPartitions.get(partitionId)
   }
 
+  /** The regions of the last maps, for callers that must not wait for the cluster. */
+  get lastRegions(): ClusterMaps['regions'] {
+    return this.#lastMaps?.client === this.client() ? this.#lastMaps.value.regions : []
+  }
+
   /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */
   get isDisconnected(): boolean {
     return this.#getRemoteFacts()?.error !== undefined

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import { useI18n } from 'vue-i18n'
+import type { ListedEvent } from '#app/session/list-events'
 import type { Entity } from '#renderer/services/entity'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -9,8 +10,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatDateTime, formatDay } from '#renderer/ui/format'
 import EntityChip from '../frame/EntityChip.vue'
 import { eventIcon } from './event-icon'
-import { useEventMessages } from './event-messages'
-import { COORDINATOR_GROUP_ID, type ListedEvent } from './list-events'
+import { COORDINATOR_GROUP_ID, useEventMessages } from './event-messages'
 import { useEvents } from './use-events'
 
 /** Lists the events of the cluster, or of one region, table or node, newest first. The slot replaces the links of an event. */
@@ -28,7 +28,7 @@ const props = defineProps<{
 
 const PAGE_SIZE = 50
 
-const { t, locale } = useI18n()
+const { t, locale } = useClusterI18n()
 const overview = useOverviewStore()
 const describeEvent = useEventMessages()
 const { events, error } = useEvents(() => props)

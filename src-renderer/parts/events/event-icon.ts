@@ -16,8 +16,8 @@ import {
 } from '@lucide/vue'
 import type { Component } from 'vue'
 import type { HistoryEventKind } from '#app/session/cluster-history'
+import type { ListedEvent } from '#app/session/list-events'
 import type { RegionHistoryEvent } from '#tools/inspection/regions/region-history'
-import type { ListedEvent } from './list-events'
 
 const iconByKind: Readonly<Record<HistoryEventKind | RegionHistoryEvent['kind'], Component>> = {
   'node-killed': Power,
@@ -32,6 +32,7 @@ const iconByKind: Readonly<Record<HistoryEventKind | RegionHistoryEvent['kind'],
   'links-repaired': Cable,
   'disk-slowed': Gauge,
   'disk-repaired': Gauge,
+  warning: TriangleAlert,
   'election-started': Vote,
   'leader-elected': Crown,
   'leader-lost': TriangleAlert,

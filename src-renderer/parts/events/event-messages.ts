@@ -1,7 +1,7 @@
-import { useI18n } from 'vue-i18n'
 import type { HistoryEvent } from '#app/session/cluster-history'
+import type { ListedEvent } from '#app/session/list-events'
 import { describeDecision } from '#locales/tools/decisions'
-import { entityLabel } from '#renderer/services/messages/entity-label'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useHistoryMessages } from '#renderer/services/messages/history-messages'
 import { eventLabel } from '#renderer/services/messages/last-hour-messages'
 import { nodeLabel } from '#renderer/services/messages/node-label'
@@ -10,8 +10,9 @@ import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatList } from '#renderer/ui/format'
 import type { RegionHistoryEvent } from '#tools/inspection/regions/region-history'
-import { COORDINATOR_GROUP_ID, type ListedEvent } from './list-events'
-import type { SeenEvent } from './seen-events'
+
+/** The id under which the coordinators' own Raft group reports its elections. */
+export const COORDINATOR_GROUP_ID = 0
 
 const electionSteps: Partial<Record<HistoryEvent['kind'], 'elected' | 'candidate' | 'lost'>> = {
   'leader-elected': 'elected',
@@ -21,7 +22,7 @@ const electionSteps: Partial<Record<HistoryEvent['kind'], 'elected' | 'candidate
 
 /** Returns a function that describes an event in one sentence, without a full stop. */
 export function useEventMessages() {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const lastHour = useLastHourStore()
   const overview = useOverviewStore()
   const historyMessage = useHistoryMessages()
@@ -67,29 +68,10 @@ export function useEventMessages() {
     return t(`history.change.${kind}`, parameters)
   }
 
-  function describeSeenEvent({ what, entity }: SeenEvent): string {
-    const name = entity === undefined ? '' : entityLabel(entity, overview.overview)
-    switch (what.kind) {
-      case 'phase':
-        return t(`event.phase.${what.phase}`)
-      case 'warning':
-        return overview.names.messageOf(what.warning)
-      case 'regionLeader':
-        return what.term === undefined
-          ? t('event.regionLeaderWithoutTerm', { region: name, store: nameOf(what.storeId) })
-          : t('event.regionLeader', { region: name, store: nameOf(what.storeId), term: what.term })
-      case 'manyRegions':
-        return t('event.manyRegions', { count: what.count })
-      default:
-        return t(`event.${what.kind}`, { name })
-    }
-  }
-
   /** Describes an event. Elections do not name `shownRegionId`, the region that the screen is already about. */
   return (event: ListedEvent, shownRegionId?: number): string => {
     if (event.source === 'history') return describeHistoryEvent(event.history, shownRegionId)
     if (event.source === 'hour') return translateText(t, eventLabel(event.hour, lastHour.hour?.untilMs ?? 0))
-    if (event.source === 'seen') return describeSeenEvent(event.seen)
     const what = describeChange(event.change)
     return event.tone === 'user' && event.change.state === 'done' ? t('history.change.asked', { what }) : what
   }

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { ListedEvent } from '#app/session/list-events'
 import { useEventMessages } from '#renderer/parts/events/event-messages'
-import type { ListedEvent } from '#renderer/parts/events/list-events'
 import { formatTime } from '#renderer/ui/format'
 import { groupMarks, labelSides } from './chart-marks'
 import type { Period } from './fault-cost'

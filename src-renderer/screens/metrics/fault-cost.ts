@@ -1,6 +1,6 @@
 import type { HistoryEvent, HistoryEventKind } from '#app/session/cluster-history'
+import type { ListedEvent } from '#app/session/list-events'
 import { maxOf } from '#base/collections'
-import type { ListedEvent } from '#renderer/parts/events/list-events'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 import { totalsOf } from './cluster-totals'
 

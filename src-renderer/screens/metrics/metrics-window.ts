@@ -1,7 +1,7 @@
 import { useEventListener } from '@vueuse/core'
 import { computed, inject, provide, ref, shallowRef, watch, type ComputedRef, type InjectionKey, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ListedEvent } from '#renderer/parts/events/list-events'
+import type { ListedEvent } from '#app/session/list-events'
 import { useEvents } from '#renderer/parts/events/use-events'
 import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ListedEvent } from '#renderer/parts/events/list-events'
+import type { ListedEvent } from '#app/session/list-events'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 
@@ -23,6 +23,5 @@ export function useMarkLabel(): (event: ListedEvent) => string {
 function kindOf(event: ListedEvent) {
   if (event.source === 'history') return event.history.kind
   if (event.source === 'hour') return event.tone === 'alarm' ? 'failure' : event.hour.kind === 'gap' ? 'gap' : 'change'
-  if (event.source === 'seen') return event.seen.what.kind
   return event.change.state === 'failed' ? 'failed' : event.change.kind
 }

@@ -1,16 +1,18 @@
-import { useI18n, type ComposerTranslation } from 'vue-i18n'
+import type { ComposerTranslation } from 'vue-i18n'
 import type { HistoryEvent } from '#app/session/cluster-history'
 import { maxOf } from '#base/collections'
 import type { Messages } from '#renderer/locales/messages'
 import { formatDurationMs, formatList } from '#renderer/ui/format'
 import { useOverviewStore } from '../stores/overview-store'
+import { useClusterI18n } from './cluster-i18n'
+import { errorMessageOf } from './describe-error'
 import { nodeLabel } from './node-label'
 
 const MAX_LISTED_NODES = 3
 
 /** Returns a function that describes a history event, such as "You killed S1". */
 export function useHistoryMessages(): (event: HistoryEvent) => string {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const overview = useOverviewStore()
   return (event) =>
     describeHistoryEvent(t, locale.value, event, (nodeId) => nodeLabel(nodeId, overview.overview) ?? String(nodeId))
@@ -20,7 +22,7 @@ export function useHistoryMessages(): (event: HistoryEvent) => string {
 export function describeHistoryEvent(
   t: ComposerTranslation<{ en: Messages }>,
   locale: string,
-  { by, kind, nodeId, links, regions }: HistoryEvent,
+  { by, kind, nodeId, links, regions, warning }: HistoryEvent,
   labelOf: (nodeId: number) => string,
 ): string {
   const node = nodeId === undefined ? '' : labelOf(nodeId)
@@ -49,6 +51,8 @@ export function describeHistoryEvent(
         return t(`history.${kind}.several`, { node, count: regions.length })
       return t(`history.${kind}.one`, { node, term: region.term })
     }
+    case 'warning':
+      return warning === undefined ? '' : errorMessageOf(t, warning)
     case 'disk-slowed':
     case 'disk-repaired':
       return t(`history.${kind}`, { node })

@@ -19,19 +19,16 @@ export const isStillSeen = ({ isLasting, lastMs }: HourEvent, nowMs: number): bo
 export function eventLabel(event: HourEvent, nowMs: number): Text {
   const description = eventText(event)
   const took = isChangeFinding(event) ? undefined : durationText(event, isStillSeen(event, nowMs))
-  if (took === undefined) return description
-  return event.times > 1
-    ? text('overview.hour.repeated', { words: description, count: event.times, took })
-    : text('overview.hour.for', { words: description, took })
+  return took === undefined ? description : text('overview.hour.for', { words: description, took })
 }
 
 /** Describes a failure's duration, which is known only within the polls before and after it: as a bound, range or estimate. */
-function durationText({ afterMs, fromMs, lastMs, toMs, times }: HourEvent, isLasting: boolean): Text | undefined {
+function durationText({ afterMs, fromMs, lastMs, toMs }: HourEvent, isLasting: boolean): Text | undefined {
   const minMs = lastMs - fromMs
   if (afterMs === undefined || toMs === undefined) {
     if (minMs < 5_000) return undefined
     // The failure began before watching did, so the watched time says nothing about its age.
-    if (isLasting && afterMs === undefined && times === 1) return text('overview.hour.beforeWatching', {})
+    if (isLasting && afterMs === undefined) return text('overview.hour.beforeWatching', {})
     const time = roundedDurationText(minMs, 0, Math.floor)
     return isLasting ? text('overview.hour.soFar', { time }) : text('overview.hour.atLeast', { time })
   }

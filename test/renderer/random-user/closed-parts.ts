@@ -7,16 +7,16 @@ const OF_WINDOW =
 /** The queries that each part may make while it is open. */
 const queriesOf: Readonly<Record<string, RegExp>> = {
   learn: /^lessons\./,
-  live: /^(?:inspection\.(?:regionHistory|storeContents)|keyspace\.(?:line|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
+  live: /^(?:inspection\.(?:events|storeContents)|keyspace\.(?:line|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
   overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
   regions: /^(?:inspection\.(?:region|raftLog)|keyspace\.countRows|scheduling\.|regions\.)/,
-  stores: /^(?:inspection\.(?:engine|regionHistory|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
-  metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
+  stores: /^(?:inspection\.(?:engine|events|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
+  metrics: /^(?:inspection\.(?:metrics|heat|events)|scheduling\.)/,
   lab: /^(?:lab\.|lessons\.list)/,
   // The sidebar counts the problems of a remote cluster, and its last hour is recorded on every screen.
   remote: /^(?:inspection\.(?:compare|lastHour)|tables\.completeness)$/,
-  panel: /^(?:inspection\.regionHistory|regions\.)/,
+  panel: /^(?:inspection\.events|regions\.)/,
   search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
   dialog: /^(?:keyspace\.(?:resolve|encodeRow)|tables\.)/,
 }

@@ -15,7 +15,6 @@ it.each<[Partial<HourEvent>, string]>([
   [{ toMs: undefined }, 'at least 30 s'],
   [{ toMs: undefined, isLasting: true }, '30 s so far'],
   [{ afterMs: undefined, toMs: undefined, isLasting: true }, 'since before watching began'],
-  [{ times: 3 }, '3 times within about 40 s'],
 ])('says how long %o took as exactly as it is known: %s', (given, took) => {
   expect(label(given)).toBe(`Store 20001 does not answer, ${took}`)
 })

@@ -3,7 +3,6 @@ import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { defineComponent, h, onUnmounted } from 'vue'
 import { useRoute } from 'vue-router'
 import type { SessionView } from '#app/session/session-view'
-import { useSeenEventsStore } from '#renderer/parts/events/seen-events-store'
 import { findCommand, provideCommands } from '#renderer/services/commands/command-registry'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useConnectionStore } from '#renderer/services/connection/connection-store'
@@ -295,21 +294,6 @@ describe('shell', () => {
     await inspector.get('button[aria-label="Close the inspector"]').trigger('click')
     await flushPromises()
     expect(door.router.currentRoute.value.fullPath).toBe('/regions')
-    page.unmount()
-  })
-
-  it('lists no events of an earlier cluster', async () => {
-    const page = await open('/regions', running)
-    const session = useSessionStore()
-    const kinds = () => useSeenEventsStore().events.map(({ what }) => what.kind)
-    session.receive({ ...running, phase: 'closing' })
-    session.receive(closedSession)
-    expect(kinds()).toEqual(['phase', 'phase'])
-    session.receive(remoteSession())
-    expect(kinds()).toEqual([])
-    session.receive(closedSession)
-    session.receive({ ...running, phase: 'starting' })
-    expect(kinds()).toEqual(['phase'])
     page.unmount()
   })
 

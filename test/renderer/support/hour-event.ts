@@ -11,7 +11,6 @@ export const someHourEvent = (given: Partial<HourEvent> = {}): HourEvent => ({
   lastMs: 40_000,
   toMs: 50_000,
   isLasting: false,
-  times: 1,
   hasVaried: false,
   hasPast: true,
   ...given,

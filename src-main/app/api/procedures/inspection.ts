@@ -99,9 +99,10 @@ export const inspectionRouter = router({
   storeCommands: procedure
     .input(z.strictObject(storeList))
     .query(async ({ ctx, input }) => readStoreCommands(await sourceOf(ctx.reader, input.storeId), input)),
-  regionHistory: procedure
-    .input(z.strictObject({ regionId: id.optional() }))
-    .query(({ ctx, input }) => ctx.heat.changes.list(input.regionId)),
+  /** Returns the one list of events: of the cluster, or of a region, a table or a node. */
+  events: procedure
+    .input(z.strictObject({ regionId: id.optional(), tableId: id.optional(), nodeId: id.optional() }))
+    .query(({ ctx, input }) => ctx.events.list(input)),
   /** Returns the differences between the coordinators and the stores. If there are any, it takes 10 s longer. */
   compare: procedure
     .input(

@@ -137,14 +137,11 @@ function hourLines({ sinceMs, untilMs, events }: LastHour, nodes: NodeNames): re
 }
 
 function eventLine(event: HourEvent, nodes: NodeNames): string {
-  const { subject, afterMs, fromMs, toMs, isLasting, times } = event
+  const { subject, afterMs, fromMs, toMs, isLasting } = event
   const description = nodes.english(
     eventText({ ...event, subject: /^\d{0,20}$/.test(subject) ? subject : quoteUntrusted(subject) }),
   )
   const endText = isLasting ? ', ongoing' : toMs === undefined ? '' : ` to ${timeText(toMs)}`
-  const notes = [
-    ...(afterMs === undefined ? [' (already when watching began)'] : []),
-    ...(times > 1 ? [` (${times} times)`] : []),
-  ]
-  return `${timeText(fromMs)}${endText}: ${description}${notes.join('')}`
+  const note = afterMs === undefined ? ' (already when watching began)' : ''
+  return `${timeText(fromMs)}${endText}: ${description}${note}`
 }

@@ -63,7 +63,6 @@ export const en = {
       'No failure or change was noticed since {time}. Without the coordinators, creating or deleting a table is not noticed.',
     past: 'The cluster at {time}',
     for: '{words}, {took}',
-    repeated: '{words}, {count} times within {took}',
     about: 'about {time}',
     atLeast: 'at least {time}',
     atMost: 'at most {time}',
@@ -111,6 +110,9 @@ export const en = {
     },
     changes: {
       restarted: 'Store {subject} restarted | Store {subject} restarted {count} times',
+      'coordinator-elected':
+        'Coordinator {subject} became the leader | Coordinator {subject} became the leader {count} times',
+      joined: 'Store {subject} joined the cluster | Store {subject} joined the cluster {count} times',
       deleted: 'Table {subject} deleted | Table {subject} deleted {count} times',
       created: 'Table {subject} created | Table {subject} created {count} times',
       moved: '{count} region moved to store {subject} | {count} regions moved to store {subject}',
@@ -123,6 +125,8 @@ export const en = {
     },
     changesOfMany: {
       restarted: '{count} store restarted | {count} stores restarted',
+      'coordinator-elected': 'The coordinators got a new leader | The coordinators got a new leader {count} times',
+      joined: '{count} store joined the cluster | {count} stores joined the cluster',
       deleted: '{count} table deleted | {count} tables deleted',
       created: '{count} table created | {count} tables created',
       moved: '{count} region moved | {count} regions moved',

@@ -64,7 +64,6 @@ export const zhCN: Texts<typeof en> = {
     quietFromStores: '从 {time} 起没有发现故障或变化。没有 Coordinator 时，无法发现表的创建和删除。',
     past: '{time} 时的集群',
     for: '{words}，{took}',
-    repeated: '{words}，共 {count} 次，前后历时{took}',
     about: '约 {time}',
     atLeast: '至少 {time}',
     atMost: '不超过 {time}',
@@ -109,6 +108,8 @@ export const zhCN: Texts<typeof en> = {
     },
     changes: {
       restarted: 'Store {subject} 重启了 {count} 次',
+      'coordinator-elected': 'Coordinator {subject} 成为 leader（{count} 次）',
+      joined: 'Store {subject} 加入了集群（{count} 次）',
       deleted: '表 {subject} 被删除 {count} 次',
       created: '表 {subject} 被创建 {count} 次',
       moved: '{count} 个 Region 移到 Store {subject}',
@@ -120,6 +121,8 @@ export const zhCN: Texts<typeof en> = {
     },
     changesOfMany: {
       restarted: '{count} 个 Store 已重启',
+      'coordinator-elected': 'Coordinator 更换了 {count} 次 leader',
+      joined: '{count} 个 Store 加入了集群',
       deleted: '删除了 {count} 张表',
       created: '创建了 {count} 张表',
       moved: '移动了 {count} 个 Region',

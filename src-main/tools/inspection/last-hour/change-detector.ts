@@ -22,8 +22,11 @@ export class ChangeDetector {
   #previousRegions: readonly MappedRegion[] = []
   /** The names of the tables in the previous maps, by id. */
   #previousTableNames: ReadonlyMap<number, string> | undefined
+  #storeIds: ReadonlySet<number> | undefined
   /** The last known peak memory of each store. */
   #peakMemoryBytes = new Map<number, number | undefined>()
+  /** The `host:port` of the last known leader of the coordinators. */
+  #leaderAddress: string | undefined
   /** For each region, the store that got a replica last. A move adds a replica, and removes another one later. */
   readonly #lastAddedReplicas = new Map<number, { readonly storeId: number; readonly atMs: number }>()
 
@@ -46,8 +49,11 @@ export class ChangeDetector {
       countsBySubject?.set(String(subject), (countsBySubject.get(String(subject)) ?? 0) + 1)
     }
     this.#compareStores(stores, countChange)
-    // From the stores alone, tables come and go with the stores that answer.
-    if (maps.outage === undefined) this.#compareTables(maps.names, countChange)
+    // From the stores alone, stores and tables come and go with the stores that answer.
+    if (maps.outage === undefined) {
+      this.#compareMembers(maps, countChange)
+      this.#compareTables(maps.names, countChange)
+    }
     for (const [regionId, { atMs }] of this.#lastAddedReplicas)
       if (maps.takenAtMs - atMs > HOUR_MS) this.#lastAddedReplicas.delete(regionId)
     const before = this.#previousRegions
@@ -74,6 +80,14 @@ export class ChangeDetector {
       if ((peakMemoryBytes ?? Infinity) < (previousPeaks.get(storeId) ?? 0)) countChange('restarted', storeId)
       this.#peakMemoryBytes.set(storeId, peakMemoryBytes ?? previousPeaks.get(storeId))
     }
+  }
+
+  #compareMembers({ stores, coordinators: { leaderAddress } }: ClusterFacts['maps'], countChange: CountChange): void {
+    for (const { id } of stores) if (this.#storeIds?.has(id) === false) countChange('joined', id)
+    this.#storeIds = new Set(stores.map(({ id }) => id))
+    if (leaderAddress === undefined) return
+    if ((this.#leaderAddress ?? leaderAddress) !== leaderAddress) countChange('coordinator-elected', leaderAddress)
+    this.#leaderAddress = leaderAddress
   }
 
   #compareTables({ tables, sqlError }: Catalogue, countChange: CountChange): void {

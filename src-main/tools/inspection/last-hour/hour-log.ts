@@ -9,7 +9,7 @@ import {
 } from './common/last-hour'
 import type { FoundFailure } from './find-failures'
 
-/** The time within which repeats merge into one event, such as balancing moves or a store's failures. */
+/** The time within which similar changes add up to one event, such as balancing moves. */
 const MERGE_WINDOW_MS = 60_000
 /** The longest span of one merged change. Steady balancing would otherwise be one event without a useful time. */
 const MAX_CHANGE_SPAN_MS = 5 * 60_000
@@ -47,6 +47,11 @@ export class HourLog<Past> {
     return { sinceMs: this.#sinceMs, untilMs: this.#untilMs, events }
   }
 
+  /** The id of the newest event, or 0 before the first. */
+  get lastId(): number {
+    return this.#lastId
+  }
+
   /** Returns the state of the cluster at an event's worst moment, if it is still kept. */
   pastOf(eventId: number): Past | undefined {
     return this.#entries.find(({ id }) => id === eventId)?.past
@@ -61,27 +66,25 @@ export class HourLog<Past> {
     // The clock of this machine can be set back.
     const atMs = Math.max(readAtMs, afterMs ?? this.#sinceMs, this.#gapEndMs)
     this.#lastReadMsBySource.set(source, atMs)
-    const recentEntries = new Map<string, Entry<Past>>()
+    const lastingEntries = new Map<string, Entry<Past>>()
     for (const entry of this.#entries) {
-      if (entry.failure?.source !== source) continue
-      if (entry.isLasting || atMs - (entry.toMs ?? 0) < MERGE_WINDOW_MS) recentEntries.set(entry.failure.key, entry)
+      if (entry.isLasting && entry.failure?.source === source) lastingEntries.set(entry.failure.key, entry)
     }
     for (const { key, weight, ...finding } of findings) {
-      const entry = recentEntries.get(key)
-      recentEntries.delete(key)
+      const entry = lastingEntries.get(key)
+      lastingEntries.delete(key)
       if (entry?.failure === undefined) {
         this.#addEntry(finding, afterMs, atMs, { isLasting: true, failure: { source, key, weight }, past: past?.() })
         continue
       }
-      if (!entry.isLasting) entry.times += 1
       if (entry.count !== finding.count) entry.hasVaried = true
       if (weight > entry.failure.weight) {
         entry.failure.weight = weight
         Object.assign(entry, finding, { past: past?.() })
       }
-      Object.assign(entry, { lastMs: atMs, toMs: undefined, isLasting: true })
+      entry.lastMs = atMs
     }
-    for (const entry of recentEntries.values()) Object.assign(entry, { toMs: entry.toMs ?? atMs, isLasting: false })
+    for (const entry of lastingEntries.values()) Object.assign(entry, { toMs: atMs, isLasting: false })
     this.#prune(atMs)
   }
 
@@ -121,7 +124,6 @@ export class HourLog<Past> {
       lastMs: atMs,
       toMs: undefined,
       isLasting: false,
-      times: 1,
       hasVaried: false,
       hasPast: false,
       ...more,

@@ -4,10 +4,10 @@ import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import type { ClusterReader } from '../cluster-reader'
 import type { ClusterOverview } from '../health/overview'
 import { readRemoteOverview, type RemoteOverview } from '../health/remote-overview'
-import { LogGrowth } from '../heat-map/log-growth'
+import { LogGrowth, type PlacedChange } from '../heat-map/log-growth'
 import type { ClusterFacts } from '../regions/region-facts'
 import { ChangeDetector } from './change-detector'
-import type { LastHour } from './common/last-hour'
+import type { HourEvent, LastHour } from './common/last-hour'
 import { findNodeFailures, findRegionFailures, createFailure, UnresponsiveStoreTracker } from './find-failures'
 import { HourLog } from './hour-log'
 
@@ -23,11 +23,16 @@ const PAUSE_FACTOR = 4
 /** A duration beyond every timeout. If a read takes longer, the machine was asleep. */
 const MAX_READ_MS = 5 * 60_000
 
+/** The kinds of event that only count the changes of regions. */
+const countedKinds: ReadonlySet<HourEvent['kind']> = new Set(['split', 'merged', 'moved', 'led'])
+
 interface Recording {
   readonly log: HourLog<Promise<PastCluster>>
   readonly changeDetector: ChangeDetector
   readonly storeTracker: UnresponsiveStoreTracker
   readonly growth: LogGrowth
+  /** For each change of a region, the id of the event after which it was found. */
+  readonly previousEventIds: WeakMap<PlacedChange, number>
   readsInFlight: number
   /** Wall time at which the next read is overdue. */
   overdueAtMs: number
@@ -52,6 +57,20 @@ export class HourRecorder {
   view(): LastHour | undefined {
     const client = this.#reader.client()
     return this.#savedHours.get(client) ?? this.#recordings.get(client)?.log.view
+  }
+
+  /**
+   * Returns the events in the order in which they were found, with each change of a region in place of their counts. A
+   * saved cluster has only the counts.
+   * @throws SandboxError CLUSTER_NOT_RUNNING
+   */
+  eventsByRegion(): ReadonlyArray<HourEvent | PlacedChange> {
+    const recording = this.#recordings.get(this.#reader.client())
+    if (recording === undefined) return this.view()?.events ?? []
+    const { log, growth, previousEventIds } = recording
+    const positionOf = (each: HourEvent | PlacedChange) => ('id' in each ? each.id : (previousEventIds.get(each) ?? 0))
+    const events = log.view.events.filter(({ kind }) => !countedKinds.has(kind))
+    return [...events, ...growth.changes].sort((left, right) => positionOf(left) - positionOf(right))
   }
 
   /**
@@ -129,7 +148,9 @@ export class HourRecorder {
         lastMapsMs ?? mapsMs,
         overview.takenAtMs,
       )
-      await recording.growth.update(facts, changeDetector.takePlacedChanges(), clock)
+      const regionChanges = changeDetector.takePlacedChanges()
+      for (const change of regionChanges) recording.previousEventIds.set(change, log.lastId)
+      await recording.growth.update(facts, regionChanges, clock)
     }
     if (this.#isCurrent(recording)) this.#hourEmitter.fire(log.view)
   }
@@ -172,6 +193,7 @@ export class HourRecorder {
       changeDetector: new ChangeDetector(),
       storeTracker: new UnresponsiveStoreTracker(),
       growth: new LogGrowth(),
+      previousEventIds: new WeakMap(),
       readsInFlight: 0,
       overdueAtMs: nowMs + MAX_PAUSE_MS,
       mapsTakenAtMs: undefined,

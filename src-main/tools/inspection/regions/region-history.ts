@@ -51,9 +51,15 @@ interface Change {
  * that were merged into it.
  */
 export function historyOf(jobs: readonly Job[], regionId: number, names: TableNames): RegionHistory {
+  return changesOfRegion(changesOfJobs(jobs, names), regionId)
+}
+
+/** Picks a region's history, as {@link historyOf} describes it, from the changes that jobs made. */
+export function changesOfRegion(changes: RegionHistory, regionId: number): RegionHistory {
   /** The regions in this history, each with the id of its last job that belongs to the history. */
   const lastJobIds = new Map([[regionId, Infinity]])
-  return changesOfJobs(jobs, names)
+  return changes
+    .toSorted((left, right) => right.jobId - left.jobId)
     .filter(({ jobId, state, before, after, ...change }) => {
       const isInHistory = (id: number) => jobId <= (lastJobIds.get(id) ?? -1)
       if (![change.regionId, ...before.regionIds, ...after.regionIds].some(isInHistory)) return false

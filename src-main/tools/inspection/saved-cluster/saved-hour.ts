@@ -31,7 +31,7 @@ export function readSavedHour({ sinceMs, untilMs, events }: SavedHour): LastHour
 }
 
 function readEvent(event: SavedHourEvent, id: number, untilMs: number): HourEvent | undefined {
-  const { subject, count, afterMs, fromMs, lastMs, toMs, isLasting, times, hasVaried } = event
+  const { subject, count, afterMs, fromMs, lastMs, toMs, isLasting, hasVaried } = event
   const kind = hourEventKinds.find((each) => each === event.kind)
   if (kind === undefined) return undefined
   checkTimesAscend([afterMs ?? fromMs, fromMs, lastMs, toMs ?? lastMs, untilMs])
@@ -45,7 +45,6 @@ function readEvent(event: SavedHourEvent, id: number, untilMs: number): HourEven
     lastMs,
     toMs,
     isLasting: isLasting && toMs === undefined,
-    times,
     hasVaried,
     hasPast: false,
   }

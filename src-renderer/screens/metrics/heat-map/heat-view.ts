@@ -1,6 +1,6 @@
 import type { LocationQuery } from 'vue-router'
+import type { ListedEvent } from '#app/session/list-events'
 import type { HeatKeyRange, HeatMap, HeatMark, HeatSpotQuery } from '#database/model/heat-map'
-import type { ListedEvent } from '#renderer/parts/events/list-events'
 
 const MIN_SPAN_MS = 10_000
 const MAX_SPAN_MS = 3_600_000

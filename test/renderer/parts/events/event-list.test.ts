@@ -1,6 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, expect, it } from 'vitest'
 import type { HistoryEvent } from '#app/session/cluster-history'
+import { fromHistory, fromHour } from '#app/session/list-events'
 import EventList from '#renderer/parts/events/EventList.vue'
 import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
@@ -9,7 +10,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { someHourEvent } from '#test/renderer/support/hour-event'
-import { someChange, someSplit } from '#test/renderer/support/region-changes'
+import { answerEvents, someChange, someSplit } from '#test/renderer/support/region-changes'
 import type { RegionHistoryEvent } from '#tools/inspection/regions/region-history'
 
 let api: FakeApi
@@ -17,7 +18,7 @@ let changes: RegionHistoryEvent[]
 beforeEach(() => {
   api = new FakeApi()
   changes = []
-  api.answers.set('inspection.regionHistory', () => changes)
+  answerEvents(api, () => changes)
 })
 
 const tiles = [someTile(80_001, { tableId: 1 }), someTile(80_002, { tableId: 2, storeIds: [20_002] })]
@@ -100,12 +101,13 @@ it('lists the first election of a new region only in the events of that region',
   expect(sentences(await open(elections, { regionId: 80_003 }))).toHaveLength(3)
 })
 
-it('lists the recorded failures of a remote store, also from before the page was opened', async () => {
+it('reads the failures of a remote store again after a poll', async () => {
   const list = await open([], { nodeId: 20_003 })
-  const events = [20_002, 20_003].map((id) => someHourEvent({ id, kind: 'store-down', subject: String(id) }))
-  useLastHourStore().receive({ sinceMs: 0, untilMs: 60_000, events })
+  const failure = someHourEvent({ id: 1, kind: 'store-down', subject: '20003' })
+  api.answers.set('inspection.events', () => ({ events: [fromHour(failure)] }))
+  useLastHourStore().receive({ sinceMs: 0, untilMs: 60_000, events: [failure] })
   await flushPromises()
-  expect(list.findAll('li.alarm')).toHaveLength(1)
+  expect(list.get('li.alarm').text()).toContain('S3 does not answer')
 })
 
 it('does not say that a failed change was made', async () => {
@@ -125,8 +127,10 @@ it('reads the changes again when the regions have changed, and not otherwise', a
 })
 
 it('says that changes may be missing if they cannot be read', async () => {
-  api.answers.delete('inspection.regionHistory')
-  const list = await open([killed])
+  const events = [fromHistory({ ...killed, id: 1, atMs: 0, links: [], regions: [] })]
+  const error = { code: 'RPC_UNAVAILABLE', message: 'No answer.', details: {} }
+  api.answers.set('inspection.events', () => ({ events, error }))
+  const list = await open([])
   expect(list.text()).toContain('Splits, merges and moves may be missing.')
   expect(sentences(list)).toEqual(['You killed S1'])
 })

@@ -9,7 +9,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import { someSplit } from '#test/renderer/support/region-changes'
+import { answerEvents, someSplit } from '#test/renderer/support/region-changes'
 import { someHeatTotals } from '#test/support/some-heat-totals'
 
 const hex = (number: number) => number.toString(16).padStart(4, '0')
@@ -248,7 +248,7 @@ describe('heat map', () => {
     const marks = [
       { kind: 'split', atMs: 70_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
     ] as const
-    door.answers.set('inspection.regionHistory', () => [someSplit(70_000)])
+    answerEvents(door, () => [someSplit(70_000)])
     const { screen } = await open(someMap({ source: 'remote', measure: 'entries', ageMs: 120_000, marks }))
     useSessionStore().receive(someSession())
     await flushPromises()
@@ -261,7 +261,9 @@ describe('heat map', () => {
   })
 
   it('marks faults and elections with lines, and lists them', async () => {
+    answerEvents(door)
     const { screen } = await open()
+    useSessionStore().receive(someSession())
     useOverviewStore().receive(someOverview([]))
     const event = { by: 'cluster', nodeId: 20_001, links: [], regions: [] } as const
     useHistoryStore().receive({ ...event, id: 1, atMs: 1_000, kind: 'node-paused' })

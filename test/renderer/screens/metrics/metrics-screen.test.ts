@@ -11,7 +11,7 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { someOverview, someTile } from '#test/renderer/support/cluster-scene'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { someMethod, someSample, someStoreSample } from '#test/renderer/support/metrics-samples'
-import { someSplit } from '#test/renderer/support/region-changes'
+import { answerEvents, someSplit } from '#test/renderer/support/region-changes'
 import { someTracing } from '#test/renderer/support/some-trace'
 
 // There is no canvas here; test/window tests the charts.
@@ -136,7 +136,7 @@ describe('metrics screen', () => {
   })
 
   it('marks a split in each chart, and says that the errors came with it', async () => {
-    door.answers.set('inspection.regionHistory', () => [someSplit(START_MS + 5000)])
+    answerEvents(door, () => [someSplit(START_MS + 5000)])
     const screen = await open()
     const failing = { ...someMethod('KvPut', 10), errorsPerSecond: 3.5 }
     useMetricsStore().receive(someSample(START_MS + 6000, [someStoreSample(20001, [failing])]))

@@ -7,6 +7,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someSession } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
+import { answerEvents } from '#test/renderer/support/region-changes'
 import { overviewCoverage } from '#test/support/coverage'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
@@ -183,9 +184,10 @@ describe('the tabs of a region', () => {
       key: 'people/m',
       before: { regionIds: [80001], storeIds: [] },
       after: { regionIds: [80002, 80001], storeIds: [] },
-    }
-    door.answers.set('inspection.regionHistory', () => [split])
-    const calls = () => door.calls.filter(({ procedure }) => procedure === 'inspection.regionHistory')
+      error: undefined,
+    } as const
+    answerEvents(door, () => [split])
+    const calls = () => door.calls.filter(({ procedure }) => procedure === 'inspection.events')
     const screen = await open()
     useSessionStore().receive(someSession())
     await flushPromises()

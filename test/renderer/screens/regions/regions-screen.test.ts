@@ -11,6 +11,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { answerEvents } from '#test/renderer/support/region-changes'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { detailWithLogs, pageOf, type SketchedLog } from './some-logs'
 import { somePage } from './some-regions'
@@ -168,8 +169,17 @@ describe('regions screen', () => {
   it('begins the history of a region when it was created', async () => {
     const before = { regionIds: [], storeIds: [] }
     const after = { regionIds: [], storeIds: [20_001, 20_002, 20_003] }
-    const created = { jobId: 1, regionId: 80_001, atMs: 5000, state: 'done', kind: 'create', before, after }
-    api.answers.set('inspection.regionHistory', () => [created])
+    const created = {
+      jobId: 1,
+      regionId: 80_001,
+      atMs: 5000,
+      state: 'done',
+      kind: 'create',
+      before,
+      after,
+      error: undefined,
+    } as const
+    answerEvents(api, () => [created])
     const screen = await open('/regions/80001?view=history')
     const killed = (id: number, atMs: number, nodeId: number): HistoryEvent => ({
       id,

@@ -6,6 +6,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { answerEvents } from '#test/renderer/support/region-changes'
 import type { SchedulingView } from '#tools/inspection/changes/scheduling-view'
 import { someDetail, someFields } from './some-detail'
 
@@ -40,8 +41,17 @@ beforeEach(() => {
   api.answers.set('inspection.regionDetail', () => someDetail({}, [someFields(), someFields(), someFields()]))
   const before = { regionIds: [], storeIds: [20_001] }
   const after = { regionIds: [], storeIds: [20_003] }
-  const move = { jobId: 9, regionId: 80_001, atMs: balance.atMs, state: 'done', kind: 'move', before, after }
-  api.answers.set('inspection.regionHistory', () => [{ ...move, decision: balance }])
+  const move = {
+    jobId: 9,
+    regionId: 80_001,
+    atMs: balance.atMs,
+    state: 'done',
+    kind: 'move',
+    before,
+    after,
+    error: undefined,
+  } as const
+  answerEvents(api, () => [{ ...move, decision: balance }])
   for (const procedure of ['configure', 'run', 'setLeaving'])
     api.answers.set(`scheduling.${procedure}`, () => undefined)
   return () => (document.body.innerHTML = '')

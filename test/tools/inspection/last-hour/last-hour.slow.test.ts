@@ -143,15 +143,21 @@ describe('the last hour of a remote cluster', () => {
 describe('HourLog', () => {
   const leaderless = (count: number) => (count === 0 ? [] : [createFailure('no-leader', { count, weight: count })])
 
-  it('keeps the highest count, and joins failures that return within a minute', () => {
+  it('keeps the highest count of a failure, and lists it again when it returns', () => {
     const log = new HourLog(0)
     for (const [at, count] of [0, 3, 54, 7, 0, 7, 0].entries())
-      log.recordFailures('regions', leaderless(count), at * 10_000)
+      log.recordFailures('regions', leaderless(count), at * 2_000)
     expect(log.view.events).toMatchObject([
-      { count: 54, hasVaried: true, times: 2, afterMs: 0, fromMs: 10_000, lastMs: 50_000, toMs: 60_000 },
+      { count: 54, hasVaried: true, afterMs: 0, fromMs: 2_000, lastMs: 6_000, toMs: 8_000 },
+      { count: 7, hasVaried: false, afterMs: 8_000, fromMs: 10_000, lastMs: 10_000, toMs: 12_000 },
     ])
-    log.recordFailures('regions', leaderless(1), 130_000)
-    expect(log.view.events).toHaveLength(2)
+  })
+
+  it('keeps the order of events if the clock is set back', () => {
+    const log = new HourLog(0)
+    log.recordChanges([{ kind: 'created', subject: 'first', count: 1 }], 500_000, 600_000)
+    log.recordChanges([{ kind: 'created', subject: 'second', count: 1 }], 600_000, 10_000)
+    expect(log.view.events.map(({ subject }) => subject)).toEqual(['first', 'second'])
   })
 
   it('joins similar changes, but not across the beginning of a failure', () => {

@@ -28,6 +28,8 @@ export const failureKinds = [
 /** The kinds of change, most notable first. Saved clusters contain these names. */
 export const changeKinds = [
   'restarted',
+  'coordinator-elected',
+  'joined',
   'deleted',
   'created',
   'moved',
@@ -58,6 +60,7 @@ export interface HourFinding<Kind extends HourEventKind = HourEventKind> {
  * event began between `afterMs` and `fromMs`, and ended between `lastMs` and `toMs`.
  */
 export interface HourEvent extends HourFinding {
+  /** The id, which grows with each event. Unlike the times, it keeps the order if the clock is set back. */
   readonly id: number
   /** The time of the last poll before the event, or undefined if the event predates the first poll. */
   readonly afterMs: number | undefined
@@ -66,8 +69,6 @@ export interface HourEvent extends HourFinding {
   /** The time of the first poll after the event. Changes have none, nor do failures that still last or ended in a gap. */
   readonly toMs: number | undefined
   readonly isLasting: boolean
-  /** The number of times the failure began. One that returns within a minute counts as the same event. */
-  readonly times: number
   /** Whether `count` was lower at some time. */
   readonly hasVaried: boolean
   /** Whether `inspection.pastCluster` can return the cluster's state at the event's worst moment. */
@@ -98,13 +99,13 @@ export const bySeverity = (one: HourEvent, other: HourEvent): number =>
  * and gaps.
  */
 export function limitEvents<Event extends HourEvent>(events: readonly Event[]): Event[] {
-  const byStartTime = (one: Event, other: Event) => one.fromMs - other.fromMs || one.id - other.id
-  const takeNewest = (group: Event[]) => group.sort(byStartTime).slice(-MAX_HOUR_EVENTS)
+  const byId = (one: Event, other: Event) => one.id - other.id
+  const takeNewest = (group: Event[]) => group.sort(byId).slice(-MAX_HOUR_EVENTS)
   const failures = events.filter(isFailure)
   failures.sort((one, other) => Number(other.isLasting) - Number(one.isLasting) || bySeverity(one, other))
   return [
     ...failures.slice(0, MAX_HOUR_EVENTS),
     ...takeNewest(events.filter(isChangeFinding)),
     ...takeNewest(events.filter(({ kind }) => kind === 'gap')),
-  ].sort(byStartTime)
+  ].sort(byId)
 }
