@@ -56,7 +56,7 @@ export function withInThreadStreams(sockets: RpcTransport): RpcTransport {
       const port = portsByAddress.get(address)
       const handler = port?.registry.findStream(`/${name}`)?.handler
       // Only the gRPC server checks secrets.
-      if (port === undefined || handler === undefined || needsSecret(method.parent)) {
+      if (port === undefined || handler === undefined || needsSecret(method)) {
         return sockets.openStream(address, method, maxMessageBytes, secret)
       }
       const breakStream = () => stream.end(nodeUnavailable(address, name, true, text('requestErrors.callClosed')))

@@ -1,4 +1,4 @@
-import type { DescMethod, DescService } from '@bufbuild/protobuf'
+import type { DescMethod } from '@bufbuild/protobuf'
 import type { NodeSecret } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
@@ -47,12 +47,14 @@ const servicesWithoutSecret: ReadonlySet<string> = new Set([
   SchedulingService.typeName,
 ])
 
-/** Whether callers of a service need the node's secret. DingoDB's own services never do. */
-export function needsSecret({ typeName }: DescService): boolean {
+/** Whether callers of a method need the node's secret. The methods of DingoDB's own services never do. */
+export function needsSecret({ parent: { typeName }, name }: DescMethod): boolean {
+  // It returns only keys that are locked, which DingoDB's TxnScanLock gives to every caller.
+  if (typeName === InspectionService.typeName && name === InspectionService.method.getLockWaits.name) return false
   return !typeName.startsWith('dingodb.pb.') && !servicesWithoutSecret.has(typeName)
 }
 
-/** Checks a call to a service that needs the node's secret. Returns the error if the call must be refused. */
+/** Checks a call to a method that needs the node's secret. Returns the error if the call must be refused. */
 export function findAccessError(
   method: DescMethod,
   { secret, remoteAccess = [] }: NodeAccess,

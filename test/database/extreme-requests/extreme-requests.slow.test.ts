@@ -23,7 +23,7 @@ it('has a valid request for each method that changes something and needs no secr
     )
     for (const method of new Set(served as DescMethodUnary[])) {
       const { parent, name, input } = method
-      if (needsSecret(parent) || isReadOnlyMethod(`${parent.typeName}/${name}`)) continue
+      if (needsSecret(method) || isReadOnlyMethod(`${parent.typeName}/${name}`)) continue
       if (validRequests.some((valid) => valid.method === method)) continue
       const answers = [...coordinators, ...stores].map((to) => cluster.send(method, create(input), to).catch(errnoOf))
       if (!(await Promise.all(answers)).includes(Errno.ENOT_SUPPORT)) missing.push(name)

@@ -309,7 +309,7 @@ export class RemoteCluster implements ExternalCluster {
             const reason = text('requestErrors.clusterLost', { name: this.#settings.name })
             throw nodeUnavailable(address, methodName(method), false, reason, this.#disconnectReason)
           }
-          const isConfidential = this.#route.hasSecrets && needsSecret(method.parent)
+          const isConfidential = this.#route.hasSecrets && needsSecret(method)
           if (isConfidential || isChange(method, request) || (usesRows(method) && this.#fallback === undefined)) {
             // Only the coordinators can confirm that the node belongs to this cluster.
             if (this.#fallback !== undefined) throw needsCoordinatorsError()

@@ -21,7 +21,7 @@ function isLocalCaller({ localAddress, remoteAddress }: ConnectionInfo): boolean
 export function createAccessInterceptor(registry: ServiceRegistry, access: NodeAccess): ServerInterceptor {
   const privateMethods = new Map<string, DescMethod>()
   for (const { path, method } of [...registry.unaryMethods, ...registry.streamMethods]) {
-    if (needsSecret(method.parent)) privateMethods.set(path, method)
+    if (needsSecret(method)) privateMethods.set(path, method)
   }
   return ({ path }, call) => {
     const method = privateMethods.get(path)

@@ -116,7 +116,7 @@ export class BaiduConnection {
     const name = `${meta.request?.serviceName ?? ''}/${meta.request?.methodName ?? ''}`
     const method = this.#port.registry.findUnary(`/${name}`)
     if (method === undefined) refuse(ENOMETHOD, text('nodeErrors.baidu.notServed', { name }))
-    else if (needsSecret(method.method.parent)) refuse(ERPCAUTH, text('nodeErrors.baidu.needsSecret', { name }))
+    else if (needsSecret(method.method)) refuse(ERPCAUTH, text('nodeErrors.baidu.needsSecret', { name }))
     else if (meta.compressType !== 0) {
       refuse(EREQUEST, text('nodeErrors.baidu.compressed'))
     } else {

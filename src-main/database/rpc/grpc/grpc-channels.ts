@@ -69,7 +69,7 @@ export class GrpcChannels implements RpcChannels {
       unary: (method, request, options = {}) => {
         const call = (secret?: string) => this.#getOrCreateChannel(address).call(method, request, options, secret)
         // The secret is looked up by the dialed address, not the announced one: a remote node can announce any address.
-        return secrets !== undefined && needsSecret(method.parent) ? secrets.find(address).then(call) : call()
+        return secrets !== undefined && needsSecret(method) ? secrets.find(address).then(call) : call()
       },
     }
   }

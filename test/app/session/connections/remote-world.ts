@@ -33,7 +33,7 @@ export class RemoteWorld extends TestCluster {
           if (wasReplaced !== this.isReplaced && !reconnects) {
             throw nodeUnavailable(channel.address, methodName(method), false, 'the connection was lost')
           }
-          const secret = needsSecret(method.parent) ? await secrets?.find(channel.address) : undefined
+          const secret = needsSecret(method) ? await secrets?.find(channel.address) : undefined
           if (secret !== undefined) this.sentSecrets.push({ secret, toOther: this.isReplaced })
           const response = await channel.unary(method, request, options)
           if (this.isReplaced) this.#replaceStores(response)

@@ -105,7 +105,9 @@ async function call<Input extends DescMessage, Output extends DescMessage>(
 }
 
 const wrongSecret = { find: () => Promise.resolve('wrong') }
-const privateMethods = [...ControlService.methods, ...InspectionService.methods] as DescMethodUnary[]
+const privateMethods = [...ControlService.methods, ...InspectionService.methods].filter(
+  (method) => method !== InspectionService.method.getLockWaits,
+) as DescMethodUnary[]
 
 describe('access to a node', () => {
   it('does not shut down for a caller without its secret that resets the connection at once', async () => {

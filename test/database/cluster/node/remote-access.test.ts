@@ -103,6 +103,12 @@ describe(
       await expect(call(getMetrics, { from: 'other machine' })).rejects.toThrow('add "inspection" to "remoteAccess"')
     })
 
+    it('says who waits for a lock to other machines without its secret, so that doctor can look for deadlocks', async () => {
+      await start({})
+      const response = await call(InspectionService.method.getLockWaits, { from: 'other machine', hasSecret: false })
+      expect(response).toMatchObject({ waits: [] })
+    })
+
     it('lets other machines read its state if its configuration allows inspection', async () => {
       await start({ remoteAccess: ['inspection'] })
       // Its election may still be running.
