@@ -70,9 +70,10 @@ describe('a leader of the coordinators that cannot be reached', () => {
   it.each(['fd00::1', 'fe80::1%lo', '192.0.2.1', 'inside'])('at %s comes with advice that works', async (host) => {
     const { leader, run } = await setUpFollower(host)
     for (const command of [['doctor'], ['get', 'wa'], ['table', 'list']]) {
-      const { stderr } = await run(...command)
-      expect(stderr).toMatch(/as their leader, but it cannot be reached from here\./)
-      const [, rule = ''] = / --address "?([^"]+)"?$/.exec(stderr) ?? []
+      const { stdout, stderr } = await run(...command)
+      const output = command[0] === 'doctor' ? stdout : stderr
+      expect(output).toMatch(/as their leader, but it does not answer\./)
+      const [, rule = ''] = / --address "?([^"\n]+)"?$/m.exec(output) ?? []
       const listed = await run('region', 'list', '--address', rule.replace('HOST:PORT', leader))
       expect(listed.status, listed.stderr).toBe(0)
     }
@@ -80,8 +81,8 @@ describe('a leader of the coordinators that cannot be reached', () => {
 
   it('suggests no command with an invalid address', async () => {
     const { run } = await setUpFollower('a b;c')
-    const { stderr } = await run('status')
-    expect(stderr).toMatch(/That is not a valid address\. Correct the configuration of the node\.$/)
+    const { stdout } = await run('status')
+    expect(stdout).toMatch(/That is not a valid address\. Correct the configuration of the node\.$/m)
   })
 })
 

@@ -36,7 +36,8 @@ export const en = {
   noCoordinator: 'Cannot reach any coordinator at {addresses}.',
   noCoordinatorLeader: 'The coordinators have no leader.',
   lastAnswer: 'The last answer was: {reason}',
-  leaderNotReached: 'The coordinators name {address} as their leader, but it cannot be reached from here.',
+  leaderNotReached:
+    'The coordinators name {address} as their leader, but it does not answer. It may have just stopped, or be out of reach from here.',
   otherAddress: '{address} leads to the node {node}.',
 
   timedOut: '{what} timed out after {time} ms.',

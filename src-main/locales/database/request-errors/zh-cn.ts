@@ -37,7 +37,7 @@ export const zhCN: Texts<typeof en> = {
   noCoordinator: '无法连接任何 Coordinator：{addresses}。',
   noCoordinatorLeader: 'Coordinator 没有 leader。',
   lastAnswer: '最后的应答是：{reason}',
-  leaderNotReached: 'Coordinator 称 {address} 是它们的 leader，但从本机无法访问它。',
+  leaderNotReached: 'Coordinator 称 {address} 是它们的 leader，但它没有响应。它可能刚刚停止，也可能从本机无法访问。',
   otherAddress: '{address} 指向节点 {node}。',
 
   timedOut: '超时（{time} ms）：{what}。',

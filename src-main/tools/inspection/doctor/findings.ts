@@ -123,11 +123,18 @@ export function conditionFinding(
 }
 
 /**
- * Converts the error of a command that failed because the coordinators have no leader into a finding.
+ * Converts the error of a command that failed because the coordinators have no leader that answers into a finding.
  * @throws the same error if it has another cause, or if no coordinator answers, since the address may then be wrong.
  */
 export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
-  const outage = outageOf(SandboxError.from(thrown))
+  const error = SandboxError.from(thrown)
+  // A follower names its leader until its election timeout, so a name does not show that the leader is running.
+  if (typeof error.details['leader'] === 'string') {
+    const { title, advice } = problemMessages.en['no-coordinator']
+    const facts = { details: [], steps: [], regionIds: [], storeIds: [] }
+    return { severity: 'error', problem: 'no-coordinator', message: `${title}. ${error.message}`, advice, ...facts }
+  }
+  const outage = outageOf(error)
   if (outage === undefined || outage.answering.length === 0) throw thrown
   // The advice for an outage is the same in all clusters.
   return conditionFinding(outage, nowMs, false)

@@ -54,6 +54,15 @@ describe.each([
 })
 
 describe('other outages of the coordinators', () => {
+  it('are not blamed on the address if the only given coordinator still names its dead leader', async () => {
+    const { cluster, run } = await setUp(undefined, 0, '10.0.0.3:22003')
+    for (const node of cluster.coordinators.slice(0, 2)) await cluster.stop(node)
+    const { status, stdout, stderr } = await run('doctor')
+    expect([status, stderr]).toEqual([5, ''])
+    expect(stdout).toMatch(/^Error: The coordinators do not answer, or have no leader\..*It may have just stopped/)
+    expect(stdout).toContain('What to do: Check that more than half of them are running')
+  })
+
   it('are in the last hour while the survivor says that it leads', async () => {
     const { clock, line } = await setUp('two-coordinators-killed', 20)
     const { ask } = await connectAssistant(line)
