@@ -1,4 +1,5 @@
 import type { DescMessage, DescMethodUnary, DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { parseVia } from '#base/strings/host-port'
 import { text } from '#locales/database/text'
@@ -27,6 +28,9 @@ export class ClientChannels implements RpcChannels {
   isReadOnly: boolean
   /** Set while the client reads from the stores alone. Changes then fail with CLIENT_NEEDS_COORDINATORS. */
   storesAlone: { reachableAddress(announced: string): string } | undefined
+  readonly #calls = new Emitter<Promise<unknown>>()
+  /** Fires when a call begins, with the promise of its response. */
+  readonly onCall = this.#calls.event
   readonly #channels: RpcChannels
   readonly #addressMap: Pick<AddressMap, 'resolve'>
   /** Whether harmful reads are refused. A client that starts read-only talks to a remote cluster, which some reads would harm. */
@@ -55,9 +59,12 @@ export class ClientChannels implements RpcChannels {
         }
         if (this.storesAlone !== undefined && mayWrite(`${method.parent.typeName}.${method.name}`, request))
           return Promise.reject(needsCoordinatorsError())
-        return this.isReadOnly || this.#isGuarded || canCrashNodes(method.parent)
-          ? this.#callGuarded(address, method, request, options)
-          : this.#callUnguarded(address, method, request, options)
+        const response =
+          this.isReadOnly || this.#isGuarded || canCrashNodes(method.parent)
+            ? this.#callGuarded(address, method, request, options)
+            : this.#callUnguarded(address, method, request, options)
+        if (this.#calls.hasListeners) this.#calls.fire(response)
+        return response
       },
     }
   }

@@ -66,6 +66,8 @@ export class ClusterClient {
   readonly composed: ComposedClient
   /** The cluster that this client has met first, and stays with. */
   readonly identity: ClusterIdentity
+  /** Fires when a call to a node begins, with the promise of its response. */
+  readonly onCall: ClientChannels['onCall']
   readonly #core: ClientCore
   readonly #channels: ClientChannels
   readonly #options: ClusterClientOptions
@@ -88,6 +90,7 @@ export class ClusterClient {
     )
     this.identity = identity
     this.#channels = channels
+    this.onCall = channels.onCall
     const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
     this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
     this.kv = new KvClient(this.#core)

@@ -1,6 +1,6 @@
 import { Budget, MEBIBYTE } from '#base/budget'
 import type { Clock } from '#base/env'
-import { SandboxError } from '#base/errors/sandbox-error'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import type { MappedRegion } from '#database/model/mapped-region'
@@ -10,6 +10,7 @@ import type { Store } from '#database/model/store'
 import { coordinatorListOf, type CoordinatorList } from './health/coordinator-list'
 import { readStores } from './health/read-stores'
 import type { TableNames } from './keys/key-view'
+import { withLoadPause } from './load-pause'
 import { ReportReducer, type StoreReport } from './metrics/report-reducer'
 import { probeLeaders, haveSameProblems, withElectedLeaders, type LeaderProbeResult } from './regions/probe-leaders'
 import { refreshFollowerStatus } from './regions/refresh-follower-status'
@@ -29,12 +30,8 @@ import {
 import { readSqlTables, readUnlistedTables, sqlRetryMs, type SqlTables } from './tables/read-sql-tables'
 import { haveSameIndexProblems, refreshIndexes, type IndexSummaries } from './vectors/query-index-states'
 
-/**
- * The minimum time for which the maps are cached. To limit the load on large clusters, they are also kept five times as
- * long as reading them took.
- */
+/** The minimum time for which the maps are cached. The maps of a large cluster are kept longer; see {@link withLoadPause}. */
 const MAPS_TTL_MS = 900
-const TTL_PER_READ_TIME = 5
 /** The time limit for calls to the coordinators. */
 const TIMEOUT_MS = 3_000
 /** The minimum cache time for the maps of a remote cluster, which can be large and far away. */
@@ -117,7 +114,7 @@ export interface RemoteFacts {
   /** The marker of a simulated cluster, whose nodes are like those of this program. */
   readonly lab?: object | undefined
   /** The error that explains why the cluster is not connected. */
-  readonly error?: object | undefined
+  readonly error?: SerializedSandboxError | undefined
 }
 
 /** Reads the cluster's metadata, with caches that all screens share. Every method throws the errors of the client. */
@@ -203,9 +200,13 @@ export class ClusterReader {
     return this.#lastMaps?.client === this.client() ? this.#lastMaps.value.regions : []
   }
 
-  /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */
+  /** Why the connection to a remote cluster is lost, if it is. Cached maps can still be returned. */
+  get connectionError(): SerializedSandboxError | undefined {
+    return this.#getRemoteFacts()?.error
+  }
+
   get isDisconnected(): boolean {
-    return this.#getRemoteFacts()?.error !== undefined
+    return this.connectionError !== undefined
   }
 
   /** Whether this is a saved cluster, which never changes. */
@@ -292,13 +293,14 @@ export class ClusterReader {
     const client = this.#clientOfCaches()
     if (this.#isFresh(this.#mapsCache, client, this.#mapsCache?.ttlMs ?? 0)) return this.#mapsCache.value
     const startedMs = this.clock.monotonicMs()
-    const cacheEntry = { client, atMs: startedMs, value: this.#readMaps(client), ttlMs: Infinity }
+    const reading = withLoadPause(client, () => this.#readMaps(client))
+    const cacheEntry = { client, atMs: startedMs, value: reading.then(({ result }) => result), ttlMs: Infinity }
     this.#mapsCache = cacheEntry
-    cacheEntry.value.then(
-      (value) => {
+    reading.then(
+      ({ result: value, pauseMs }) => {
         const elapsedMs = this.clock.monotonicMs() - startedMs
         const minTtlMs = this.isRemote ? REMOTE_MAPS_TTL_MS : MAPS_TTL_MS
-        cacheEntry.ttlMs = elapsedMs + Math.max(minTtlMs, elapsedMs * TTL_PER_READ_TIME)
+        cacheEntry.ttlMs = elapsedMs + Math.max(minTtlMs, pauseMs)
         if (this.#mapsCache === cacheEntry) this.#lastMaps = { client, atMs: startedMs, value }
       },
       () => {

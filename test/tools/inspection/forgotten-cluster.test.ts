@@ -2,6 +2,7 @@ import { create } from '@bufbuild/protobuf'
 import { describe, expect, it, vi } from 'vitest'
 import { TableJobs } from '#app/session/screens/table-jobs'
 import { SimulatedClock } from '#base/env/simulated'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { storeOf } from '#database/rpc/messages/store'
 import { RegionSchema, StoreMetricsSchema, StoreSchema } from '#proto/dingodb/common_pb'
@@ -17,13 +18,19 @@ function someCluster() {
     world.looks += 1
     return Promise.resolve(value)
   }
+  const refuse = () => Promise.reject(new SandboxError('RPC_FAILED', 'refused'))
   const client = {
+    onCall: () => () => undefined,
     inspection: {
       coordinatorMap: answer(create(GetCoordinatorMapResponseSchema)),
       stores: answer([]),
       regionMap: answer({ regions: [create(RegionSchema, { id: 80_001n })] }),
       storeMetrics: answer([]),
       jobs: () => Promise.resolve([]),
+      clusterState: refuse,
+      timestampInfo: refuse,
+      safePoint: refuse,
+      node: () => ({ versionTag: refuse }),
     },
     tables: { schemas: answer([]), list: answer([]) },
     transactionalReads: { scan: () => [] },

@@ -14,6 +14,7 @@ import { Op, type LockInfo } from '#proto/dingodb/store_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
 import { redactPasswords } from '../keys/passwords'
+import { withLoadPause } from '../load-pause'
 import { LeaderCircuitBreaker, type RegionFailure } from '../regions/leader-circuit-breaker'
 import { createLockWaitBudget, readLockWaits, type LockWaiter } from './lock-waits'
 
@@ -99,15 +100,14 @@ export interface LockSelection {
   readonly limit: number
 }
 
-/** The locks, and how long reading them took. To spare the stores, wait several times as long before the next read. */
-export type TimedLocksView = LocksView & { readonly tookMs: number }
+/** The locks, and the pause that must precede the next read to spare the stores. */
+export type TimedLocksView = LocksView & { readonly pauseMs: number }
 
 /**
  * Reads the locks of a table, a region or the cluster, by transaction.
  * @throws SandboxError CLIENT_NOT_FOUND for an unknown region; the errors of {@link readLocks}
  */
 export async function readSelectedLocks(reader: ClusterReader, selection: LockSelection): Promise<TimedLocksView> {
-  const startedMs = reader.clock.monotonicMs()
   const { tableId, regionId, limit } = selection
   const client = reader.client()
   const { maps } = await reader.mapsOrLast()
@@ -118,8 +118,9 @@ export async function readSelectedLocks(reader: ClusterReader, selection: LockSe
   }
   const isRegionSelected = ({ entry }: MappedRegion): boolean =>
     regionId === undefined ? tableId === undefined || entry.tableId === tableId : entry.id === regionId
-  const view = await readLocks(client, maps.regions, isRegionSelected, maps.names, limit)
-  return { ...view, tookMs: reader.clock.monotonicMs() - startedMs }
+  const read = () => readLocks(client, maps.regions, isRegionSelected, maps.names, limit)
+  const { result, pauseMs } = await withLoadPause(client, read)
+  return { ...result, pauseMs }
 }
 
 /**

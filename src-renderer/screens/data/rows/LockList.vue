@@ -5,7 +5,6 @@ import { RouterLink } from 'vue-router'
 import { bytesToHex } from '#base/bytes/hex'
 import { maxOf } from '#base/collections'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
@@ -35,8 +34,6 @@ const { tableId, regions } = defineProps<{
 
 const MAX_LOCKS = 200
 const POLL_INTERVAL_MS = 1_000
-/** The minimum poll interval as a multiple of the time that a read takes, because reading many regions burdens the stores. */
-const POLL_BACKOFF_FACTOR = 5
 const badgeTones = {
   running: 'ok',
   waiting: 'waiting',
@@ -49,7 +46,6 @@ const badgeTones = {
 const { t, locale } = useClusterI18n()
 const client = useApiClient()
 const session = useSessionStore()
-const comparison = useComparisonStore()
 const locks = shallowRef<TimedLocksView>()
 const isInView = useInView()
 const latestRequest = new LatestRequest()
@@ -76,7 +72,7 @@ watch(
 defineExpose({ read })
 // Do not poll DingoDB stores: they do not know who waits and can be far away, so the user decides when to ask them.
 const shouldPoll = computed(() => isInView.value && session.view?.capabilities.inspect === true)
-const pollIntervalMs = computed(() => Math.max(POLL_INTERVAL_MS, (locks.value?.tookMs ?? 0) * POLL_BACKOFF_FACTOR))
+const pollIntervalMs = computed(() => Math.max(POLL_INTERVAL_MS, locks.value?.pauseMs ?? 0))
 useIntervalFn(() => shouldPoll.value && !isLoading.value && void read(), pollIntervalMs)
 
 const holders = computed(() => locks.value?.holders ?? [])
@@ -171,7 +167,7 @@ const endTransaction = () =>
     if (endPlan.value === undefined) return
     const { key, startTs } = endPlan.value
     await client.inspection.endTransaction.mutate({ key, startTs })
-    comparison.forgetTransaction(startTs)
+    void overview.load()
     await read()
   })
 const routeOf = ({ tableId: id, bytes }: KeyView) => `/data/${id ?? 'all'}?key=${bytesToHex(bytes)}`

@@ -50,7 +50,7 @@ beforeEach(() => {
   keyspace.segments = [{ ...own, startKey: transactional(own.startKey) }, segment(200)]
   const row = pair(100, 'ada', 'first')
   keyspace.add({ ...row, key: ada })
-  locks = { holders: [holder({})], hasMore: false, failures: [], tookMs: 5 }
+  locks = { holders: [holder({})], hasMore: false, failures: [], pauseMs: 25 }
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'SHOP', tables: [table(1), table(2)] }])
   api.answers.set('tables.detail', ({ tableId }: { tableId: number }) => detail(tableId))
   api.answers.set('tables.completeness', () => ({ unreadableEntries: 0, sqlError: undefined }))
@@ -204,7 +204,7 @@ describe('transactions that wait', () => {
     await passSecond()
     expect(text()).toContain(`Transaction 7 has waited 3.2 s for ${ada.text}.`)
     expect(text()).not.toContain('Deadlock')
-    locks = { ...locks, holders: [], tookMs: 400 }
+    locks = { ...locks, holders: [], pauseMs: 2_000 }
     await passSecond()
     expect(text()).toContain('No transaction has locked rows now.')
     locks = { ...locks, holders: [holder({})] }
