@@ -9,7 +9,7 @@ import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secre
 import { remoteClusterTuning } from '#database/rpc/rpc-transport'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
 import { keyViewOf, type TableNames } from '#tools/inspection/keys/key-view'
 import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
@@ -77,7 +77,7 @@ export interface Sandbox extends ClusterLogs {
   /** The session, which opens and closes the cluster. The other services work with the one that is open. */
   readonly session: Session
   readonly reader: ClusterReader
-  readonly overviews: OverviewReader
+  readonly overviews: HealthMonitor
   readonly regionRows: RegionRowsReader
   readonly lastHour: HourRecorder
   readonly regionChanges: ClusterRegionChanges
@@ -200,7 +200,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     () => session.view.remote,
     () => stepping.steppedRegionIds(),
   )
-  const overviews = new OverviewReader(reader)
+  const overviews: HealthMonitor = new HealthMonitor(reader, () => stepping.isFrozen)
   const { lastHour } = overviews
   const regionRows = new RegionRowsReader(clock)
   const savedClusters = new SavedClusters({ clock, random: random.fork('saved-clusters'), session, lastHour })
@@ -217,7 +217,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
   session.onChange(({ phase }) => {
     if (phase !== 'closed') return
     // Drop the caches, which can be as large as the cluster's metadata.
-    for (const service of [reader, regionRows, tables]) service.clearCache()
+    for (const service of [reader, overviews, regionRows, tables]) service.clearCache()
   })
   const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics: machine.hostMetrics })
   const recordLogs = (source: Session, name: string, tableNames: TableNames) => {
@@ -354,7 +354,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
         session.view.remote === undefined
           ? Promise.resolve(true)
           : lastHour.recordCheck(() => session.remote().check()),
-      readOverview: () => overviews.read(),
+      monitor: overviews,
       onTableJob: (listener) => tables.onJob(listener),
       onLeaderChange: (listener) => {
         const unsubscribers = [session, lessonSession].map((source) =>

@@ -77,6 +77,11 @@ export class SessionStepping {
     return this.#currentCluster && steppedRegionIds(this.#currentCluster.stepping.controller)
   }
 
+  /** Whether time is paused on the nodes of the traced cluster. */
+  get isFrozen(): boolean {
+    return this.#currentCluster?.stepping.controller.state.isFrozen === true
+  }
+
   /** Moves tracing to the session's current cluster, if that has changed. */
   #onSessionChange(): void {
     const { session } = this.#parts

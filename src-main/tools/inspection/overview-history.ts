@@ -1,7 +1,6 @@
 import type { ClusterCondition } from '#database/client/common/cluster-conditions'
 import type { Store } from '#database/model/store'
 import type { ConditionKind } from '#locales/tools/problems'
-import { HoleWatch } from './health/hole-watch'
 import { SAFE_POINT_STUCK_MS, type FoundConditions } from './health/read-conditions'
 import { HEARTBEAT_LATE_MS } from './health/read-stores'
 import { SwitchReader } from './health/read-switches'
@@ -45,7 +44,6 @@ interface TrackedStore extends Omit<LastResponse, 'hasHeartbeats'> {
 /** Remembers a cluster's earlier overviews, to know when a condition began and which nodes have stopped responding. */
 export class OverviewHistory {
   readonly switches = new SwitchReader()
-  readonly holes = new HoleWatch()
   #conditions = new Map<ConditionKind, SeenCondition>()
   #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
   #trackedStores = new Map<number, TrackedStore>()

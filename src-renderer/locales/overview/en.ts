@@ -68,6 +68,7 @@ export const en = {
   allServed: 'The only region is available | All {count} regions are available',
   allLed: 'The only region has a leader | All {count} regions have a leader',
   noRegions: 'This cluster has no regions yet',
+  oldVerdict: 'This was the state at {time}',
   stillComparing: 'The replicas are still being compared',
   onlyCoordinators: 'Only the coordinators answer: rows and Raft states are missing',
 

@@ -67,6 +67,7 @@ export const zhCN: Texts<typeof en> = {
   allServed: '全部 {count} 个 Region 都可用',
   allLed: '全部 {count} 个 Region 都有 leader',
   noRegions: '此集群还没有 Region',
+  oldVerdict: '以下是 {time} 的状态',
   stillComparing: '副本仍在对比中',
   onlyCoordinators: '只有 Coordinator 有应答，缺少行数据和 Raft 状态',
 

@@ -311,12 +311,6 @@ export const en = {
   problem: {
     node: '{node} failed',
     warning: 'Warning',
-    disk: {
-      what: 'Disk full or almost full: {stores}',
-      free: '{store} {free} of {total}',
-      why: 'Free space: {disks}. A replica stops when it cannot write its log.',
-      next: 'Free some space. Stopped replicas restart by themselves within half a minute. If one does not, restart its node.',
-    },
     /** Names of places in the window, which pieces of advice refer to. */
     place: {
       jobs: 'the tab “History” of the region',

@@ -309,12 +309,6 @@ export const zhCN: Texts<typeof en> = {
   problem: {
     node: '{node} 发生故障',
     warning: '警告',
-    disk: {
-      what: '磁盘已满或即将用尽：{stores}',
-      free: '{store} {free}（共 {total}）',
-      why: '可用空间：{disks}。副本无法写入日志时会停止。',
-      next: '请腾出空间。停止的副本会在半分钟内自行恢复；如果没有恢复，请重启其节点。',
-    },
     place: {
       jobs: '该 Region 的“历史”页',
       route: '集群菜单中的“编辑此连接”',

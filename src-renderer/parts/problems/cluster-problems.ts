@@ -11,50 +11,17 @@ import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatDateTime, formatList, formatTime } from '#renderer/ui/format'
-import {
-  describeUnfinishedCheck,
-  holdersOf,
-  verdictOf,
-  type FoundProblem,
-  type Verdict,
-} from '#tools/inspection/health/common/verdict'
-import { useComparisonStore } from './comparison-store'
+import { describeUnfinishedCheck, type FoundProblem, type LockedRows } from '#tools/inspection/health/common/verdict'
 import { useNodeProblemMessages } from './node-problems'
 import { useProblemHeadings, type ClusterProblem, type ProblemTexts } from './problem-messages'
 import { useRemoteOverviewStore } from './remote-overview-store'
 
-const MAX_NAMED_ROWS = 3
-
-/** Returns the verdict on the open cluster, or undefined before its first overview. */
-export function useVerdict(): ComputedRef<Verdict | undefined> {
-  const session = useSessionStore()
-  const overview = useOverviewStore()
-  const comparison = useComparisonStore()
-  return computed(() => {
-    const clusterOverview = overview.overview
-    if (clusterOverview === undefined) return undefined
-    const isLocal = session.remote === undefined
-    const differForMs = clusterOverview.takenAtMs - (overview.epochsDifferSinceMs ?? clusterOverview.takenAtMs)
-    return verdictOf({
-      overview: clusterOverview,
-      comparison: isLocal ? undefined : comparison.comparison,
-      comparisonError: isLocal ? undefined : comparison.error,
-      connectionError: session.remote?.error,
-      epochsDifferForMs: session.neverChanges ? Infinity : differForMs,
-      version: session.remote?.version,
-      versions: comparison.comparison?.versions,
-    })
-  })
-}
-
-/** Returns the problems of the open cluster in the user's language, the most serious first. All screens show this list. */
+/** Puts the problems in the overview's verdict into the user's language. All screens show this list. */
 export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   const { t, locale } = useClusterI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const remoteOverview = useRemoteOverviewStore()
-  const comparison = useComparisonStore()
-  const verdict = useVerdict()
   const { headingOf, spellCount } = useProblemHeadings()
   const { describeStores, describeCoordinators } = useNodeProblemMessages()
 
@@ -118,7 +85,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const hasOwnNodes = overview.overview?.hasOwnNodes !== false
     const { title, effect, advice } = describeClusterCondition(condition, { time: dateTimeText, list }, hasOwnNodes)
     const seen = overview.overview?.conditions.find(({ kind }) => kind === condition.kind)
-    const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined
+    const isWatched = seen !== undefined && !session.neverChanges
     const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []
     const messages = {
       title: translateText(t, title),
@@ -135,15 +102,13 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     return { ...messages, lines: { effect: linesOf([effect, ...since]), advice: linesOf(advice) } }
   }
 
-  function describeClusterProblem(kind: NodeProblem, count: number): ProblemTexts {
+  function describeClusterProblem(kind: NodeProblem, count: number, lockedRows: LockedRows | undefined): ProblemTexts {
     const messages = headingOf(kind, count)
     const link = { label: t('overview.locks'), address: '/data/all?view=locks' }
     if (kind === 'deadlock') return { ...messages, link }
-    const lockHolders = holdersOf(kind, comparison.comparison?.oldLocks ?? [])
-    if (lockHolders.length === 0) return messages
-    const sinceText = t('overview.lockedSince', { time: dateTimeText(lockHolders[0]?.startedAtMs ?? 0) })
-    const rows = lockHolders.flatMap((holder) => holder.rows.map(({ key }) => key.text))
-    const rowNames = rows.slice(0, MAX_NAMED_ROWS).join(', ') + (rows.length > MAX_NAMED_ROWS ? ', …' : '.')
+    if (lockedRows === undefined) return messages
+    const sinceText = t('overview.lockedSince', { time: dateTimeText(lockedRows.sinceMs) })
+    const rowNames = lockedRows.names.join(', ') + (lockedRows.hasMore ? ', …' : '.')
     return { ...messages, effect: `${rowNames} ${sinceText} ${messages.effect}`, link }
   }
 
@@ -174,14 +139,13 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
         }
       }
       case 'cluster':
-        return describeClusterProblem(problem.kind, count)
+        return describeClusterProblem(problem.kind, count, problem.lockedRows)
     }
   }
 
   return computed(() => {
-    const isLocal = session.remote === undefined
-    return (verdict.value?.findings ?? [])
-      .filter((problem) => !(isLocal ? isReportedBySession(problem) : isOnlyUnsaved(problem)))
+    return (overview.overview?.verdict.findings ?? [])
+      .filter((problem) => !isOnlyUnsaved(problem))
       .map((problem) => {
         const { kind, severity, about } = problem
         return {
@@ -198,10 +162,3 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
 /** Every saved cluster lacks some data. That needs no attention, so Overview only names those checks. */
 const isOnlyUnsaved = (problem: FoundProblem): boolean =>
   problem.about === 'checks' && problem.checks.every(({ reason }) => reason.id === 'overview.checks.notSaved')
-
-/** The session reports some problems of a local cluster itself, as it knows more, such as who has stopped a node. */
-const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
-  kind !== 'not-checked' &&
-  about !== 'concern' &&
-  about !== 'difference' &&
-  (about !== 'condition' || kind === 'node-failed' || kind === 'node-cut-off' || kind === 'coordinator-outage')

@@ -1,17 +1,17 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { groupBy } from '#base/collections'
-import { describeError } from '#renderer/services/messages/describe-error'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatDurationMs, formatList } from '#renderer/ui/format'
 import { useClusterProblems } from './cluster-problems'
-import { useFullDiskMessages } from './full-disks'
 import { useProblemHeadings, type ClusterProblem } from './problem-messages'
 
 /** An item that needs attention: a problem found by the health check, or a fault of a local cluster. */
 export interface HealthIssue extends Omit<ClusterProblem, 'kind'> {
+  /** The kind of a problem. A fault has none. */
+  readonly kind?: ClusterProblem['kind']
   /** Whether the user injected the fault, and can repair it. */
   readonly isFault?: boolean
 }
@@ -23,7 +23,6 @@ export function useHealthIssues(): ComputedRef<readonly HealthIssue[]> {
   const overview = useOverviewStore()
   const problems = useClusterProblems()
   const { spellCount } = useProblemHeadings()
-  const describeFullDisk = useFullDiskMessages()
 
   const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
   const listText = (names: readonly string[]) => formatList(names, locale.value)
@@ -62,24 +61,16 @@ export function useHealthIssues(): ComputedRef<readonly HealthIssue[]> {
       : [faultIssue(kind, t(`overview.fault.${kind}`, { count: spellCount(count) }, count), names.join(', '))]
   }
 
-  function localClusterIssues(): readonly HealthIssue[] {
+  /** Lists what the user has done to a local cluster. The verdict has the problems that result. */
+  function faultIssues(): readonly HealthIssue[] {
     const { cutLinks = [], delayedLinks = [], slowDisks = [] } = session.view ?? {}
     const found = [...nodeIssues(), ...linkIssues('cut', cutLinks), ...linkIssues('delayed', delayedLinks)]
     for (const { nodeId, delayMs } of slowDisks) {
       const title = t('overview.fault.slowDisk', { node: nameOf(nodeId) })
       found.push(faultIssue(`disk-${nodeId}`, title, t('overview.fault.sync', { delay: delayText(delayMs) })))
     }
-    const error = overview.overview?.error ?? overview.error
-    if (error !== undefined) {
-      const { what, why, next } = describeError(t, error)
-      found.push({ id: 'overview', tone: 'alarm', about: 'coordinators', title: what, effect: why, advice: next })
-    }
-    const disk = describeFullDisk()
-    if (disk !== undefined) {
-      found.push({ id: 'disk', tone: 'alarm', about: 'stores', title: disk.title, effect: disk.why, advice: disk.next })
-    }
     return found
   }
 
-  return computed(() => (session.remote === undefined ? [...localClusterIssues(), ...problems.value] : problems.value))
+  return computed(() => [...faultIssues(), ...problems.value])
 }

@@ -12,7 +12,6 @@ import { buildClusterPicture } from '#renderer/parts/nodes/cluster-picture'
 import NodeFailures from '#renderer/parts/nodes/NodeFailures.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { useVerdict } from '#renderer/parts/problems/cluster-problems'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
 import { useHealthIssues, type HealthIssue } from '#renderer/parts/problems/use-health-issues'
@@ -112,7 +111,9 @@ const comparisonText = computed(() => {
   const first = t(last.unread.length === 0 ? 'overview.compared.all' : 'overview.compared.partly', { age })
   return last.uncountedIndexes ? t('sentences', { first, second: t('overview.compared.uncounted') }) : first
 })
-const verdict = useVerdict()
+const verdict = computed(() => overview.overview?.verdict)
+/** Whether the verdict includes a comparison, and is recent. Otherwise an empty list of problems means little. */
+const isSettled = computed(() => overview.overview?.comparisonId !== undefined && !overview.isVerdictOld)
 /** The checks that have not run, as a list. An empty list of problems says nothing about them. */
 const uncheckedNames = computed(() => {
   const unchecked = verdict.value?.checks.filter(({ result }) => result !== 'clean' && result !== 'problem') ?? []
@@ -125,7 +126,8 @@ const isStoresAlone = computed(() => session.remote?.state === 'stores-alone')
 const isCompared = computed(() => comparison.comparison?.onlyMap === false)
 const comparisonLinkText = computed(() => {
   if (!isCompared.value) return t('overview.compared.start')
-  return t(comparison.lacksCounts && !session.isSaved ? 'overview.compared.count' : 'overview.compared.show')
+  const lacksCounts = comparison.comparison?.coverage.indexes === 'skipped'
+  return t(lacksCounts && !session.isSaved ? 'overview.compared.count' : 'overview.compared.show')
 })
 function iconOf({ id, about, tone }: HealthIssue) {
   if (id === 'cut' || id === 'delayed') return Unplug
@@ -156,11 +158,11 @@ const factsText = computed(() => {
   })
 })
 
-// Reload the regions with each overview, which the server reads every 5 to 10 s.
+// Reload the regions with each overview, which the server reads every few seconds.
 watch([() => overview.overview, isInView], () => isInView.value && void store.load(), { immediate: true })
 
 function refresh(): void {
-  void overview.load()
+  void overview.refresh()
   void store.load()
 }
 </script>
@@ -214,7 +216,7 @@ function refresh(): void {
     </template>
     <template v-if="isReady" #aside>
       <h3>{{ t('overview.attention') }}</h3>
-      <p v-if="problems.length === 0 && (isOwn ? regions : comparison.comparison)" class="nothing row gap-2 quiet pt-2">
+      <p v-if="problems.length === 0 && isSettled" class="nothing row gap-2 quiet pt-2">
         <CircleCheck v-if="verdict?.outcome === 'healthy'" :size="15" aria-hidden="true" />{{ t('overview.nothing') }}
       </p>
       <ul v-else>
@@ -240,7 +242,7 @@ function refresh(): void {
           <RouterLink v-if="problem.link" :to="problem.link.address">{{ problem.link.label }}</RouterLink>
         </li>
       </ul>
-      <p v-if="problems.length === 0 && uncheckedNames && !comparison.isRunning" class="quiet small pt-2">
+      <p v-if="problems.length === 0 && uncheckedNames && isSettled" class="quiet small pt-2">
         {{ t('overview.checks.skippedHere', { names: uncheckedNames }) }}
       </p>
       <template v-if="tables.length > 0">
@@ -260,9 +262,9 @@ function refresh(): void {
           {{ t('overview.map.others', { count: tables.length - MAX_TABLES }, tables.length - MAX_TABLES) }}
         </p>
       </template>
-      <p v-if="!isOwn && !isStoresAlone" class="compared">
+      <p v-if="!isOwn && !isStoresAlone && !session.isDisconnected" class="compared">
         {{ comparisonText }}
-        <RouterLink v-if="!comparison.isRunning || isCompared" to="/regions?view=compare">{{
+        <RouterLink v-if="overview.overview?.comparisonId !== undefined" to="/regions?view=compare">{{
           comparisonLinkText
         }}</RouterLink>
       </p>

@@ -1,10 +1,9 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import type { HealthIssue } from '#renderer/parts/problems/use-health-issues'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { formatCount } from '#renderer/ui/format'
+import { formatCount, formatTime } from '#renderer/ui/format'
 import type { RemoteOverview } from '#tools/inspection/health/remote-overview'
 
 const MAX_SENTENCES = 2
@@ -17,7 +16,6 @@ export function useHealthHeadline(
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
   const session = useSessionStore()
-  const comparison = useComparisonStore()
 
   function healthyText({ regionCount, replicas, degraded }: RemoteOverview): string {
     if (regionCount === 0) return t('overview.noRegions')
@@ -36,10 +34,12 @@ export function useHealthHeadline(
 
   return computed(() => {
     const regionOverview = regions()
-    const alarms = problems().filter(({ tone }) => tone === 'alarm')
     const [firstProblem] = problems()
     // The coordinators notice a fault only after some seconds, so nothing is called healthy while there is one.
     const faults = problems().filter(({ isFault }) => isFault)
+    // "S2 does not answer" would add nothing to "S2 was killed".
+    const isExplained = ({ kind }: HealthIssue) => faults.length > 0 && kind?.startsWith('store-') === true
+    const alarms = problems().filter((problem) => problem.tone === 'alarm' && !isExplained(problem))
     const causes = alarms.length > 0 ? faults.slice(0, 1) : faults
     const sentences = [...causes, ...alarms].slice(0, MAX_SENTENCES).map(({ title }) => title)
     const stores = overview.overview?.stores ?? []
@@ -49,9 +49,11 @@ export function useHealthHeadline(
       if (firstProblem !== undefined) sentences.push(firstProblem.title)
       if (regionOverview !== undefined) sentences.push(healthyText(regionOverview))
       // Mention a running first comparison of the replicas, which takes ten seconds if it finds a difference.
-      const isOpen = firstProblem === undefined && comparison.isRunning && comparison.comparison === undefined
+      const isOpen = firstProblem === undefined && session.remote && overview.overview?.comparisonId === undefined
       if (isOpen && (regionOverview?.regionCount ?? 0) > 0) sentences.push(t('overview.stillComparing'))
     }
+    if (overview.isVerdictOld)
+      sentences.unshift(t('overview.oldVerdict', { time: formatTime(overview.overview?.takenAtMs ?? 0, locale.value) }))
     return sentences
       .map((text) => t('overview.sentence', { text: text.replace(/[.。]$/, '') }))
       .join(locale.value.startsWith('zh') ? '' : ' ')

@@ -2,11 +2,15 @@ import { timestamp, useTimestamp } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import { nodeNamesOf } from '#database/model/node-names'
-import type { ClusterOverview, StoreView } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { StoreView } from '#tools/inspection/health/overview'
 import { useApiClient } from '../connection/api-client'
 import { LatestRequest } from '../connection/latest-request'
 import { entityLabel } from '../messages/entity-label'
 import { useSessionStore } from './session-store'
+
+/** The age from which the verdict on a remote cluster is no longer shown as the present one. */
+const MAX_VERDICT_AGE_MS = 15_000
 
 interface LedRegion {
   readonly leaderStoreId: number | undefined
@@ -17,7 +21,7 @@ interface LedRegion {
 /** The latest overview of the open cluster, with lookups for its stores and their names. */
 export const useOverviewStore = defineStore('overview', () => {
   const client = useApiClient()
-  const overview = shallowRef<ClusterOverview>()
+  const overview = shallowRef<JudgedOverview>()
   const session = useSessionStore()
   const clockMs = useTimestamp({ interval: 1_000 })
   const receivedAtMs = ref(clockMs.value)
@@ -25,9 +29,11 @@ export const useOverviewStore = defineStore('overview', () => {
   const ageMs = computed(() => (session.neverChanges ? 0 : Math.max(0, clockMs.value - receivedAtMs.value)))
   /** The age of all data while a remote cluster is disconnected, and otherwise 0. */
   const outdatedByMs = computed(() => (session.isDisconnected ? ageMs.value : 0))
+  /** Whether the verdict is too old to describe the present. That of a lost connection stays true until it ends. */
+  const isVerdictOld = computed(
+    () => session.remote !== undefined && !session.isDisconnected && ageMs.value > MAX_VERDICT_AGE_MS,
+  )
   const latestRequest = new LatestRequest()
-  /** The wall time, in ms, since which every overview has had replicas with differing epochs. */
-  const epochsDifferSinceMs = ref<number>()
   const storesById = computed(
     () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
   )
@@ -63,21 +69,20 @@ export const useOverviewStore = defineStore('overview', () => {
     return isDown(leaderStoreId) || 2 * voterIds.filter(isDown).length >= voterIds.length ? undefined : leaderStoreId
   }
 
-  function receive(newOverview: ClusterOverview): void {
+  function receive(newOverview: JudgedOverview): void {
     latestRequest.reset()
+    // An overview is sent again if only its verdict has changed.
+    if (newOverview.takenAtMs !== overview.value?.takenAtMs) receivedAtMs.value = timestamp()
     overview.value = newOverview
-    receivedAtMs.value = timestamp()
-    epochsDifferSinceMs.value =
-      newOverview.concerns['other-epoch'] > 0 ? (epochsDifferSinceMs.value ?? newOverview.takenAtMs) : undefined
   }
 
   function clear(): void {
     latestRequest.reset()
     overview.value = undefined
-    epochsDifferSinceMs.value = undefined
   }
 
   const load = () => latestRequest.load(client.inspection.overview.query(), receive)
+  const refresh = () => latestRequest.load(client.inspection.refresh.query(), receive)
 
   /** Returns the difference that the stores report between the rows of a region's replicas, if there is one. */
   const differingRowIn = (regionId: number) =>
@@ -93,7 +98,7 @@ export const useOverviewStore = defineStore('overview', () => {
     leaderOf,
     differingRowIn,
     error: latestRequest.error,
-    epochsDifferSinceMs,
+    isVerdictOld,
     storesById,
     downStoreIds,
     names,
@@ -102,5 +107,6 @@ export const useOverviewStore = defineStore('overview', () => {
     receive,
     clear,
     load,
+    refresh,
   }
 })

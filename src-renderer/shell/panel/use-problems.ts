@@ -1,8 +1,7 @@
 import { computed } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
-import { useClusterProblems, useVerdict } from '#renderer/parts/problems/cluster-problems'
-import { useFullDiskMessages } from '#renderer/parts/problems/full-disks'
+import { useClusterProblems } from '#renderer/parts/problems/cluster-problems'
 import { entityAddress, type Entity } from '#renderer/services/entity'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
@@ -28,9 +27,7 @@ export function useProblems() {
   const { t } = useClusterI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const verdict = useVerdict()
   const clusterProblems = useClusterProblems()
-  const describeFullDisk = useFullDiskMessages()
 
   function problemFromError(
     id: string,
@@ -63,21 +60,6 @@ export function useProblems() {
         address: entityAddress(entity),
       })
     }
-    const clusterOverview = overview.overview
-    // For a remote cluster, this error is already among `clusterProblems`.
-    if (clusterOverview?.error && session.remote === undefined)
-      foundProblems.push(problemFromError('overview', clusterOverview.error, { tone: 'alarm', address: '/overview' }))
-    const diskProblem = session.remote === undefined ? describeFullDisk() : undefined
-    if (diskProblem !== undefined) {
-      const { storeId, ...description } = diskProblem
-      foundProblems.push({
-        ...description,
-        id: 'disk',
-        tone: 'alarm',
-        atMs: undefined,
-        address: entityAddress({ kind: 'store', storeId }),
-      })
-    }
     for (const { id, tone, title, effect, advice = '', link } of clusterProblems.value) {
       foundProblems.push({ id, tone, title, why: effect, next: advice, atMs: undefined, address: link?.address })
     }
@@ -107,7 +89,7 @@ export function useProblems() {
   const isChecked = computed(() => {
     if (session.view === undefined) return false
     if (!session.isRunning) return true
-    return verdict.value?.outcome === 'healthy'
+    return overview.overview?.verdict.outcome === 'healthy' && !overview.isVerdictOld
   })
   return { problems, currentProblemCount, needsAttention, isChecked }
 }

@@ -5,9 +5,10 @@ import { RETENTION_MS, storeSample } from '#app/session/metrics-samples'
 import { OverviewPoller } from '#app/session/overview-poller'
 import type { RunningCluster } from '#app/session/session'
 import type { SessionView } from '#app/session/session-view'
+import { Emitter } from '#base/emitter'
 import { SimulatedClock } from '#base/env/simulated'
 import { GetMetricsResponseSchema, type GetMetricsResponse } from '#proto/sandbox/inspection_pb'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 
 class SwitchedSession {
@@ -17,6 +18,9 @@ class SwitchedSession {
   storeIds = [20_001]
   isWriting = false
   isRemote = false
+
+  clock: SimulatedClock | undefined
+  readonly calls = new Emitter<Promise<unknown>>()
 
   get view(): SessionView {
     const nodes = this.storeIds.map((nodeId) => {
@@ -33,7 +37,11 @@ class SwitchedSession {
 
   running(): RunningCluster {
     return {
-      client: { inspection: { node: (address: string) => ({ metrics: () => this.metrics(address) }) } },
+      client: {
+        clock: this.clock,
+        onCall: this.calls.event,
+        inspection: { node: (address: string) => ({ metrics: () => this.metrics(address) }) },
+      },
     } as unknown as RunningCluster
   }
 
@@ -46,40 +54,50 @@ class SwitchedSession {
 describe('OverviewPoller', () => {
   function watched() {
     const clock = new SimulatedClock()
-    const session = new SwitchedSession()
+    const session = Object.assign(new SwitchedSession(), { clock })
     const world = {
       looks: 0,
       regionCount: 1,
       heartbeatAgeMs: 0,
       isUp: true,
       answersAfterMs: 0,
+      timesOutAfterMs: 0,
       fails: false,
       connectsAfterMs: 0,
       isConnected: true,
       freeBytes: 60,
       totalBytes: 1000,
     }
-    const readOverview = (): Promise<ClusterOverview> => {
+    const read = async (): Promise<JudgedOverview> => {
       world.looks += 1
       const { regionCount, heartbeatAgeMs, isUp, answersAfterMs, freeBytes, totalBytes } = world
       if (world.fails) return clock.sleep(answersAfterMs).then(() => Promise.reject(new Error('no node answers')))
       const disk = { totalBytes, freeBytes }
       const stores = [{ storeId: 20_001, heartbeatAgeMs, answers: isUp, peakMemoryBytes: world.looks, ...disk }]
-      const picture = { takenAtMs: clock.wallTimeMs(), regionCount, stores } as unknown as ClusterOverview
-      return answersAfterMs === 0 ? Promise.resolve(picture) : clock.sleep(answersAfterMs).then(() => picture)
+      const picture = { takenAtMs: clock.wallTimeMs(), regionCount, stores } as unknown as JudgedOverview
+      const calls = [
+        ...(answersAfterMs > 0 ? [clock.sleep(answersAfterMs)] : []),
+        ...(world.timesOutAfterMs > 0
+          ? [clock.sleep(world.timesOutAfterMs).then(() => Promise.reject(new Error('late')))]
+          : []),
+      ]
+      for (const call of calls) session.calls.fire(call)
+      await Promise.allSettled(calls)
+      return picture
     }
     const deeds = new Set<() => void>()
     const onTableJob = (listener: () => void) => {
       deeds.add(listener)
       return () => deeds.delete(listener)
     }
-    const told: ClusterOverview[] = []
+    const told: JudgedOverview[] = []
     const connect = async () => {
       await clock.sleep(world.connectsAfterMs)
       return world.isConnected
     }
-    const watch = new OverviewPoller({ clock, session, connect, readOverview, onTableJob })
-    return { clock, session, world, deeds, told, listen: () => watch.onOverview((each) => told.push(each)) }
+    const monitor = { read, latest: () => undefined, invalidate: () => undefined, onCompared: () => () => undefined }
+    const watch = new OverviewPoller({ clock, session, connect, monitor, onTableJob })
+    return { watch, clock, session, world, deeds, told, listen: () => watch.onOverview((each) => told.push(each)) }
   }
 
   it('polls every second while a cluster runs and there are listeners, and not otherwise', async () => {
@@ -140,20 +158,37 @@ describe('OverviewPoller', () => {
     expect(world.looks).toBe(3)
     await clock.advance(9_500)
     expect(world.looks).toBe(3)
-    await clock.advance(1_000)
+    await clock.advance(3_500)
     expect(world.looks).toBe(4)
   })
 
-  it('asks a remote cluster that has not answered in time again after the same time', async () => {
+  it.each([
+    ['has failed', { fails: true, answersAfterMs: 101_000 }],
+    ['has waited for timeouts', { answersAfterMs: 100, timesOutAfterMs: 101_000 }],
+  ])('does not pause longer after a read that %s', async (_name, trouble) => {
     const { clock, session, world, listen } = watched()
     session.isRemote = true
-    Object.assign(world, { fails: true, answersAfterMs: 10_000 })
+    Object.assign(world, trouble)
     session.become('running')
     listen()
-    await clock.advance(19_000)
+    await clock.advance(104_000)
     expect(world.looks).toBe(1)
     await clock.advance(2_000)
     expect(world.looks).toBe(2)
+  })
+
+  it('pauses for at most two minutes, and reads at once when the user refreshes', async () => {
+    const { watch, clock, session, world, listen } = watched()
+    session.isRemote = true
+    world.answersAfterMs = 99_000
+    session.become('running')
+    listen()
+    await clock.advance(221_000)
+    expect(world.looks).toBe(2)
+    await clock.advance(100_000)
+    void watch.refresh()
+    void watch.refresh()
+    expect(world.looks).toBe(3)
   })
 
   it('reports only visible changes, and the age of missing heartbeats', async () => {
@@ -212,7 +247,7 @@ describe('OverviewPoller', () => {
       await clock.advance(timeMs)
       return world.looks - before
     }
-    expect(await looksIn(20_000)).toBe(2)
+    expect(await looksIn(24_000)).toBe(3)
     session.become('running')
     expect(await looksIn(3_000)).toBeGreaterThanOrEqual(3)
     await clock.advance(30_000)
@@ -220,8 +255,8 @@ describe('OverviewPoller', () => {
     expect(await looksIn(3_000)).toBeGreaterThanOrEqual(3)
     await clock.advance(30_000)
     world.regionCount = 7
-    await clock.advance(10_000)
-    expect(await looksIn(4_000)).toBe(4)
+    expect(await looksIn(8_000)).toBeGreaterThan(1)
+    expect(await looksIn(2_000)).toBe(2)
     stop()
     expect(deeds.size).toBe(0)
   })

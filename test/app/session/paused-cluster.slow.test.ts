@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from 'vitest'
 import type { TracingState } from '#database/tracing/tracing-views'
 import { SimulatedProgram, type PageCall } from '#test/renderer/claims/live/simulated-program'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import { getRequest, putRequest } from '#tools/stepping/common/composed-request'
 
 /** This is longer than a new region may take to settle. A few such steps outlast a lock and a client's deadline. */
@@ -29,7 +29,7 @@ async function pass(ms: number): Promise<void> {
 
 const mutate = (path: string, input?: unknown) => call<{ traceId: string }>('mutation', path, input)
 const tracing = () => call<TracingState>('query', 'tracing.state')
-const overview = () => call<ClusterOverview>('query', 'inspection.overview')
+const overview = () => call<JudgedOverview>('query', 'inspection.overview')
 const rowKey = (text: string) => ({ kind: 'table', tableId, text })
 const keyOf = async (row: string) =>
   (await call<{ bytes: Uint8Array }>('query', 'keyspace.resolve', { key: rowKey(row) })).bytes
@@ -37,8 +37,9 @@ const value = new TextEncoder().encode('100')
 const firstTile = async () => (await overview()).tiles[0]!
 
 async function problems() {
-  const { tiles, conditions, holes, error } = await overview()
-  return [...tiles.flatMap(({ concerns }) => concerns), ...conditions, holes, error].filter(Boolean)
+  const { tiles, conditions, verdict } = await overview()
+  const findings = verdict.findings.map(({ kind }) => kind)
+  return [...new Set([...tiles.flatMap(({ concerns }) => concerns), ...conditions, ...findings])]
 }
 
 const operations = {
@@ -122,7 +123,7 @@ it('still reports a replica that is down while its region is split', async () =>
   await operations.split()
   await pass(2_000)
   expect((await tracing()).isFrozen).toBe(true)
-  expect(await problems()).toEqual(['degraded'])
+  expect(await problems()).toEqual(['degraded', 'store-offline'])
 })
 
 it.each(['create', 'drop', 'split', 'merge', 'move'] as const)(
@@ -132,7 +133,7 @@ it.each(['create', 'drop', 'split', 'merge', 'move'] as const)(
     while ((await tracing()).traces.find((each) => each.traceId === traceId)?.state !== 'done') {
       const [pause] = (await tracing()).pauses
       if (pause !== undefined) {
-        const { differences } = await call<ComparisonView>('query', 'inspection.compare', { onlyMap: false })
+        const { differences } = await call<ComparisonView>('query', 'inspection.compare')
         expect
           .soft(
             differences.map(({ kind, regionId }) => [kind, regionId].join(' ')),

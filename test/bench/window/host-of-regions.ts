@@ -15,7 +15,7 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { absentPart } from '#test/support/absent-part'
 import { closedSession } from '#test/support/closed-session'
 import type { ClusterMaps, ClusterReader } from '#tools/inspection/cluster-reader'
-import type { OverviewReader } from '#tools/inspection/health/overview-reader'
+import type { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
 import type { RegionRowsReader } from '#tools/inspection/regions/region-rows'
 import { ThreadStretches } from '../inspection/thread-stretches'
 import { syntheticRegions } from './synthetic-regions'
@@ -82,7 +82,7 @@ function withSyntheticRegions(sandbox: Sandbox, count: number): Sandbox {
     reader: absentPart<ClusterReader>({
       mapsOrLast: () => Promise.resolve({ maps: absentPart<ClusterMaps>(), error: undefined }),
     }),
-    overviews: absentPart<OverviewReader>({ read: () => Promise.resolve(regions.overview) }),
+    overviews: absentPart<HealthMonitor>({ read: () => Promise.resolve(regions.overview) }),
     regionRows: absentPart<RegionRowsReader>({ page: (_, query) => Promise.resolve(regions.page(query)) }),
     tables: absentPart<ClusterTableViews>({ tree: () => Promise.resolve([]) }),
   }

@@ -1,5 +1,5 @@
 import { overviewCoverage } from '#test/support/coverage'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import type { RangeEnd, RegionRow } from '#tools/inspection/regions/region-row'
 import type { RegionRowsPage, RegionRowsQuery } from '#tools/inspection/regions/region-rows'
 
@@ -20,7 +20,7 @@ const noConcerns = {
 }
 
 export function syntheticRegions(count: number): {
-  readonly overview: ClusterOverview
+  readonly overview: JudgedOverview
   page(query: RegionRowsQuery): RegionRowsPage
 } {
   return {
@@ -54,6 +54,8 @@ export function syntheticRegions(count: number): {
       leaderless: undefined,
       coverage: overviewCoverage,
       error: undefined,
+      verdict: { outcome: 'healthy', checks: [], findings: [], problemCount: 0 },
+      comparisonId: undefined,
     },
     page: ({ offset, limit }) => ({
       takenAtMs: TAKEN_AT_MS,

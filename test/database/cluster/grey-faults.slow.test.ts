@@ -6,7 +6,7 @@ import { operated } from '#test/support/operated'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { runDoctor } from '#tools/inspection/doctor/examine'
+import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { findNodeFailures, UnresponsiveStoreTracker } from '#tools/inspection/last-hour/find-failures'
 import { transferLeader } from '#tools/operations/steps/transfer-leader'
@@ -64,7 +64,7 @@ class Cluster extends TestCluster {
   }
 
   doctor() {
-    return this.run(runDoctor(this.client, this.env.clock))
+    return this.run(diagnoseCluster(this.client).then(({ findings }) => findings))
   }
 
   newClient(): ClusterClient {

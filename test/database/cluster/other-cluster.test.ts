@@ -7,7 +7,7 @@ import { ServiceRegistry } from '#database/rpc/service-registry'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { PushService } from '#proto/dingodb/push_pb'
 import { TestCluster } from '#test/support/test-cluster'
-import { runDoctor } from '#tools/inspection/doctor/examine'
+import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const C1 = 22_001
@@ -76,7 +76,7 @@ class Cluster extends TestCluster {
   }
 
   async doctor(client = this.client): Promise<string> {
-    return JSON.stringify(await this.run(runDoctor(client, this.env.clock)))
+    return JSON.stringify((await this.run(diagnoseCluster(client))).findings)
   }
 }
 

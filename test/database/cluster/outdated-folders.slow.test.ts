@@ -3,7 +3,7 @@ import { readClusterRecord } from '#database/cluster/cluster-record'
 import { nodeConfigs } from '#database/cluster/node-configs'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
-import { runDoctor } from '#tools/inspection/doctor/examine'
+import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const STORES = [20_001, 20_002, 20_003] as const
@@ -81,7 +81,7 @@ class Cluster extends TestCluster {
   }
 
   async doctor() {
-    const findings = await this.run(runDoctor(this.client, this.env.clock))
+    const { findings } = await this.run(diagnoseCluster(this.client))
     return { problems: findings.map(({ problem }) => problem), text: JSON.stringify(findings) }
   }
 }

@@ -1,10 +1,9 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { defineComponent, h } from 'vue'
-import { findFullDisks } from '#renderer/parts/problems/full-disks'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useProblems } from '#renderer/shell/panel/use-problems'
-import { someOverview } from '../support/cluster-scene'
+import { judged, someOverview } from '../support/cluster-scene'
 import { FakeApi } from '../support/fake-api'
 
 const MIB = 1024 * 1024
@@ -16,16 +15,10 @@ function overviewWith(free: ReadonlyArray<number | undefined>) {
     freeBytes: free[at],
     totalBytes: free[at] === undefined ? undefined : 160 * MIB,
   }))
-  return { ...overview, stores }
+  return judged({ ...overview, stores })
 }
 
 describe('full disks', () => {
-  it('reports only measured disks with little free space', () => {
-    expect(findFullDisks(overviewWith([0, undefined, 100 * MIB]).stores)).toEqual([
-      { storeId: 20_001, name: 'S1', freeBytes: 0, totalBytes: 160 * MIB },
-    ])
-  })
-
   it('shows a full disk as a problem until there is space', async () => {
     const door = new FakeApi()
     const page = mount(
@@ -41,9 +34,7 @@ describe('full disks', () => {
     const overview = useOverviewStore()
     overview.receive(overviewWith([0, 12 * MIB, 100 * MIB]))
     await flushPromises()
-    expect(page.text()).toMatch(
-      /^true Disk full or almost full: S1, S2: Free space: S1 0 B of 160 MiB and S2 12\.0 MiB of 160 MiB\./,
-    )
+    expect(page.text()).toMatch(/^true The disks of Two stores are nearly full: S1 and S2\./i)
     overview.receive(overviewWith([100 * MIB, 100 * MIB, undefined]))
     await flushPromises()
     expect(page.text()).toBe('false')

@@ -8,7 +8,7 @@ import App from '#renderer/shell/App.vue'
 import LabBar from '#renderer/shell/lab/LabBar.vue'
 import { useLayoutStore } from '#renderer/shell/layout-store'
 import { bestMatches } from '#renderer/shell/search/best-matches'
-import { someOverview, someSession } from '../support/cluster-scene'
+import { judged, someOverview, someSession } from '../support/cluster-scene'
 import { apiError, FakeApi } from '../support/fake-api'
 import { remoteSession } from '../support/remote-session'
 
@@ -84,28 +84,23 @@ describe('remote cluster in the frame', () => {
     expect(page.findComponent(LabBar).exists()).toBe(false)
   })
 
-  it('counts the problems that the panel lists, without those of a healthy split', async () => {
+  it('counts the problems that the panel lists', async () => {
     const { page } = await open('/data', remoteSession())
-    api.answers.set('inspection.compare', () => new Promise(() => undefined))
     const button = page.get('footer .state')
-    const shownAt = async (takenAtMs: number, otherEpoch: number) => {
+    const shownAfter = async (epochsDifferForMs: number) => {
       const overview = someOverview([])
-      const concerns = { ...overview.concerns, 'other-epoch': otherEpoch }
-      useOverviewStore(api.pinia).receive({ ...overview, takenAtMs, concerns })
+      const concerns = { ...overview.concerns, 'other-epoch': 1 }
+      useOverviewStore(api.pinia).receive(judged({ ...overview, concerns }, { epochsDifferForMs }))
       await flushPromises()
       return [button.text(), page.findAll('.bottom-panel li').length]
     }
     useLayoutStore(api.pinia).togglePanel('problems')
-    expect(await shownAt(1_000, 1)).toEqual(['All stores answer', 0])
-    expect(await shownAt(21_000, 0)).toEqual(['All stores answer', 0])
-    expect(await shownAt(41_000, 1)).toEqual(['All stores answer', 0])
-    expect(await shownAt(72_000, 1)).toEqual(['1 problem', 1])
-    // The new replica of a local region also has another epoch at first.
+    expect(await shownAfter(0)).toEqual(['All stores answer', 0])
+    expect(await shownAfter(31_000)).toEqual(['1 problem', 1])
     useSessionStore(api.pinia).receive(someSession())
     await flushPromises()
-    await shownAt(79_000, 0)
-    expect(await shownAt(80_000, 1)).toEqual(['All stores running', 0])
-    expect(await shownAt(111_000, 1)).toEqual(['1 problem', 1])
+    expect(await shownAfter(0)).toEqual(['All stores running', 0])
+    expect(await shownAfter(31_000)).toEqual(['1 problem', 1])
   })
 
   it('offers no commands that control nodes or write', async () => {

@@ -1,6 +1,8 @@
 import type { SessionView } from '#app/session/session-view'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
 import { overviewCoverage } from '#test/support/coverage'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import { verdictOf, type Evidence } from '#tools/inspection/health/common/verdict'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { closedSession } from './fake-api'
@@ -50,8 +52,8 @@ export function someTile(regionId: number, given: Partial<RegionTile> = {}): Reg
 }
 
 /** The second coordinator is the leader. */
-export function someOverview(tiles: readonly RegionTile[]): ClusterOverview {
-  return {
+export function someOverview(tiles: readonly RegionTile[]): JudgedOverview {
+  return judged({
     takenAtMs: 1_795_385_000_000,
     coordinators: [22_001, 22_002, 22_003].map((nodeId) => ({
       nodeId,
@@ -102,5 +104,12 @@ export function someOverview(tiles: readonly RegionTile[]): ClusterOverview {
     leaderless: undefined,
     coverage: overviewCoverage,
     error: undefined,
-  }
+  })
 }
+
+/** Adds the verdict to an overview, as the program does. */
+export const judged = (overview: ClusterOverview, evidence: Omit<Evidence, 'overview'> = {}): JudgedOverview => ({
+  ...overview,
+  verdict: verdictOf({ overview, ...evidence }),
+  comparisonId: evidence.comparison && 1,
+})

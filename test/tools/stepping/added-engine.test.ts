@@ -56,9 +56,7 @@ it('marks a region whose added Engine has failed, and reports one problem', asyn
   expect(JSON.stringify(overview.conditions)).toContain('cached.ts:7')
   expect(JSON.stringify(overview)).not.toContain('planted')
   const errorsWith = (conditions: typeof overview.conditions) =>
-    verdictOf({ overview: { ...overview, conditions }, version: undefined }).findings.filter(
-      ({ severity }) => severity === 'error',
-    )
+    verdictOf({ overview: { ...overview, conditions } }).findings.filter(({ severity }) => severity === 'error')
   expect(errorsWith(overview.conditions)).toMatchObject([{ kind: 'node-engine-failed' }])
   expect(errorsWith([])).toMatchObject([{ kind: 'engine-failed' }])
 })

@@ -8,7 +8,7 @@ import type { RecordingView } from '#app/session/workbench/call-recorder'
 import type { EngineCallBatch } from '#app/session/workbench/engine-calls'
 import type { WorkbenchView } from '#app/session/workbench/workbench-view'
 import type { TracingState } from '#database/tracing/tracing-views'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import type { LastHour } from '#tools/inspection/last-hour/common/last-hour'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 import type { TableJob } from '#tools/inspection/tables/tables'
@@ -23,8 +23,8 @@ export interface TopicData {
   /** A file or link that the user has opened outside of the page. */
   readonly openedItem: OpenedItem
   readonly session: SessionView
-  /** The cluster overview, sent when it changes. It is read only while this topic has subscribers. */
-  readonly overview: ClusterOverview
+  /** The cluster overview with its verdict, sent when it changes. It is read only while this topic has subscribers. */
+  readonly overview: JudgedOverview
   /** The last hour of a remote cluster. It is sent with each overview, and while the coordinators do not answer. */
   readonly lastHour: LastHour
   /** A new entry of Live's log. A page that lacks earlier ones reads them with `inspection.liveLog`. */

@@ -3,7 +3,6 @@ import { heatMeasures, MAX_HEAT_COLUMNS, MAX_HEAT_ROWS } from '#database/model/h
 import { MAX_KEY_LENGTH } from '#database/model/key-range'
 import { regionConcerns, regionGroupings, regionSortFields } from '#database/model/region-choices'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { readComparison } from '#tools/inspection/comparison/comparison-view'
 import { compactEngine, flushEngine, readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
 import { readTracedCalls } from '#tools/inspection/engines/engine-call'
 import { readStoreContents } from '#tools/inspection/engines/store-contents'
@@ -68,8 +67,10 @@ const sourceOf = async (reader: ClusterReader, storeId: number) =>
 export const inspectionRouter = router({
   /** Returns the coordinators, the stores and the region count. On a large cluster, it is far faster than `overview`. */
   summary: procedure.query(({ ctx }) => readSummary(ctx.reader.client())),
-  /** Returns the current overview of the cluster. The topic `overview` sends updates. */
+  /** Returns the current overview of the cluster, with its verdict. The topic `overview` sends updates. */
   overview: procedure.query(({ ctx }) => ctx.overviews.read()),
+  /** Works like `overview`, but bypasses the caches, checks the connection, and starts a comparison. */
+  refresh: procedure.query(({ ctx }) => ctx.overviewWatch.refresh()),
   /** Returns the grid of all regions of a large cluster, and the problems that need attention. */
   remoteOverview: procedure.query(async ({ ctx }) =>
     readRemoteOverview(await readRegionFacts(ctx.reader), ctx.reader.clock),
@@ -104,11 +105,9 @@ export const inspectionRouter = router({
     .input(z.strictObject({ regionId: id.optional(), tableId: id.optional(), nodeId: id.optional() }))
     .query(({ ctx, input }) => ctx.events.list(input)),
   /** Returns the differences between the coordinators and the stores. If there are any, it takes 10 s longer. */
-  compare: procedure
-    .input(
-      z.strictObject({ regionId: id.optional(), onlyMap: z.boolean().optional(), withCounts: z.boolean().optional() }),
-    )
-    .query(({ ctx, input }) => readComparison(ctx.reader, input)),
+  compare: procedure.query(({ ctx }) => ctx.overviews.compare()),
+  /** Returns the comparison that the overview's verdict uses, without asking the cluster. */
+  lastComparison: procedure.query(({ ctx }) => ctx.overviews.lastComparison()),
   /**
    * Returns the entries of Live's log that follow `known`. The topic `live` sends later ones. The log also follows the
    * given region and request from now on. `isChosen` says that the user has just chosen that request.
@@ -177,9 +176,11 @@ export const inspectionRouter = router({
   /** Ends the transaction that has locked a key, even if it is alive. Returns whether it had committed. */
   endTransaction: procedure
     .input(z.strictObject({ key: keyInput, startTs: z.bigint() }))
-    .mutation(async ({ ctx, input }) =>
-      endTransaction(ctx.reader, await resolveKeyInput(input.key, ctx.reader), input.startTs),
-    ),
+    .mutation(async ({ ctx, input }) => {
+      const result = await endTransaction(ctx.reader, await resolveKeyInput(input.key, ctx.reader), input.startTs)
+      ctx.overviews.invalidate()
+      return result
+    }),
   /** Returns the MVCC versions of a key. The store logs the result, so call this only at the user's request. */
   keyVersions: procedure
     .input(z.strictObject({ key: keyInput }))

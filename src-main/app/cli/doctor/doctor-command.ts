@@ -1,13 +1,11 @@
-import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { examineCluster } from '#tools/inspection/doctor/examine'
-import { formatDoctorFinding, outageFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
-import { summarizeVerdict, verdictJson } from '#tools/inspection/doctor/verdict-text'
+import type { NodeNames } from '#database/model/node-names'
+import { diagnoseCluster, diagnoseOutage, type Diagnosis } from '#tools/inspection/doctor/diagnose'
+import { formatDoctorFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
 import { withComparisonProgress } from '../cluster/compare-command'
-import { exitStatus, printResult, type Command } from '../command'
+import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withDiagnosticClient } from '../connection'
 import { clusterOptions, type ParsedOptions } from '../options'
-import { nodeCountText } from '../output/format'
 
 const statusByOutcome = { healthy: exitStatus.ok, problems: exitStatus.findings, incomplete: exitStatus.incomplete }
 
@@ -24,30 +22,25 @@ It does not compare the rows of replicas, but reports the differences that "regi
   options: clusterOptions,
   async run(options, context) {
     options.expectPositionals()
-    return withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
-      const { findings, namedFindings, overview, verdict } = await withComparisonProgress(context, (progress) =>
-        examineCluster(reader, progress),
-      )
-      const { regionCount } = overview
-      const storeCount = overview.stores.length
-      const scopeText = `${pluralize(regionCount, 'region')} on ${nodeCountText(overview.stores)}`
-      await printResult(context, options, { ...verdictJson(verdict), findings, regionCount, storeCount }, () =>
-        [
-          ...namedFindings.map(formatDoctorFinding),
-          ...connectionHint(namedFindings, options),
-          summarizeVerdict(verdict, scopeText),
-        ].join('\n\n'),
-      )
-      return statusByOutcome[verdict.outcome]
-    }).catch(async (thrown: unknown) => {
-      const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
-      await printResult(context, options, { verdict: 'problems', findings: [finding] }, () =>
-        formatDoctorFinding(finding),
-      )
-      return exitStatus.findings
-    })
+    const { namedFindings, summary, ...result } = (await connectAndDiagnose(context, options)).diagnosis
+    await printResult(context, options, result, () =>
+      [...namedFindings.map(formatDoctorFinding), ...connectionHint(namedFindings, options), summary ?? []]
+        .flat()
+        .join('\n\n'),
+    )
+    return statusByOutcome[result.verdict]
   },
 }
+
+/** Connects to the cluster that the options name, and returns its diagnosis and the names of its nodes. */
+export const connectAndDiagnose = (
+  context: CommandContext,
+  options: ParsedOptions,
+): Promise<{ readonly diagnosis: Diagnosis; readonly nodes?: NodeNames }> =>
+  withDiagnosticClient(context, options, 'reads', async (client, { reader }) => ({
+    diagnosis: await withComparisonProgress(context, (progress) => diagnoseCluster(client, { reader, ...progress })),
+    nodes: reader.nodeNames,
+  })).catch((thrown: unknown) => ({ diagnosis: diagnoseOutage(thrown, context.env.clock.wallTimeMs()) }))
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
 export function connectionHint(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {

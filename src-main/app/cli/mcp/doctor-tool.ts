@@ -1,12 +1,6 @@
-import { pluralize } from '#base/strings/pluralize'
 import { NodeNames } from '#database/model/node-names'
-import { examineCluster } from '#tools/inspection/doctor/examine'
-import { outageFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
-import { summarizeVerdict } from '#tools/inspection/doctor/verdict-text'
-import { withComparisonProgress } from '../cluster/compare-command'
-import { withDiagnosticClient } from '../connection'
-import { connectionHint } from '../doctor/doctor-command'
-import { nodeCountText } from '../output/format'
+import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import { connectAndDiagnose, connectionHint } from '../doctor/doctor-command'
 import { clusterLink, quoteUntrusted, sanitizeLine } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
 
@@ -59,32 +53,23 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
       'if there are problems, because it checks them twice.',
     input: {},
     source: 'cluster',
-    run: (_input, context) =>
-      withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
-        const {
-          namedFindings: findings,
-          overview,
-          verdict,
-        } = await withComparisonProgress(context, (progress) => examineCluster(reader, progress))
-        const { regionCount } = overview
-        const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
-        const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
-        return {
-          lines: [
-            summarizeVerdict(verdict, `${pluralize(regionCount, 'region')} on ${nodeCountText(overview.stores)}`),
-            ...findings.flatMap((finding) => findingLines(finding, showsRows, reader.nodeNames)),
-          ],
-          next: [
-            ...connectionHint(findings, options),
-            ...(hidesKey ? ['KEY is hidden without --rows. The user sees it with "dingo-sandbox doctor".'] : []),
-            ...(hasRegions ? ['compare_replicas shows one region in detail.'] : []),
-            clusterLink('/overview'),
-          ],
-        }
-      }).catch((thrown: unknown) => ({
-        lines: findingLines(outageFinding(thrown, context.env.clock.wallTimeMs()), showsRows),
-        next: [],
-      })),
+    async run(_input, context) {
+      const { diagnosis, nodes } = await connectAndDiagnose(context, options)
+      const { namedFindings: findings, summary } = diagnosis
+      const lines = findings.flatMap((finding) => findingLines(finding, showsRows, nodes))
+      if (summary === undefined) return { lines, next: [] }
+      const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
+      const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
+      return {
+        lines: [summary, ...lines],
+        next: [
+          ...connectionHint(findings, options),
+          ...(hidesKey ? ['KEY is hidden without --rows. The user sees it with "dingo-sandbox doctor".'] : []),
+          ...(hasRegions ? ['compare_replicas shows one region in detail.'] : []),
+          clusterLink('/overview'),
+        ],
+      }
+    },
   })
 
 /** Formats the severity, kind and message of a finding as one line. */

@@ -1,13 +1,12 @@
 import { maxOf } from '#base/collections'
 import type { NodeLocation } from '#base/strings/host-port'
-import { pluralize } from '#base/strings/pluralize'
 import { truncateUtf8, printableLine } from '#base/strings/visible-text'
 import { addressOf } from '#database/client/cluster-client'
 import type { Epoch } from '#database/model/epoch'
 import type { KeyRange } from '#database/model/key-range'
 import type { Peer } from '#database/model/peer'
 import type { RegionStateName } from '#database/model/region'
-import { roleOfStore, storeRoleNouns, storeRoles, type Store } from '#database/model/store'
+import type { Store } from '#database/model/store'
 import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { keyViewOf, type TableNames } from '#tools/inspection/keys/key-view'
 import type { RegionFacts } from '#tools/inspection/regions/region-facts'
@@ -141,12 +140,3 @@ export function textTable(
 
 const wrapCell = (cell: string, start: number, limit: number): string =>
   wrapWords(cell.match(/ *[^ ]+/g) ?? [], limit - start, 0, textWidth).replaceAll('\n', `\n${' '.repeat(start)}`)
-
-/** Counts the nodes by role, as in `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
-export function nodeCountText(nodes: ReadonlyArray<{ readonly type?: string | undefined }>): string {
-  const parts = storeRoles.flatMap((role) => {
-    const { length } = nodes.filter((node) => roleOfStore(node) === role)
-    return length > 0 || role === 'store' ? pluralize(length, storeRoleNouns[role]) : []
-  })
-  return new Intl.ListFormat('en').format(parts)
-}

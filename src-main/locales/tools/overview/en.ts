@@ -80,7 +80,7 @@ export const en = {
     since: 'Watching since {time}.',
     sinceWithGaps: 'Watching since {time}, except in the hatched periods.',
     exactness:
-      'These are the times at which the program noticed each event. It reads the cluster every 5 to 10 s while a page is open, and less often if answers are slow.',
+      'These are the times at which the program noticed each event. It reads the cluster every 5 s while a page is open, and less often if answers are slow.',
     gap: 'Not watched',
     unnamedCoordinator: 'A coordinator with an unknown address does not answer',
     mostLeaderless: 'Up to {count} region without a leader | Up to {count} regions without a leader',

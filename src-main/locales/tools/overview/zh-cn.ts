@@ -80,7 +80,7 @@ export const zhCN: Texts<typeof en> = {
     crowded: '有 {count} 个标记放不下文字。',
     since: '从 {time} 开始观察。',
     sinceWithGaps: '从 {time} 开始观察，斜线部分除外。',
-    exactness: '所列时间是程序发现各事件的时间。有页面打开时，程序每 5 到 10 秒读取一次集群；应答慢时，间隔更长。',
+    exactness: '所列时间是程序发现各事件的时间。有页面打开时，程序每 5 秒读取一次集群；应答慢时，间隔更长。',
     gap: '未观察',
     unnamedCoordinator: '一个地址未知的 Coordinator 没有应答',
     mostLeaderless: '最多 {count} 个 Region 没有 leader',

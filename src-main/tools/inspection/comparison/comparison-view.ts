@@ -1,10 +1,7 @@
-import { formatLocation } from '#database/client/regions/region-route'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
 import type { ComparisonCheck, CoverageOf } from '../health/common/checks'
-import type { NodeVersions } from '../health/common/verdict'
-import { readVersions } from '../health/node-versions'
 import type { KeyView } from '../keys/key-view'
 import { createLockWaitBudget, readLockWaits } from '../transactions/lock-waits'
 import { readOldLocks, type OldLockHolder } from '../transactions/old-locks'
@@ -20,13 +17,11 @@ interface LockProblems {
 }
 
 /** The lock problems of a comparison that reads no locks. */
-export const SKIPPED_LOCKS: LockProblems = { oldLocks: [], coverage: { locks: 'skipped', deadlocks: 'skipped' } }
+const SKIPPED_LOCKS: LockProblems = { oldLocks: [], coverage: { locks: 'skipped', deadlocks: 'skipped' } }
 
-/** A comparison for the page: `differences` has only the 10,000 most serious ones. */
+/** A comparison with the problems of locks. `differences` may have only the most serious ones. */
 export interface ComparisonView extends Omit<ClusterComparison, 'replicaCoverage'>, LockProblems {
   readonly coverage: CoverageOf<ComparisonCheck>
-  /** The version of each node. It is set only if all replicas were compared for the page. */
-  readonly versions?: NodeVersions | undefined
   /** The groups of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
   /** The number of all differences, including those that `differences` leaves out. */
@@ -35,50 +30,44 @@ export interface ComparisonView extends Omit<ClusterComparison, 'replicaCoverage
   readonly omitsStepped?: boolean
 }
 
-/** Sending more to the page would take too long. */
-const MAX_DIFFERENCES = 10_000
+const RETRY_PAUSE_MS = 2_000
 
 /**
- * Compares the coordinators' map with the stores for the page; see {@link compareCluster}. A full comparison also reads
- * lock problems and the nodes' versions.
+ * Compares the coordinators' map with the stores; see {@link compareCluster}. A full comparison also reads the problems
+ * of locks.
  * @throws the errors of the client; SandboxError CLIENT_NOT_FOUND for an unknown region
  */
 export async function readComparison(
   reader: ClusterReader,
-  options: Pick<ComparisonOptions, 'regionId' | 'onlyMap' | 'withCounts'>,
+  { maxDifferences = Infinity, ...options }: ComparisonOptions & { readonly maxDifferences?: number },
 ): Promise<ComparisonView> {
-  const isPartial = options.onlyMap === true || options.regionId !== undefined
+  const { onlyMap = false, withCounts = false, regionId, signal } = options
+  /** Reads once more after a pause if the result has a gap, because a region may just have moved or changed its leader. */
+  async function withRetry<Result>(read: () => Promise<Result>, hasGap: (result: Result) => boolean): Promise<Result> {
+    const first = await read()
+    if (!hasGap(first) || reader.isSaved) return first
+    await reader.clock.sleep(RETRY_PAUSE_MS, signal)
+    reader.invalidateTables()
+    return read()
+  }
   const steppedIdsAtStart = reader.steppedRegionIds() ?? []
-  const [comparison, lockProblems, versions] = await Promise.all([
-    compareCluster(reader, options),
-    isPartial ? SKIPPED_LOCKS : readLockProblems(reader, options.withCounts === true),
-    isPartial ? undefined : readAllVersions(reader),
+  const [{ replicaCoverage, ...comparison }, lockProblems] = await Promise.all([
+    withRetry(
+      () => compareCluster(reader, options),
+      (result) => typeof result.replicaCoverage === 'object' && result.unread.length === 0,
+    ),
+    onlyMap || regionId !== undefined
+      ? SKIPPED_LOCKS
+      : withRetry(
+          () => readLockProblems(reader, withCounts),
+          ({ coverage: { locks } }) => typeof locks === 'object' && locks.id === 'overview.checks.failed',
+        ),
   ])
   const stepped = new Set([...steppedIdsAtStart, ...(reader.steppedRegionIds() ?? [])])
-  const differences = comparison.differences.filter(({ regionId }) => regionId === undefined || !stepped.has(regionId))
-  const view = comparisonViewOf({ ...comparison, differences }, lockProblems, options.withCounts === true)
-  return {
-    ...view,
-    ...(differences.length < comparison.differences.length && { omitsStepped: true }),
-    versions,
-    differences: view.differences.slice(0, MAX_DIFFERENCES),
-  }
-}
-
-async function readAllVersions(reader: ClusterReader): Promise<NodeVersions> {
-  const { coordinators, stores } = await reader.maps()
-  const running = stores.filter(({ state }) => state === 'STORE_NORMAL')
-  const nodes = running.map(({ serverLocation, type }) => ({ serverAddress: formatLocation(serverLocation), type }))
-  return readVersions(reader.client(), coordinators.addresses, nodes)
-}
-
-/** Builds the view of a comparison. It groups the differences, without limiting their number. */
-export function comparisonViewOf(
-  { replicaCoverage, ...comparison }: ClusterComparison,
-  lockProblems: LockProblems,
-  withCounts = true,
-): ComparisonView {
-  const { differences, onlyMap, uncountedIndexes: count = 0 } = comparison
+  const differences = comparison.differences.filter(
+    (each) => each.regionId === undefined || !stepped.has(each.regionId),
+  )
+  const { uncountedIndexes: count = 0 } = comparison
   const uncounted = withCounts ? text('overview.checks.uncounted', { count }) : 'skipped'
   return {
     ...comparison,
@@ -89,7 +78,9 @@ export function comparisonViewOf(
       ...lockProblems.coverage,
     },
     groups: groupDifferences(differences).map(({ differences: _, ...group }): DifferenceGroup => group),
+    differences: differences.slice(0, maxDifferences),
     differenceCount: differences.length,
+    ...(differences.length < comparison.differences.length && { omitsStepped: true }),
   }
 }
 
@@ -98,7 +89,7 @@ export function comparisonViewOf(
  * @param isRequested whether the user has asked for it; see {@link readOldLocks}
  * @throws the errors of the client
  */
-export async function readLockProblems(reader: ClusterReader, isRequested = true): Promise<LockProblems> {
+async function readLockProblems(reader: ClusterReader, isRequested: boolean): Promise<LockProblems> {
   const { regions, names } = await reader.maps()
   const transactionalRegions = regions.filter(({ entry }) => isTransactionalKey(entry.range.start))
   const budget = createLockWaitBudget()

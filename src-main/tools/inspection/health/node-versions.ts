@@ -4,7 +4,7 @@ import { worstCoverage } from './common/checks'
 import type { NodeVersions } from './common/verdict'
 import { failureCoverage } from './failure-coverage'
 import { fanOutTimeoutMs } from './node-reachability'
-import type { StoreView } from './overview'
+import type { ClusterOverview } from './overview'
 
 const TIMEOUT_MS = 2_000
 
@@ -19,17 +19,16 @@ export function parseVersionTag(tag: string): string | undefined {
 }
 
 /**
- * Asks nodes for their versions. Nodes that do not answer, or report no version, are left out.
- *
- * @param coordinators their addresses, as `host:port`
+ * Asks the nodes that answer in an overview for their versions. Nodes that report no version are left out.
  * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function readVersions(
   { inspection }: ClusterClient,
-  coordinators: readonly string[],
-  stores: ReadonlyArray<Pick<StoreView, 'serverAddress' | 'type'>>,
+  overview: Pick<ClusterOverview, 'coordinators' | 'stores'>,
   signal?: AbortSignal,
 ): Promise<NodeVersions> {
+  const coordinators = overview.coordinators.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
+  const stores = overview.stores.filter(({ answers }) => answers)
   const options = { signal, timeoutMs: fanOutTimeoutMs(TIMEOUT_MS, stores.length) }
   const readVersion = async (address: string, role: 'coordinator' | StoreRole): Promise<NodeVersions> => {
     try {

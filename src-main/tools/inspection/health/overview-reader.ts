@@ -4,15 +4,13 @@ import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { HourRecorder } from '../last-hour/hour-recorder'
 import { OverviewHistory } from '../overview-history'
 import { clusterFactsOf } from '../regions/region-facts'
-import type { Coverage } from './common/checks'
 import { explainOutage } from './explain-outage'
-import { failureCoverage } from './failure-coverage'
 import { checkNodes, buildOverview, type ClusterOverview } from './overview'
-import { checkJobs, readConditions } from './read-conditions'
+import { readConditions, UNREAD_CONDITIONS } from './read-conditions'
 import { readLeaderlessRegion } from './read-voters'
 
-/** The timeout for listing a local cluster's jobs. The overview waits as long for the nodes, so this call does not delay it. */
-const LOCAL_JOBS_TIMEOUT_MS = 800
+/** The timeout for a local cluster's conditions. The overview waits as long for the nodes, so these calls do not delay it. */
+const LOCAL_TIMEOUT_MS = 800
 
 /** Reads overviews of the open cluster, and remembers what changed between them. */
 export class OverviewReader {
@@ -33,7 +31,7 @@ export class OverviewReader {
     return this.lastHour.recordOverview(async () => {
       const client = this.#reader.client()
       const { maps, error } = await this.#reader.mapsOrLast({ forVerdict: true })
-      const canProbeCoordinators = error !== undefined && this.#reader.isRemote && !this.#reader.isDisconnected
+      const canProbeCoordinators = error !== undefined && !this.#reader.isDisconnected
       return this.#probeAndBuild(
         client,
         maps,
@@ -61,40 +59,24 @@ export class OverviewReader {
     const { isRemote, hasOwnNodes } = this.#reader
     const history = this.#historyByClient.get(client) ?? new OverviewHistory()
     this.#historyByClient.set(client, history)
-    let localJobs: Coverage = error === undefined ? 'complete' : 'skipped'
-    const [known, checks, found, stuckJobs, holes] = await Promise.all([
+    const options = { signal, ...(!isRemote && { timeoutMs: LOCAL_TIMEOUT_MS }) }
+    const [known, checks, found] = await Promise.all([
       clusterFactsOf(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, history, signal),
-      isRemote ? readConditions(client, maps, hasOwnNodes, signal, history.switches) : undefined,
-      // Jobs are checked here only for a local cluster. The session reports its unresponsive coordinators.
-      isRemote || error !== undefined
-        ? []
-        : checkJobs(client, maps, true, { signal, timeoutMs: LOCAL_JOBS_TIMEOUT_MS }).catch((thrown: unknown) => {
-            localJobs = failureCoverage(thrown)
-            return []
-          }),
-      isRemote || error !== undefined ? 0 : history.holes.countLasting(this.#reader, maps),
+      error === undefined ? readConditions(client, maps, hasOwnNodes, options, history.switches) : UNREAD_CONDITIONS,
     ])
     const leaderless = await readLeaderlessRegion(client, known, checks.stores, signal)
     const { nowMs } = this.#reader
-    const remembered =
-      found && history.update(known, checks, { ...found, conditions: [...found.conditions, ...checks.faults] }, nowMs)
+    const conditions = [...found.conditions, ...checks.faults]
     const overview = buildOverview({
       known,
       checks,
       hasOwnNodes,
+      isRemote,
       nowMs,
-      remembered,
-      stuckJobs,
-      holes,
+      remembered: history.update(known, checks, { ...found, conditions }, nowMs),
       leaderless,
-      stateCoverage: found?.coverage ?? {
-        writes: 'skipped',
-        timestamps: 'skipped',
-        gc: 'skipped',
-        jobs: localJobs,
-        switches: 'complete',
-      },
+      stateCoverage: found.coverage,
       error: error?.serialize(),
     })
     return { overview, known }

@@ -54,10 +54,7 @@ export interface ClusterOverview {
   readonly tiles: readonly RegionTile[]
   /** How many regions have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** The conditions of the cluster. For a local cluster, these are only stuck jobs and the faults that its stores report. */
   readonly conditions: readonly SeenCondition[]
-  /** The number of ranges of tables that have no region. Set only for a local cluster that has some. */
-  readonly holes?: number | undefined
   /** The first region without a leader. */
   readonly leaderless: LeaderlessRegion | undefined
   /** The error if the coordinators did not respond. Their data is then older than `takenAtMs`. */
@@ -113,7 +110,7 @@ export interface StoreView {
   readonly hasUnconfirmedLeaders?: boolean
   /** The way in which the store is unreachable, if that is known. */
   readonly silence: UnreachableReason | undefined
-  /** The store's state at its last response. It is set only if a store of a remote cluster has stopped responding. */
+  /** The store's state at its last response. It is set only if the store has stopped responding. */
   readonly lastAnswer: LastResponse | undefined
   /** The user's own Engines that the store has loaded, if there are any. */
   readonly addedEngines?: readonly OfferedEngine[]
@@ -234,11 +231,9 @@ export interface OverviewSources {
   readonly known: ClusterFacts
   readonly checks: NodeChecks
   readonly hasOwnNodes: boolean
-  /** The facts from earlier overviews, or undefined for a local or simulated cluster. */
-  readonly remembered?: HistoryFacts | undefined
-  /** The stuck jobs of a local cluster. Those of a remote one are in `remembered`. */
-  readonly stuckJobs?: readonly ClusterCondition[] | undefined
-  readonly holes?: number
+  readonly isRemote: boolean
+  /** The facts from earlier overviews. */
+  readonly remembered: HistoryFacts
   readonly leaderless: LeaderlessRegion | undefined
   readonly stateCoverage: CoverageOf<StateCheck>
   /** The current wall time. */
@@ -251,7 +246,6 @@ export interface OverviewSources {
 export function buildOverview(sources: OverviewSources): ClusterOverview {
   const { facts, maps, concerns } = sources.known
   const { regionsLeftOut = 0 } = maps
-  const { holes = 0 } = sources
   const tiles: readonly RegionTile[] = facts.slice(0, MAX_TILES).map((region) => regionTile(region, maps.names))
   const coordinators = coordinatorViews(sources)
   const leaderWithoutMajority = findLeaderWithoutMajority(coordinators, sources)
@@ -267,12 +261,9 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     tableCount: maps.names.tables.length + maps.names.vectorTables.length,
     tiles,
     concerns,
-    conditions:
-      sources.remembered?.conditions ??
-      [...(sources.stuckJobs ?? []), ...sources.checks.faults].map((each) => ({ ...each, seenSinceMs: sources.nowMs })),
+    conditions: sources.remembered.conditions,
     leaderless: sources.leaderless,
     error: sources.error,
-    ...(holes > 0 && { holes }),
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
     coverage: {
       ...sources.stateCoverage,
@@ -283,7 +274,7 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
   }
 }
 
-function diskCoverage({ known: { maps }, remembered, hasOwnNodes }: OverviewSources): Coverage {
+function diskCoverage({ known: { maps }, isRemote, hasOwnNodes }: OverviewSources): Coverage {
   const { stores, reports } = maps
   if (reports.tooLarge !== undefined) return failureReason(reports.tooLarge)
   const unmeasured = stores.filter(({ id }) => !reports.get(id)?.own?.systemTotalCapacity)
@@ -291,7 +282,7 @@ function diskCoverage({ known: { maps }, remembered, hasOwnNodes }: OverviewSour
   const unreported = unmeasured.find(({ id }) => !hasOwnNodes || reports.get(id)?.own === undefined)
   if (unreported === undefined) return unmeasured.length === 0 ? 'complete' : 'unsupported'
   // A local cluster would show a warning whenever a store is added. The reports of a large one are read later.
-  if (remembered === undefined || reports.isPending === true) return 'skipped'
+  if (!isRemote || reports.isPending === true) return 'skipped'
   return text('overview.checks.noDiskReport', { store: String(unreported.id) })
 }
 
@@ -320,7 +311,7 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
       answers,
       isDown: !answers && areSilentNodesDown,
       ...((raft === undefined ? lacksData : unreached.includes(addressOfPeer(raft.peerId))) && { isCutOff: true }),
-      wasLeader: serverAddress === remembered?.lostLeader,
+      wasLeader: serverAddress === remembered.lostLeader,
       term: raft?.term,
       committedIndex: raft?.committedIndex,
       appliedIndex: raft?.knownAppliedIndex,
@@ -378,7 +369,7 @@ function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewS
       ...(checks.otherNodes?.has(storeId) === true && { isOtherNode: true }),
       ...(unconfirmedLeaderIds.has(storeId) && { hasUnconfirmedLeaders: true }),
       silence: checks.unreachableStores.get(storeId),
-      lastAnswer: remembered?.lastAnswers.get(storeId),
+      lastAnswer: remembered.lastAnswers.get(storeId),
       ...(store.addedEngines && { addedEngines: store.addedEngines }),
       isLeaving: store.inState === 'STORE_OUT',
       heartbeatAgeMs: heartbeatAgeMs(store, nowMs),

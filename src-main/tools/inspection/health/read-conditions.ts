@@ -24,6 +24,14 @@ const TIMEOUT_MS = 3_000
 /** A reason is untrusted text from another machine. */
 const MAX_REASON_LENGTH = 300
 
+/** The kinds of conditions that each call to the coordinators can find. */
+const conditionsByCheck = {
+  writes: ['read-only', 'forced-read-only'],
+  timestamps: ['timestamps-stalled', 'timestamps-ahead'],
+  jobs: ['job-stuck'],
+  gc: ['gc-stopped', 'safe-point-stuck'],
+} as const satisfies Partial<Record<StateCheck, readonly ConditionKind[]>>
+
 /** The result of checking a cluster for cluster-wide problems. */
 export interface FoundConditions {
   /** The conditions, the most serious first. */
@@ -33,6 +41,14 @@ export interface FoundConditions {
   readonly coverage: CoverageOf<StateCheck>
   /** The safe point as wall time, or undefined if there is none or garbage collection is off. */
   readonly safePointMs: number | undefined
+}
+
+/** The result for a cluster whose coordinators do not answer. */
+export const UNREAD_CONDITIONS: FoundConditions = {
+  conditions: [],
+  unknown: Object.values(conditionsByCheck).flat(),
+  coverage: { writes: 'skipped', timestamps: 'skipped', gc: 'skipped', jobs: 'skipped', switches: 'skipped' },
+  safePointMs: undefined,
 }
 
 /**
@@ -45,13 +61,13 @@ export async function readConditions(
   client: ClusterClient,
   maps: Pick<ClusterMaps, 'coordinators' | 'stores' | 'reports' | 'takenAtMs'>,
   hasOwnNodes: boolean,
-  signal?: AbortSignal,
+  { signal, timeoutMs = TIMEOUT_MS }: Pick<OperationOptions, 'signal' | 'timeoutMs'> = {},
   switches = new SwitchReader(),
 ): Promise<FoundConditions> {
-  const options = { signal, timeoutMs: TIMEOUT_MS }
-  const failures = new Map<StateCheck, Coverage>()
+  const options = { signal, timeoutMs }
+  const failures = new Map<keyof typeof conditionsByCheck, Coverage>()
   const recordFailure =
-    (check: StateCheck) =>
+    (check: keyof typeof conditionsByCheck) =>
     (thrown: unknown): undefined => {
       // Old releases refuse an unknown operation of a method that they know with this error.
       failures.set(check, errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS ? 'unsupported' : failureCoverage(thrown))
@@ -75,12 +91,7 @@ export async function readConditions(
       ...gcConditions.map((condition) => (condition.kind === 'gc-stopped' ? { ...condition, backup } : condition)),
       ...(off.length > 0 ? [{ kind: 'switched-off', switches: off, backup } as const] : []),
     ],
-    unknown: [
-      ...(state ? [] : (['read-only', 'forced-read-only'] as const)),
-      ...(timestampConditions ? [] : (['timestamps-stalled', 'timestamps-ahead'] as const)),
-      ...(jobConditions ? [] : (['job-stuck'] as const)),
-      ...(gcCheck ? [] : (['gc-stopped', 'safe-point-stuck'] as const)),
-    ],
+    unknown: [...failures.keys()].flatMap((check) => conditionsByCheck[check]),
     coverage: {
       writes: failures.get('writes') ?? 'complete',
       timestamps: failures.get('timestamps') ?? 'complete',
@@ -151,7 +162,7 @@ async function checkTimestamps(
 }
 
 /** Returns the condition `job-stuck` if the cluster has such a job. @throws the errors of the client */
-export async function checkJobs(
+async function checkJobs(
   { inspection }: ClusterClient,
   maps: Pick<ClusterMaps, 'stores'>,
   hasOwnNodes: boolean,

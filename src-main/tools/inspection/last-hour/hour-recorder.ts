@@ -17,9 +17,8 @@ export interface PastCluster {
   readonly regions: RemoteOverview
 }
 
-/** The longest pause between reads that is not a gap. Polling pauses for 10 s, or four times as long as its last read took. */
+/** The longest pause between reads that is not a gap. The connection is checked every 5 to 10 s. */
 const MAX_PAUSE_MS = 20_000
-const PAUSE_FACTOR = 4
 /** A duration beyond every timeout. If a read takes longer, the machine was asleep. */
 const MAX_READ_MS = 5 * 60_000
 
@@ -94,12 +93,7 @@ export class HourRecorder {
   /** Runs `check`, which returns whether the coordinators answer, and records a failure if they do not. */
   async recordCheck(check: () => Promise<boolean>): Promise<boolean> {
     const recording = this.#currentRecording()
-    if (recording !== undefined) {
-      this.#recordGapIfOverdue(recording, this.#reader.nowMs)
-      // A check starts a new poll, so the extra time that earlier slow reads were allowed no longer applies.
-      recording.overdueAtMs = this.#reader.nowMs + MAX_PAUSE_MS
-    }
-    const isReachable = await this.#trackRead(recording, check, 0)
+    const isReachable = await this.#trackRead(recording, check)
     if (!isReachable && this.#isCurrent(recording)) this.recordNoResponse()
     return isReachable
   }
@@ -120,7 +114,7 @@ export class HourRecorder {
     read: () => Promise<{ overview: ClusterOverview; known: ClusterFacts }>,
   ): Promise<ClusterOverview> {
     const recording = this.#currentRecording()
-    const { overview, known } = await this.#trackRead(recording, read, PAUSE_FACTOR)
+    const { overview, known } = await this.#trackRead(recording, read)
     if (!this.#isCurrent(recording)) return overview
     // Without a connection, all calls fail at once, and say nothing about the nodes.
     if (overview.error !== undefined || this.#reader.isDisconnected) this.recordNoResponse()
@@ -156,11 +150,7 @@ export class HourRecorder {
   }
 
   /** Runs a read, records a gap if it is overdue, and sets when the next is due. Waiting for a response is not a gap. */
-  async #trackRead<Result>(
-    recording: Recording | undefined,
-    read: () => Promise<Result>,
-    pauseFactor: number,
-  ): Promise<Result> {
+  async #trackRead<Result>(recording: Recording | undefined, read: () => Promise<Result>): Promise<Result> {
     if (recording === undefined) return read()
     const { clock } = this.#reader
     const startedMs = clock.wallTimeMs()
@@ -173,8 +163,7 @@ export class HourRecorder {
       const nowMs = clock.wallTimeMs()
       const hasMachineSlept = nowMs - startedMs > MAX_READ_MS
       if (hasMachineSlept) this.#recordGapIfOverdue(recording, nowMs)
-      const pauseMs = MAX_PAUSE_MS + (hasMachineSlept ? 0 : pauseFactor * (nowMs - startedMs))
-      recording.overdueAtMs = Math.max(recording.overdueAtMs, nowMs + pauseMs)
+      recording.overdueAtMs = Math.max(recording.overdueAtMs, nowMs + MAX_PAUSE_MS)
     }
   }
 

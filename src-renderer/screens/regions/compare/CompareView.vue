@@ -54,10 +54,7 @@ const kindFilter = computed<DifferenceKind | ''>({
 })
 const selectedKey = ref<string>()
 
-/** The latest full comparison. The automatic one is partial, and ignored here, if the cluster is large or has vectors. */
-const comparison = computed(() =>
-  store.comparison?.onlyMap === true || store.lacksCounts ? undefined : store.comparison,
-)
+const comparison = computed(() => store.fullComparison)
 const isComplete = computed(
   () =>
     comparison.value?.unread.length === 0 &&

@@ -8,12 +8,12 @@ import type { SessionView } from '#app/session/session-view'
 import { absentPart } from '#test/support/absent-part'
 import { closedSession } from '#test/support/closed-session'
 import { openTestSandbox, type TestSandbox } from '#test/support/test-sandbox'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 
 let world: TestSandbox
 let hub: EventHub
 let sessionListeners: Array<(view: SessionView) => void>
-let watching: Array<(overview: ClusterOverview) => void>
+let watching: Array<(overview: JudgedOverview) => void>
 let stop: () => void
 
 beforeEach(async () => {

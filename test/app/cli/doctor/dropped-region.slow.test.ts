@@ -2,8 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { ClusterClient } from '#database/client/cluster-client'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { verdictOf } from '#tools/inspection/health/common/verdict'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
 import { SCHEMA_VERSIONS_RANGE } from '#tools/inspection/tables/sql-catalogue-keys'
 import { CommandLine } from '../support'
 
@@ -60,12 +59,11 @@ describe('a table that has lost a region', () => {
     const dropRegion = await createTable(PAIRS)
     await run('table create other')
     const { client } = cluster
-    const overviews = new OverviewReader(new ClusterReader(() => client, client.clock))
+    const overviews = new HealthMonitor(new ClusterReader(() => client, client.clock))
     const problemsDuring = async (seconds: number) => {
       const kinds = new Set<string>()
       for (let second = 0; second < seconds; second++) {
-        const evidence = { overview: await overviews.read(), comparison: undefined, version: undefined }
-        for (const { kind } of verdictOf(evidence).findings) kinds.add(kind)
+        for (const { kind } of (await overviews.read()).verdict.findings) kinds.add(kind)
         await client.clock.sleep(1_000)
       }
       return [...kinds]

@@ -33,10 +33,7 @@ async function connect(settings: Partial<RemoteConnection> = {}) {
   async function poll() {
     await world.run(remote.check())
     const overview = await world.run(overviews.read())
-    return [
-      remote.view.state,
-      ...verdictOf({ overview, version: remote.view.version }).findings.map(({ kind }) => kind),
-    ]
+    return [remote.view.state, ...verdictOf({ overview }).findings.map(({ kind }) => kind)]
   }
   return { remote, reader, overviews, poll, keys: new ClusterKeyspaceViews(reader) }
 }

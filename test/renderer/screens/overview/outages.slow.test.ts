@@ -12,8 +12,7 @@ import type { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { outages, type Outage } from '#test/support/fake-dingodb/outages'
 import { expectTrueVerdicts, smallCluster, type Said } from '#test/support/fake-dingodb/watch-outage'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { readComparison } from '#tools/inspection/comparison/comparison-view'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
 import { readRemoteOverview } from '#tools/inspection/health/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 
@@ -54,23 +53,29 @@ async function openOverview(clock: SimulatedClock, cluster: FakeDingoDB): Promis
     clock,
     () => remote.view,
   )
-  const overviews = new OverviewReader(reader)
+  const overviews = new HealthMonitor(reader)
   const api = new FakeApi()
   api.answers.set('inspection.remoteOverview', async () => readRemoteOverview(await readRegionFacts(reader), clock))
-  api.answers.set('inspection.compare', (options) => readComparison(reader, options))
+  api.answers.set('inspection.lastComparison', () => overviews.lastComparison())
   await api.router.push('/overview')
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const showSession = () => useSessionStore(api.pinia).receive(remoteSession(remote.view))
-  showSession()
-  remote.onChange(showSession)
+  const show = () => {
+    useSessionStore(api.pinia).receive(remoteSession(remote.view))
+    const latest = overviews.latest()
+    if (latest !== undefined) useOverviewStore(api.pinia).receive(latest)
+  }
+  show()
+  remote.onChange(show)
+  overviews.onCompared(show)
 
   async function poll(): Promise<Said> {
     if (await remote.check()) useOverviewStore(api.pinia).receive(await overviews.read())
     await clock.sleep(DRAWING_MS)
     const text = page.get('h2').text()
     const isHealthy = text.startsWith('All ')
-    expect(page.find('aside .nothing').exists(), `${text} ${page.get('aside').text()}`).toBe(isHealthy)
+    const isSettled = isHealthy && !text.includes('still being compared')
+    expect(page.find('aside .nothing').exists(), `${text} ${page.get('aside').text()}`).toBe(isSettled)
     if (isHealthy) return { verdict: 'healthy', text }
     return { verdict: page.get('aside li').classes('urgent') ? 'error' : 'warning', text }
   }

@@ -10,7 +10,7 @@ import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useProblems } from '#renderer/shell/panel/use-problems'
-import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
+import { judged, someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { someHourEvent } from '#test/renderer/support/hour-event'
 import { keyBytes, keyView } from '#test/renderer/support/key-views'
@@ -18,6 +18,8 @@ import { remoteSession } from '#test/renderer/support/remote-session'
 import { comparisonCoverage, overviewCoverage } from '#test/support/coverage'
 import { createTranslator } from '#test/support/translator'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { Evidence } from '#tools/inspection/health/common/verdict'
+import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RemoteOverview } from '#tools/inspection/health/remote-overview'
 import type { LockedRow } from '#tools/inspection/transactions/locks'
 import type { OldLockHolder } from '#tools/inspection/transactions/old-locks'
@@ -77,6 +79,13 @@ const hour = {
   events: [someHourEvent({ kind: 'no-leader', count: 54, hasVaried: true })],
 }
 
+/** The comparison of the page that was opened last. */
+let compared = agreed
+
+function receive(overview: ClusterOverview, evidence: Omit<Evidence, 'overview'> = {}): void {
+  useOverviewStore().receive(judged(overview, { comparison: compared, ...evidence }))
+}
+
 async function open(
   regions: RemoteOverview,
   silentStore?: number,
@@ -84,14 +93,15 @@ async function open(
   session = remoteSession(),
 ) {
   const api = new FakeApi()
-  api.answers.set('inspection.compare', comparison)
+  compared = comparison()
+  api.answers.set('inspection.lastComparison', comparison)
   api.answers.set('inspection.remoteOverview', () => regions)
   api.answers.set('inspection.lastHour', () => hour)
   await api.router.push('/overview')
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
   useSessionStore(api.pinia).receive(session)
   const overview = someOverview([])
-  useOverviewStore(api.pinia).receive({
+  receive({
     ...overview,
     hasOwnNodes: false,
     regionCount: regions.regionCount,
@@ -110,11 +120,11 @@ describe('screen Overview', () => {
   it('marks a region whose rows differ, links to it, and offers a load to a cluster with several engines', async () => {
     const own = someSession()
     const nodes = own.nodes.map((node) => (node.nodeId === 20_003 ? { ...node, engine: 'level' } : node))
-    const { api, page } = await open(healthy, undefined, () => agreed, { ...own, nodes })
+    const { page } = await open(healthy, undefined, () => agreed, { ...own, nodes })
     const key = { columnFamily: 'default', storedKeyHex: '72', key: 'ada', timestamp: '7' }
     const row = { ...key, regionId: 82, logIndex: 9, foundAtMs: 0, replicas: [] }
     const conditions = [{ kind: 'rows-differ', differences: [row], seenSinceMs: 0 }] as const
-    useOverviewStore(api.pinia).receive({ ...someOverview([someTile(81), someTile(82)]), conditions })
+    receive({ ...someOverview([someTile(81), someTile(82)]), conditions })
     await flushPromises()
     expect(page.get('[data-problem="error rows-differ"] > a').attributes('href')).toContain('/regions/82')
     expect(page.findAll('.regions .problems').map((label) => label.text())).toEqual(['', 'Rows differ'])
@@ -122,8 +132,8 @@ describe('screen Overview', () => {
   })
 
   it('names no leader on the card of a region without Raft', async () => {
-    const { api, page } = await open(healthy, undefined, () => agreed, someSession())
-    useOverviewStore(api.pinia).receive(someOverview([someTile(81, { hasRaft: false, storeIds: [20_001] })]))
+    const { page } = await open(healthy, undefined, () => agreed, someSession())
+    receive(someOverview([someTile(81, { hasRaft: false, storeIds: [20_001] })]))
     await flushPromises()
     expect(page.get('.replicas').text()).toMatch(/^S1\s*Only copy$/)
     expect(page.get('.replicas [role=img]').attributes('title')).toBe('S1: Only copy')
@@ -131,9 +141,9 @@ describe('screen Overview', () => {
   })
 
   it('does not call a store running whose disk hangs', async () => {
-    const { api, page } = await open(healthy)
+    const { page } = await open(healthy)
     const nodes = [{ storeId: 20_002, address: '127.0.0.1:20002', reason: '' }]
-    useOverviewStore(api.pinia).receive({
+    receive({
       ...someOverview([]),
       conditions: [{ kind: 'node-disk-hangs', nodes, seenSinceMs: 0 }],
     })
@@ -168,8 +178,8 @@ describe('screen Overview', () => {
       [3, 1, 2],
     ],
   ])('sorts the regions of a table by key after a split of %s', async (_name, ranges, ids) => {
-    const { api, page } = await open(healthy, undefined, () => agreed, someSession())
-    useOverviewStore(api.pinia).receive(someOverview(ranges.map((keys, at) => someTile(at + 1, { keys }))))
+    const { page } = await open(healthy, undefined, () => agreed, someSession())
+    receive(someOverview(ranges.map((keys, at) => someTile(at + 1, { keys }))))
     await flushPromises()
     expect(page.findAll('.regions li .numbers').map((label) => label.text())).toEqual(ids.map((id) => `Region ${id}`))
   })
@@ -181,11 +191,12 @@ describe('screen Overview', () => {
     expect(page.text()).toContain('DingoDB 4.0.0, 3 coordinators, 3 stores, 3 regions')
   })
 
-  it('reports keys without a region in a local cluster', async () => {
-    const { api, page } = await open(healthy, undefined, undefined, someSession())
-    useOverviewStore(api.pinia).receive({ ...someOverview([]), holes: 1 })
-    await flushPromises()
-    expect(page.get('h2').text()).toContain('range of keys belongs to no region')
+  it('lists the problems of a local cluster after the faults that the user has caused', async () => {
+    const oldLocks = [{ startTs: 5n, startedAtMs: 1, isRecent: true, rows: [] } as unknown as OldLockHolder]
+    const { page } = await open(healthy, 20_003, () => ({ ...agreed, oldLocks }), someSession({ 20_003: 'killed' }))
+    const ids = page.findAll('aside li[data-problem]').map((item) => item.attributes('data-problem'))
+    expect(ids).toEqual(['killed', 'error store-offline', 'warning blocking-locks'])
+    expect(page.get('h2').text()).toBe('S3 was killed.')
   })
 
   it('forgets the regions when another cluster opens, also while another screen is visible', async () => {
@@ -212,9 +223,8 @@ describe('screen Overview', () => {
     const ill = { ...healthy, concerns: { ...healthy.concerns, 'no-leader': 1 }, states: new Uint8Array([0, 2, 0]) }
     const { api, page } = await open(ill)
     expect(page.get('.tables').text()).toBe('ordersfails')
-    const overview = useOverviewStore(api.pinia)
     api.answers.set('inspection.remoteOverview', () => healthy)
-    overview.receive({ ...someOverview([]), regionCount: 3, takenAtMs: 1_795_385_060_000 })
+    receive({ ...someOverview([]), regionCount: 3, takenAtMs: 1_795_385_060_000 })
     await flushPromises()
     expect(page.get('h2').text()).toBe('All 3 regions have a leader and three replicas.')
     const bar = page.get('.hour button')
@@ -232,9 +242,9 @@ describe('screen Overview', () => {
     [[2, 0, 2], 3, 'keys in hash part 1 or 3 of 3'],
     [[2, 0, 2], 1, 'keys in hash part 1 of 3 and other keys'],
   ])('names the keys of all regions of a table that fail: %j, with %d known', async (states, knownCount, keys) => {
-    const { api, page } = await open({ ...healthy, states: Uint8Array.from(states) })
+    const { page } = await open({ ...healthy, states: Uint8Array.from(states) })
     const tiles = [0, 1, 2].map((hashPart) => someTile(81 + hashPart, { keys: { hashPart, hashParts: 3 } }))
-    useOverviewStore(api.pinia).receive({ ...someOverview([]), tiles: tiles.slice(0, knownCount) })
+    receive({ ...someOverview([]), tiles: tiles.slice(0, knownCount) })
     await flushPromises()
     expect(page.get('.tables').text()).toBe(`orders${keys}fails`)
   })
@@ -245,26 +255,32 @@ describe('screen Overview', () => {
     expect(page.get('.tables').text()).toBe('ordersfails')
   })
 
-  it('says why a check is incomplete, and compares again soon', async () => {
+  it('says why a check is incomplete', async () => {
     const locks = { id: 'overview.checks.failed', parameters: { error: 'Refused.' } } as const
-    const results = [{ ...agreed, coverage: { ...comparisonCoverage, locks } }]
-    const { page } = await open(healthy, undefined, () => results.pop() ?? agreed)
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, coverage: { ...comparisonCoverage, locks } }))
     expect(page.get('h2').text()).toMatch(/^One check is incomplete/)
     expect(page.get('aside li').text()).toContain('Check of old locks: A call has failed. Refused.')
-    const store = useOverviewStore()
-    if (store.overview) store.receive({ ...store.overview, takenAtMs: store.overview.takenAtMs + 15_000 })
+  })
+
+  it('does not show an old verdict as the present one', async () => {
+    vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { api, page } = await open(healthy)
+    await vi.advanceTimersByTimeAsync(17_000)
+    expect(page.get('h2').text()).toMatch(/^This was the state at .*\. All 3 regions/)
+    expect(page.get('aside').text()).not.toContain('Nothing at the moment')
+    api.answers.set('inspection.refresh', () => judged({ ...someOverview([]), takenAtMs: 2 }, { comparison: agreed }))
+    await page.get('[aria-label=Refresh]').trigger('click')
     await flushPromises()
-    expect(page.get('h2').text()).toMatch(/^All/)
+    expect(page.get('h2').text()).toMatch(/^All 3 regions/)
   })
 
   it('lists deadlocks and different versions, as doctor does', async () => {
     const deadlocks = [5n, 6n].map((startTs) => ({ startTs, holder: 11n - startTs, key: keyView(keyBytes(100, 'a')) }))
     const versions = ['4.0.0', '3.1.0'].map((version) => ({ address: `${version}:1`, version }))
-    const { page } = await open(healthy, undefined, () => ({
-      ...agreed,
-      deadlocks,
-      versions: { nodes: versions, coverage: 'complete' },
-    }))
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, deadlocks }))
+    receive(someOverview([]), { versions: { nodes: versions, coverage: 'complete' } })
+    await flushPromises()
     expect(page.findAll('aside strong').map((title) => title.text())).toEqual([
       'Two transactions are in a deadlock',
       'The nodes run different versions',
@@ -325,7 +341,7 @@ describe('screen Overview', () => {
     expect(page.get('aside strong').text()).toBe('Two regions have replicas that are down')
   })
 
-  it('compares the replicas by itself, and says what to do about differences', async () => {
+  it('says what to do about differences', async () => {
     const { page } = await open(healthy, undefined, () => ({
       ...agreed,
       groups: [{ kind: 'missing-replica', severity: 'error', count: 2, regionId: 82, storeId: 20_001 }],
@@ -338,7 +354,11 @@ describe('screen Overview', () => {
   })
 
   it('says that it has not looked for vectors that an index lacks', async () => {
-    const { page } = await open(healthy, undefined, () => ({ ...agreed, uncountedIndexes: 1 }))
+    const { page } = await open(healthy, undefined, () => ({
+      ...agreed,
+      uncountedIndexes: 1,
+      coverage: { ...comparisonCoverage, indexes: 'skipped' },
+    }))
     expect(page.get('.compared').text()).toMatch(/vector indexes were not checked.*Check the vector indexes/s)
   })
 
@@ -368,32 +388,29 @@ describe('screen Overview', () => {
   })
 
   it('marks index and document nodes, which cannot lead the regions of the other stores', async () => {
-    const { api, page } = await open(healthy)
+    const { page } = await open(healthy)
     const overview = someOverview([])
     const types = [{}, { type: 'NODE_TYPE_INDEX' }, { type: 'NODE_TYPE_DOCUMENT' }]
     const stores = overview.stores.map((store, at) => ({ ...store, ...types[at] }))
-    useOverviewStore(api.pinia).receive({ ...overview, hasOwnNodes: false, stores })
+    receive({ ...overview, hasOwnNodes: false, stores })
     await flushPromises()
     const marks = page.findAll('.stores tbody tr').map((row) => /(index|document) node/.exec(row.text())?.[0])
     expect(marks).toEqual([undefined, 'index node', 'document node'])
   })
 
-  it('asks no store of a large cluster by itself, and does not call its replicas healthy', async () => {
-    const { api, page } = await open({ ...healthy, regionCount: 100_000 }, undefined, () => ({
+  it('does not call the replicas of a large cluster healthy', async () => {
+    const { page } = await open({ ...healthy, regionCount: 100_000 }, undefined, () => ({
       ...agreed,
       onlyMap: true,
     }))
-    expect(api.calls.filter(({ procedure }) => procedure === 'inspection.compare')).toMatchObject([
-      { input: { onlyMap: true } },
-    ])
     expect(page.get('.compared').text()).toContain('The replicas were not compared automatically')
   })
 
   it('marks a store that only the coordinators reach', async () => {
-    const { api, page } = await open(healthy)
+    const { page } = await open(healthy)
     const overview = someOverview([])
     const stores = overview.stores.map((store, at) => ({ ...store, answers: at !== 1 }))
-    useOverviewStore(api.pinia).receive({ ...overview, hasOwnNodes: false, stores })
+    receive({ ...overview, hasOwnNodes: false, stores })
     await flushPromises()
     expect(page.findAll('.stores tbody tr').map((row) => row.text().includes('Not answering'))).toEqual([
       false,
@@ -421,7 +438,7 @@ describe('screen Overview', () => {
       storeId,
       state: at === 2 ? ('silent' as const) : ('voting' as const),
     }))
-    store.receive({
+    receive({
       ...store.overview!,
       leaderless: { regionId: 81, voters },
       stores: store.overview!.stores.map((each, at) => ({ ...each, answers: at !== 2 })),
@@ -492,8 +509,8 @@ describe('Overview of our own cluster', () => {
   const openOwn = (session = someSession()) => open(healthy, undefined, undefined, session)
 
   it('does not call the cluster healthy if its state is unknown', async () => {
-    const { api, page } = await openOwn()
-    useOverviewStore(api.pinia).receive({
+    const { page } = await openOwn()
+    receive({
       ...someOverview([someTile(81)]),
       coverage: { ...overviewCoverage, jobs: { id: 'overview.checks.failed', parameters: { error: 'Refused.' } } },
     })
@@ -502,8 +519,8 @@ describe('Overview of our own cluster', () => {
   })
 
   it('lists all nodes with their addresses and menus, and the regions with their replicas', async () => {
-    const { api, page } = await openOwn()
-    useOverviewStore(api.pinia).receive(someOverview([someTile(81)]))
+    const { page } = await openOwn()
+    receive(someOverview([someTile(81)]))
     await flushPromises()
     const addresses = page.findAll('.address').map((address) => address.text())
     expect(addresses.toSorted()).toEqual(
@@ -570,10 +587,10 @@ describe('Overview of our own cluster', () => {
 })
 
 it('shows switched-off work as a list, and names the same nodes once', async () => {
-  const { api, page } = await open(healthy)
+  const { page } = await open(healthy)
   const switches = (['split', 'merge'] as const).map((name) => ({ name, nodes: ['20001'], count: 1 }))
   const conditions = [{ kind: 'switched-off', switches, seenSinceMs: 1 } as const]
-  useOverviewStore(api.pinia).receive({ ...someOverview([]), conditions })
+  receive({ ...someOverview([]), conditions })
   await flushPromises()
   expect(
     page
@@ -624,10 +641,10 @@ it('does not claim that nothing has changed while it reads from the stores alone
 })
 
 it('says that the address of a silent coordinator is unknown', async () => {
-  const { api, page } = await open(healthy)
+  const { page } = await open(healthy)
   const overview = someOverview([])
   const silent = { ...overview.coordinators[0]!, nodeId: 2, serverAddress: '', answers: false, isLeader: false }
-  useOverviewStore(api.pinia).receive({ ...overview, coordinators: [...overview.coordinators, silent] })
+  receive({ ...overview, coordinators: [...overview.coordinators, silent] })
   await flushPromises()
   expect(page.get('.coordinators').text()).toContain('address unknown')
   expect(page.get('aside').text()).toContain('(address unknown).')

@@ -2,18 +2,18 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { nodeUnavailable } from '#database/rpc/errors/call-errors'
 import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
-import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import OverviewScreen from '#renderer/screens/overview/OverviewScreen.vue'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatTime } from '#renderer/ui/format'
+import { judged } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { remoteSession } from '#test/renderer/support/remote-session'
 import { jumpIntoOutage } from '#test/support/fake-dingodb/outages'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { verdicts } from '#test/support/fake-dingodb/verdicts'
-import { readComparison } from '#tools/inspection/comparison/comparison-view'
+import { readComparison, type ComparisonView } from '#tools/inspection/comparison/comparison-view'
 import { readRemoteOverview } from '#tools/inspection/health/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 
@@ -22,7 +22,8 @@ async function watch(trouble: Trouble, wrap?: (channels: RpcChannels) => RpcChan
   const { clock, cluster, reader, overviews, begin } = await troubledCluster(trouble, wrap)
   const api = new FakeApi()
   // The tests compare when they need it.
-  api.answers.set('inspection.compare', () => new Promise(() => undefined))
+  let comparison: ComparisonView | undefined
+  api.answers.set('inspection.lastComparison', () => comparison)
   await api.router.push('/overview')
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
@@ -32,17 +33,23 @@ async function watch(trouble: Trouble, wrap?: (channels: RpcChannels) => RpcChan
     const overview = await clock.finish(overviews.read())
     const regions = await clock.finish(readRegionFacts(reader).then((facts) => readRemoteOverview(facts, clock)))
     api.answers.set('inspection.remoteOverview', () => regions)
-    useOverviewStore(api.pinia).receive(overview)
+    useOverviewStore(api.pinia).receive(judged(overview, { comparison }))
     await flushPromises()
     return page.get('h2').text()
   }
   const compare = async () => {
-    useComparisonStore(api.pinia).comparison = await clock.finish(readComparison(reader, {}))
+    comparison = await clock.finish(readComparison(reader, {}))
+    await judgeAgain({ comparison })
+  }
+  const judgeAgain = async (evidence: Parameters<typeof judged>[1]) => {
+    const store = useOverviewStore(api.pinia)
+    store.receive(judged(store.overview!, evidence))
+    await flushPromises()
   }
   expect(await look(0)).toMatch(/^All \d+ regions have a leader/)
   const lastHealthyMs = clock.wallTimeMs()
   await begin()
-  return { api, clock, cluster, page, look, compare, lastHealthyMs }
+  return { api, clock, cluster, page, look, compare, judgeAgain, lastHealthyMs }
 }
 
 const firstSentences: Record<Trouble, string> = {
@@ -68,7 +75,7 @@ const firstSentences: Record<Trouble, string> = {
 
 describe('Overview, for an operator who is called at night', () => {
   it.each(Object.entries(firstSentences))('names the cause of %s in the first sentence', async (trouble, sentence) => {
-    const { api, look, compare, page } = await watch(trouble as Trouble)
+    const { look, compare, judgeAgain, page } = await watch(trouble as Trouble)
     await look(5_000)
     await compare()
     expect((await look(20_000)).slice(0, sentence.length)).toBe(sentence)
@@ -78,10 +85,8 @@ describe('Overview, for an operator who is called at night', () => {
     const { all, atOnce = all } = verdicts[trouble as Trouble]
     const listed = () => page.findAll('aside li[data-problem]').map((item) => item.attributes('data-problem'))
     await compare()
-    await flushPromises()
     expect(listed()).toEqual(all)
-    useComparisonStore(api.pinia).comparison = undefined
-    await flushPromises()
+    await judgeAgain({})
     expect(listed()).toEqual(atOnce)
   })
 
@@ -152,21 +157,21 @@ describe('Overview, for an operator who is called at night', () => {
   })
 
   it('says what fails if no coordinator answers', async () => {
-    const { api, page } = await watch('gc-off')
+    const { api, page, judgeAgain } = await watch('gc-off')
     const details = { address: 'a:1, b:2', reason: 'refused' }
     const error = { code: 'COORDINATOR_NOT_REACHED', message: 'Nothing listens.', details } as const
     useSessionStore(api.pinia).receive(remoteSession({ state: 'reconnecting', error }))
-    await flushPromises()
+    await judgeAgain({ connectionError: error })
     expect(page.get('h2').text()).toBe('No coordinator answers.')
     expect(page.get('aside li').text()).toContain('a:1, b:2 do not answer. If all coordinators are down,')
     expect(page.get('table.coordinators').text()).not.toMatch(/Running|Leader/)
   })
 
   it('does not call a cluster healthy whose coordinators no longer answer', async () => {
-    const { api, page } = await watch('gc-off')
+    const { api, page, judgeAgain } = await watch('gc-off')
     const error = { code: 'RPC_UNAVAILABLE', message: 'No answer.', details: {} } as const
     useSessionStore(api.pinia).receive(remoteSession({ state: 'reconnecting', error }))
-    await flushPromises()
+    await judgeAgain({ connectionError: error })
     expect(page.get('h2').text()).toMatch(/^The coordinators do not answer/)
     expect(page.get('aside strong').text()).toMatch(/^The coordinators do not answer/)
   })

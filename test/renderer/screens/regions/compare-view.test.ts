@@ -3,7 +3,9 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import RegionTable from '#renderer/screens/regions/table/RegionTable.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { someOverview } from '#test/renderer/support/cluster-scene'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { comparisonCoverage } from '#test/support/coverage'
 import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
@@ -118,13 +120,13 @@ describe('comparison of the coordinators with the stores', () => {
   })
 
   it('asks the stores if only the map of a large cluster was checked', async () => {
+    const coverage = { ...comparisonCoverage, replicas: 'skipped', indexes: 'skipped' } as const
+    api.answers.set('inspection.lastComparison', () => comparisonOf([missing, epoch], { onlyMap: true, coverage }))
+    answer = () => comparisonOf([missing])
     const view = await open()
-    answer = () => {
-      answer = () => comparisonOf([missing])
-      return comparisonOf([missing, epoch], { onlyMap: true })
-    }
-    await useComparisonStore(api.pinia).run()
+    useOverviewStore(api.pinia).receive({ ...someOverview([]), comparisonId: 2 })
     await flushPromises()
+    expect(useComparisonStore(api.pinia).comparison?.onlyMap).toBe(true)
     expect(view.text()).toContain('1 difference in 77 regions')
   })
 

@@ -14,7 +14,7 @@ export interface Evidence {
   readonly overview: OverviewEvidence
   /** The last comparison of the replicas; undefined if there was none. */
   readonly comparison?: ComparisonEvidence | undefined
-  /** The error of the last attempt to compare. `comparison` is then missing or out of date. */
+  /** The error of the last attempt to compare. There is then no `comparison`. */
   readonly comparisonError?: { readonly message: string } | undefined
   /** Whether the comparison was made for this verdict. Otherwise it can be minutes old. */
   readonly isComparisonNew?: boolean
@@ -24,8 +24,6 @@ export interface Evidence {
   readonly connectionError?: SerializedSandboxError | undefined
   /** The time for which some replicas have had another epoch, or Infinity if they cannot catch up by waiting. Default 0. */
   readonly epochsDifferForMs?: number
-  /** The version of the coordinators, such as `DingoDB 4.0.0`; undefined if it is unknown. */
-  readonly version: string | undefined
   /** The versions of the nodes; undefined if they were not read. */
   readonly versions?: NodeVersions | undefined
 }
@@ -59,7 +57,7 @@ interface OverviewEvidence {
   readonly conditions: readonly ClusterCondition[]
   readonly concerns: Readonly<Record<RegionConcern, number>>
   readonly leaderless: { readonly regionId: number } | undefined
-  readonly holes?: number | undefined
+  readonly hasOwnNodes?: boolean
   readonly regionsLeftOut?: number | undefined
   readonly coverage: CoverageOf<OverviewCheck>
 }
@@ -83,9 +81,25 @@ interface ComparisonEvidence {
   readonly differences: ReadonlyArray<Pick<DifferenceGroup, 'kind' | 'regionId'>>
   readonly unread: ReadonlyArray<{ readonly storeId: number; readonly error: { readonly code: string } }>
   readonly hasAllTables: boolean
-  readonly oldLocks: ReadonlyArray<{ readonly holdsSafePoint: boolean; readonly isRecent?: boolean }>
+  readonly oldLocks: readonly LockHolderEvidence[]
   readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint }>
   readonly coverage: CoverageOf<ComparisonCheck>
+}
+
+interface LockHolderEvidence {
+  readonly holdsSafePoint: boolean
+  readonly isRecent?: boolean
+  readonly startedAtMs: number
+  readonly rows: ReadonlyArray<{ readonly key: { readonly text: string } }>
+}
+
+/** The rows that the transactions of a problem have locked. */
+export interface LockedRows {
+  /** The names of the first three rows. */
+  readonly names: readonly string[]
+  readonly hasMore: boolean
+  /** The wall time at which the oldest transaction began. */
+  readonly sinceMs: number
 }
 
 /** The severity of a problem. An error means that requests fail, or may fail silently. */
@@ -104,7 +118,7 @@ export type FoundProblem = {
   | { readonly about: 'concern'; readonly kind: RegionConcern }
   /** A problem that only the comparison has found. */
   | { readonly about: 'difference'; readonly kind: RegionProblem; readonly group: DifferenceGroup }
-  | { readonly about: 'cluster'; readonly kind: NodeProblem }
+  | { readonly about: 'cluster'; readonly kind: NodeProblem; readonly lockedRows?: LockedRows }
   | { readonly about: 'checks'; readonly kind: 'not-checked'; readonly checks: readonly UnfinishedCheck[] }
 )
 
@@ -150,9 +164,10 @@ const missingEvidenceKinds: ReadonlySet<FindingKind> = new Set([
 /** The used fraction at which a disk counts as full. DingoDB refuses writes soon afterwards. */
 export const FULL_DISK_RATIO = 0.9
 /** The free space below which a disk is too full for this program's stores, which preallocate log files. */
-export const LOW_SPACE_BYTES = 64 * 1024 * 1024
+const LOW_SPACE_BYTES = 64 * 1024 * 1024
 /** The time for which epochs may differ after a split or merge. DingoDB's stores report the new one by their third heartbeat. */
 const EPOCH_MISMATCH_GRACE_MS = 30_000
+const MAX_NAMED_ROWS = 3
 
 /** Judges a cluster for the Overview screen, `doctor`, `status` and the assistant's tools. */
 export function verdictOf(evidence: Evidence): Verdict {
@@ -257,6 +272,12 @@ function checkOf({ kind, about }: FoundProblem): CheckName {
 }
 
 function findProblems(evidence: Evidence): FoundProblem[] {
+  const error = evidence.connectionError ?? evidence.overview.error
+  // All other evidence is older than the error, and says nothing about the present.
+  if (error !== undefined) {
+    const outage = outageOf(error)
+    return outage === undefined ? clusterProblem('no-coordinator', 'error', 1) : [conditionToProblem(outage)]
+  }
   const problems = [
     ...findConditionProblems(evidence),
     ...findCoordinatorProblems(evidence),
@@ -286,12 +307,7 @@ function conditionToProblem(condition: ClusterCondition): FoundProblem {
   return { about: 'condition', kind, severity: conditionSeverity[kind], count: 1, condition }
 }
 
-function findCoordinatorProblems({ overview, connectionError }: Evidence): FoundProblem[] {
-  const error = connectionError ?? overview.error
-  if (error !== undefined) {
-    const outage = outageOf(error)
-    return outage === undefined ? clusterProblem('no-coordinator', 'error', 1) : [conditionToProblem(outage)]
-  }
+function findCoordinatorProblems({ overview }: Evidence): FoundProblem[] {
   if (overview.outage !== undefined) {
     const outages = namesCoordinators(overview.outage) ? [conditionToProblem(overview.outage)] : []
     return [...outages, ...clusterProblem('stores-alone', 'warning', 1)]
@@ -355,8 +371,8 @@ function findStoreProblems({ overview, comparison, mayHaveJustStopped = false }:
 }
 
 /** Finds stores with full disks, except those that made the cluster read-only: that problem already names them. */
-function findFullDisks({ overview, version }: Evidence): FoundProblem[] {
-  const hasOwnNodes = version?.startsWith('DingoDB Store Sandbox') === true
+function findFullDisks({ overview }: Evidence): FoundProblem[] {
+  const { hasOwnNodes = true } = overview
   const shortages = overview.conditions.flatMap((each) => (each.kind === 'read-only' ? each.shortages : []))
   const isFull = ({ storeId, freeBytes, totalBytes }: StoreEvidence) => {
     if (freeBytes === undefined || totalBytes === undefined) return false
@@ -371,9 +387,7 @@ function findFullDisks({ overview, version }: Evidence): FoundProblem[] {
 /** If the overview and the comparison report the same kind of problem, the overview's count wins: it is newer. */
 function findRegionProblems(evidence: Evidence): FoundProblem[] {
   const { overview, comparison, isComparisonNew = false, epochsDifferForMs = 0 } = evidence
-  const groups = (comparison?.groups ?? holeGroups(overview)).filter(
-    ({ kind }) => kind !== 'no-leader' || isComparisonNew,
-  )
+  const groups = (comparison?.groups ?? []).filter(({ kind }) => kind !== 'no-leader' || isComparisonNew)
   const concerns = regionConcerns.filter((kind) => {
     if (kind === 'other-epoch' && epochsDifferForMs <= EPOCH_MISMATCH_GRACE_MS) return false
     if (kind === 'no-leader' && areLeaderlessOnNoStore(evidence)) return false
@@ -401,9 +415,6 @@ function findRegionProblems(evidence: Evidence): FoundProblem[] {
   return [...overviewProblems, ...comparisonProblems]
 }
 
-const holeGroups = ({ holes: count }: OverviewEvidence): readonly DifferenceGroup[] =>
-  count === undefined ? [] : [{ kind: 'hole', severity: 'error', count, regionId: undefined, storeId: undefined }]
-
 /** Whether the only leaderless regions are ones that no store has, for which advice about elections would be wrong. */
 function areLeaderlessOnNoStore({ overview, comparison }: Evidence): boolean {
   const lostRegions = (comparison?.differences ?? []).filter(({ kind }) => kind === 'region-on-no-store')
@@ -423,15 +434,21 @@ export function holdersOf<Holder extends { readonly isRecent?: boolean }>(
 function findLockProblems({ comparison }: Evidence): FoundProblem[] {
   const { oldLocks = [], deadlocks = [] } = comparison ?? {}
   const locksBlockingGc = oldLocks.filter(({ holdsSafePoint }) => holdsSafePoint)
+  const lockProblem = (kind: NodeProblem, count: number): FoundProblem[] => {
+    const holders = holdersOf(kind, oldLocks)
+    const rows = holders.flatMap((holder) => holder.rows)
+    const lockedRows = {
+      names: rows.slice(0, MAX_NAMED_ROWS).map(({ key }) => key.text),
+      hasMore: rows.length > MAX_NAMED_ROWS,
+      sinceMs: holders[0]?.startedAtMs ?? 0,
+    }
+    return count === 0 ? [] : [{ about: 'cluster', kind, severity: 'warning', count, lockedRows }]
+  }
   return [
     ...clusterProblem('deadlock', 'warning', new Set(deadlocks.map(({ startTs }) => startTs)).size),
-    ...clusterProblem('locks-hold-gc', 'warning', locksBlockingGc.length),
-    ...clusterProblem('old-locks', 'warning', locksBlockingGc.length > 0 ? 0 : holdersOf('old-locks', oldLocks).length),
-    ...clusterProblem(
-      'blocking-locks',
-      'warning',
-      deadlocks.length > 0 ? 0 : holdersOf('blocking-locks', oldLocks).length,
-    ),
+    ...lockProblem('locks-hold-gc', locksBlockingGc.length),
+    ...lockProblem('old-locks', locksBlockingGc.length > 0 ? 0 : holdersOf('old-locks', oldLocks).length),
+    ...lockProblem('blocking-locks', deadlocks.length > 0 ? 0 : holdersOf('blocking-locks', oldLocks).length),
   ]
 }
 

@@ -3,7 +3,7 @@
 
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
-import { runDoctor } from '#tools/inspection/doctor/examine'
+import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
 import type { FinalAccident } from '../actions'
 import type { RunParts } from '../run-parts'
@@ -66,7 +66,7 @@ export async function checkFinalAccident(
 
   // A row that cannot be read needs an explanation, too.
   if ((await client.kv.get(key).catch(() => undefined)) !== undefined) return
-  const findings = await runDoctor(client, client.clock)
+  const { findings } = await diagnoseCluster(client)
   if (findings.some(({ problem }) => explanations[accident].includes(problem))) return
   monitor.report(
     'doctor',

@@ -5,7 +5,7 @@ import { rowLockedError } from '#database/client/transactions/transaction-errors
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { runDoctor } from '#tools/inspection/doctor/examine'
+import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
 import { MAX_TSO_LEAD_MS } from '#tools/inspection/health/read-conditions'
 import type { RunParts } from '../run-parts'
@@ -127,7 +127,7 @@ export class DoctorCheck {
     try {
       // After a jump of a clock, this warning is true long after all repairs, and explains no outage.
       const hasJumped = parts.runner.maxClockAheadMs > MAX_TSO_LEAD_MS / 2
-      const findings = await runDoctor(client, client.clock)
+      const { findings } = await diagnoseCluster(client)
       return new DoctorCheck(
         parts,
         downIds,
