@@ -28,6 +28,8 @@ const inPage = {
   ...shared,
   environment: 'happy-dom',
   setupFiles: 'test/renderer/support/clean-page.ts',
+  // Loaded by Node, it would get a second copy of Pinia, which has no stores.
+  server: { deps: { inline: ['@pinia/colada'] } },
   // Node 25 and later have a `localStorage` of their own, which is undefined and hides that of the page.
   execArgv: 'localStorage' in globalThis ? ['--no-experimental-webstorage'] : [],
 }

@@ -1,3 +1,4 @@
+import { useQueryCache } from '@pinia/colada'
 import {
   createTRPCClient,
   httpBatchLink,
@@ -12,6 +13,7 @@ import { LESSON_HEADER } from '#app/api/common/lesson-header'
 import { transformer } from '#app/api/common/transformer'
 import type { ApiRouter } from '#app/api/router'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { withInvalidation } from './invalidation'
 
 /** The tRPC client, with a method for each procedure of the program's router. */
 export type ApiClient = TRPCClient<ApiRouter>
@@ -50,11 +52,11 @@ export function createApiClient(fetchFromProgram: FetchFromProgram, isInLesson: 
 
 export const apiClientKey: InjectionKey<ApiClient> = Symbol('API client')
 
-/** Injects the API client. Throws if the app provides none. */
+/** Injects the API client, whose mutations invalidate the queries that they touch. Throws if the app provides none. */
 export function useApiClient(): ApiClient {
   const client = inject(apiClientKey)
   if (client === undefined) throw new Error('The app provides no API client.')
-  return client
+  return withInvalidation(client, useQueryCache())
 }
 
 /** An error that wraps an already serialized one, such as a failure of the server's background work. */

@@ -1,9 +1,9 @@
-import { defineStore } from 'pinia'
-import { computed, ref, shallowRef } from 'vue'
+import { defineStore, storeToRefs } from 'pinia'
+import { computed } from 'vue'
 import type { SessionView } from '#app/session/session-view'
 import { supportedEngines } from '#database/model/rows/table-description'
-import { useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useClusterGeneration } from '../connection/cluster-generation'
+import { useApiQuery } from '../connection/queries'
 
 /** Whether two views show the same run of a cluster. It compares the start too, in case a restart was missed. */
 const isSameCluster = (oldView: SessionView | undefined, newView: SessionView): boolean =>
@@ -15,9 +15,11 @@ const isSameCluster = (oldView: SessionView | undefined, newView: SessionView): 
 
 /** A copy of the server's session: which cluster is open, and the state of its nodes and links. */
 export const useSessionStore = defineStore('session', () => {
-  const client = useApiClient()
-  const view = shallowRef<SessionView>()
-  const latestRequest = new LatestRequest()
+  const {
+    data: view,
+    error,
+    load,
+  } = useApiQuery('session.get', { isManual: true, outlastsCluster: true, onData: receive })
   const isRunning = computed(() => view.value?.phase === 'running')
   /** Whether the screens show a lesson's temporary cluster instead of the user's cluster. */
   const isLesson = computed(() => view.value?.isLesson === true)
@@ -32,7 +34,7 @@ export const useSessionStore = defineStore('session', () => {
   /** The engines that new tables can have. The `inspect` capability shows whether the nodes are this program's own. */
   const engines = computed(() => supportedEngines(view.value?.capabilities.inspect === true))
   /** A counter that increases with each cluster start, which invalidates older data. */
-  const generation = ref(0)
+  const { generation } = storeToRefs(useClusterGeneration())
 
   /** Whether any store uses a raw engine other than the cluster's. */
   const hasMixedEngines = computed(() => view.value?.nodes.some(({ engine }) => engine !== undefined) === true)
@@ -41,16 +43,13 @@ export const useSessionStore = defineStore('session', () => {
     view.value?.nodes.find((node) => node.nodeId === nodeId)?.engine ?? view.value?.engine
 
   function receive(newView: SessionView): void {
-    latestRequest.reset()
     if (newView.phase === 'running' && !isSameCluster(view.value, newView)) generation.value += 1
     view.value = newView
   }
 
-  const load = () => latestRequest.load(client.session.get.query(), receive)
-
   return {
     view,
-    error: latestRequest.error,
+    error,
     isRunning,
     isLesson,
     remote,

@@ -118,6 +118,22 @@ export class FakeApi {
     return await answer(input as never)
   }
 
+  /** Lets the next call of a procedure compute its response at once, but delivers it only when the result is called. */
+  delayNextResponse(procedure: string): () => void {
+    const answer = this.answers.get(procedure)
+    if (answer === undefined) throw new Error(`The test gives no answer to ${procedure}.`)
+    let deliver: (() => void) | undefined
+    this.answers.set(procedure, (input) => {
+      this.answers.set(procedure, answer)
+      const response = answer(input)
+      return new Promise((resolve) => (deliver = () => resolve(response)))
+    })
+    return () => {
+      if (deliver === undefined) throw new Error(`The page has not called ${procedure}.`)
+      deliver()
+    }
+  }
+
   get stream(): FakeStream {
     const open = this.streams.filter(({ isClosed }) => !isClosed)
     if (open.length !== 1 || open[0] === undefined) throw new Error(`There are ${open.length} open streams.`)
