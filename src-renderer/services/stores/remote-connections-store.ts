@@ -4,24 +4,16 @@ import type { ConnectionSettings, SavedConnection } from '#app/session/connectio
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import { toApiError, useApiClient } from '../connection/api-client'
+import { useApiQuery } from '../connection/queries'
 
 /** Saved connections to remote clusters. The session store has the open one. */
 export const useRemoteConnectionsStore = defineStore('remoteConnections', () => {
   const client = useApiClient()
-  /** The saved connections, most recently used first, or undefined until they are loaded. */
-  const savedConnections = shallowRef<readonly SavedConnection[]>()
+  /** The saved connections, most recently used first. They are only an offer, so an error in loading them is not shown. */
+  const { data: savedConnections, load } = useApiQuery('connections.list', { isManual: true, outlastsCluster: true })
   /** The error of the last attempt to open a cluster. */
   const error = shallowRef<SerializedSandboxError>()
   const openingId = ref<string>()
-
-  /** Loads the saved connections. On failure, the old list stays. */
-  async function load(): Promise<void> {
-    try {
-      savedConnections.value = await client.connections.list.query()
-    } catch {
-      // The list is only an offer: opening a connection reports errors.
-    }
-  }
 
   /** Saves a connection, as a new one if `connectionId` is undefined. Throws if the API call fails. */
   async function save(settings: ConnectionSettings, connectionId: string | undefined): Promise<SavedConnection> {

@@ -1,13 +1,11 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
 import type { TableJob } from '#tools/inspection/tables/tables'
-import { useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { ReportedError } from '../connection/api-client'
+import { useApiQuery } from '../connection/queries'
 
 /** The jobs that create or drop tables, kept current by events. */
 export const useTableJobsStore = defineStore('tableJobs', () => {
-  const client = useApiClient()
-  const latestRequest = new LatestRequest()
   const jobsById = shallowRef<ReadonlyMap<string, TableJob>>(new Map())
   /** The jobs, newest first. */
   const jobs = computed(() => [...jobsById.value.values()].sort((one, other) => other.startedAtMs - one.startedAtMs))
@@ -23,23 +21,27 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
   /** The jobs received as events during the current request, which are newer than its response. */
   let jobsFromEvents = new Map<string, TableJob>()
 
+  const list = useApiQuery('tables.jobs', {
+    isManual: true,
+    onData: (listedJobs) =>
+      (jobsById.value = new Map([...listedJobs.map((job) => [job.jobId, job] as const), ...jobsFromEvents])),
+  })
+
   function receive(job: TableJob): void {
     jobsFromEvents.set(job.jobId, job)
     jobsById.value = new Map(jobsById.value).set(job.jobId, job)
   }
 
   /** Loads all jobs. Throws if the API call fails. */
-  const load = () =>
-    latestRequest.run(async (isLatest) => {
-      jobsFromEvents = new Map()
-      const listedJobs = await client.tables.jobs.query()
-      if (!isLatest()) return
-      jobsById.value = new Map([...listedJobs.map((job): [string, TableJob] => [job.jobId, job]), ...jobsFromEvents])
-    })
+  async function load(): Promise<void> {
+    jobsFromEvents = new Map()
+    await list.load()
+    if (list.error.value !== undefined) throw new ReportedError(list.error.value)
+  }
 
   /** Drops the jobs when the cluster closes, because they report nothing more. */
   function clear(): void {
-    latestRequest.reset()
+    list.data.value = undefined
     jobsById.value = new Map()
   }
 

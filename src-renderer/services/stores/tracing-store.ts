@@ -1,22 +1,16 @@
 import { defineStore } from 'pinia'
-import { computed, shallowRef } from 'vue'
+import { computed } from 'vue'
 import type { TracingState, PausedOperation } from '#database/tracing/tracing-views'
-import { useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useApiQuery } from '../connection/queries'
 
 /** The debugger's state, kept current by events. */
 export const useTracingStore = defineStore('tracing', () => {
-  const client = useApiClient()
-  const state = shallowRef<TracingState>()
+  const { data: state, error, load } = useApiQuery('tracing.state', { isManual: true, outlastsCluster: true })
   const pauses = computed<readonly PausedOperation[]>(() => state.value?.pauses ?? [])
-  const stateRequest = new LatestRequest()
 
   function receive(newState: TracingState): void {
-    stateRequest.reset()
     state.value = newState
   }
-
-  const load = () => stateRequest.load(client.tracing.state.query(), receive)
 
   /** Returns the time between two wall times, excluding periods in which the nodes' clocks were paused. */
   function runningMs(fromMs: number, toMs: number): number {
@@ -27,9 +21,8 @@ export const useTracingStore = defineStore('tracing', () => {
   }
 
   function clear(): void {
-    stateRequest.reset()
     state.value = undefined
   }
 
-  return { state, error: stateRequest.error, pauses, runningMs, receive, load, clear }
+  return { state, error, pauses, runningMs, receive, load, clear }
 })

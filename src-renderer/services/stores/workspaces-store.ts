@@ -1,24 +1,24 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
-import type { OpenRequest, RecentWorkspace } from '#app/session/session-view'
+import type { OpenRequest } from '#app/session/session-view'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import { toApiError, useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useApiQuery } from '../connection/queries'
 
 /** The recent workspaces, with actions to open and delete them. The session store has the open one. */
 export const useWorkspacesStore = defineStore('workspaces', () => {
   const client = useApiClient()
   /** The recent workspaces, newest first, or undefined until they are loaded. */
-  const recent = shallowRef<readonly RecentWorkspace[]>()
-  const listRequest = new LatestRequest()
+  const {
+    data: recent,
+    error: listError,
+    load,
+  } = useApiQuery('session.recent', { isManual: true, outlastsCluster: true })
   /** The error of the last action. */
   const error = shallowRef<SerializedSandboxError>()
   /** The last action, until it has ended. */
   let pendingAction: { readonly name: string; readonly ended: Promise<boolean> } | undefined
-
-  /** Loads the recent workspaces, keeping the old list meanwhile. */
-  const load = () => listRequest.load(client.session.recent.query(), (response) => (recent.value = response))
 
   /**
    * Queues an action, as the server accepts one at a time. A repeat of the pending one (a double click) is merged.
@@ -77,5 +77,5 @@ export const useWorkspacesStore = defineStore('workspaces', () => {
     })
   }
 
-  return { recent, listError: listRequest.error, error, load, open, openFolder, remove }
+  return { recent, listError, error, load, open, openFolder, remove }
 })
