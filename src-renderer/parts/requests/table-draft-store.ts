@@ -16,12 +16,11 @@ import { partitionBoundary } from '#database/model/rows/table-rows'
 import { MAX_VECTOR_DIMENSION } from '#database/model/vector-index'
 import type { Messages } from '#renderer/locales/messages'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { protectStoredInput } from '#renderer/ui/fields/unsaved-input'
 import type { RegionKeys } from '#tools/inspection/regions/region-keys'
 import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import type { TablePreview } from '#tools/inspection/tables/table-view-types'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
 /** A column in the form for a new table. */
@@ -195,15 +194,18 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
   const form = reactive<TableForm>(emptyTableForm())
   // Choosing only a kind does not count as an unsaved change.
   const unsavedGuard = protectStoredInput(() => ({ ...form, kind: undefined }))
-  const preview = shallowRef<TablePreview>()
-  const error = shallowRef<SerializedSandboxError>()
+  /** The server's check of the table, with a preview of its regions. If a newer check starts, both calls wait for it. */
+  const {
+    data: preview,
+    error,
+    load: check,
+  } = useCustomQuery(['tables.preview'], () => client.tables.preview.query(description.value), { isManual: true })
   const createError = shallowRef<SerializedSandboxError>()
   const isCreating = ref(false)
   /** Whether the user has typed anything. Errors are hidden until then. */
   const isTouched = ref(false)
   /** The job of the table that is being created, with a copy of its form. */
   const submission = shallowRef<{ readonly jobId: string; readonly form: TableForm }>()
-  const latestRequest = new LatestRequest()
   const description = computed(() => toTableDescription(form))
   const hasValidDimension = computed(() => {
     const { dimension = 0 } = form
@@ -215,21 +217,6 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
     const invalidFields = new Set(localProblems.map(({ path }) => path))
     return [...localProblems, ...(preview.value?.problems ?? []).filter(({ path }) => !invalidFields.has(path))]
   })
-
-  /** Asks the server to check the table and preview its regions. If a newer check starts, both calls wait for it. */
-  const check = () => latestRequest.run(runCheck)
-
-  async function runCheck(isLatest: () => boolean): Promise<void> {
-    try {
-      const response = await client.tables.preview.query(description.value)
-      if (!isLatest()) return
-      preview.value = response
-      error.value = undefined
-    } catch (thrown) {
-      if (!isLatest()) return
-      error.value = toApiError(thrown)
-    }
-  }
 
   /**
    * Starts to create the table and empties the form. The form is restored if the job fails.
@@ -266,11 +253,9 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
 
   /** Empties the form, except for `preset`, which does not count as unsaved input. */
   function reset(preset: Partial<TableForm> = {}): void {
-    latestRequest.reset()
     Object.assign(form, emptyTableForm(), preset)
     unsavedGuard.markSaved()
     preview.value = undefined
-    error.value = undefined
     createError.value = undefined
     isTouched.value = false
   }

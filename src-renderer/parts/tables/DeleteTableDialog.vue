@@ -2,8 +2,9 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { toApiError } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useReportedStats } from '#renderer/services/reported-stats'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
@@ -14,7 +15,7 @@ import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
 import type { Definition } from '#renderer/ui/values/definition'
 import DefinitionTable from '#renderer/ui/values/DefinitionTable.vue'
-import type { DropPreview, TableNode } from '#tools/inspection/tables/table-view-types'
+import type { TableNode } from '#tools/inspection/tables/table-view-types'
 import ErrorCard from '../notices/ErrorCard.vue'
 import { useStepRequests } from '../requests/step-request'
 
@@ -29,11 +30,18 @@ const session = useSessionStore()
 const stepRequests = useStepRequests()
 const tables = useTablesStore()
 const reportedStats = useReportedStats()
-const preview = shallowRef<DropPreview>()
+const {
+  data: preview,
+  error: previewError,
+  load: loadPreview,
+} = useApiQuery('tables.dropPreview', {
+  input: () => (open.value ? { tableId: table.tableId } : undefined),
+  staysFresh: true,
+})
 const typedName = ref('')
 const isDropping = ref(false)
-const latestRequest = new LatestRequest()
-const { error } = latestRequest
+const dropError = shallowRef<SerializedSandboxError>()
+const error = computed(() => dropError.value ?? previewError.value)
 
 const definitions = computed<Definition[]>(() => {
   const dropPreview = preview.value
@@ -57,22 +65,19 @@ const isConfirmed = computed(() => preview.value !== undefined && (!holdsKeys.va
 // The field appears only with the preview, after the dialog has placed the focus.
 watch(useTemplateRef<{ focus: () => void }>('nameField'), (field) => field?.focus(), { flush: 'post' })
 
-async function loadPreview(): Promise<void> {
-  latestRequest.reset()
-  preview.value = undefined
+watch(open, () => {
   typedName.value = ''
-  await latestRequest.load(tables.dropPreview(table.tableId), (response) => (preview.value = response))
-}
-watch(open, (isOpen) => (isOpen ? void loadPreview() : latestRequest.reset()), { immediate: true })
+  dropError.value = undefined
+})
 
 async function runIfConfirmed(work: () => Promise<void>): Promise<void> {
   if (!isConfirmed.value || isDropping.value) return
   isDropping.value = true
-  error.value = undefined
+  dropError.value = undefined
   try {
     await work()
   } catch (thrown) {
-    error.value = toApiError(thrown)
+    dropError.value = toApiError(thrown)
   } finally {
     isDropping.value = false
   }

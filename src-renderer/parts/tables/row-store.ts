@@ -1,15 +1,14 @@
 import { defineStore } from 'pinia'
-import { shallowRef, watch } from 'vue'
+import { computed, shallowRef } from 'vue'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { isUnreadable } from '#database/model/rows/cells'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
-import { useSessionStore } from '#renderer/services/stores/session-store'
-import type { KeyPlace } from '#tools/inspection/engines/engine'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { KeyInput, RestoreView, ExpiryOptions } from '#tools/inspection/keys/keyspace'
-import type { RowView } from '#tools/inspection/keys/row-view'
+import type { PairView } from '#tools/inspection/keys/pair-page'
+import type { RowTable, RowView } from '#tools/inspection/keys/row-view'
 import { useRowsStore } from './rows-store'
 
 /** The row that the user has selected on the Data screen. */
@@ -25,6 +24,13 @@ export interface ShownRow {
   readonly expiresAtMs: number | null | undefined
   /** Whether a transaction has locked the row. */
   readonly isLocked?: boolean | undefined
+}
+
+/** The selected row, with what its read has found for the list of rows. */
+interface RowRead {
+  readonly shown: ShownRow
+  readonly pair?: PairView | undefined
+  readonly tables?: readonly RowTable[]
 }
 
 /** A compare-and-set write of one row. */
@@ -54,100 +60,86 @@ export const rawKey = (key: Uint8Array): KeyInput => ({ kind: 'raw', hex: bytesT
 /** The store of the selected row. Its writes update the list of rows too, and throw API errors. */
 export const useRowStore = defineStore('row', () => {
   const client = useApiClient()
-  const session = useSessionStore()
   const rowList = useRowsStore()
-  const selectedRow = shallowRef<ShownRow>()
-  /** The row's location in each store's engine, by store id. It is undefined for a store that does not report one. */
-  const locationsByStore = shallowRef<ReadonlyMap<number, KeyPlace | undefined>>(new Map())
-  const latestRequest = new LatestRequest()
-  const { error, isLoading } = latestRequest
-  const latestLocationRequest = new LatestRequest()
+  const selectedKey = shallowRef<Uint8Array>()
+  const rowQuery = useCustomQuery(['keyspace.page', 'keyspace.expiry'], readRow, {
+    input: () => selectedKey.value,
+    isManual: true,
+    onData: updateList,
+  })
+  const selectedRow = computed(() => rowQuery.data.value?.shown)
+  /** The key whose full value was last requested. That read continues if the user selects another row. */
+  const fullValueKey = shallowRef<Uint8Array>()
+  const fullValue = useCustomQuery(['keyspace.value'], (key) => client.keyspace.value.query({ key: rawKey(key) }), {
+    input: () => fullValueKey.value,
+    isManual: true,
+    onData: ({ key, value, row }, requestedKey) => {
+      if (!isSelected(requestedKey)) return
+      rowQuery.patch(({ shown }) => ({ shown: { ...shown, key, value, valueBytes: value?.length ?? 0, row } }))
+    },
+  })
+  const wantsFullValue = () => fullValueKey.value !== undefined && isSelected(fullValueKey.value)
+  const error = computed(() => rowQuery.error.value ?? (wantsFullValue() ? fullValue.error.value : undefined))
+  const isLoading = computed(() => rowQuery.isLoading.value || (wantsFullValue() && fullValue.isLoading.value))
 
   const selectedKeyHex = () => selectedRow.value && bytesToHex(selectedRow.value.key.bytes)
-  const isSelected = (key: Uint8Array) =>
-    selectedRow.value !== undefined && compareBytes(selectedRow.value.key.bytes, key) === 0
-
-  let pendingSelection = Promise.resolve()
+  const isSelected = (key: Uint8Array) => selectedKey.value !== undefined && compareBytes(selectedKey.value, key) === 0
 
   /** Selects a row and reads it. Long values are truncated; see {@link loadFullValue}. */
   function show(key: Uint8Array): Promise<void> {
-    pendingSelection = selectAndRead(key)
-    return pendingSelection
+    select(key)
+    const listedRow = rowList.find(key)
+    if (listedRow !== undefined) rowQuery.data.value ??= { shown: { ...listedRow, expiresAtMs: undefined } }
+    return rowQuery.load()
   }
 
-  async function selectAndRead(key: Uint8Array): Promise<void> {
-    if (!isSelected(key)) {
-      const listedRow = rowList.find(key)
-      selectedRow.value = listedRow && { ...listedRow, expiresAtMs: undefined }
-      locationsByStore.value = new Map()
-    }
-    await latestRequest.load(readRow(key), (row) => {
-      selectedRow.value = row
-    })
+  function select(key: Uint8Array | undefined): void {
+    selectedKey.value = key
+    if (!fullValue.isLoading.value) fullValueKey.value = undefined
   }
 
-  /** Reads a row, and updates it in the list too. */
-  async function readRow(key: Uint8Array): Promise<ShownRow> {
+  async function readRow(key: Uint8Array): Promise<RowRead> {
     const range = { from: key, rangeStart: key, rangeEnd: keyAfter(key) }
     const [page, expiresAtMs] = await Promise.all([
       client.keyspace.page.query({ ...range, limit: 1 }),
       client.keyspace.expiry.query({ key: rawKey(key) }),
     ])
-    rowList.addTables(page.tables)
-    const row = page.pairs[0]
-    const keyView = row?.key ?? (await client.keyspace.resolve.query({ key: rawKey(key) }))
-    if (row === undefined) rowList.remove(key)
-    else rowList.upsertRow(row)
-    return {
-      key: keyView,
-      value: row?.value,
-      valueBytes: row?.valueBytes ?? 0,
-      row: row?.row,
-      expiresAtMs: row && expiresAtMs,
-      isLocked: row?.isLocked,
+    const pair = page.pairs[0]
+    const shown = {
+      key: pair?.key ?? (await client.keyspace.resolve.query({ key: rawKey(key) })),
+      value: pair?.value,
+      valueBytes: pair?.valueBytes ?? 0,
+      row: pair?.row,
+      expiresAtMs: pair && expiresAtMs,
+      isLocked: pair?.isLocked,
     }
+    return { shown, pair, tables: page.tables }
+  }
+
+  function updateList({ pair, tables = [] }: RowRead, key: Uint8Array): void {
+    rowList.addTables(tables)
+    if (pair === undefined) rowList.remove(key)
+    else rowList.upsertRow(pair)
   }
 
   /** Loads the full value of the selected row. Returns undefined if there is no value or the call failed. */
   async function loadFullValue(): Promise<Uint8Array | undefined> {
-    const requestedKey = selectedRow.value?.key.bytes
+    const key = selectedRow.value?.key.bytes
     // Wait for the first read, which also fetches the row's expiry.
-    await pendingSelection
-    const currentRow = selectedRow.value
-    if (currentRow === undefined || requestedKey === undefined || !isSelected(requestedKey)) return undefined
-    if (isFullyLoaded(currentRow)) return currentRow.value
-    const request = client.keyspace.value.query({ key: rawKey(currentRow.key.bytes) })
-    await latestRequest.load(request, ({ key, value, row }) => {
-      selectedRow.value = { ...currentRow, key, value, valueBytes: value?.length ?? 0, row }
-    })
-    return request.then(
-      ({ value }) => value,
-      () => undefined,
-    )
-  }
-
-  /** Asks each store where its raw engine keeps a key. */
-  async function locate(key: Uint8Array, storeIds: readonly number[]): Promise<void> {
-    const isLatest = latestLocationRequest.begin()
-    const locations = await Promise.all(
-      storeIds.map(async (nodeId) => {
-        try {
-          const location = await client.inspection.locate.query({ nodeId, key: rawKey(key) })
-          return [nodeId, location.places.find(({ value }) => value !== undefined)] as const
-        } catch {
-          // The store is down, or cannot report the location.
-          return [nodeId, undefined] as const
-        }
-      }),
-    )
-    if (isLatest()) locationsByStore.value = new Map(locations)
+    if (rowQuery.isLoading.value) await rowQuery.refresh()
+    if (selectedRow.value === undefined || key === undefined || !isSelected(key)) return undefined
+    if (isFullyLoaded(selectedRow.value)) return selectedRow.value.value
+    fullValueKey.value = key
+    await fullValue.load()
+    const isRequestedValue = fullValueKey.value !== undefined && compareBytes(fullValueKey.value, key) === 0
+    return isRequestedValue && fullValue.error.value === undefined ? fullValue.data.value?.value : undefined
   }
 
   /** Selects a row that was changed, unless the user has selected another one meanwhile. */
   async function showChanged(key: Uint8Array, previousKeyHex: string | undefined): Promise<void> {
     if (selectedKeyHex() === previousKeyHex) await show(key)
     // The change itself has succeeded.
-    else await readRow(key).catch(() => undefined)
+    else await rowQuery.loadOther(key)
   }
 
   /** Writes a row if it still has the expected value. Otherwise, `present` in the result has the value that is stored. */
@@ -170,7 +162,7 @@ export const useRowStore = defineStore('row', () => {
   }
 
   /** Reads a row after a change. It ignores a failure, because the change itself has succeeded. */
-  const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : readRow(key).catch(() => undefined))
+  const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : rowQuery.loadOther(key))
 
   /** Undoes a write, unless the row has changed since. */
   async function revert(key: Uint8Array, written: Uint8Array, before: Uint8Array): Promise<'restored' | 'changed'> {
@@ -197,25 +189,15 @@ export const useRowStore = defineStore('row', () => {
     return { putBack, losesExpiry: copy !== undefined }
   }
 
-  function clear(): void {
-    latestRequest.reset()
-    latestLocationRequest.reset()
-    selectedRow.value = undefined
-    error.value = undefined
-    isLoading.value = false
-    locationsByStore.value = new Map()
-  }
+  const clear = () => select(undefined)
 
-  watch(() => session.generation, clear, { flush: 'sync' })
   return {
     selectedRow,
     error,
     isLoading,
-    locationsByStore,
     show,
     loadFullValue,
     readStoredValue,
-    locate,
     write,
     revert,
     remove,

@@ -1,12 +1,12 @@
 import { defineStore } from 'pinia'
-import { ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import { Budget, MEBIBYTE } from '#base/budget'
 import { compareBytes, noBytes } from '#base/bytes/bytes'
 import { lowerBound } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, type KeyBounds } from '#database/model/key-range'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { PairView } from '#tools/inspection/keys/pair-page'
@@ -46,18 +46,17 @@ export const useRowsStore = defineStore('rows', () => {
   const session = useSessionStore()
   const keyLine = useKeyLineStore()
   const overview = useOverviewStore()
+  /** The latest scan. It starts over if a row is written meanwhile. */
+  let scan: (signal: AbortSignal) => Promise<readonly RegionRows[]>
+  const list = useCustomQuery(['keyspace.page'], (_none, signal) => scan(signal), { isManual: true })
   /** The regions with their rows, in key order. */
-  const regions = shallowRef<readonly RegionRows[]>([])
+  const regions = computed(() => list.data.value ?? [])
   /** The tables with columns from which rows were read, by id. */
   const tables = shallowRef<ReadonlyMap<number, RowTable>>(new Map())
   /** A counter that increases when the list is reloaded or a row changes, but not when the user scrolls. */
   const revision = ref(0)
   /** The exact numbers of rows by region id, for regions whose rows are not all listed. Estimates are shown only without this map. */
   const counts = shallowRef<ReadonlyMap<number, number>>()
-  const isLoading = ref(false)
-  const latestRequest = new LatestRequest()
-  /** A counter of writes, with which a read detects that it must be repeated. */
-  let writeCount = 0
 
   /** Whether the region has a leader that responds. */
   function canRead(regionId: number): boolean {
@@ -77,28 +76,15 @@ export const useRowsStore = defineStore('rows', () => {
         const old = canRead(region.regionId) ? undefined : regions.value.find((each) => isSameRange(each, region))
         return old ?? { ...region, rows: [], next: region.range.start ?? noBytes, error: undefined }
       })
-    await read(createUnreadRegions, 0, Math.max(ROWS_PER_PAGE, listedRowCount))
+    scan = (signal) => scanRegions(createUnreadRegions(), 0, Math.max(ROWS_PER_PAGE, listedRowCount), signal)
+    await list.load()
     revision.value += 1
   }
 
   /** Reads the next page, beginning in the region with this index. */
   function readMore(startIndex: number): Promise<void> {
-    return read(() => regions.value, startIndex, ROWS_PER_PAGE)
-  }
-
-  /** Reads more rows and shows them. It starts over if a row was written meanwhile, which the scan may have missed. */
-  async function read(getRegions: () => readonly RegionRows[], startIndex: number, maxRows: number): Promise<void> {
-    const isLatest = latestRequest.begin()
-    isLoading.value = true
-    let regionList: readonly RegionRows[]
-    let writeCountAtStart: number
-    do {
-      writeCountAtStart = writeCount
-      regionList = await scanRegions(getRegions(), startIndex, maxRows)
-    } while (isLatest() && writeCountAtStart !== writeCount)
-    if (!isLatest()) return
-    regions.value = regionList
-    isLoading.value = false
+    scan = (signal) => scanRegions(regions.value, startIndex, ROWS_PER_PAGE, signal)
+    return list.load()
   }
 
   /** Reads up to `maxRows` more rows, and returns the extended list. */
@@ -106,6 +92,7 @@ export const useRowsStore = defineStore('rows', () => {
     initialRegions: readonly RegionRows[],
     startIndex: number,
     maxRows: number,
+    signal: AbortSignal,
   ): Promise<readonly RegionRows[]> {
     const regionList = [...initialRegions]
     let remainingRows = maxRows
@@ -113,7 +100,7 @@ export const useRowsStore = defineStore('rows', () => {
     let regionsLeft = session.remote === undefined ? Infinity : MAX_REMOTE_REGIONS
     /** Whether regions are read one by one, which they are after an error, to find the one that fails. */
     let isOneByOne = false
-    while (at < regionList.length && remainingRows > 0 && regionsLeft > 0) {
+    while (at < regionList.length && remainingRows > 0 && regionsLeft > 0 && !signal.aborted) {
       const firstRegion = regionList[at]
       const isSkipped = firstRegion?.error !== undefined && at !== startIndex
       if (firstRegion?.next === undefined || isSkipped || !canRead(firstRegion.regionId)) {
@@ -130,6 +117,7 @@ export const useRowsStore = defineStore('rows', () => {
           rangeEnd: regionList[lastIndex]?.range.end ?? noBytes,
           limit: Math.min(remainingRows, MAX_ROWS_PER_REQUEST),
         })
+        if (signal.aborted) break
         addTables(page.tables)
         remainingRows -= page.pairs.length
         at = addPage(regionList, at, lastIndex, page)
@@ -176,14 +164,16 @@ export const useRowsStore = defineStore('rows', () => {
     key: Uint8Array,
     edit: (rows: readonly PairView[], index: number, exists: boolean) => readonly PairView[],
   ): void {
-    writeCount += 1
     revision.value += 1
     const position = positionOf(key)
-    if (position === undefined) return
-    regions.value = regions.value.map((region) =>
-      region === position.region
-        ? { ...region, rows: edit(region.rows, position.index, position.row !== undefined) }
-        : region,
+    list.patch((regionList) =>
+      position === undefined
+        ? regionList
+        : regionList.map((region) =>
+            region === position.region
+              ? { ...region, rows: edit(region.rows, position.index, position.row !== undefined) }
+              : region,
+          ),
     )
   }
 
@@ -201,16 +191,14 @@ export const useRowsStore = defineStore('rows', () => {
   }
 
   function clear(): void {
-    latestRequest.reset()
-    regions.value = []
+    list.data.value = undefined
     counts.value = undefined
-    isLoading.value = false
   }
 
   watch(
     () => session.generation,
     () => {
-      clear()
+      counts.value = undefined
       tables.value = new Map()
     },
     { flush: 'sync' },
@@ -220,7 +208,7 @@ export const useRowsStore = defineStore('rows', () => {
     counts,
     regions,
     tables,
-    isLoading,
+    isLoading: list.isLoading,
     open,
     readMore,
     canRead,

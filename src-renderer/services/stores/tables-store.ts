@@ -1,11 +1,9 @@
 import { defineStore } from 'pinia'
-import { computed, shallowRef, watch } from 'vue'
-import type { TableCompleteness } from '#app/session/screens/cluster-table-views'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { DropPreview, SchemaNode, TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
+import { computed, shallowRef } from 'vue'
+import type { TableNode } from '#tools/inspection/tables/table-view-types'
 import type { TableJob } from '#tools/inspection/tables/tables'
-import { toApiError, useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useApiClient } from '../connection/api-client'
+import { useApiQuery, useCustomQuery } from '../connection/queries'
 import { useSessionStore } from './session-store'
 import { useTableJobsStore } from './table-jobs-store'
 
@@ -18,13 +16,17 @@ export const useTablesStore = defineStore('tables', () => {
   const client = useApiClient()
   const session = useSessionStore()
   const jobs = useTableJobsStore()
-  const schemas = shallowRef<readonly SchemaNode[]>()
-  const error = shallowRef<SerializedSandboxError>()
+  const tree = useApiQuery('tables.tree', { isManual: true })
+  const schemas = tree.data
   /** Whether all tables are known. It is set only for a remote cluster, as no other has tables of DingoDB's SQL layer. */
-  const completeness = shallowRef<TableCompleteness>()
-  const detail = shallowRef<TableDetail>()
-  const treeRequest = new LatestRequest()
-  const detailRequest = new LatestRequest()
+  const completeness = useCustomQuery(
+    ['tables.completeness'],
+    // The tables are usable even if this call fails.
+    () => client.tables.completeness.query().catch(() => undefined),
+    { isManual: true },
+  )
+  const detailInput = shallowRef<{ readonly tableId: number }>()
+  const detail = useApiQuery('tables.detail', { input: () => detailInput.value, isManual: true })
 
   /** The tables that this program has deleted. The loaded list may still have them. */
   const droppedIds = computed<ReadonlySet<number | undefined>>((last) => {
@@ -47,36 +49,15 @@ export const useTablesStore = defineStore('tables', () => {
   const tablesById = computed(() => new Map(tables.value.map((table) => [table.tableId, table])))
 
   /** Loads the schemas and their tables, keeping the old data meanwhile. */
-  const load = () => treeRequest.run(readTree)
-
-  async function readTree(isLatest: () => boolean): Promise<void> {
-    try {
-      const response = await client.tables.tree.query()
-      if (!isLatest()) return
-      schemas.value = response
-      error.value = undefined
-    } catch (thrown) {
-      if (isLatest()) error.value = toApiError(thrown)
-      return
-    }
-    if (session.view?.remote === undefined) return
-    // The tables are usable even if this call fails.
-    const newCompleteness = await client.tables.completeness.query().catch(() => undefined)
-    if (isLatest()) completeness.value = newCompleteness
+  async function load(): Promise<void> {
+    await tree.load()
+    if (session.remote !== undefined && tree.error.value === undefined) await completeness.refresh()
   }
 
   /** Loads a table's detail. The old detail stays meanwhile if it is of the same table. */
   async function loadDetail(tableId: number): Promise<void> {
-    if (detail.value?.table.tableId !== tableId) {
-      detail.value = undefined
-      detailRequest.reset()
-    }
-    await detailRequest.load(client.tables.detail.query({ tableId }), (response) => (detail.value = response))
-  }
-
-  /** Returns a preview of what dropping a table would delete. Throws if the API call fails. */
-  function dropPreview(tableId: number): Promise<DropPreview> {
-    return client.tables.dropPreview.query({ tableId })
+    detailInput.value = { tableId }
+    await detail.load()
   }
 
   /** Starts dropping a table, and returns the job. Throws if the API call fails. */
@@ -97,31 +78,19 @@ export const useTablesStore = defineStore('tables', () => {
     await client.tables.giveUp.mutate({ jobId })
   }
 
-  function clear(): void {
-    treeRequest.reset()
-    detailRequest.reset()
-    schemas.value = undefined
-    error.value = undefined
-    completeness.value = undefined
-    detail.value = undefined
-  }
-
-  watch(() => session.generation, clear, { flush: 'sync' })
   return {
     schemas,
     tables,
     defaultTenantTables,
     tablesById,
     droppedIds,
-    error,
-    completeness,
-    detail,
-    detailError: detailRequest.error,
+    error: tree.error,
+    completeness: completeness.data,
+    detail: detail.data,
+    detailError: detail.error,
     load,
     loadDetail,
-    dropPreview,
     drop,
     giveUp,
-    clear,
   }
 })

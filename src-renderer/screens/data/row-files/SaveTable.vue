@@ -1,12 +1,12 @@
 <script setup lang="ts">
-import { computed, onScopeDispose, ref, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MEBIBYTE } from '#base/budget'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -37,8 +37,8 @@ const comparesReplicas = ref(true)
 const formatOptions = computed(() => rowFileFormats.map((value) => ({ value, label: t(`data.files.format.${value}`) })))
 /** The number of rows read so far, or undefined before the export begins. */
 const rowCount = ref<number>()
-const request = new LatestRequest()
-const { error } = request
+const partQuery = useCustomQuery(['keyspace.exportRows'], exportPart, { isManual: true })
+const { error } = partQuery
 const isRunning = computed(() => rowCount.value !== undefined && error.value === undefined)
 const estimatedRowCount = computed(() => keyLineStore.line?.keyCounts.get(table.tableId))
 const progress = useRowMeter(
@@ -63,12 +63,11 @@ let exportedBytes = 0
 let canExpire = false
 let extras: readonly ExtraColumn[] | undefined
 let check: ReadCheck | undefined
-/** Cancels the request in flight, which may be counting all replicas. */
-let cancellation: AbortController | undefined
+
+const forgetPart = () => (partQuery.data.value = undefined)
 
 function reset(): void {
-  request.reset()
-  cancellation?.abort()
+  forgetPart()
   rowCount.value = undefined
   fileParts = []
   next = undefined
@@ -78,44 +77,43 @@ function reset(): void {
   extras = undefined
 }
 watch(format, reset)
-// Stop when unmounted: the page may then show another cluster, which can have a table with the same id.
-onScopeDispose(reset)
+
+/** Reads the next part. The signal cancels the request, which may be counting all replicas. */
+function exportPart(_none: undefined, signal: AbortSignal) {
+  const input = {
+    tableId: table.tableId,
+    format: format.value,
+    from: next,
+    extras,
+    skipsComparison: !comparesReplicas.value,
+  }
+  return client.keyspace.exportRows.query(input, { signal })
+}
 
 /** Reads all rows and saves the file. After an error, it resumes with the part that could not be read. */
 async function save(): Promise<void> {
   // Start over, because the remaining rows can no longer be read at the timestamp of the earlier parts.
   if (error.value?.code === 'CLIENT_INCOMPLETE_READ') reset()
   rowCount.value ??= 0
-  error.value = undefined
+  forgetPart()
   do {
-    let wasPartRead = false
-    let restartWith: typeof extras
-    const input = {
-      tableId: table.tableId,
-      format: format.value,
-      from: next,
-      extras,
-      skipsComparison: !comparesReplicas.value,
-    }
-    cancellation = new AbortController()
-    await request.load(client.keyspace.exportRows.query(input, { signal: cancellation.signal }), (part) => {
-      const blob = new Blob([part.text])
-      fileParts.push(blob)
-      exportedBytes += blob.size
-      rowCount.value = (rowCount.value ?? 0) + part.rows
-      next = part.next
-      skipped += part.skipped
-      damaged += part.damaged
-      ;({ canExpire, restartWith, check } = part)
-      wasPartRead = true
-    })
-    // The request has failed or was cancelled.
-    if (!wasPartRead) return
-    if (restartWith !== undefined) {
+    await partQuery.load()
+    const part = partQuery.data.value
+    // The request has failed or was cancelled, or the dialog has closed.
+    if (part === undefined) return
+    forgetPart()
+    if (part.restartWith !== undefined) {
       reset()
-      extras = restartWith
+      extras = part.restartWith
       return save()
     }
+    const blob = new Blob([part.text])
+    fileParts.push(blob)
+    exportedBytes += blob.size
+    rowCount.value += part.rows
+    skipped += part.skipped
+    damaged += part.damaged
+    ;({ next, canExpire, check } = part)
   } while (next !== undefined && exportedBytes < MAX_EXPORT_BYTES && rowCount.value + skipped < MAX_EXPORT_PAIRS)
   saveBlob(
     rowFileName(next === undefined ? table.name : `${table.name}-partial`, format.value),

@@ -1,13 +1,13 @@
 <script setup lang="ts">
-import { useIntervalFn } from '@vueuse/core'
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
 import { RouterLink } from 'vue-router'
 import { bytesToHex } from '#base/bytes/hex'
 import { maxOf } from '#base/collections'
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
@@ -16,13 +16,12 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import { formatCount, formatDurationMs, formatSeconds, formatZonedTime } from '#renderer/ui/format'
-import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import StatusBadge from '#renderer/ui/StatusBadge.vue'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
-import type { LockHolder, TimedLocksView } from '#tools/inspection/transactions/locks'
+import type { LockHolder } from '#tools/inspection/transactions/locks'
 import type { EndTransactionPlan } from '#tools/operations/end-transaction'
 
 /** Lists the transactions that hold locks: since when, on which rows, and who waits for them. */
@@ -46,10 +45,15 @@ const badgeTones = {
 const { t, locale } = useClusterI18n()
 const client = useApiClient()
 const session = useSessionStore()
-const locks = shallowRef<TimedLocksView>()
-const isInView = useInView()
-const latestRequest = new LatestRequest()
-const { error, isLoading } = latestRequest
+const { data: locks, ...locksQuery } = useApiQuery('inspection.locks', {
+  input: () => ({ ...(tableId !== undefined && { tableId }), limit: MAX_LOCKS }),
+  // Do not poll DingoDB stores: they do not know who waits and can be far away, so the user decides when to ask them.
+  pollMs: (shown) =>
+    session.view?.capabilities.inspect === true ? Math.max(POLL_INTERVAL_MS, shown?.pauseMs ?? 0) : undefined,
+})
+const { isLoading } = locksQuery
+const endError = shallowRef<SerializedSandboxError>()
+const error = computed(() => endError.value ?? locksQuery.error.value)
 const nowMs = useHostNowMs()
 function describeTime(atMs: number): string {
   const text = formatZonedTime(atMs, locale.value)
@@ -58,22 +62,10 @@ function describeTime(atMs: number): string {
 }
 
 function read(): Promise<void> {
-  const input = { ...(tableId !== undefined && { tableId }), limit: MAX_LOCKS }
-  return latestRequest.load(client.inspection.locks.query(input), (response) => (locks.value = response))
+  endError.value = undefined
+  return locksQuery.load()
 }
-watch(
-  [() => tableId, () => session.generation],
-  () => {
-    locks.value = undefined
-    void read()
-  },
-  { immediate: true },
-)
 defineExpose({ read })
-// Do not poll DingoDB stores: they do not know who waits and can be far away, so the user decides when to ask them.
-const shouldPoll = computed(() => isInView.value && session.view?.capabilities.inspect === true)
-const pollIntervalMs = computed(() => Math.max(POLL_INTERVAL_MS, locks.value?.pauseMs ?? 0))
-useIntervalFn(() => shouldPoll.value && !isLoading.value && void read(), pollIntervalMs)
 
 const holders = computed(() => locks.value?.holders ?? [])
 const headline = computed(() => {
@@ -144,10 +136,11 @@ const endEffectText = computed(() => {
   return t(`data.locks.end.${kind}`, { transaction: String(startTs), rows: rowCountText })
 })
 async function runShowingError(work: () => Promise<void>): Promise<void> {
+  endError.value = undefined
   try {
     await work()
   } catch (thrown) {
-    error.value = toApiError(thrown)
+    endError.value = toApiError(thrown)
   }
 }
 const askToEnd = ({ startTs, rows: [row] }: LockHolder) =>
@@ -168,7 +161,6 @@ const endTransaction = () =>
     const { key, startTs } = endPlan.value
     await client.inspection.endTransaction.mutate({ key, startTs })
     void overview.load()
-    await read()
   })
 const routeOf = ({ tableId: id, bytes }: KeyView) => `/data/${id ?? 'all'}?key=${bytesToHex(bytes)}`
 </script>

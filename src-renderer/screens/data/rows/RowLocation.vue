@@ -1,15 +1,16 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
-import { useRowStore, type ShownRow } from '#renderer/parts/tables/row-store'
+import type { ShownRow } from '#renderer/parts/tables/row-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
+import { useApiClient } from '#renderer/services/connection/api-client'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import CopyButton from '#renderer/ui/CopyButton.vue'
-import { pauseWhenHidden } from '#renderer/ui/in-view'
 import { partFill } from '#renderer/ui/values/key-parts'
 import type { KeyPart } from '#tools/inspection/keys/key-view'
 
@@ -22,7 +23,7 @@ const { row, regions, regionId } = defineProps<{
 
 const MAX_SHOWN_PART_BYTES = 8
 const { t } = useI18n()
-const rowStore = useRowStore()
+const client = useApiClient()
 const session = useSessionStore()
 const overview = useOverviewStore()
 /** Whether the nodes can report where they keep a key. DingoDB's nodes cannot. */
@@ -33,14 +34,23 @@ const keyHex = computed(() => bytesToHex(row.key.bytes))
 
 /** The region's stores, sorted by id so that they keep their positions when the leader changes. */
 const storeIds = computed(() => [...(segment.value?.storeIds ?? [])].sort((left, right) => left - right))
-pauseWhenHidden(
-  watch(
-    [() => row, () => storeIds.value.join(' ')],
-    () => {
-      if (row.value !== undefined && canLocate.value) void rowStore.locate(row.key.bytes, storeIds.value)
-    },
-    { immediate: true },
-  ),
+/** The row's location in each store's engine. It is undefined for a store that is down, or cannot report one. */
+const { data: locations } = useCustomQuery(
+  ['inspection.locate'],
+  ({ hex, nodeIds }) =>
+    Promise.all(
+      nodeIds.map(async (nodeId) => {
+        const location = await client.inspection.locate
+          .query({ nodeId, key: { kind: 'raw', hex } })
+          .catch(() => undefined)
+        return [nodeId, location?.places.find(({ value }) => value !== undefined)] as const
+      }),
+    ),
+  {
+    input: () => (row.value && canLocate.value ? { hex: keyHex.value, nodeIds: storeIds.value } : undefined),
+    reloadOn: () => row,
+    keepsData: (previous, next) => previous.hex === next.hex,
+  },
 )
 
 function hexOf({ kind, start, end }: KeyPart): string {
@@ -59,7 +69,7 @@ const keySentence = computed(() => {
 
 /** The file in which each store has the row's newest version. `file` is undefined if that version is in memory. */
 const storeLocations = computed(() =>
-  [...rowStore.locationsByStore].flatMap(([storeId, location]) => {
+  (locations.value ?? []).flatMap(([storeId, location]) => {
     const lastStep = location?.path.at(-1)
     return lastStep === undefined ? [] : [{ store: overview.storeName(storeId), file: lastStep.file }]
   }),

@@ -1,18 +1,15 @@
 <script setup lang="ts">
-import { computed, shallowRef, watch } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { bytesToHex } from '#base/bytes/hex'
 import { decodeRow } from '#database/model/rows/decode-row'
 import { rowFormatOf } from '#database/model/rows/row-columns'
 import { TimeZone } from '#database/model/rows/time-zone'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { rawKey } from '#renderer/parts/tables/row-store'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatDateTime } from '#renderer/ui/format'
-import { pauseWhenHidden } from '#renderer/ui/in-view'
-import type { KeyVersionsView } from '#tools/inspection/keys/key-versions'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import { previewOfValue, previewOfCell } from '../values/value-preview'
@@ -28,28 +25,21 @@ const { keyView, table } = defineProps<{
 }>()
 
 const { t, locale } = useI18n()
-const client = useApiClient()
 const session = useSessionStore()
 const isLocalCluster = computed(() => session.remote === undefined)
-const keyVersions = shallowRef<KeyVersionsView>()
-const request = new LatestRequest()
-const { error, isLoading } = request
+const {
+  data: keyVersions,
+  error,
+  isLoading,
+  load: read,
+} = useApiQuery('inspection.keyVersions', {
+  input: () => ({ key: rawKey(keyView.bytes) }),
+  isEnabled: () => isLocalCluster.value,
+  // `keyView` is a new object after each read of the row, which may show another client's write.
+  reloadOn: () => isLocalCluster.value && keyView,
+})
 const rowFormat = computed(() => table && rowFormatOf(table.columns, new TimeZone(table.timeZone)))
 const timeText = (atMs: number) => formatDateTime(atMs, locale.value)
-
-function read(): Promise<void> {
-  const key = { kind: 'raw', hex: bytesToHex(keyView.bytes) } as const
-  return request.load(client.inspection.keyVersions.query({ key }), (response) => (keyVersions.value = response))
-}
-
-// `keyView` is a new object after each change of the row, so this also reloads after writes.
-pauseWhenHidden(
-  watch(
-    () => keyView,
-    () => isLocalCluster.value && void read(),
-    { immediate: true },
-  ),
-)
 
 /** Formats a version's value without the key, which all versions share. */
 function valueText(value: Uint8Array): string {

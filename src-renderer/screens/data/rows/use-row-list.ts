@@ -1,5 +1,5 @@
 import { watchDebounced } from '@vueuse/core'
-import { computed, ref, shallowRef, watch, type ComputedRef, type Ref } from 'vue'
+import { computed, ref, watch, type ComputedRef, type Ref } from 'vue'
 import { bytesToHex, hexToBytes } from '#base/bytes/hex'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { prefixRange, type KeyBounds } from '#database/model/key-range'
@@ -7,7 +7,7 @@ import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { lowestStart, rangesInRegions } from '#renderer/parts/tables/key-ranges'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { pauseWhenHidden, useInView } from '#renderer/ui/in-view'
 import type { KeySegment } from '#tools/inspection/keys/key-line'
 
@@ -16,10 +16,10 @@ export interface RowListFilter {
   /** The text in the filter. The list follows after 120 ms. */
   readonly prefix: Ref<string>
   /** The prefix of the rows that are in the list now. */
-  readonly listedPrefix: Ref<string>
+  readonly listedPrefix: ComputedRef<string>
   /** Whether the prefix is invalid hex, or a value that the first key column cannot have. */
   readonly isWrong: ComputedRef<boolean>
-  readonly error: Ref<SerializedSandboxError | undefined>
+  readonly error: ComputedRef<SerializedSandboxError | undefined>
   /** Reads the list again. */
   readonly read: () => Promise<void>
   /** Sets the prefix. */
@@ -39,13 +39,12 @@ export function useRowList(
   const rowsStore = useRowsStore()
   const isInView = useInView()
   const prefix = ref('')
-  const listedPrefix = ref('')
+  const listing = useCustomQuery(['keyspace.prefixes'], listRows, { input: table, isManual: true })
+  const listedPrefix = computed(() => listing.data.value ?? '')
   /** The last filter text that the server has refused as a value of the first key column. */
   const refusedPrefix = ref<string>()
   const isHexInvalid = computed(() => table() === 'all' && hexToBytes(prefix.value) === undefined)
   const isWrong = computed(() => isHexInvalid.value || (prefix.value !== '' && refusedPrefix.value === prefix.value))
-  const error = shallowRef<SerializedSandboxError>()
-  const latestRequest = new LatestRequest()
   /** A fingerprint of the regions' boundaries. Unlike the regions themselves, it does not change with a leader. */
   const boundariesKey = computed(() =>
     segments()
@@ -59,34 +58,32 @@ export function useRowList(
     return prefixes.map(prefixRange)
   }
 
-  async function read(): Promise<void> {
-    const tableChoice = table()
-    if (tableChoice === undefined || boundariesKey.value === '' || isHexInvalid.value) return
-    const isLatest = latestRequest.begin()
+  /** Fills the list, and returns the prefix that it then has. */
+  async function listRows(tableChoice: number | 'all', signal: AbortSignal): Promise<string> {
     const typedPrefix = prefix.value
     try {
       const ranges = await rangesOf(tableChoice, typedPrefix)
+      signal.throwIfAborted()
       // The answer can take until a remote cluster is back. Data reads again when the user returns.
-      if (!isLatest() || !isInView.value) return
+      if (!isInView.value) return listedPrefix.value
       await keyLineStore.moveTo(typedPrefix === '' ? undefined : lowestStart(ranges))
-      if (!isLatest()) return
-      error.value = undefined
+      signal.throwIfAborted()
       await rowsStore.open(rangesInRegions(segments(), ranges))
-      if (isLatest()) listedPrefix.value = typedPrefix
+      return typedPrefix
     } catch (thrown) {
-      if (!isLatest()) return
-      const failure = toApiError(thrown)
-      if (failure.details['column'] === undefined) error.value = failure
-      else refusedPrefix.value = typedPrefix
+      if (signal.aborted || toApiError(thrown).details['column'] === undefined) throw thrown
+      refusedPrefix.value = typedPrefix
+      return listedPrefix.value
     }
   }
 
+  async function read(): Promise<void> {
+    if (boundariesKey.value !== '' && !isHexInvalid.value) await listing.load()
+  }
+
   watch(table, () => {
-    latestRequest.reset()
     rowsStore.clear()
     prefix.value = ''
-    listedPrefix.value = ''
-    error.value = undefined
   })
   pauseWhenHidden(watch([table, boundariesKey], read, { immediate: true }))
   // Reload when a region becomes readable again, as its rows may have changed. Also restart a read in flight, which a
@@ -101,5 +98,5 @@ export function useRowList(
 
   const filter = (typedPrefix: string) => void (prefix.value = typedPrefix)
 
-  return { prefix, listedPrefix, isWrong, error, read, filter }
+  return { prefix, listedPrefix, isWrong, error: listing.error, read, filter }
 }

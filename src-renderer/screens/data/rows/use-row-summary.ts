@@ -4,7 +4,7 @@ import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { useRegions } from '#renderer/parts/tables/use-regions'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
@@ -27,27 +27,28 @@ export function useRowSummary(
   const isFiltered = computed(() => list.listedPrefix.value !== '')
   const client = useApiClient()
   const session = useSessionStore()
-  const countRequest = new LatestRequest()
 
   /** Asks the leaders for exact row counts of the regions that the list has not read to their end. */
-  async function countUnlisted(): Promise<void> {
+  async function countUnlisted(): Promise<ReadonlyMap<number, number> | undefined> {
     const unreadSegments = rows.regions.flatMap(({ regionId, next }) => (next && line.segmentsById.get(regionId)) ?? [])
     const bytes = unreadSegments.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)
     const replicas = unreadSegments.flatMap(({ regionId, leaderStoreId: storeId, startKey, endKey }) =>
       storeId ? { regionId, storeId, start: startKey.bytes, end: endKey.bytes } : [],
     )
     if (isFiltered.value || session.remote !== undefined || replicas.length === 0 || bytes > MAX_COUNTED_BYTES) {
-      countRequest.reset()
-      rows.counts = undefined
-      return
+      return undefined
     }
     rows.counts ??= new Map()
     // Unless all stores answer, the estimates are shown.
-    const request = client.keyspace.countRows.query({ replicas }).catch(() => undefined)
-    await countRequest.load(request, (counts) => (rows.counts = counts?.size === replicas.length ? counts : undefined))
+    const counts = await client.keyspace.countRows.query({ replicas }).catch(() => undefined)
+    return counts?.size === replicas.length ? counts : undefined
   }
+  const counting = useCustomQuery(['keyspace.countRows'], countUnlisted, {
+    isManual: true,
+    onData: (counts) => (rows.counts = counts),
+  })
   const reported = () => regions.segments.value.map(({ keyCount, leaderStoreId }) => [keyCount, leaderStoreId]).join()
-  pauseWhenHidden(watch([() => rows.revision, isFiltered, reported], countUnlisted))
+  pauseWhenHidden(watch([() => rows.revision, isFiltered, reported], counting.load))
 
   const estimateOf = (regionId: number) =>
     isFiltered.value || rows.counts !== undefined ? undefined : line.segmentsById.get(regionId)?.keyCount || undefined

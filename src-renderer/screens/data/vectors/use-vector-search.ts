@@ -1,11 +1,8 @@
-import { useTimeoutFn } from '@vueuse/core'
-import { computed, onScopeDispose, shallowRef, watch } from 'vue'
-import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { computed } from 'vue'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { useInView } from '#renderer/ui/in-view'
 import { parsePastedVector, parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import type { SearchSubject, SimilarVectors, WaitingForRegion } from '#tools/inspection/vectors/vector-view-types'
+import type { SearchSubject } from '#tools/inspection/vectors/vector-view-types'
 import type { VectorQueryInput } from './vector-address'
 import type { VectorTableInfo } from './vector-text'
 
@@ -25,35 +22,25 @@ export function parseSearchSubject(table: VectorTableInfo, { by, text }: VectorQ
  * is not ready and the screen is visible.
  */
 export function useVectorSearch(tableId: number, getSubject: () => SearchSubject | undefined, count: () => number) {
-  const client = useApiClient()
   const session = useSessionStore()
-  const isInView = useInView()
-  const request = new LatestRequest()
-  /** The latest response, which stays until the next one arrives. */
-  const response = shallowRef<SimilarVectors | WaitingForRegion>()
-  const waitsFor = computed(() => (request.error.value ? undefined : response.value?.waitsFor))
-  const result = computed(() =>
-    request.error.value || response.value?.waitsFor !== undefined ? undefined : response.value,
-  )
-  const retryTimer = useTimeoutFn(() => void run(), RETRY_DELAY_MS, { immediate: false })
+  const {
+    data: response,
+    error,
+    isLoading,
+    load: run,
+  } = useApiQuery('vectors.search', {
+    input: () => {
+      const subject = getSubject()
+      return (
+        subject && { tableId, like: 'values' in subject ? { values: [...subject.values] } : subject, count: count() }
+      )
+    },
+    keepsData: true,
+    pollMs: (shown, failure) =>
+      shown?.waitsFor === undefined || failure !== undefined || session.neverChanges ? undefined : RETRY_DELAY_MS,
+  })
+  const waitsFor = computed(() => (error.value ? undefined : response.value?.waitsFor))
+  const result = computed(() => (error.value || response.value?.waitsFor !== undefined ? undefined : response.value))
 
-  async function run(): Promise<void> {
-    retryTimer.stop()
-    const subject = getSubject()
-    if (subject === undefined) {
-      request.reset()
-      response.value = undefined
-      return
-    }
-    const input = { tableId, like: 'values' in subject ? { values: [...subject.values] } : subject, count: count() }
-    await request.load(client.vectors.search.query(input), (newResponse) => {
-      response.value = newResponse
-      if (newResponse.waitsFor !== undefined && isInView.value && !session.neverChanges) retryTimer.start()
-    })
-  }
-
-  watch([() => Object.entries(getSubject() ?? {}).join(), count], run, { immediate: true })
-  onScopeDispose(() => request.reset())
-
-  return { result, waitsFor, error: request.error, isLoading: request.isLoading, run }
+  return { result, waitsFor, error, isLoading, run }
 }

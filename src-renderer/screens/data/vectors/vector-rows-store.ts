@@ -1,13 +1,25 @@
 import { defineStore } from 'pinia'
-import { ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import type { VectorRow } from '#database/model/vector-row'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { VectorRowView } from '#tools/inspection/vectors/vector-view-types'
 
 const PAGE_ROWS = 200
 const MAX_ROWS_PER_REQUEST = 1000
+
+interface ListStart {
+  readonly tableId: number
+  readonly from: bigint | undefined
+}
+
+interface VectorList {
+  readonly start: ListStart
+  readonly rows: readonly VectorRow[]
+  readonly next?: bigint | undefined
+  readonly lacksScalars: boolean
+}
 
 function toApiRow({ id, values, scalars = {}, tableData, scalarTypes, expiresAtMs }: VectorRow) {
   const cells = Object.entries(scalars).map(([key, cell]) => {
@@ -20,70 +32,74 @@ function toApiRow({ id, values, scalars = {}, tableData, scalarTypes, expiresAtM
 export const useVectorRowsStore = defineStore('vectorRows', () => {
   const { vectors } = useApiClient()
   const session = useSessionStore()
-  const listRequest = new LatestRequest()
-  const rowRequest = new LatestRequest()
+  const listed = shallowRef<ListStart>()
+  /** Whether the latest read of the list adds a page to it. */
+  let isExtending = false
+  const list = useCustomQuery(['vectors.page'], readPage, {
+    input: () => listed.value,
+    isManual: true,
+    keepsData: true,
+  })
   /** The rows in the order of ids, each with only its first numbers. Undefined until the first page arrives. */
-  const rows = shallowRef<readonly VectorRow[]>()
+  const rows = computed(() => list.data.value?.rows)
   /** The id at which the next page begins, or undefined after the last page. */
-  const nextPageId = ref<bigint>()
+  const nextPageId = computed(() => list.data.value?.next)
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
-  const lacksScalars = ref(false)
-  /** The selected row with all its numbers. `row` is undefined if the table has none with this id. */
-  const selection = shallowRef<{ readonly id: bigint } & VectorRowView>()
-  const formMode = ref<'add' | 'edit'>()
-  let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
+  const lacksScalars = computed(() => list.data.value?.lacksScalars === true)
   /** The id of the listed table if all its rows are loaded, otherwise undefined. */
-  const fullyLoadedTableId = ref<number>()
+  const fullyLoadedTableId = computed(() => {
+    const { start, next } = list.data.value ?? {}
+    return start?.from === undefined && next === undefined ? start?.tableId : undefined
+  })
+  const selected = shallowRef<{ readonly tableId: number; readonly id: bigint }>()
+  /** The selected row with all its numbers. `row` is undefined if the table has none with this id. */
+  const selection = useCustomQuery(
+    ['vectors.row'],
+    async (input) => ({ id: input.id, ...(await vectors.row.query(input)) }),
+    { input: () => selected.value, isManual: true },
+  )
+  const formMode = ref<'add' | 'edit'>()
 
-  async function loadPage(
-    tableId: number,
-    from: bigint | undefined,
-    loadedRows: readonly VectorRow[],
-    limit = PAGE_ROWS,
-  ): Promise<void> {
-    await listRequest.load(vectors.page.query({ tableId, from, limit }), (page) => {
-      rows.value = [...loadedRows, ...page.rows]
-      nextPageId.value = page.next
-      fullyLoadedTableId.value = listed?.from === undefined && page.next === undefined ? tableId : undefined
-      lacksScalars.value = page.lacksScalars
-    })
+  async function readPage(start: ListStart): Promise<VectorList> {
+    const shown = list.data.value
+    const loadedRows = shown?.start.tableId === start.tableId && shown.start.from === start.from ? shown.rows : []
+    if (isExtending) {
+      const page = await vectors.page.query({ tableId: start.tableId, from: shown?.next, limit: PAGE_ROWS })
+      return { ...page, start, rows: [...loadedRows, ...page.rows] }
+    }
+    // Reading the same list again should not take away the rows that the user has scrolled to.
+    const limit = Math.min(MAX_ROWS_PER_REQUEST, Math.max(PAGE_ROWS, loadedRows.length))
+    return { ...(await vectors.page.query({ ...start, limit })), start }
   }
 
   /** Loads the first page, starting at the id `from`. The old rows stay until it arrives. */
   function loadFirstPage(tableId: number, from: bigint | undefined): Promise<void> {
-    // Reading the same list again should not take away the rows that the user has scrolled to.
-    const shownCount = listed?.tableId === tableId && listed.from === from ? (rows.value?.length ?? 0) : 0
-    listed = { tableId, from }
-    return loadPage(tableId, from, [], Math.min(MAX_ROWS_PER_REQUEST, Math.max(PAGE_ROWS, shownCount)))
+    listed.value = { tableId, from }
+    isExtending = false
+    return list.load()
   }
 
   async function loadNextPage(): Promise<void> {
-    if (listed === undefined || nextPageId.value === undefined || listRequest.isLoading.value) return
-    await loadPage(listed.tableId, nextPageId.value, rows.value ?? [])
+    if (nextPageId.value === undefined || list.isLoading.value) return
+    listed.value = list.data.value?.start
+    isExtending = true
+    await list.load()
   }
 
-  async function select(tableId: number, id: bigint | undefined): Promise<void> {
-    rowRequest.reset()
-    if (selection.value?.id !== id) selection.value = undefined
-    if (id !== undefined) {
-      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, isPartial }) => {
-        selection.value = { id, row, isPartial }
-      })
-    }
+  function select(tableId: number, id: bigint | undefined): Promise<void> {
+    selected.value = id === undefined ? undefined : { tableId, id }
+    return selection.load()
   }
 
   /** Applies a write or a deletion to the loaded rows, without reloading them. */
   function applyChange(tableId: number, id: bigint, row: VectorRow | undefined): void {
-    if (listed?.tableId !== tableId) return
-    if (selection.value?.id === id) selection.value = { ...selection.value, row }
-    if (
-      rows.value === undefined ||
-      id < (listed.from ?? 0n) ||
-      (nextPageId.value !== undefined && id >= nextPageId.value)
-    )
-      return
-    const otherRows = rows.value.filter((each) => each.id !== id)
-    rows.value = row === undefined ? otherRows : [...otherRows, row].sort((one, other) => Number(one.id - other.id))
+    if (listed.value?.tableId !== tableId) return
+    if (selected.value?.id === id) selection.patch((shown) => ({ ...shown, row }))
+    list.patch((shown) => {
+      if (id < (shown.start.from ?? 0n) || (shown.next !== undefined && id >= shown.next)) return shown
+      const otherRows = shown.rows.filter((each) => each.id !== id)
+      return { ...shown, rows: otherRows.concat(row ?? []).sort((one, other) => Number(one.id - other.id)) }
+    })
   }
 
   /**
@@ -108,22 +124,19 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   function clear(): void {
-    listRequest.reset()
-    rowRequest.reset()
-    listed = fullyLoadedTableId.value = rows.value = nextPageId.value = selection.value = formMode.value = undefined
-    lacksScalars.value = false
+    listed.value = selected.value = formMode.value = undefined
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
-  const errors = { listError: listRequest.error, rowError: rowRequest.error }
   return {
     rows,
     nextPageId,
     fullyLoadedTableId,
     lacksScalars,
-    selection,
+    selection: selection.data,
     formMode,
-    ...errors,
+    listError: list.error,
+    rowError: selection.error,
     loadFirstPage,
     loadNextPage,
     select,

@@ -204,7 +204,7 @@ describe('a search', () => {
   })
 
   it('says why it waits, and is repeated', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true })
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'], shouldAdvanceTime: true })
     answer('vectors.search', { waitsFor: 'index' })
     await open('/data/1?view=search&like=aliceblue')
     expect(screen.get('.waiting').text()).toMatch(/The index is not ready.*not ready: searches fail/)
