@@ -1,8 +1,9 @@
 import { useIntervalFn } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { shallowRef, watch } from 'vue'
+import { watch } from 'vue'
 import { useRouter } from 'vue-router'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { notice } from '#renderer/services/notice'
 import { useEndedStore } from '#renderer/services/stores/ended-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -25,8 +26,11 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
   const session = useSessionStore()
   const tracing = useTracingStore()
   const router = useRouter()
-  const change = shallowRef<RegionJob>()
-  let isPollInFlight = false
+  const {
+    data: change,
+    error: pollError,
+    refresh: poll,
+  } = useCustomQuery(['regions.change'], readChange, { isManual: true, onData: receive })
 
   const polling = useIntervalFn(() => void poll(), POLL_INTERVAL_MS, { immediate: false })
 
@@ -75,19 +79,8 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
     }
   }
 
-  async function poll(): Promise<void> {
-    const jobId = change.value?.jobId
-    if (isPollInFlight || jobId === undefined) return
-    isPollInFlight = true
-    try {
-      const job = await client.regions.change.query({ jobId })
-      if (change.value?.jobId === jobId) receive(job)
-    } catch (thrown) {
-      // Other errors are temporary, for example while the coordinators elect a leader.
-      if (['CLUSTER_NOT_RUNNING', 'CLIENT_NOT_FOUND'].includes(toApiError(thrown).code)) dismiss()
-    } finally {
-      isPollInFlight = false
-    }
+  function readChange(): Promise<RegionJob> {
+    return client.regions.change.query({ jobId: change.value?.jobId ?? 0 })
   }
 
   function dismiss(): void {
@@ -96,6 +89,8 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
   }
 
   watch(() => session.generation, dismiss)
+  // Other errors are temporary, for example while the coordinators elect a leader.
+  watch(pollError, (error) => ['CLUSTER_NOT_RUNNING', 'CLIENT_NOT_FOUND'].includes(error?.code ?? '') && dismiss())
   // A finished change is out of date once one of its regions ends. Only a merge ends its own region.
   const ended = useEndedStore()
   watch(

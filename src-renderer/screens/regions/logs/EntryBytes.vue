@@ -1,32 +1,25 @@
 <script setup lang="ts">
-import { computed, ref, shallowRef } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import { formatBytes } from '#renderer/ui/format'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import HexView from '#renderer/ui/values/HexView.vue'
 import JsonView from '#renderer/ui/values/JsonView.vue'
-import type { RaftLogEntryDetail } from '#tools/inspection/regions/raft-log'
 
 /** Shows a log entry as a decoded command, as bytes, or as its record on disk. */
 const { regionId, storeId, index } = defineProps<{ regionId: number; storeId: number; index: number }>()
 
 const { t, locale } = useI18n()
-const client = useApiClient()
-const entry = shallowRef<RaftLogEntryDetail>()
-const latestRequest = new LatestRequest()
-const { error } = latestRequest
+const { data: entry, error } = useApiQuery('inspection.raftLogEntry', {
+  input: () => ({ regionId, storeId, index }),
+  staysFresh: true,
+})
 const displayMode = ref<'json' | 'data' | 'record'>('json')
 const displayModeOptions = computed(() =>
   (['json', 'data', 'record'] as const).map((value) => ({ value, label: t(`regions.bytes.${value}`) })),
-)
-
-void latestRequest.load(
-  client.inspection.raftLogEntry.query({ regionId, storeId, index }),
-  (response) => (entry.value = response),
 )
 </script>
 

@@ -1,6 +1,5 @@
 <script setup lang="ts">
-import { useIntervalFn } from '@vueuse/core'
-import { computed, shallowRef, watch } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { DecisionView } from '#database/model/decision-view'
 import {
@@ -16,14 +15,12 @@ import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useDecisionMessages } from '#renderer/parts/regions/use-decision-messages'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
-import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import type { SchedulingView } from '#tools/inspection/changes/scheduling-view'
 
 /** The settings of the schedulers and their next steps. */
 const POLL_INTERVAL_MS = 2_000
@@ -32,27 +29,16 @@ const { t } = useI18n()
 const client = useApiClient()
 const nodeControl = useNodeControlStore()
 const overview = useOverviewStore()
-const isInView = useInView()
 const { sentenceOf, describeInactivity } = useDecisionMessages()
 
-const view = shallowRef<SchedulingView>()
-const request = new LatestRequest()
-const { error } = request
+const { data: view, error, load: reload } = useApiQuery('scheduling.get', { pollMs: () => POLL_INTERVAL_MS })
 
-const reload = () => request.load(client.scheduling.get.query(), (response) => (view.value = response))
-useIntervalFn(() => isInView.value && void reload(), POLL_INTERVAL_MS)
-watch(isInView, (isVisible) => isVisible && void reload(), { immediate: true })
-
-async function changeAndReload(title: string, mutate: () => Promise<unknown>): Promise<void> {
-  await runAction(title, mutate)
-  await reload()
-}
 const configure = (choice: { mode?: SchedulerMode; limits?: LimitPreset }) =>
-  void changeAndReload(t('regions.scheduling.failed.configure'), () => client.scheduling.configure.mutate(choice))
+  void runAction(t('regions.scheduling.failed.configure'), () => client.scheduling.configure.mutate(choice))
 const runScheduler = (scheduler: SchedulerName) =>
-  void changeAndReload(t('regions.scheduling.failed.run'), () => client.scheduling.run.mutate({ scheduler }))
+  void runAction(t('regions.scheduling.failed.run'), () => client.scheduling.run.mutate({ scheduler }))
 const cancelDrain = (storeId: number) =>
-  void changeAndReload(t('regions.scheduling.keep', { store: overview.storeName(storeId) }), () =>
+  void runAction(t('regions.scheduling.keep', { store: overview.storeName(storeId) }), () =>
     client.scheduling.setLeaving.mutate({ storeId, isLeaving: false }),
   )
 
