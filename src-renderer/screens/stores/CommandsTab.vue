@@ -5,7 +5,6 @@ import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import type { EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import { useQueryChange } from '#renderer/services/change-query'
-import { useApiClient } from '#renderer/services/connection/api-client'
 import { translateText } from '#renderer/services/messages/translate-text'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -31,13 +30,12 @@ const TYPING_MS = 300
 
 const { t, locale } = useI18n()
 const route = useRoute()
-const { inspection } = useApiClient()
 const changeQuery = useQueryChange<'command'>('stores')
 const text = useIdFilter()
 const settledText = refDebounced(text, TYPING_MS)
 const { view, error, load } = useStoreRead(
+  'inspection.storeCommands',
   () => ({ storeId: node.nodeId, text: settledText.value, limit: MAX_ROWS }),
-  (input) => inspection.storeCommands.query(input),
   ({ count }) => count > MAX_POLLED_COMMANDS,
 )
 

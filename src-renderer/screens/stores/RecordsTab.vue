@@ -8,7 +8,6 @@ import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import type { EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { useQueryChange } from '#renderer/services/change-query'
-import { useApiClient } from '#renderer/services/connection/api-client'
 import { translateText } from '#renderer/services/messages/translate-text'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -31,7 +30,6 @@ const PAGE_ROWS = 100
 const { t, locale } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { inspection } = useApiClient()
 const keysText = useRegionKeysText()
 const changeQuery = useQueryChange<'text' | 'only'>('stores')
 const text = useIdFilter()
@@ -42,16 +40,13 @@ const onlyUnlisted = computed({
 const filterKey = computed(() => `${text.value} ${onlyUnlisted.value}`)
 const offset = ref(0)
 watch(filterKey, () => (offset.value = 0), { flush: 'sync' })
-const { view, error, load } = useStoreRead(
-  () => ({
-    storeId: node.nodeId,
-    text: text.value,
-    onlyUnlisted: onlyUnlisted.value,
-    offset: offset.value,
-    limit: 3 * PAGE_ROWS,
-  }),
-  (input) => inspection.storeRecords.query(input),
-)
+const { view, error, load } = useStoreRead('inspection.storeRecords', () => ({
+  storeId: node.nodeId,
+  text: text.value,
+  onlyUnlisted: onlyUnlisted.value,
+  offset: offset.value,
+  limit: 3 * PAGE_ROWS,
+}))
 const rowAt = (index: number) => view.value?.records[index - view.value.offset]
 
 function follow({ from }: GridRange): void {

@@ -4,7 +4,6 @@ import { useI18n } from 'vue-i18n'
 import EventList from '#renderer/parts/events/EventList.vue'
 import type { EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import { useQueryChange } from '#renderer/services/change-query'
-import { useApiClient } from '#renderer/services/connection/api-client'
 import { formatEntityParam } from '#renderer/services/entity'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { translateText } from '#renderer/services/messages/translate-text'
@@ -19,7 +18,6 @@ import { useStoreRead } from './use-store-read'
 const { node } = defineProps<{ node: EngineNode }>()
 
 const { t, locale } = useI18n()
-const { inspection } = useApiClient()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const heartbeatAge = useHeartbeatAge()
@@ -27,10 +25,7 @@ const heartbeatAge = useHeartbeatAge()
 const formatAge = (ageMs: number) =>
   heartbeatAge(overview.heartbeatAgeOf(overview.storesById.get(node.nodeId)) ?? ageMs)
 const changeQuery = useQueryChange<'inspect'>('stores')
-const { view, error, load } = useStoreRead(
-  () => ({ storeId: node.nodeId }),
-  (input) => inspection.storeServer.query(input),
-)
+const { view, error, load } = useStoreRead('inspection.storeServer', () => ({ storeId: node.nodeId }))
 const fields = computed(() => view.value && serverFields(view.value, locale.value, formatAge))
 const inspect = () => changeQuery({ inspect: formatEntityParam({ kind: 'store', storeId: node.nodeId }) })
 </script>

@@ -1,7 +1,8 @@
-import { computed, shallowRef, watch } from 'vue'
+import { shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { provideCommands } from '#renderer/services/commands/command-registry'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import type { QueryPath } from '#renderer/services/connection/invalidation'
+import { useApiQuery, type QueryAt } from '#renderer/services/connection/queries'
 import { refreshWhenStale, useHostNowMs } from '#renderer/services/host-age'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
@@ -14,38 +15,40 @@ const REMOTE_REFRESH_MS = 10_000
  * stays.
  * @param isCostly whether this data is too large to read again without the user's request
  */
-export function useStoreRead<Input, View>(
-  input: () => Input,
-  read: (input: Input) => Promise<View>,
-  isCostly: (view: View) => boolean = () => false,
+export function useStoreRead<Path extends QueryPath>(
+  path: Path,
+  input: () => QueryAt<Path>['input'],
+  isCostly: (view: QueryAt<Path>['data']) => boolean = () => false,
 ) {
   const { t } = useI18n()
   const session = useSessionStore()
   const nowMs = useHostNowMs()
-  const request = new LatestRequest()
-  const view = shallowRef<View>()
-  const inputKey = computed(() => JSON.stringify(input()))
+  /** The input of the latest read. A newer one waits until that read has ended. */
+  const askedInput = shallowRef(input())
+  const {
+    data: view,
+    error,
+    isLoading,
+    refresh: load,
+  } = useApiQuery(path, {
+    input: () => askedInput.value,
+    keepsData: true,
+    isManual: true,
+  })
   let endedAtMs = 0
 
-  async function load(): Promise<void> {
-    if (request.isLoading.value) return
-    const askedKey = inputKey.value
-    await request.load(read(input()), (answer) => (view.value = answer))
-    endedAtMs = nowMs.value
-    if (askedKey !== inputKey.value) await load()
-  }
-
   function poll(): void {
-    const isTooLarge =
-      request.error.value?.code === 'CLIENT_TOO_LARGE' || (view.value !== undefined && isCostly(view.value))
+    const isTooLarge = error.value?.code === 'CLIENT_TOO_LARGE' || (view.value !== undefined && isCostly(view.value))
     if (!session.neverChanges && !isTooLarge) void load()
   }
 
-  pauseWhenHidden(watch(inputKey, load, { immediate: true }))
+  watch([input, isLoading], ([newInput, isReading]) => isReading || (askedInput.value = newInput))
+  watch(isLoading, () => (endedAtMs = nowMs.value))
+  pauseWhenHidden(watch(() => JSON.stringify(askedInput.value), load, { immediate: true }))
   refreshWhenStale(() => endedAtMs, session.remote === undefined ? LOCAL_REFRESH_MS : REMOTE_REFRESH_MS, poll)
   provideCommands(
     [{ id: 'stores.refresh', title: () => t('stores.refresh'), group: 'view', run: load }],
     () => !session.neverChanges,
   )
-  return { view, error: request.error, load }
+  return { view, error, load }
 }

@@ -60,9 +60,9 @@ const nodeId = computed(() => node.nodeId)
 const nodeName = computed(() => node.label)
 const isStore = computed(() => node.role !== 'coordinator')
 const isDown = computed(() => node.isDown)
-const engine = computed(() => engineStore.enginesByNode.get(nodeId.value))
-const view = computed(() => engine.value?.view)
-const isOld = computed(() => isDown.value || engine.value?.error !== undefined)
+const engine = computed(() => engineStore.engineOf(nodeId.value))
+const view = computed(() => engine.value.view)
+const isOld = computed(() => isDown.value || engine.value.error !== undefined)
 const state = computed(() => t(isDown.value ? 'storage.notRunning' : 'storage.noAnswer', { node: nodeName.value }))
 const updated = useUpdatedAgo(() => view.value?.takenAtMs)
 
@@ -217,7 +217,7 @@ provideCommands(
         {{ t('storage.start', { node: nodeName }) }}
       </ActionButton>
     </EmptyState>
-    <ErrorCard v-else-if="!view && engine?.error" :error="engine.error" :retry="refresh" />
+    <ErrorCard v-else-if="!view && engine.error" :error="engine.error" :retry="refresh" />
     <LoadingNote v-else-if="!view || !family" :text="t('storage.loading', { node: nodeName })" />
     <template v-else>
       <EngineProperties

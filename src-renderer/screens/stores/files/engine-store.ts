@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
-import { shallowRef, watch } from 'vue'
+import { computed, shallowReactive, shallowRef, watch } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiClient } from '#renderer/services/connection/api-client'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { EngineView, KeyLocation } from '#tools/inspection/engines/engine'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
@@ -25,82 +25,76 @@ export interface KeyLookup {
 export const useEngineStore = defineStore('engine', () => {
   const client = useApiClient()
   const session = useSessionStore()
-  const enginesByNode = shallowRef<ReadonlyMap<number, NodeEngine>>(new Map())
+  /** The last response of each node, which stays when the user looks at another one. */
+  const viewsByNode = shallowReactive(new Map<number, EngineView>())
+  const shownNode = shallowRef<{ readonly nodeId: number }>()
+  const engine = useApiQuery('inspection.engine', {
+    input: () => shownNode.value,
+    isManual: true,
+    onData: (view, { nodeId }) => viewsByNode.set(nodeId, view),
+  })
   /** The flush or compaction that the user started. */
   const work = shallowRef<'flush' | 'compact'>()
-  const lookup = shallowRef<KeyLookup>()
-  const lookupRequest = new LatestRequest()
-  const loadsInFlight = new Map<number, Promise<void>>()
-  /** A counter that changes with the cluster, so that stale responses can be ignored. */
-  let generation = 0
+  const searched = shallowRef<{ readonly nodeId: number; readonly key: KeyInput }>()
+  const location = useApiQuery('inspection.locate', {
+    input: () => searched.value,
+    isManual: true,
+    keepsData: (previous, next) => previous.nodeId === next.nodeId,
+  })
+  const lookup = computed<KeyLookup | undefined>(
+    () =>
+      searched.value && {
+        nodeId: searched.value.nodeId,
+        location: isKeyInvalid() ? undefined : location.data.value,
+        error: location.error.value,
+      },
+  )
+  const isKeyInvalid = () => location.error.value?.code === 'INVALID_ARGUMENT'
+
+  const engineOf = (nodeId: number): NodeEngine => ({
+    view: viewsByNode.get(nodeId),
+    error: shownNode.value?.nodeId === nodeId ? engine.error.value : undefined,
+  })
 
   /** Loads a node's engine, keeping the old data meanwhile. Concurrent calls share one request. */
   function load(nodeId: number): Promise<void> {
-    const pendingLoad = loadsInFlight.get(nodeId) ?? fetchEngine(nodeId)
-    loadsInFlight.set(nodeId, pendingLoad)
-    return pendingLoad
+    shownNode.value = { nodeId }
+    return engine.refresh()
   }
 
-  async function fetchEngine(nodeId: number): Promise<void> {
-    const generationBefore = generation
-    let nodeEngine: NodeEngine
-    try {
-      nodeEngine = { view: await client.inspection.engine.query({ nodeId }), error: undefined }
-    } catch (thrown) {
-      nodeEngine = { view: enginesByNode.value.get(nodeId)?.view, error: toApiError(thrown) }
-    }
-    if (generationBefore !== generation) return
-    loadsInFlight.delete(nodeId)
-    enginesByNode.value = new Map(enginesByNode.value).set(nodeId, nodeEngine)
-  }
-
-  async function run(kind: 'flush' | 'compact', nodeId: number, request: () => Promise<unknown>): Promise<void> {
+  async function run(kind: 'flush' | 'compact', request: () => Promise<unknown>): Promise<void> {
     if (work.value !== undefined) return
     work.value = kind
     try {
       await request()
     } finally {
-      // A response that is already in flight would show the old files.
-      await loadsInFlight.get(nodeId)
-      await load(nodeId)
+      await engine.refresh()
       work.value = undefined
     }
   }
 
   /** Flushes the memtables of all column families to files. Throws if the API call fails. */
-  const flush = (nodeId: number) => run('flush', nodeId, () => client.inspection.flush.mutate({ nodeId }))
+  const flush = (nodeId: number) => run('flush', () => client.inspection.flush.mutate({ nodeId }))
 
   /** Compacts a column family. Throws if the API call fails. */
   const compact = (nodeId: number, columnFamily: string) =>
-    run('compact', nodeId, () => client.inspection.compact.mutate({ nodeId, columnFamily }))
+    run('compact', () => client.inspection.compact.mutate({ nodeId, columnFamily }))
 
   /** Looks up a key in a node's engine. The response is ignored if a newer lookup has begun. */
-  async function locate(nodeId: number, key: KeyInput): Promise<void> {
-    const isLatest = lookupRequest.begin()
-    const known = lookup.value?.nodeId === nodeId ? lookup.value.location : undefined
-    try {
-      const location = await client.inspection.locate.query({ nodeId, key })
-      if (isLatest()) lookup.value = { nodeId, location, error: undefined }
-    } catch (thrown) {
-      const error = toApiError(thrown)
-      if (isLatest()) lookup.value = { nodeId, location: error.code === 'INVALID_ARGUMENT' ? undefined : known, error }
-    }
+  function locate(nodeId: number, key: KeyInput): Promise<void> {
+    if (isKeyInvalid()) location.data.value = undefined
+    searched.value = { nodeId, key }
+    return location.load()
   }
 
   function forgetLookup(): void {
-    lookupRequest.reset()
-    lookup.value = undefined
+    searched.value = undefined
   }
 
   watch(
     () => session.generation,
-    () => {
-      generation += 1
-      enginesByNode.value = new Map()
-      loadsInFlight.clear()
-      forgetLookup()
-    },
+    () => viewsByNode.clear(),
   )
 
-  return { enginesByNode, work, lookup, load, flush, compact, locate, forgetLookup }
+  return { engineOf, work, lookup, load, flush, compact, locate, forgetLookup }
 })

@@ -37,8 +37,8 @@ describe('engine data', () => {
     const gone = { code: 'CLIENT_NOT_FOUND' as const, message: 'gone', details: {} }
     door.answers.set('inspection.engine', () => Promise.reject(apiError(gone)))
     await engines.load(20001)
-    expect(engines.enginesByNode.get(20001)).toEqual({ view: unflushed, error: gone })
-    expect(engines.enginesByNode.get(20002)).toBeUndefined()
+    expect(engines.engineOf(20001)).toEqual({ view: unflushed, error: gone })
+    expect(engines.engineOf(20002)).toEqual({ view: undefined, error: undefined })
   })
 
   it('sends only one request to a silent node', async () => {
@@ -50,7 +50,7 @@ describe('engine data', () => {
     expect(door.calls).toHaveLength(1)
     held.give(unflushed)
     await flushPromises()
-    expect(engines.enginesByNode.get(20001)?.view).toEqual(unflushed)
+    expect(engines.engineOf(20001).view).toEqual(unflushed)
   })
 
   it('ignores an answer that arrives after another cluster was opened', async () => {
@@ -61,7 +61,7 @@ describe('engine data', () => {
     await flushPromises()
     held.give(unflushed)
     await flushPromises()
-    expect(engines.enginesByNode.get(20001)?.view).toBeUndefined()
+    expect(engines.engineOf(20001).view).toBeUndefined()
   })
 })
 
@@ -76,7 +76,7 @@ describe('flush', () => {
     await flushPromises()
     early.give(unflushed)
     await done
-    expect(engines.enginesByNode.get(20001)?.view).toEqual(flushed)
+    expect(engines.engineOf(20001).view).toEqual(flushed)
   })
 
   it('runs one flush or compaction at a time', async () => {
