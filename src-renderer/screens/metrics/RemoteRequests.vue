@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -10,7 +11,6 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatCount } from '#renderer/ui/format'
 import { useInView } from '#renderer/ui/in-view'
-import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import ChartCard from './ChartCard.vue'
 import { useMetricsWindow } from './metrics-window'
 import { remoteCharts, requestTotals, sampleOfRequests } from './remote-requests'
@@ -26,9 +26,19 @@ const metrics = useMetricsStore()
 const isInView = useInView()
 const { samples, at } = useMetricsWindow()
 
-const nodes = shallowRef<readonly NodeRequestMetrics[]>([])
-const error = shallowRef<SerializedSandboxError>()
-const isReading = ref(false)
+/** The one store that the user tries, or none to read all nodes. */
+const choice = shallowRef<{ readonly storeId?: number }>({})
+const query = useApiQuery('connections.requests', {
+  input: () => choice.value,
+  isManual: true,
+  keepsData: true,
+  onData: (response, { storeId }) =>
+    storeId === undefined && overview.overview && metrics.receive(sampleOfRequests(response, overview.overview)),
+})
+const nodes = computed(() => query.data.value ?? [])
+const isReading = query.isLoading
+const switchError = shallowRef<SerializedSandboxError>()
+const error = computed(() => switchError.value ?? query.error.value)
 const isEnabled = computed(() => session.remote?.readsRequests === true)
 const trialStore = computed(() => overview.overview?.stores.find(({ answers }) => answers))
 const hasAnyResponse = computed(() => nodes.value.some(({ failure }) => failure === undefined))
@@ -47,40 +57,17 @@ const headline = computed(() => {
     : t('metrics.requests.headlineErrors', parameters, errors)
 })
 
-async function runExclusive(work: () => Promise<void>): Promise<void> {
-  if (isReading.value) return
-  isReading.value = true
-  const { generation } = session
-  try {
-    await work()
-    error.value = undefined
-  } catch (thrown) {
-    if (generation === session.generation) error.value = toApiError(thrown)
-  } finally {
-    isReading.value = false
-  }
+function readMetrics(storeId?: number): Promise<void> {
+  choice.value = storeId === undefined ? {} : { storeId }
+  return query.refresh()
 }
 
-const readMetrics = (storeId?: number) =>
-  runExclusive(async () => {
-    const { generation } = session
-    const response = await client.connections.requests.query({ storeId })
-    if (generation !== session.generation) return
-    nodes.value = response
-    if (storeId === undefined && overview.overview) metrics.receive(sampleOfRequests(response, overview.overview))
-  })
-const setEnabled = async (isNowOn: boolean) => {
-  await runExclusive(async () => {
-    if (!isNowOn) nodes.value = []
-    await client.connections.readRequests.mutate({ isOn: isNowOn })
-  })
-  if (isEnabled.value) await readMetrics()
+async function setEnabled(isOn: boolean): Promise<void> {
+  if (!isOn) query.data.value = undefined
+  switchError.value = await client.connections.readRequests.mutate({ isOn }).then(() => undefined, toApiError)
+  if (isOn && isEnabled.value) await readMetrics()
 }
 
-watch(
-  () => session.generation,
-  () => (nodes.value = []),
-)
 // The program reads the overview of a remote cluster every 5 to 10 s.
 watch(
   [isEnabled, isInView, () => overview.overview?.takenAtMs],

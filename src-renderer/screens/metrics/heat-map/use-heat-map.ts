@@ -1,12 +1,10 @@
-import { useIntervalFn } from '@vueuse/core'
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
 import { useRoute } from 'vue-router'
-import type { HeatMap, HeatSpot, HeatSpotQuery } from '#database/model/heat-map'
+import type { HeatMap, HeatSpotQuery } from '#database/model/heat-map'
 import { useQueryChange } from '#renderer/services/change-query'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery, useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { useInView } from '#renderer/ui/in-view'
 import { heatScaleTop } from './heat-scale'
 import {
   heatZoomFields,
@@ -27,15 +25,9 @@ export function useHeatMap(periodMs: () => number) {
   const route = useRoute()
   const client = useApiClient()
   const session = useSessionStore()
-  const isInView = useInView()
   const change = useQueryChange<HeatField>('metrics')
-  const mapRequest = new LatestRequest()
-  const spotRequest = new LatestRequest()
-  const map = shallowRef<HeatMap>()
   /** The zoom at which `map` was loaded. It lags behind the URL until the response arrives. */
   const shownZoom = shallowRef<HeatZoom>({})
-  /** The loaded spot with its query, which also lags behind the URL. */
-  const spot = shallowRef<{ readonly query: HeatSpotQuery; readonly stats: HeatSpot | undefined }>()
   const scaleTop = ref(1)
 
   const zoom = computed(() => heatZoomOf(route.query))
@@ -49,39 +41,34 @@ export function useHeatMap(periodMs: () => number) {
     return { measure: measure.value, keys, spanMs, untilMs, rows: ROWS, columns: COLUMNS }
   })
 
-  function loadMap(): Promise<void> {
-    const requestedZoom = zoom.value
-    return mapRequest.load(client.inspection.heatMap.query(mapQuery.value), (response) => {
-      scaleTop.value = heatScaleTop(response, map.value && scaleTop.value)
-      map.value = response
-      shownZoom.value = requestedZoom
-    })
-  }
+  const pollMs = () => (session.remote === undefined ? 1_000 : 3_000)
+  const {
+    data: map,
+    error,
+    load: loadMap,
+  } = useApiQuery('inspection.heatMap', {
+    input: () => mapQuery.value,
+    keepsData: true,
+    pollMs: () => (zoom.value.untilMs === undefined ? pollMs() : undefined),
+    onData: showMap,
+  })
+  /** The loaded spot with its query, which also lags behind the URL. Its load cannot change, but its keys can move. */
+  const { data: spot, error: spotError } = useCustomQuery(
+    ['inspection.heatSpot'],
+    async (query) => ({ query, stats: await client.inspection.heatSpot.query(query) }),
+    { input: () => selectedSpot.value, keepsData: true, pollMs },
+  )
 
-  function loadSpot(): void {
-    const query = selectedSpot.value
-    if (query === undefined) {
-      spotRequest.reset()
-      spot.value = undefined
-    } else void spotRequest.load(client.inspection.heatSpot.query(query), (stats) => (spot.value = { query, stats }))
+  function showMap(newMap: HeatMap): void {
+    scaleTop.value = heatScaleTop(newMap, map.value && scaleTop.value)
+    shownZoom.value = zoom.value
   }
-
-  function refresh(): void {
-    if (!isInView.value) return
-    if (!mapRequest.isLoading.value && zoom.value.untilMs === undefined) void loadMap()
-    // Reload the spot too: its past load cannot change, but its keys can move to another region.
-    if (!spotRequest.isLoading.value) loadSpot()
-  }
-
-  watch([() => JSON.stringify(mapQuery.value), isInView], () => void (isInView.value && loadMap()), { immediate: true })
-  watch(() => route.query['spot'], loadSpot, { immediate: true })
-  useIntervalFn(refresh, () => (session.remote === undefined ? 1_000 : 3_000))
 
   const isZoomed = computed(() => isHeatZoomed(zoom.value))
   return {
     map,
     scaleTop,
-    error: mapRequest.error,
+    error,
     loadMap,
     measure,
     zoom,
@@ -89,7 +76,7 @@ export function useHeatMap(periodMs: () => number) {
     isZoomed,
     selectedSpot,
     spot,
-    spotError: spotRequest.error,
+    spotError,
     /** Changes the zoom. Only the first step adds to the browser history, so that "Back" returns to the whole map. */
     zoomTo: (nextZoom: HeatZoom) => void change(heatZoomFields(nextZoom), isZoomed.value ? 'replace' : 'push'),
     select: (nextSpot: HeatSpotQuery | undefined) => void change({ spot: nextSpot && formatSpot(nextSpot) }, 'replace'),
