@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter, type LocationQuery } from 'vue-router'
 import { runAction } from '#renderer/services/commands/run-command'
 import { toApiError } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -27,7 +27,6 @@ export function useLabAddress(): () => Promise<boolean> {
   const lab = useLabStore()
   const session = useSessionStore()
   const lesson = useLessonStore()
-  const urlWrites = new LatestRequest()
   /** The number of URLs whose runs are still opening. The URL must not be replaced meanwhile. */
   let openingCount = 0
 
@@ -55,13 +54,19 @@ export function useLabAddress(): () => Promise<boolean> {
     if (event !== undefined) throw runNotInLinkError()
   }
 
-  async function writeUrl(): Promise<void> {
-    const isLatest = urlWrites.begin()
-    const route = router.currentRoute.value
-    if (route.name !== 'lab' || openingCount > 0 || lab.view?.run === undefined) return
-    // If the connection is lost, which the page reports anyway, keep the last URL.
-    const address = await lab.address().catch(() => undefined)
-    if (address === undefined || !isLatest() || openingCount > 0 || router.currentRoute.value.name !== 'lab') return
+  const canWriteUrl = () => router.currentRoute.value.name === 'lab' && openingCount === 0
+  // If the connection is lost, which the page reports anyway, the last URL stays.
+  const { load: writeUrl } = useCustomQuery(
+    ['lab.address'],
+    async () => (canWriteUrl() && lab.view?.run !== undefined ? lab.address() : undefined),
+    {
+      isManual: true,
+      outlastsCluster: true,
+      onData: (address) => address && canWriteUrl() && void showAddress(address),
+    },
+  )
+
+  async function showAddress(address: string): Promise<void> {
     const { query } = router.resolve(address)
     lab.isTooLong = query['long'] !== undefined
     lab.writtenAddress = labPartOf(query)

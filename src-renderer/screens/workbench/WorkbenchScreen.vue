@@ -92,7 +92,7 @@ const storedKey = computed(() => {
 const file = computed(() => (route.query['view'] === 'file' ? view.value?.file : undefined))
 const call = shallowRef<NumberedCall>()
 
-const { run, findings, findingIndex: at, finding, steps, step } = useChosenFinding()
+const { run, findings, findingIndex: at, finding, steps, step, replayedSteps } = useChosenFinding()
 /** The last step so far that ran engine code, or -1 if there is none. A power loss runs no code. */
 const codeStepIndex = computed(() =>
   steps.value.findLastIndex(({ replayed }, index) => index <= step.value && replayed?.source !== undefined),
@@ -322,7 +322,7 @@ provideCommands(
             :run="run.run"
             :finding
             :is-outdated="run.isOutdated"
-            :is-replaying="finding.operations !== undefined && !workbench.steps"
+            :is-replaying="finding.operations !== undefined && !replayedSteps"
             :at
             :count="findings.length"
             :steps
@@ -392,7 +392,7 @@ provideCommands(
       <div class="aside stack">
         <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
         <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />
-        <p v-else-if="finding?.operations && !workbench.steps" class="quiet loading-text">
+        <p v-else-if="finding?.operations && !replayedSteps" class="quiet loading-text">
           {{ t('workbench.files.loading') }}
         </p>
       </div>

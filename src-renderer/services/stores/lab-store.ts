@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
-import type { LabExample, LabTarget, LabView } from '#app/session/lab/lab-state'
+import type { LabTarget, LabView } from '#app/session/lab/lab-state'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import { saveFile } from '#renderer/ui/save-file'
@@ -8,27 +8,30 @@ import type { LinkedPosition, LinkAnchor } from '#tools/lab/common/links'
 import type { BranchRecording, LabPosition } from '#tools/lab/lab-view'
 import type { RegionRecording } from '#tools/lab/recording'
 import type { PlantedBugName } from '#tools/simulation/cluster/planted-bugs'
-import { toApiError, useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { ReportedError, useApiClient } from '../connection/api-client'
+import { useApiQuery, useCustomQuery } from '../connection/queries'
+
+interface Recordings {
+  /** Identifies the run, branch and region. */
+  readonly key: string
+  readonly recording: BranchRecording
+  readonly region: RegionRecording
+}
 
 /** The state of the Lab: the open run, the cursor, and the recordings of the shown branch and region. */
 export const useLabStore = defineStore('lab', () => {
   const client = useApiClient()
   /** The server's state of the Lab, or undefined until it is loaded. */
-  const view = shallowRef<LabView>()
-  const examples = shallowRef<readonly LabExample[]>([])
-  const error = shallowRef<SerializedSandboxError>()
+  const { data: view, ...viewQuery } = useApiQuery('lab.get', {
+    isManual: true,
+    outlastsCluster: true,
+    onData: receive,
+  })
+  const examples = useApiQuery('lab.examples', { isManual: true, outlastsCluster: true })
   const position = ref<LabPosition>({ branch: 'main', event: 0 })
   const regionId = ref<number>()
-  /** The recording of the branch that is shown. The previous one stays until the next is loaded. */
-  const recording = shallowRef<BranchRecording>()
-  const region = shallowRef<RegionRecording>()
-  /** The branch that is shown beside the chosen one. */
-  const comparedBranch = shallowRef<{
-    readonly name: string
-    readonly recording: BranchRecording
-    readonly region: RegionRecording
-  }>()
+  /** The name of the branch that is shown beside the chosen one. */
+  const comparedName = ref<string>()
   /** The target of a link, until its branch is loaded or the user goes elsewhere. */
   const linkTarget = shallowRef<LabTarget>()
   /** A link whose position does not exist in the run, and where the cursor went instead. */
@@ -41,11 +44,6 @@ export const useLabStore = defineStore('lab', () => {
   const isTooLong = ref(false)
   /** The URL that the Lab screen last set itself. It is kept here, because the screen is recreated for another cluster. */
   const writtenAddress = ref<string>()
-  const recordingRequest = new LatestRequest()
-  /** A key that identifies the run, branch and region of the loaded recordings. */
-  const loadedKey = ref('')
-  let requestedKey = ''
-  let updateCount = 0
   /** The branch to show once it exists. An action's response can arrive before the event that adds its branch. */
   let awaitedBranch: string | undefined
   let lastSearchedBug: PlantedBugName | undefined
@@ -57,8 +55,33 @@ export const useLabStore = defineStore('lab', () => {
   const wantedKey = computed(() =>
     [view.value?.runId, branch.value?.name, branch.value?.lastEvent, regionId.value].join(' '),
   )
+  /** The recordings of the shown branch and region. The previous ones stay until the next are loaded. */
+  const recordings = useCustomQuery(['lab.recording', 'lab.region'], readRecordings, {
+    input: () => wantedKey.value,
+    isManual: true,
+    keepsData: true,
+    outlastsCluster: true,
+  })
+  const recording = computed(() => recordings.data.value?.recording)
+  const region = computed(() => recordings.data.value?.region)
+  const compared = useCustomQuery(
+    ['lab.recording', 'lab.region'],
+    async ({ name, id }) => {
+      const [whole, replicas] = await Promise.all([client.lab.recording.query({ branch: name }), loadRegion(name, id)])
+      return { name, recording: whole, region: replicas }
+    },
+    {
+      input: () =>
+        comparedName.value === undefined ? undefined : { name: comparedName.value, id: region.value?.regionId },
+      isManual: true,
+      outlastsCluster: true,
+    },
+  )
+  const error = computed(
+    () => [viewQuery, examples, recordings, compared].find((each) => each.error.value)?.error.value,
+  )
   /** Whether the recordings are those of the cursor's branch and region. */
-  const isLoaded = computed(() => branch.value?.state === 'done' && loadedKey.value === wantedKey.value)
+  const isLoaded = computed(() => branch.value?.state === 'done' && recordings.data.value?.key === wantedKey.value)
   /** The position to put into links. An opened link keeps its own position, even if this version cannot find it in the run. */
   const linkPosition = computed((): LinkedPosition => {
     if (linkTarget.value !== undefined) return linkTarget.value.position
@@ -68,11 +91,6 @@ export const useLabStore = defineStore('lab', () => {
   })
 
   function receive(newView: LabView): void {
-    updateCount += 1
-    applyView(newView)
-  }
-
-  function applyView(newView: LabView): void {
     const isNewRun = newView.runId !== view.value?.runId
     if (isNewRun) resetRun()
     view.value = newView
@@ -83,10 +101,8 @@ export const useLabStore = defineStore('lab', () => {
   }
 
   function resetRun(): void {
-    recordingRequest.reset()
-    recording.value = undefined
-    region.value = undefined
-    comparedBranch.value = undefined
+    recordings.data.value = undefined
+    comparedName.value = undefined
     regionId.value = undefined
     awaitedBranch = undefined
     missedLink.value = undefined
@@ -107,42 +123,22 @@ export const useLabStore = defineStore('lab', () => {
 
   /** Loads the Lab's state and examples, keeping the old data meanwhile. */
   async function load(): Promise<void> {
-    const updateCountAtStart = updateCount
-    try {
-      const response = await client.lab.get.query()
-      if (updateCountAtStart === updateCount) applyView(response)
-      examples.value = await client.lab.examples.query()
-      error.value = undefined
-    } catch (thrown) {
-      error.value = toApiError(thrown)
-    }
+    await Promise.all([viewQuery.load(), examples.load()])
   }
 
   /** Loads the recording when the branch or the region has changed. */
   async function loadRecording(): Promise<void> {
-    const shownBranch = branch.value
-    if (shownBranch?.state !== 'done') return
-    if (wantedKey.value === requestedKey) return
-    requestedKey = wantedKey.value
-    const isLatest = recordingRequest.begin()
-    try {
-      const next = await client.lab.recording.query({ branch: shownBranch.name })
-      const wantedId = regionId.value ?? shownBranch.violation?.regionId ?? region.value?.regionId
-      const id = next.regions.some((each) => each.regionId === wantedId) ? wantedId : next.regions[0]?.regionId
-      const regionRecording = await loadRegion(shownBranch.name, id)
-      if (!isLatest()) return
-      recording.value = next
-      region.value = regionRecording
-      loadedKey.value = requestedKey
-      error.value = undefined
-      if (comparedBranch.value !== undefined && comparedBranch.value.region.regionId !== regionRecording.regionId) {
-        await compare(comparedBranch.value.name)
-      }
-    } catch (thrown) {
-      if (!isLatest()) return
-      requestedKey = ''
-      error.value = toApiError(thrown)
-    }
+    if (branch.value?.state !== 'done') return
+    if (!isLoaded.value) await recordings.refresh()
+    if (compared.data.value === undefined) await compared.refresh()
+  }
+
+  async function readRecordings(key: string): Promise<Recordings> {
+    const { name = '', violation } = branch.value ?? {}
+    const next = await client.lab.recording.query({ branch: name })
+    const wantedId = regionId.value ?? violation?.regionId ?? region.value?.regionId
+    const id = next.regions.some((each) => each.regionId === wantedId) ? wantedId : next.regions[0]?.regionId
+    return { key, recording: next, region: await loadRegion(name, id) }
   }
 
   /** Loads one region's recording of a branch. `id` is undefined in a run without regions. */
@@ -166,19 +162,20 @@ export const useLabStore = defineStore('lab', () => {
 
   /** Ends the comparison if the compared branch was removed or is now the current one. */
   function endObsoleteComparison(): void {
-    const name = comparedBranch.value?.name
+    const name = comparedName.value
     const branchExists = branches.value.some((each) => each.name === name)
-    if (!branchExists || name === branch.value?.name) comparedBranch.value = undefined
+    if (!branchExists || name === branch.value?.name) comparedName.value = undefined
   }
 
   /** Compares the current branch with the named one, or ends the comparison if `name` is undefined. */
   async function compare(name: string | undefined): Promise<void> {
-    comparedBranch.value = undefined
-    const id = region.value?.regionId
-    if (name === undefined || id === undefined) return
-    const [whole, replicas] = await Promise.all([client.lab.recording.query({ branch: name }), loadRegion(name, id)])
-    comparedBranch.value = { name, recording: whole, region: replicas }
+    comparedName.value = region.value && name
     endObsoleteComparison()
+    await compared.load()
+    const failure = compared.error.value
+    if (failure === undefined) return
+    comparedName.value = undefined
+    throw new ReportedError(failure)
   }
 
   /** Returns the cursor's position, falling back to the first branch if its own was removed. */
@@ -196,14 +193,14 @@ export const useLabStore = defineStore('lab', () => {
 
   return {
     view,
-    examples,
+    examples: computed(() => examples.data.value ?? []),
     error,
     position,
     branches,
     branch,
     recording,
     region,
-    comparedBranch,
+    comparedBranch: compared.data,
     linkTarget,
     missedLink,
     linkError,

@@ -1,30 +1,28 @@
 import { defineStore } from 'pinia'
-import { computed, ref, shallowRef, watch } from 'vue'
-import type { ShownStep, WorkbenchView } from '#app/session/workbench/workbench-view'
+import { computed, ref, watch } from 'vue'
+import type { WorkbenchView } from '#app/session/workbench/workbench-view'
 import type { FileSystem } from '#base/env/common/file-systems'
 import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
-import type { RunName } from '#tools/workbench/run-events'
 import { onWebsite } from '../commands/platform'
 import { useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useApiQuery } from '../connection/queries'
 import { CrashMark } from '../crash-mark'
 
 /** The state of the Workbench: the raw engine under test, its results, and the actions on it. */
 export const useWorkbenchStore = defineStore('workbench', () => {
   const client = useApiClient()
   /** The server's state of the Workbench, or undefined until it is loaded. */
-  const view = shallowRef<WorkbenchView>()
-  const latestRequest = new LatestRequest()
-  /** The replayed steps of the last requested finding, or undefined until the replay has ended. */
-  const steps = shallowRef<readonly ShownStep[]>()
-  const replayRequest = new LatestRequest()
+  const { data: view, error, load } = useApiQuery('workbench.get', { isManual: true, outlastsCluster: true })
   const crashMark = new CrashMark('engine')
 
   /** Only the website runs the user's code in the page, which the code can then crash. */
   function isTestingInPage(): boolean {
-    const { engine, error, runs = [] } = view.value ?? {}
+    const { engine, error: testError, runs = [] } = view.value ?? {}
     return (
-      onWebsite() && engine?.kind === 'example' && error === undefined && runs.some(({ state }) => state !== 'ended')
+      onWebsite() &&
+      engine?.kind === 'example' &&
+      testError === undefined &&
+      runs.some(({ state }) => state !== 'ended')
     )
   }
   watch(
@@ -58,33 +56,14 @@ export const useWorkbenchStore = defineStore('workbench', () => {
   }
 
   function receive(newView: WorkbenchView): void {
-    latestRequest.reset()
     view.value = newView
-  }
-
-  const load = () => latestRequest.load(client.workbench.get.query(), receive)
-
-  /** Replays a finding's operations to get its steps. If that fails, only the operations can be shown. */
-  async function replay(run: RunName, finding: number): Promise<void> {
-    const isLatest = replayRequest.begin()
-    steps.value = undefined
-    const replayedSteps = await client.workbench.replay.mutate({ run, finding }).catch(() => [])
-    if (isLatest()) steps.value = replayedSteps
-  }
-
-  function forgetSteps(): void {
-    replayRequest.reset()
-    steps.value = undefined
   }
 
   return {
     view,
-    error: latestRequest.error,
-    steps,
+    error,
     receive,
     load,
-    replay,
-    forgetSteps,
     withheldEngine,
     /** Chooses the engine to test. Like the actions below, it throws if the API call fails. */
     choose,

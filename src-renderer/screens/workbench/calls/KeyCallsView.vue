@@ -1,19 +1,18 @@
 <script setup lang="ts">
-import { computed, shallowRef, watch } from 'vue'
+import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { hexToBytes } from '#base/bytes/hex'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import { formatCount, formatMoment } from '#renderer/ui/format'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { saveFile } from '#renderer/ui/save-file'
-import type { KeyCalls } from '#tools/inspection/engines/key-calls'
 import { useEngineMessages } from '../use-engine-messages'
 
 /** The recorded calls of a node's raw engine that touched one stored key. */
@@ -27,20 +26,19 @@ const client = useApiClient()
 const session = useSessionStore()
 const engineName = useEngineName()
 const engineText = useEngineMessages()
-const request = new LatestRequest()
-const { error } = request
-const keyCalls = shallowRef<KeyCalls>()
 const isSaving = shallowRef(false)
 const input = computed(() => ({ nodeId, columnFamily, key: hexToBytes(keyHex) ?? new Uint8Array() }))
 const engine = computed(() => session.engineOf(nodeId))
 
-async function search(): Promise<void> {
-  keyCalls.value = undefined
-  request.reset()
-  if (session.isRunning)
-    await request.load(client.workbench.keyCalls.query(input.value), (response) => (keyCalls.value = response))
-}
-watch([input, () => session.generation], search, { immediate: true })
+const {
+  data: keyCalls,
+  error,
+  load: search,
+} = useApiQuery('workbench.keyCalls', {
+  input: () => input.value,
+  isEnabled: () => session.isRunning,
+  staysFresh: true,
+})
 
 async function save(): Promise<void> {
   isSaving.value = true

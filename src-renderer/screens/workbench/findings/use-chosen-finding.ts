@@ -1,12 +1,14 @@
-import { computed, watch } from 'vue'
+import { computed } from 'vue'
 import { useRoute } from 'vue-router'
+import { useApiClient } from '#renderer/services/connection/api-client'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useWorkbenchStore } from '#renderer/services/stores/workbench-store'
 import { parseNumberParam } from '#renderer/services/url-params'
-import { pauseWhenHidden } from '#renderer/ui/in-view'
 import { firstDifferentStep, stepsOfFinding } from './case-steps'
 
 /** Provides the run, finding and step selected in the URL, and replays the finding to show each step. */
 export function useChosenFinding() {
+  const client = useApiClient()
   const route = useRoute()
   const workbench = useWorkbenchStore()
   const runs = computed(() => workbench.view?.runs ?? [])
@@ -25,10 +27,23 @@ export function useChosenFinding() {
     Math.max(0, Math.min(findings.value.length - 1, (parseNumberParam(route.query['bug']) ?? 1) - 1)),
   )
   const finding = computed(() => findings.value[findingIndex.value])
+  function replayInput() {
+    const content = finding.value?.operations ?? finding.value?.steps?.length
+    if (run.value === undefined || content === undefined) return undefined
+    // Progress alone must not trigger a replay. A new duration does: it means a new test, maybe of other code.
+    const test = [workbench.view?.engine?.engineId, run.value.result?.tookMs, content]
+    return { test, target: { run: run.value.run, finding: findingIndex.value } }
+  }
+  /** The steps of the replay, or undefined until it has ended. If it fails, only the operations can be shown. */
+  const { data: replayedSteps } = useCustomQuery(
+    [],
+    ({ target }) => client.workbench.replay.mutate(target).catch(() => []),
+    { input: replayInput, staysFresh: true, outlastsCluster: true },
+  )
   const steps = computed(() =>
     finding.value === undefined
       ? []
-      : stepsOfFinding(finding.value, workbench.steps?.length ? workbench.steps : undefined),
+      : stepsOfFinding(finding.value, replayedSteps.value?.length ? replayedSteps.value : undefined),
   )
   const step = computed(() => {
     const requestedStep = parseNumberParam(route.query['step']) ?? 0
@@ -37,23 +52,5 @@ export function useChosenFinding() {
     return firstWrongIndex < 0 ? steps.value.length - 1 : firstWrongIndex
   })
 
-  // Progress alone must not trigger a replay. A new duration does: it means a new test, maybe of other code.
-  pauseWhenHidden(
-    watch(
-      [
-        () => workbench.view?.engine?.engineId,
-        () => run.value?.run,
-        findingIndex,
-        () => finding.value?.operations ?? finding.value?.steps?.length,
-        () => run.value?.result?.tookMs,
-      ],
-      ([, runName, index, content]) => {
-        if (runName === undefined || content === undefined) workbench.forgetSteps()
-        else void workbench.replay(runName, index)
-      },
-      { immediate: true },
-    ),
-  )
-
-  return { run, findings, findingIndex, finding, steps, step }
+  return { run, findings, findingIndex, finding, steps, step, replayedSteps }
 }
