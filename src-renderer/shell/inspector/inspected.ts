@@ -1,11 +1,10 @@
-import { shallowRef, watch } from 'vue'
+import { watch } from 'vue'
 import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
 import { useApiClient, type ApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
-import { formatEntityParam, type Entity } from '#renderer/services/entity'
+import { useCustomQuery } from '#renderer/services/connection/queries'
+import type { Entity } from '#renderer/services/entity'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { onShownAgain } from '#renderer/ui/in-view'
 import type { CoordinatorView, StoreView } from '#tools/inspection/health/overview'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { ValueView } from '#tools/inspection/keys/keyspace'
@@ -60,20 +59,19 @@ export function useInspected(entity: () => Entity | undefined) {
   const client = useApiClient()
   const overview = useOverviewStore()
   const session = useSessionStore()
-  const details = shallowRef<InspectorData>()
-  const latestRequest = new LatestRequest()
+  const {
+    data: details,
+    error,
+    isLoading,
+    load,
+  } = useCustomQuery(
+    ['inspection.regionDetail', 'tables.detail', 'keyspace.value', 'inspection.raftLogEntry', 'inspection.job'],
+    (target) => fetchDetails(client, target),
+    { input: entity, isEnabled: () => session.isRunning },
+  )
 
   function nodeOf(nodeId: number): ClusterNodeInfo | undefined {
     return session.view?.nodes.find((node) => node.nodeId === nodeId)
-  }
-
-  async function load(): Promise<void> {
-    const target = entity()
-    if (target === undefined || target.kind === 'store' || target.kind === 'coordinator' || !session.isRunning) {
-      latestRequest.reset()
-    } else {
-      await latestRequest.load(fetchDetails(client, target), (response) => (details.value = response))
-    }
   }
 
   /** Returns the entity's data. Nodes need no request, because events keep them current. */
@@ -91,21 +89,6 @@ export function useInspected(entity: () => Entity | undefined) {
     }
   }
 
-  onShownAgain(load)
-  watch(
-    () => {
-      const now = entity()
-      return [now === undefined ? '' : formatEntityParam(now), session.isRunning, session.generation] as const
-    },
-    ([param, , generation], previous) => {
-      if (param !== previous?.[0] || generation !== previous[2]) {
-        details.value = undefined
-        latestRequest.reset()
-      }
-      void load()
-    },
-    { immediate: true },
-  )
   watch(
     () => {
       const currentEntity = entity()
@@ -121,5 +104,5 @@ export function useInspected(entity: () => Entity | undefined) {
     },
   )
 
-  return { inspected, error: latestRequest.error, isLoading: latestRequest.isLoading, load }
+  return { inspected, error, isLoading, load }
 }

@@ -1,14 +1,13 @@
 <script setup lang="ts">
-import { watchDebounced } from '@vueuse/core'
+import { refDebounced } from '@vueuse/core'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { raftMessageTypes } from '#database/model/raft-message-types'
 import type { BreakpointView } from '#database/tracing/breakpoint'
 import { messageStages, regionOperationOf } from '#database/tracing/common/stages'
-import type { ConditionSyntaxError } from '#database/tracing/condition'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { entityLabel } from '#renderer/services/messages/entity-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSteppingActions } from '#renderer/services/tracing-control'
@@ -46,43 +45,33 @@ const emit = defineEmits<{
 }>()
 
 const { t } = useI18n()
-const { tracing: api, keyspace } = useApiClient()
+const { keyspace } = useApiClient()
 const overview = useOverviewStore()
 const actions = useSteppingActions()
 const form = ref(emptyBreakpointForm())
 useUnsavedInput(() => form.value, open)
 const error = shallowRef<SerializedSandboxError>()
-const conditionProblem = shallowRef<ConditionSyntaxError>()
+const condition = computed(() => form.value.condition)
+const settledCondition = refDebounced(condition, 150)
+const conditionCheck = useApiQuery('tracing.checkCondition', {
+  input: () => (open.value && condition.value !== '' ? { condition: condition.value } : undefined),
+  isEnabled: () => settledCondition.value === condition.value,
+  keepsData: true,
+  staysFresh: true,
+})
+// Ignore an error of the check, because saving will report it.
+const conditionProblem = computed(() => (conditionCheck.error.value ? undefined : conditionCheck.data.value))
 /** The id of the selected table, if saving has shown that it no longer exists. */
 const missingTableId = ref<number>()
-const conditionRequest = new LatestRequest()
-const saveRequest = new LatestRequest()
-let isSaving = false
+/** The form whose input is being saved. The dialog makes a new one each time that it opens. */
+let formInFlight: typeof form.value | undefined
 
 watch(open, (isOpen) => {
-  saveRequest.reset()
-  isSaving = false
   if (!isOpen) return
   form.value = breakpoint === undefined ? emptyBreakpointForm() : formOfBreakpoint(breakpoint)
   error.value = undefined
-  conditionProblem.value = undefined
   missingTableId.value = undefined
 })
-
-watchDebounced(
-  () => form.value.condition,
-  async (condition) => {
-    const isLatest = conditionRequest.begin()
-    try {
-      const problem = await api.checkCondition.query({ condition })
-      if (isLatest()) conditionProblem.value = problem
-    } catch {
-      // Ignore the error here, because saving will report it.
-      if (isLatest()) conditionProblem.value = undefined
-    }
-  },
-  { debounce: 150 },
-)
 
 const anyOption = computed(() => ({ value: '', label: t('tracing.breakpoint.any') }))
 const toOptions = (names: readonly string[]) => names.map((name) => ({ value: name, label: name }))
@@ -117,9 +106,10 @@ const marked = computed(() => conditionProblem.value && splitAtToken(form.value.
 const prefixesOf = (tableId: number, text: TextOrHex) => keyspace.prefixes.query({ tableId, text })
 
 async function save(): Promise<void> {
-  if (problems.value.size > 0 || isSaving) return
-  isSaving = true
-  const isLatest = saveRequest.begin()
+  if (problems.value.size > 0 || formInFlight === form.value) return
+  const openForm = form.value
+  formInFlight = openForm
+  const isStillOpen = () => open.value && form.value === openForm
   // Copy the form, because it may change before the response arrives.
   const submittedForm = { ...form.value }
   const editedBreakpoint = breakpoint
@@ -129,14 +119,14 @@ async function save(): Promise<void> {
     const newBreakpoint = keepsMessageType ? draft : { ...draft, messageType: undefined }
     if (editedBreakpoint === undefined) await actions.addBreakpoint(newBreakpoint)
     else await actions.changeBreakpoint({ ...newBreakpoint, breakpointId: editedBreakpoint.breakpointId })
-    if (isLatest()) open.value = false
+    if (isStillOpen()) open.value = false
   } catch (thrown) {
     const apiError = toApiError(thrown)
-    if (!isLatest()) emit('refused', apiError)
+    if (!isStillOpen()) emit('refused', apiError)
     else if (apiError.code === 'CLIENT_NOT_FOUND') missingTableId.value = submittedForm.tableId
     else error.value = apiError
   } finally {
-    if (isLatest()) isSaving = false
+    if (formInFlight === openForm) formInFlight = undefined
   }
 }
 </script>

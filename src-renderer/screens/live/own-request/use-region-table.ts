@@ -1,10 +1,9 @@
-import { computed, shallowRef, watch } from 'vue'
 import { firstIf } from '#base/collections'
 import { rangeContains } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { RowColumn } from '#database/model/rows/row-columns'
 import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useCustomQuery } from '#renderer/services/connection/queries'
 import type { KeySegment } from '#tools/inspection/keys/key-line'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 
@@ -26,10 +25,8 @@ export const regionOfKey = ({ regions }: RegionTable, key: Uint8Array): KeySegme
 /** Loads the table whenever the form opens, or shows another region. */
 export function useRegionTable(tile: () => RegionTile | undefined, isOpen: () => boolean) {
   const { keyspace, tables } = useApiClient()
-  const latestRequest = new LatestRequest()
-  const loadedTable = shallowRef<RegionTable>()
 
-  async function read({ regionId, tableId }: RegionTile): Promise<RegionTable> {
+  async function read({ regionId, tableId }: Pick<RegionTile, 'regionId' | 'tableId'>): Promise<RegionTable> {
     const [{ segments }, detail] = await Promise.all([
       keyspace.line.query({ tableId, regionId }),
       tableId === undefined ? undefined : tables.detail.query({ tableId }),
@@ -41,17 +38,17 @@ export function useRegionTable(tile: () => RegionTile | undefined, isOpen: () =>
     return { tableId, columns, regions, isTransactional: isTransactionalKey(regions[0]?.startKey.bytes) }
   }
 
-  async function load(): Promise<void> {
-    const region = tile()
-    latestRequest.reset()
-    // Drop the old table, or it could become current again while the form is closed, which would read its rows.
-    if (loadedTable.value?.tableId !== region?.tableId) loadedTable.value = undefined
-    if (region !== undefined && isOpen()) await latestRequest.load(read(region), (table) => (loadedTable.value = table))
-  }
-  watch([() => tile()?.regionId, isOpen], load, { immediate: true })
-
-  const table = computed(() =>
-    tile() !== undefined && loadedTable.value?.tableId === tile()?.tableId ? loadedTable.value : undefined,
-  )
-  return { table, error: latestRequest.error, load }
+  const {
+    data: table,
+    error,
+    load,
+  } = useCustomQuery(['keyspace.line', 'tables.detail'], read, {
+    input: () => {
+      const region = tile()
+      return region && { regionId: region.regionId, tableId: region.tableId }
+    },
+    isEnabled: isOpen,
+    keepsData: (previous, next) => previous.tableId === next.tableId,
+  })
+  return { table, error, load }
 }
