@@ -1,7 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
-import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { DifferenceKind } from '#tools/inspection/comparison/common/region-differences'
@@ -9,16 +8,15 @@ import type { ComparisonView } from '#tools/inspection/comparison/comparison-vie
 
 /** Stores the differences between the reports of coordinators and stores, from the comparison that the verdict uses. */
 export const useComparisonStore = defineStore('comparison', () => {
-  const client = useApiClient()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const comparison = shallowRef<ComparisonView>()
   /** The last comparison that has left nothing out. An automatic one is partial if the cluster is large or has vectors. */
   const fullComparison = shallowRef<ComparisonView>()
-  const lastRequest = new LatestRequest()
-  const runRequest = new LatestRequest()
-  const isRunning = runRequest.isLoading
-  const error = computed(() => runRequest.error.value ?? lastRequest.error.value)
+  const last = useApiQuery('inspection.lastComparison', { isManual: true, onData: receive })
+  const requested = useApiQuery('inspection.compare', { isManual: true, onData: receive })
+  const isRunning = requested.isLoading
+  const error = computed(() => requested.error.value ?? last.error.value)
   const kindsByRegion = computed(() => {
     const kindsById = new Map<number, Set<DifferenceKind>>()
     for (const { regionId, kind } of comparison.value?.differences ?? []) {
@@ -35,18 +33,18 @@ export const useComparisonStore = defineStore('comparison', () => {
   /** Runs a full comparison, unless one is running. The last result stays until the new one arrives, and after an error. */
   async function run(): Promise<void> {
     if (isRunning.value) return
-    lastRequest.reset()
-    await runRequest.load(client.inspection.compare.query(), receive)
+    last.data.value = undefined
+    await requested.load()
   }
 
   function follow(comparisonId: number | undefined): void {
-    lastRequest.reset()
+    last.data.value = undefined
     if (comparisonId === undefined) receive(undefined)
-    else void lastRequest.load(client.inspection.lastComparison.query(), receive)
+    else void last.load()
   }
 
   function clear(): void {
-    runRequest.reset()
+    requested.data.value = undefined
     follow(undefined)
     fullComparison.value = undefined
   }

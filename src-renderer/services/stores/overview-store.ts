@@ -1,11 +1,11 @@
 import { timestamp, useTimestamp } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { computed, ref, shallowRef } from 'vue'
+import { computed, ref } from 'vue'
 import { nodeNamesOf } from '#database/model/node-names'
 import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import type { StoreView } from '#tools/inspection/health/overview'
 import { useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useCustomQuery } from '../connection/queries'
 import { entityLabel } from '../messages/entity-label'
 import { useSessionStore } from './session-store'
 
@@ -21,7 +21,14 @@ interface LedRegion {
 /** The latest overview of the open cluster, with lookups for its stores and their names. */
 export const useOverviewStore = defineStore('overview', () => {
   const client = useApiClient()
-  const overview = shallowRef<JudgedOverview>()
+  /** The procedure of the next read. `refresh` bypasses the program's caches. */
+  let procedure: 'overview' | 'refresh' = 'overview'
+  const query = useCustomQuery(['inspection.overview'], () => client.inspection[procedure].query(), {
+    isManual: true,
+    outlastsCluster: true,
+    onData: receive,
+  })
+  const { data: overview, error } = query
   const session = useSessionStore()
   const clockMs = useTimestamp({ interval: 1_000 })
   const receivedAtMs = ref(clockMs.value)
@@ -33,7 +40,6 @@ export const useOverviewStore = defineStore('overview', () => {
   const isVerdictOld = computed(
     () => session.remote !== undefined && !session.isDisconnected && ageMs.value > MAX_VERDICT_AGE_MS,
   )
-  const latestRequest = new LatestRequest()
   const storesById = computed(
     () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
   )
@@ -70,19 +76,21 @@ export const useOverviewStore = defineStore('overview', () => {
   }
 
   function receive(newOverview: JudgedOverview): void {
-    latestRequest.reset()
     // An overview is sent again if only its verdict has changed.
     if (newOverview.takenAtMs !== overview.value?.takenAtMs) receivedAtMs.value = timestamp()
     overview.value = newOverview
   }
 
   function clear(): void {
-    latestRequest.reset()
     overview.value = undefined
   }
 
-  const load = () => latestRequest.load(client.inspection.overview.query(), receive)
-  const refresh = () => latestRequest.load(client.inspection.refresh.query(), receive)
+  function read(nextProcedure: typeof procedure): Promise<void> {
+    procedure = nextProcedure
+    return query.load()
+  }
+  const load = () => read('overview')
+  const refresh = () => read('refresh')
 
   /** Returns the difference that the stores report between the rows of a region's replicas, if there is one. */
   const differingRowIn = (regionId: number) =>
@@ -97,7 +105,7 @@ export const useOverviewStore = defineStore('overview', () => {
     heartbeatAgeOf,
     leaderOf,
     differingRowIn,
-    error: latestRequest.error,
+    error,
     isVerdictOld,
     storesById,
     downStoreIds,
