@@ -1,14 +1,10 @@
-import { useIntervalFn } from '@vueuse/core'
-import { computed, shallowRef, watch } from 'vue'
-import type { EventList } from '#app/session/event-lister'
+import { computed } from 'vue'
 import type { EventFilter } from '#app/session/list-events'
-import { useApiClient } from '#renderer/services/connection/api-client'
-import { LatestRequest } from '#renderer/services/connection/latest-request'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { useInView } from '#renderer/ui/in-view'
 import { isChangeFinding } from '#tools/inspection/last-hour/common/last-hour'
 
 /** The interval at which the list is read again while a job runs, or after a failure. */
@@ -16,14 +12,10 @@ const POLL_INTERVAL_MS = 3_000
 
 /** Returns a reactive list of the open cluster's events, newest first. `error` says why some may be missing. */
 export function useEvents(filter: () => EventFilter = () => ({})) {
-  const client = useApiClient()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const history = useHistoryStore()
   const lastHour = useLastHourStore()
-  const isInView = useInView()
-  const list = shallowRef<EventList>()
-  const request = new LatestRequest()
 
   function input(): EventFilter {
     const { regionId, tableId, nodeId } = filter()
@@ -42,23 +34,19 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
     return JSON.stringify([history.revision, overview.overview?.regionCount, placements, polls])
   })
 
-  function load(): void {
-    if (!isInView.value || !session.isRunning) return
-    void request.load(client.inspection.events.query(input()), (response) => (list.value = response))
-  }
-  const subjectKey = computed(() => JSON.stringify([session.generation, input()]))
-  watch(subjectKey, () => {
-    request.reset()
-    list.value = undefined
+  const { data: list, error } = useApiQuery('inspection.events', {
+    input,
+    isEnabled: () => session.isRunning,
+    reloadOn: () => newsKey.value,
+    // Do not poll a remote cluster, which would send all its jobs each time.
+    pollMs: (shown, failure) =>
+      (failure !== undefined || shown?.isPending === true) && session.remote === undefined
+        ? POLL_INTERVAL_MS
+        : undefined,
   })
-  watch([subjectKey, newsKey, isInView, () => session.isRunning], load, { immediate: true })
-  useIntervalFn(() => {
-    const needsPoll = request.error.value !== undefined || list.value?.isPending === true
-    if (needsPoll && session.remote === undefined && !request.isLoading.value) load()
-  }, POLL_INTERVAL_MS)
 
   return {
     events: computed(() => list.value?.events ?? []),
-    error: computed(() => request.error.value ?? list.value?.error),
+    error: computed(() => error.value ?? list.value?.error),
   }
 }

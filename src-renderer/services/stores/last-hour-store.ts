@@ -1,53 +1,48 @@
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
 import type { LastHour } from '#tools/inspection/last-hour/common/last-hour'
-import type { PastCluster } from '#tools/inspection/last-hour/hour-recorder'
 import { useApiClient } from '../connection/api-client'
-import { LatestRequest } from '../connection/latest-request'
+import { useApiQuery, useCustomQuery } from '../connection/queries'
 import { useSessionStore } from './session-store'
 
 /** The last hour of a remote or saved cluster, as the program has recorded it. */
 export const useLastHourStore = defineStore('lastHour', () => {
   const client = useApiClient()
   const session = useSessionStore()
-  const hour = shallowRef<LastHour>()
+  const { data: hour, load } = useApiQuery('inspection.lastHour', { isManual: true })
+  const pastInput = shallowRef<{ readonly eventId: number }>()
   /** A snapshot of the cluster during the failure that the user has selected. */
-  const pastCluster = shallowRef<PastCluster & { readonly eventId: number }>()
-  const hourRequest = new LatestRequest()
-  const pastRequest = new LatestRequest()
+  const past = useCustomQuery(
+    ['inspection.pastCluster'],
+    async (input: { readonly eventId: number }) => {
+      const cluster = await client.inspection.pastCluster.query(input)
+      return cluster && { ...cluster, ...input }
+    },
+    { input: () => pastInput.value, isManual: true, keepsData: true },
+  )
 
   function receive(newHour: LastHour | undefined): void {
-    hourRequest.reset()
     hour.value = newHour
   }
 
   function showPast(eventId: number): Promise<void> {
-    const request = client.inspection.pastCluster.query({ eventId })
-    return pastRequest.load(request, (response) => (pastCluster.value = response && { ...response, eventId }))
+    pastInput.value = { eventId }
+    return past.load()
   }
 
   function showNow(): void {
-    pastRequest.reset()
-    pastCluster.value = undefined
+    pastInput.value = undefined
   }
 
-  watch(
-    () => session.generation,
-    () => {
-      receive(undefined)
-      showNow()
-    },
-    { flush: 'sync' },
-  )
   // This watcher is not synchronous, because the session updates its view only after its generation.
   watch(
     () => session.generation,
     () => {
       if (session.remote === undefined || session.labEvent !== undefined) return
-      void hourRequest.load(client.inspection.lastHour.query(), receive)
+      void load()
     },
     { immediate: true },
   )
 
-  return { hour, pastCluster, receive, showPast, showNow }
+  return { hour, pastCluster: past.data, receive, showPast, showNow }
 })
