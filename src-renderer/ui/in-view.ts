@@ -26,7 +26,7 @@ export function useInView(): ComputedRef<boolean> {
 
 /**
  * Calls `read` whenever the user returns to the component, from another screen or another window. Every component that
- * shows data without following its events needs this, because the data may have changed meanwhile.
+ * shows a store's data without following its events needs this, because the data may have changed meanwhile.
  */
 export function onShownAgain(read: () => unknown): void {
   watch(useInView(), (isInView) => {

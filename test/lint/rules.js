@@ -112,8 +112,18 @@ export const nodeRules = {
   'no-restricted-imports': ['error', { paths: [...forbiddenImports, ...lackingImports, ...varyingImports] }],
 }
 
-/** The page has globals that Node lacks. */
-export const pageRules = { ...envRules, 'no-restricted-globals': ['error', ...forbiddenGlobals] }
+const VIA_QUERIES = 'Load data with useApiQuery or useCustomQuery (services/connection/queries.ts).'
+const ownLoading = [
+  { selector: 'Identifier[name=/^(LatestRequest|latestRequest|isLatest)$/]', message: VIA_QUERIES },
+  { selector: 'ImportSpecifier[imported.name=/^(use|define)(Query|InfiniteQuery|Mutation)$/]', message: VIA_QUERIES },
+]
+
+/** The page has globals that Node lacks, and loads data in one way. */
+export const pageRules = {
+  ...envRules,
+  'no-restricted-globals': ['error', ...forbiddenGlobals],
+  'local/no-restricted-syntax': [...envRules['local/no-restricted-syntax'], ...ownLoading],
+}
 
 /** Code that may use the real clock runs on the oldest supported Node, too. */
 export const oldestNodeRules = {
