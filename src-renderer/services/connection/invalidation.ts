@@ -29,7 +29,7 @@ const regions: readonly QueryPath[] = [
   'keyspace.line',
   'tables.detail',
   'inspection.regionDetail',
-  'inspection.regionHistory',
+  'inspection.events',
   'inspection.remoteOverview',
 ]
 const tables: readonly QueryPath[] = ['tables.tree', 'keyspace.line', 'inspection.remoteOverview']
@@ -49,7 +49,6 @@ const staleAfter: Record<RouterOf<MutationPath>, readonly QueryPath[]> &
   lab: [],
   lessons: [],
   nodes: ['scheduling.get'],
-  'nodes.makeLeader': regions,
   preferences: [],
   regions,
   'regions.compareRows': [],

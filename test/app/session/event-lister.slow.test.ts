@@ -53,10 +53,10 @@ describe('the events of a local cluster', () => {
   })
 
   it('have one event for a creation, a handover or a split, without the elections that these cause', async () => {
-    const { cluster, changes, regionId, followerId, kinds, before } = await localCluster()
+    const { cluster, regionId, followerId, kinds, before } = await localCluster()
     const { regions } = cluster.client
     expect(before).toEqual(['leader-elected', 'create'])
-    await cluster.run(changes.recordTransfer(regionId, followerId, regions.transferLeadership(regionId, followerId)))
+    await cluster.run(regions.planTransfer(regionId, followerId, { wait: true }))
     const childId = await cluster.run(regions.split(keyOf('m'), { wait: true }))
     await cluster.put('a', '1')
     expect(await kinds()).toEqual([...before, 'leader', 'split'])

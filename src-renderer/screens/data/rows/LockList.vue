@@ -12,6 +12,7 @@ import { useHostNowMs } from '#renderer/services/host-age'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -45,6 +46,7 @@ const badgeTones = {
 const { t, locale } = useClusterI18n()
 const client = useApiClient()
 const session = useSessionStore()
+const overview = useOverviewStore()
 const { data: locks, ...locksQuery } = useApiQuery('inspection.locks', {
   input: () => ({ ...(tableId !== undefined && { tableId }), limit: MAX_LOCKS }),
   // Do not poll DingoDB stores: they do not know who waits and can be far away, so the user decides when to ask them.
