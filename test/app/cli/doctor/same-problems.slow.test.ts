@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { openLibraryClient } from '#app/library/library-client'
 import { SeededRandom } from '#base/env'
 import { ClusterClient } from '#database/client/cluster-client'
 import { RemoteWorld } from '#test/app/session/connections/remote-world'
@@ -23,6 +24,7 @@ async function openReporters(world: RemoteWorld): Promise<Readonly<Record<string
     new ClusterClient({ ...world.env, channels: world.simulated.createChannels(), readOnly, coordinators })
   const commandLine = () => Object.assign(new CommandLine(), { connect: () => openClient(true) })
   const assistant = await connectAssistant(commandLine())
+  const library = openLibraryClient(world.env, { coordinators }, { client: openClient(true), version: undefined })
   return {
     'Overview of a local cluster': pollOverview(world.env.clock, openClient()).problems,
     'Overview of a remote cluster': (await world.run(pollRemoteOverview(world.parts, coordinators))).problems,
@@ -30,6 +32,7 @@ async function openReporters(world: RemoteWorld): Promise<Readonly<Record<string
       const findings = await findingsOf((command) => commandLine().run(...command.split(' ')))
       return findings.map(({ severity, problem }) => `${severity} ${problem}`)
     },
+    library: async () => (await library.doctor()).findings.map(({ severity, problem }) => `${severity} ${problem}`),
     MCP: async () => (await assistant.ask('doctor')).match(/^(?:error|warning) [a-z-]+(?=:)/gm) ?? [],
   }
 }
@@ -80,7 +83,7 @@ const faults: Readonly<Record<string, Fault>> = {
   },
 }
 
-it('Overview, doctor and MCP report the same problems for each fault of a seeded run', async () => {
+it('Overview, doctor, MCP and the library report the same problems for each fault of a seeded run', async () => {
   const random = new SeededRandom(SEED)
   const shuffled = <Item>(items: readonly Item[]) =>
     items
