@@ -23,7 +23,7 @@ export async function openPage(program: ProgramConnection): Promise<void> {
   app.use(createPinia())
   // Use hash routes, because the server would look for a file at any other path.
   app.use(createPageRouter(createWebHashHistory(), routes))
-  const client = createApiClient(program.fetch, () => app.runWithContext(useSessionStore).isLesson)
+  const client = createApiClient(program.fetch, () => app.runWithContext(useSessionStore).changeableCluster)
   app.provide(apiClientKey, client)
   app.config.errorHandler = (thrown) => reportFailure(client, thrown)
 

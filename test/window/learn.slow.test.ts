@@ -168,5 +168,5 @@ it('refuses a change that was meant for a lesson which has ended meanwhile', asy
   await page.evaluate('sendKill()')
   await until('the call has its answer', () => page.evaluate<boolean>(`'killAnswer' in window`))
   expect((await api.session.get.query()).nodes.filter(({ state }) => state !== 'running')).toEqual([])
-  expect(await page.evaluate('killAnswer')).toContain('The lesson has ended')
+  expect(await page.evaluate('killAnswer')).toContain('is no longer open')
 })

@@ -2,7 +2,7 @@ import { fetchRequestHandler } from '@trpc/server/adapters/fetch'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import type { Sandbox } from '../session/open-sandbox'
 import { withPreferences, type Assets } from './assets'
-import { LESSON_HEADER } from './common/lesson-header'
+import { CLUSTER_HEADER } from './common/cluster-key'
 import { isInternalError, isExpectedError } from './error-shape'
 import { EventHub } from './events/event-hub'
 import { publishSandbox } from './events/publish-sandbox'
@@ -74,7 +74,7 @@ export function createApi(options: ApiOptions): Api {
       createContext: () => ({
         ...sandbox,
         hub,
-        isForLesson: request.headers.has(LESSON_HEADER),
+        shownCluster: request.headers.get(CLUSTER_HEADER) ?? undefined,
         chooseDirectory: options.chooseDirectory,
         chooseEngine: options.chooseEngine,
         openCode: options.openCode,

@@ -4,6 +4,7 @@ import { expectWellFormed } from '#base/strings/well-formed-text'
 import type { UserEngine } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/app/text'
 import type { Sandbox } from '../session/open-sandbox'
+import { clusterKeyOf } from './common/cluster-key'
 import { transformer } from './common/transformer'
 import { errorForPage } from './error-shape'
 import type { EventHub } from './events/event-hub'
@@ -20,8 +21,8 @@ export type OpenCode = (path: string, line: number) => Promise<void>
 /** The context of every procedure: the sandbox's services, the event hub and the host's dialogs. */
 export interface ApiContext extends Sandbox {
   readonly hub: EventHub
-  /** Whether the page showed a lesson's cluster when it made the call. */
-  readonly isForLesson?: boolean | undefined
+  /** The key of the cluster that the page showed when it made the call. */
+  readonly shownCluster?: string | undefined
   readonly chooseDirectory: ChooseDirectory | undefined
   readonly chooseEngine: ChooseEngine | undefined
   readonly openCode: OpenCode | undefined
@@ -46,19 +47,20 @@ export const router = trpc.router
 
 /**
  * The base of all procedures. It rejects a mutation with a string that UTF-8 cannot represent, because the name or
- * value would be altered when it is stored. It also rejects a change that was meant for a lesson which has ended, because
- * the user's cluster has the same ids.
+ * value would be altered when it is stored. It also rejects a change that was meant for another cluster than the open one,
+ * because clusters have the same ids.
  */
 export const procedure = trpc.procedure.use(async (call) => {
   if (call.type === 'mutation' && call.path !== REPORT_FAILURE_PATH) expectWellFormedTexts(await call.getRawInput())
   const { ctx, type, path } = call
-  if (type === 'mutation' && ctx.isForLesson === true && CLUSTER_PATHS.test(path) && !ctx.session.view.isLesson)
-    throw new SandboxError('CLUSTER_NOT_RUNNING', text('sessionErrors.lessonEnded'))
+  const isChange = type === 'mutation' && CLUSTER_PATHS.test(path)
+  if (isChange && ctx.shownCluster !== undefined && ctx.shownCluster !== clusterKeyOf(ctx.session.view))
+    throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
   return call.next()
 })
 
 /** Matches the procedures whose mutations change the shown cluster. */
-const CLUSTER_PATHS = /^(nodes|regions|scheduling|tables|keyspace|vectors|tracing|writeLoad)\./
+const CLUSTER_PATHS = /^(nodes|regions|scheduling|tables|keyspace|vectors|tracing|writeLoad|inspection)\./
 
 /** The one mutation that accepts lone surrogates: the page truncates its texts anywhere, and the log escapes them. */
 const REPORT_FAILURE_PATH = 'system.reportFailure'

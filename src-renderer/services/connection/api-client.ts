@@ -9,7 +9,7 @@ import {
 } from '@trpc/client'
 import { EventSource } from 'eventsource'
 import { inject, type InjectionKey } from 'vue'
-import { LESSON_HEADER } from '#app/api/common/lesson-header'
+import { CLUSTER_HEADER } from '#app/api/common/cluster-key'
 import { transformer } from '#app/api/common/transformer'
 import type { ApiRouter } from '#app/api/router'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -24,7 +24,7 @@ export type { SystemInfo } from '#app/api/procedures/program'
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>
 
 /** Creates the tRPC client. Subscriptions use server-sent events, and other calls are batched POSTs. */
-export function createApiClient(fetchFromProgram: FetchFromProgram, isInLesson: () => boolean): ApiClient {
+export function createApiClient(fetchFromProgram: FetchFromProgram, shownCluster: () => string | undefined): ApiClient {
   const url = '/api'
   return createTRPCClient<ApiRouter>({
     links: [
@@ -42,7 +42,7 @@ export function createApiClient(fetchFromProgram: FetchFromProgram, isInLesson: 
           url,
           transformer,
           methodOverride: 'POST',
-          headers: () => (isInLesson() ? { [LESSON_HEADER]: 'true' } : {}),
+          headers: () => ({ [CLUSTER_HEADER]: shownCluster() }),
           fetch: (address, init) => fetchFromProgram(address, init as RequestInit),
         }),
       }),

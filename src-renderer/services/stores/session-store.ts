@@ -1,17 +1,10 @@
 import { defineStore, storeToRefs } from 'pinia'
 import { computed } from 'vue'
+import { clusterKeyOf } from '#app/api/common/cluster-key'
 import type { SessionView } from '#app/session/session-view'
 import { supportedEngines } from '#database/model/rows/table-description'
 import { useClusterGeneration } from '../connection/cluster-generation'
 import { useApiQuery } from '../connection/queries'
-
-/** Whether two views show the same run of a cluster. It compares the start too, in case a restart was missed. */
-const isSameCluster = (oldView: SessionView | undefined, newView: SessionView): boolean =>
-  oldView?.phase === 'running' &&
-  oldView.clusterId === newView.clusterId &&
-  oldView.readyMs === newView.readyMs &&
-  oldView.remote?.connectionId === newView.remote?.connectionId &&
-  oldView.remote?.savedAtMs === newView.remote?.savedAtMs
 
 /** A copy of the server's session: which cluster is open, and the state of its nodes and links. */
 export const useSessionStore = defineStore('session', () => {
@@ -33,6 +26,8 @@ export const useSessionStore = defineStore('session', () => {
   const isSaved = computed(() => neverChanges.value && labEvent.value === undefined)
   /** The engines that new tables can have. The `inspect` capability shows whether the nodes are this program's own. */
   const engines = computed(() => supportedEngines(view.value?.capabilities.inspect === true))
+  /** The key of the shown cluster, if changes can be meant for it. */
+  const changeableCluster = computed(() => (neverChanges.value ? undefined : clusterKeyOf(view.value)))
   /** A counter that increases with each cluster start, which invalidates older data. */
   const { generation } = storeToRefs(useClusterGeneration())
 
@@ -43,7 +38,7 @@ export const useSessionStore = defineStore('session', () => {
     view.value?.nodes.find((node) => node.nodeId === nodeId)?.engine ?? view.value?.engine
 
   function receive(newView: SessionView): void {
-    if (newView.phase === 'running' && !isSameCluster(view.value, newView)) generation.value += 1
+    if (newView.phase === 'running' && clusterKeyOf(view.value) !== clusterKeyOf(newView)) generation.value += 1
     view.value = newView
   }
 
@@ -55,6 +50,7 @@ export const useSessionStore = defineStore('session', () => {
     remote,
     isDisconnected,
     neverChanges,
+    changeableCluster,
     isSaved,
     labEvent,
     engines,

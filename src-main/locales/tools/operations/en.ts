@@ -58,5 +58,5 @@ export const en = {
     'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add',
   unmovableRegions:
     'regions without a Raft group cannot move: {regions}. To drop one with its data: dingo-sandbox region drop ID',
-  otherCluster: 'Another cluster is open now, so the change was not made.',
+  otherCluster: 'The cluster for which this was meant is no longer open, so nothing was changed.',
 } as const

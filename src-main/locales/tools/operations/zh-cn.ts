@@ -51,5 +51,5 @@ export const zhCN: Texts<typeof en> = {
   drainStuck: 'Store {store} 仍有 {left}，因为{obstacle}。如需停止：dingo-sandbox drain {word} --undo',
   noStoreForReplica: '没有其他运行中的 Store 能接收副本。请启动一个离线的 Store，或添加一个：dingo-sandbox store add',
   unmovableRegions: '没有 Raft 组的 Region 不能迁移：{regions}。如需删除 Region 及其数据：dingo-sandbox region drop ID',
-  otherCluster: '现在打开的是另一个集群，因此没有执行这项更改。',
+  otherCluster: '这项操作针对的集群已不再打开，因此没有做任何更改。',
 }

@@ -48,7 +48,6 @@ export const en = {
   isOpen: 'The cluster {name} is open.',
   isClosing: 'The cluster {name} is still closing.',
   temporaryOpen: 'A temporary cluster is open, whose data would be lost.',
-  lessonEnded: 'The lesson has ended, and its cluster is gone. Your own cluster was not changed.',
   closedBeforeOpen: 'The cluster was closed before it had opened.',
   quitBeforeOpen: 'The program quit before its cluster was opened.',
   isQuitting: 'It is quitting.',

@@ -47,7 +47,6 @@ export const zhCN: Texts<typeof en> = {
   isOpen: '集群 {name} 已打开。',
   isClosing: '集群 {name} 仍在关闭。',
   temporaryOpen: '已打开一个临时集群，它的数据会丢失。',
-  lessonEnded: '课程已结束，它的集群已不存在。你自己的集群没有改动。',
   closedBeforeOpen: '集群在打开之前就被关闭了。',
   quitBeforeOpen: '程序在打开集群之前就退出了。',
   isQuitting: '它正在退出。',
