@@ -80,7 +80,7 @@ describe('a query', () => {
     const deliver = api.delayNextResponse('vectors.row')
     void load()
     stored = 'other'
-    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', isLesson })
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', ...(isLesson && { isLesson }) })
     expect(data.value).toBeUndefined()
     await flushPromises()
     deliver()
