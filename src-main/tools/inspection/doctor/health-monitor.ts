@@ -184,6 +184,8 @@ export class HealthMonitor {
     const running = new AbortController()
     const { signal } = running
     watch.running = running
+    // Cached tables would keep a finding alive after its table was dropped.
+    if (watch.uncleanCount > 0 && this.#reader.hasOwnNodes) this.#reader.invalidateTables()
     const { regionCount } = watch.overview
     const onlyMap = !isRequested && isLarge(watch.overview)
     const options = { onlyMap, withCounts: isRequested, maxDifferences: MAX_DIFFERENCES, signal }

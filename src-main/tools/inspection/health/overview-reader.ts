@@ -56,10 +56,11 @@ export class OverviewReader {
     error: SandboxError | undefined,
     signal?: AbortSignal,
   ) {
-    const { isRemote, hasOwnNodes } = this.#reader
+    const { isRemote, isSaved, hasOwnNodes } = this.#reader
     const history = this.#historyByClient.get(client) ?? new OverviewHistory()
     this.#historyByClient.set(client, history)
-    const options = { signal, ...(!isRemote && { timeoutMs: LOCAL_TIMEOUT_MS }) }
+    // The Lab may have to replay its run before it answers.
+    const options = { signal, ...(!isRemote && !isSaved && { timeoutMs: LOCAL_TIMEOUT_MS }) }
     const [known, checks, found] = await Promise.all([
       clusterFactsOf(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, history, signal),

@@ -112,4 +112,4 @@ it('Overview, doctor, MCP and the library report the same problems for each faul
     await world.run(typeof undo === 'function' ? (undo as () => Promise<unknown>)() : world.host.repairAll())
     expect.soft(await agreedProblems(`after ${name}`), `after ${name}`).toEqual([])
   }
-})
+}, 600_000)
