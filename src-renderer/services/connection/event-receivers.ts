@@ -90,7 +90,7 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
     }
     if (workbench.view !== undefined) void workbench.load()
     if (lab.view !== undefined) void lab.load()
-    if (engineCalls.recording !== undefined) engineCalls.loadRecording().catch(() => undefined)
+    if (engineCalls.recording !== undefined) void engineCalls.loadRecording()
     // Load the history of a starting cluster too, because regions elect their first leaders before it is ready.
     if (session.view?.phase === 'closed') history.clear()
     else void history.load()

@@ -4,6 +4,7 @@ import type { RecordingView } from '#app/session/workbench/call-recorder'
 import type { EngineCallBatch } from '#app/session/workbench/engine-calls'
 import type { EngineCallView } from '#tools/inspection/engines/engine-call'
 import { useApiClient } from '../connection/api-client'
+import { useApiQuery } from '../connection/queries'
 
 const MAX_CALLS = 1_000
 
@@ -21,7 +22,11 @@ export const useEngineCallsStore = defineStore('engineCalls', () => {
   const calls = shallowRef<readonly NumberedCall[]>([])
   /** The number of calls since the page began to watch, including those that are not in `calls`. */
   const count = ref(0)
-  const recording = shallowRef<RecordingView>()
+  // The error of this query is not shown, because the connection reports it.
+  const { data: recording, load: loadRecording } = useApiQuery('workbench.recording', {
+    isManual: true,
+    outlastsCluster: true,
+  })
   let numberBefore: number | undefined
 
   /** Watches a node, or stops if it is undefined. The last calls stay until another node is watched. */
@@ -44,10 +49,6 @@ export const useEngineCallsStore = defineStore('engineCalls', () => {
     const firstNumber = update.last - update.calls.length + 1
     const newCalls = update.calls.map((call, index) => ({ ...call, number: firstNumber + index })).reverse()
     calls.value = [...newCalls, ...calls.value].slice(0, MAX_CALLS)
-  }
-
-  async function loadRecording(): Promise<void> {
-    recording.value = await client.workbench.recording.query()
   }
 
   /** Loads a node's engine calls for one traced request, newest first. Throws if the API call fails. */

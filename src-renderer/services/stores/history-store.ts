@@ -1,8 +1,8 @@
 import { refThrottled } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import type { HistoryEvent } from '#app/session/cluster-history'
-import { useApiClient } from '../connection/api-client'
+import { useApiQuery } from '../connection/queries'
 import { useSessionStore } from './session-store'
 
 const MAX_EVENTS = 500
@@ -11,11 +11,13 @@ const REVISION_INTERVAL_MS = 200
 
 /** Actions of the user and events of the cluster, oldest first. */
 export const useHistoryStore = defineStore('history', () => {
-  const client = useApiClient()
   const session = useSessionStore()
-  const allEvents = shallowRef<readonly HistoryEvent[]>([])
+  // The error of this query is not shown, because the connection reports it.
+  const history = useApiQuery('inspection.history', { input: () => ({}), isManual: true, outlastsCluster: true })
+  const allEvents = history.data
+  clear()
   /** The events of the shown cluster. A remote one has none, even while the local cluster keeps running. */
-  const events = computed(() => (session.remote === undefined ? allEvents.value : []))
+  const events = computed(() => (session.remote === undefined ? (allEvents.value ?? []) : []))
 
   const changeCount = ref(0)
   watch(allEvents, () => (changeCount.value += 1), { flush: 'sync' })
@@ -23,18 +25,11 @@ export const useHistoryStore = defineStore('history', () => {
   const revision = refThrottled(changeCount, REVISION_INTERVAL_MS)
 
   function receive(event: HistoryEvent): void {
-    const isKnown = allEvents.value.some(({ id }) => id === event.id)
-    allEvents.value = isKnown
-      ? allEvents.value.map((each) => (each.id === event.id ? event : each))
-      : [...allEvents.value.slice(1 - MAX_EVENTS), event]
-  }
-
-  async function load(): Promise<void> {
-    try {
-      allEvents.value = await client.inspection.history.query({})
-    } catch {
-      // The connection reports this error.
-    }
+    history.patch((known) =>
+      known.some(({ id }) => id === event.id)
+        ? known.map((each) => (each.id === event.id ? event : each))
+        : [...known.slice(1 - MAX_EVENTS), event],
+    )
   }
 
   /** Forgets all events. Called when the cluster closes. */
@@ -47,9 +42,9 @@ export const useHistoryStore = defineStore('history', () => {
     () => session.isLesson && session.generation,
     () => {
       clear()
-      void load()
+      void history.load()
     },
   )
 
-  return { events, revision, receive, load, clear }
+  return { events, revision, receive, load: history.load, clear }
 })

@@ -1,5 +1,4 @@
 <script setup lang="ts">
-import { computedAsync } from '@vueuse/core'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { StageCode } from '#app/browser/common/stage-code'
@@ -8,6 +7,7 @@ import type { StageEvent } from '#database/tracing/stage-event'
 import { inBrowser } from '#renderer/services/commands/platform'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import CopyButton from '#renderer/ui/CopyButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
@@ -28,27 +28,16 @@ const placeOf = ({ file, line }: StageCode) => `${file}:${line}`
 
 const isOfAuthor = computed(() => shownExcerpt.value === authorCode.value)
 
+// If one of these queries fails, the code is shown without the button.
 /** Whether the program runs on the desktop, from a source checkout. */
-const hasSources = ref(false)
-if (!inBrowser()) {
-  client.system.hasSources.query().then(
-    (answer) => (hasSources.value = answer),
-    () => {
-      // The page reports a lost connection elsewhere. The code is shown without the button.
-    },
-  )
-}
-
+const { data: hasSources } = useApiQuery('system.hasSources', { isEnabled: () => !inBrowser(), staysFresh: true })
+const { data: workbench } = useApiQuery('workbench.get', {
+  isEnabled: () => !inBrowser() && stage.source !== undefined,
+  reloadOn: () => stage.source?.path,
+})
 /** The engine whose file is shown, if the user has allowed it. A node can report any path, so the page opens only ids. */
-const allowedEngine = computedAsync(
-  async () => {
-    const path = stage.source?.path
-    if (path === undefined || inBrowser()) return undefined
-    const { engines } = await client.workbench.get.query()
-    return engines.find(({ isModule, location }) => isModule && location === path)
-  },
-  undefined,
-  { onError: () => undefined },
+const allowedEngine = computed(() =>
+  workbench.value?.engines.find(({ isModule, location }) => isModule && location === stage.source?.path),
 )
 const hasEditor = computed(() => (isOfAuthor.value ? allowedEngine.value !== undefined : hasSources.value))
 

@@ -1,4 +1,3 @@
-import { computedAsync } from '@vueuse/core'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MAX_KEY_LENGTH } from '#database/model/key-range'
@@ -8,6 +7,7 @@ import { newCellInput, valueOfInput, type CellInput, type ColumnError } from '#r
 import { parseKey } from '#renderer/parts/tables/key-text'
 import { rawKey } from '#renderer/parts/tables/row-store'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { bytesOfInput, NO_INPUT, problemOfForm, type BytesInput } from '#renderer/ui/fields/typed-bytes'
 import { formatCount } from '#renderer/ui/format'
@@ -83,14 +83,17 @@ export function useRowForm(table: () => RegionTable | undefined, kind: () => 'wr
     wasSubmitted.value && valueProblem.value ? t(`data.form.valueProblem.${valueProblem.value}`) : undefined,
   )
 
+  // The error is not shown, because the key may be incomplete. Sending it reports what is wrong.
+  const { data: resolvedKey } = useApiQuery('keyspace.resolve', {
+    input: () => {
+      const input = table() && keyInput.value
+      return input === undefined || (input.kind === 'row' && input.values.includes(null)) ? undefined : { key: input }
+    },
+  })
   /** The region of the typed key. */
-  const targetRegion = computedAsync(async () => {
+  const targetRegion = computed(() => {
     const known = table()
-    const input = keyInput.value
-    if (known === undefined || input === undefined || (input.kind === 'row' && input.values.includes(null))) return
-    // The key may be incomplete. Sending it reports what is wrong.
-    const resolvedKey = await keyspace.resolve.query({ key: input }).catch(() => undefined)
-    return resolvedKey && regionOfKey(known, resolvedKey.bytes)
+    return known && resolvedKey.value && regionOfKey(known, resolvedKey.value.bytes)
   })
 
   async function createSender({ tableId, columns: allColumns }: RegionTable): Promise<RequestSender | undefined> {

@@ -1,10 +1,11 @@
-import { computedAsync, until } from '@vueuse/core'
+import { until } from '@vueuse/core'
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MAX_KEY_LENGTH } from '#database/model/key-range'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { parseKey } from '#renderer/parts/tables/key-text'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { typeableText } from '#renderer/ui/fields/typed-bytes'
 import { formatCount } from '#renderer/ui/format'
 import { parseAmount, MAX_TRANSFER_AMOUNT } from '#tools/stepping/common/amount'
@@ -44,23 +45,11 @@ export function useTransferForm(table: () => RegionTable | undefined) {
   /** Reads the balance of one side of the transfer, and returns the hint and the error for its field. */
   function useAccount(side: 'from' | 'to') {
     const parsedKey = computed(() => parseKey({ form: 'text', text: inputs[side] }, table()?.tableId))
-    const isReading = ref(false)
-    const fetchedRow = computedAsync(
-      async () => {
-        const known = table()
-        const text = inputs[side]
-        const key = parsedKey.value.input
-        if (known === undefined || key === undefined) return undefined
-        // Ignore a failed read: the transfer reads the row again, and reports the error.
-        const storedRow = await keyspace.value.query({ key }).catch(() => undefined)
-        return storedRow && { known, text, value: storedRow.value }
-      },
-      undefined,
-      isReading,
-    )
-    const currentRow = computed(() =>
-      fetchedRow.value?.text === inputs[side] && fetchedRow.value.known === table() ? fetchedRow.value : undefined,
-    )
+    // A failed read is not shown: the transfer reads the row again, and reports the error.
+    const { data: currentRow, isLoading: isReading } = useApiQuery('keyspace.value', {
+      input: () => table() && parsedKey.value.input && { key: parsedKey.value.input },
+      reloadOn: table,
+    })
     const balance = computed(() => parseAmount(currentRow.value?.value))
     const problem = computed(() => {
       const { problem: ofKey } = parsedKey.value

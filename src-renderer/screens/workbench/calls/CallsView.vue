@@ -57,7 +57,7 @@ watch(
   },
   { immediate: true },
 )
-if (engineCalls.recording === undefined) engineCalls.loadRecording().catch(() => undefined)
+if (engineCalls.recording === undefined) void engineCalls.loadRecording()
 
 /** The frozen list of calls while the user has paused it, otherwise undefined. */
 const frozenCalls = shallowRef<readonly NumberedCall[]>()
