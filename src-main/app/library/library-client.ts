@@ -1,4 +1,3 @@
-import { noBytes } from '#base/bytes/bytes'
 import type { Env, NodeSecrets } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
@@ -16,7 +15,6 @@ import { text } from '#locales/app/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
-import { storeKeysOf } from '#tools/inspection/keys/keyspace'
 import { type CatalogueTable, findTableById } from '#tools/inspection/tables/catalogue'
 import { planCreation } from '#tools/operations/change-table'
 import { shortName, findTable } from '#tools/operations/find-table'
@@ -53,7 +51,9 @@ export async function connectLibraryClient(given: string | readonly string[], op
     readOnly: data.optional('allowChanges')?.boolean() !== true,
   }
   const env = hostEnv()
-  const client = connectToCluster(env, connection)
+  // A client that starts read-only keeps its guards against harmful reads.
+  const client = connectToCluster(env, { ...connection, readOnly: true })
+  client.isReadOnly = connection.readOnly
   try {
     const context = { access: env.remoteAccess, signal: new AbortController().signal }
     const tag = await probeCoordinators(context, client, connection, undefined)
@@ -82,6 +82,7 @@ export function openLibraryClient(
   const traces = new SerialQueue()
   const parts: TableParts = {
     reader,
+    droppedIds: new Set(),
     // Only one program at a time can trace a cluster.
     trace: (request) => traces.run(() => runTrace(env, connection, client, request)),
   }
@@ -156,15 +157,14 @@ function transactionOf(parts: TableParts, transaction: ClientTransaction): Trans
   }
   return {
     async get(table, key) {
-      const [storeKey = noBytes] = storeKeysOf(reader.client(), open(table).keysOf(key))
-      return ownBytes(await transaction.get(storeKey))
+      return ownBytes(await transaction.get(await findKeyInTransaction(reader, transaction, open(table).keysOf(key))))
     },
     async put(table, key, value) {
       const pair = open(table).pairOf(key, value)
-      await transaction.put(await findKeyInTransaction(reader, pair), pair.value)
+      await transaction.put(await findKeyInTransaction(reader, transaction, pair), pair.value)
     },
     async delete(table, key) {
-      await transaction.delete(await findKeyInTransaction(reader, open(table).keysOf(key)))
+      await transaction.delete(await findKeyInTransaction(reader, transaction, open(table).keysOf(key)))
     },
     async *scan(table, options) {
       yield* open(table).scanWith(options, (range, required) => transaction.scan(range, required))

@@ -37,6 +37,8 @@ import { readOptions, readBytes, readNode } from './read-options'
 /** What the tables of one client share. */
 export interface TableParts {
   readonly reader: ClusterReader
+  /** The tables that this client has dropped. DingoDB's stores accept their rows for up to another minute. */
+  readonly droppedIds: Set<number>
   /** Runs a request with tracing. @throws the error of the request */
   readonly trace: (request: TracedRowRequest) => Promise<TraceView>
 }
@@ -49,7 +51,7 @@ export class LibraryTable implements Table {
   readonly name: string
   readonly #parts: TableParts
   readonly #reader: ClusterReader
-  readonly #table: CatalogueTable
+  readonly #found: CatalogueTable
   /** The tables at the time when this one was found. */
   readonly #catalogue: Catalogue
 
@@ -58,7 +60,7 @@ export class LibraryTable implements Table {
     this.name = shortName(table)
     this.#parts = parts
     this.#reader = parts.reader
-    this.#table = table
+    this.#found = table
   }
 
   /** Checks that a table is of the same client, because another cluster can have the same ids. */
@@ -67,8 +69,10 @@ export class LibraryTable implements Table {
     throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.otherTable'))
   }
 
+  /** The table as it was found. @throws SandboxError CLIENT_NOT_FOUND if this client has dropped it */
   get definition(): CatalogueTable {
-    return this.#table
+    if (this.#parts.droppedIds.has(this.#found.tableId)) throw this.#droppedError()
+    return this.#found
   }
 
   async put(key: Bytes, value: Bytes, options = {}): Promise<void> {
@@ -99,14 +103,14 @@ export class LibraryTable implements Table {
     const { short } = this.#reader.nodeNames
     const regions = await readTableRegions(client, await this.#current())
     const leaderOf = await confirmLeaders(client, regions)
-    const keys = client.tables.keys(this.#table)
+    const keys = client.tables.keys(this.definition)
     const rangeOf = ({ entry }: MappedRegion) => {
       const { start, end } = entry.range
       const isInside = areSameBytes(
         start.subarray(0, PARTITION_PREFIX_LENGTH),
         end.subarray(0, PARTITION_PREFIX_LENGTH),
       )
-      const index = this.#table.partitions.findIndex(({ partitionId }) => partitionId === entry.partitionId)
+      const index = this.definition.partitions.findIndex(({ partitionId }) => partitionId === entry.partitionId)
       const boundaries = keys.layout.strategy === 'range' ? keys.layout.boundaries : []
       return {
         start: Buffer.from(largerKey(start.subarray(PARTITION_PREFIX_LENGTH), boundaries[index - 1] ?? noBytes)),
@@ -170,19 +174,23 @@ export class LibraryTable implements Table {
   async drop(): Promise<void> {
     // DingoDB looks for the regions of dropped tables only once a minute.
     await planDrop(this.#reader, await this.#current()).run({ wait: this.#reader.hasOwnNodes })
+    this.#parts.droppedIds.add(this.#found.tableId)
   }
 
   /** Returns the keys that a user's key can mean. */
   keysOf(key: Bytes): PossibleKeys {
-    return { table: this.#table, keys: typeof key === 'string' ? typedKeys(this.#table, key) : [readBytes(key)] }
+    return {
+      table: this.definition,
+      keys: typeof key === 'string' ? typedKeys(this.definition, key) : [readBytes(key)],
+    }
   }
 
   /** Returns the pair that a user wants to write. */
   pairOf(key: Bytes, value: Bytes): PossibleKeys & { readonly value: Uint8Array } {
     const pair = { key: readBytes(key), value: readBytes(value) }
-    assertTableWritable(this.#table)
-    expectPairFits(this.#table, pair)
-    return { table: this.#table, keys: [pair.key], value: pair.value }
+    assertTableWritable(this.definition)
+    expectPairFits(this.definition, pair)
+    return { table: this.definition, keys: [pair.key], value: pair.value }
   }
 
   /** Yields the rows that `read` finds in the ranges of the store which the options select. */
@@ -192,9 +200,9 @@ export class LibraryTable implements Table {
   ): AsyncIterableIterator<Row> {
     readOptions(options, 'scan', ['start', 'end'])
     const [start, end] = [options.start, options.end].map((key) =>
-      typeof key === 'string' ? typedBoundary(this.#table, key) : key === undefined ? undefined : readBytes(key),
+      typeof key === 'string' ? typedBoundary(this.definition, key) : key === undefined ? undefined : readBytes(key),
     )
-    const table = this.#table
+    const table = this.definition
     expectDefinition(table)
     expectNoDocuments(table)
     const keys = this.#reader.client().tables.keys(table)
@@ -215,9 +223,13 @@ export class LibraryTable implements Table {
 
   /** Reads the table again. @throws SandboxError CLIENT_NOT_FOUND if it was dropped */
   async #current(): Promise<CatalogueTable> {
-    const table = (await this.#reader.catalogue(0)).table(this.#table.tableId)
+    const table = (await this.#reader.catalogue(0)).table(this.definition.tableId)
     if (table !== undefined) return table
-    throw new SandboxError('CLIENT_NOT_FOUND', text('operations.noTable', { table: this.name }))
+    throw this.#droppedError()
+  }
+
+  #droppedError(): SandboxError {
+    return new SandboxError('CLIENT_NOT_FOUND', text('operations.noTable', { table: this.name }))
   }
 
   #whileExisting<Result>(work: Promise<Result>): Promise<Result> {

@@ -6,6 +6,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { OperationOptions } from '#database/client/cluster-client'
 import type { KvWriteOptions } from '#database/client/kv-client'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
+import type { Transaction } from '#database/client/transactions/transaction'
 import type { VectorTable } from '#database/client/vectors/vector-table'
 import { rangeContains } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
@@ -180,8 +181,14 @@ export async function restoreRow(
   throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.valueRemoved', { key: keyText }))
 }
 
-/** Checks that a table's rows can be part of a transaction. @throws SandboxError INVALID_ARGUMENT */
-export function expectTransactional({ name, partitions }: CatalogueTable): void {
+/**
+ * Checks that a table's rows can be part of a transaction. Those of the SQL layer cannot, even for reading, because a
+ * transaction does not hide passwords.
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function expectTransactional(table: CatalogueTable): void {
+  assertTableWritable(table)
+  const { name, partitions } = table
   if (partitions.every(({ range }) => isTransactionalKey(range.start))) return
   throw new SandboxError('INVALID_ARGUMENT', text('operations.notTransactional', { table: name }), {
     advice: text('operations.useNamespaceX'),
@@ -189,12 +196,20 @@ export function expectTransactional({ name, partitions }: CatalogueTable): void 
 }
 
 /**
- * Returns the key of the store under which a transaction writes or locks a row. It is always the likeliest one: looking for
- * the others would wait for the locks of the caller's own transactions.
+ * Does the work of {@link findKeyToChange} within a transaction, which sees its own writes and waits for none of its locks.
  * @throws as {@link findKeyToChange}
  */
-export const findKeyInTransaction = (cluster: OperatedCluster, row: PossibleKeys, options: SignalOption = {}) =>
-  findKeyToChange(cluster, { ...row, keys: row.keys.slice(0, 1) }, options)
+export async function findKeyInTransaction(
+  cluster: OperatedCluster,
+  transaction: Pick<Transaction, 'get'>,
+  row: PossibleKeys,
+  options: SignalOption = {},
+): Promise<Uint8Array> {
+  const likeliestKey = await findKeyToChange(cluster, { ...row, keys: row.keys.slice(0, 1) }, options)
+  if (row.keys.length < 2) return likeliestKey
+  for (const key of storeKeysOf(cluster.client(), row)) if ((await transaction.get(key)) !== undefined) return key
+  return likeliestKey
+}
 
 /**
  * Writes a whole row of a vector table.

@@ -194,10 +194,10 @@ class TransactionSession {
       this.#failedTransactions.delete(name)
       return undefined
     }
-    const key = form.includes('KEY') ? await this.#keyOf(keyArgument, form) : noBytes
     const transaction = this.#openTransactions.get(name)
     if (transaction === undefined)
       throw usageError(text('commandErrors.notBegun'), text('commandErrors.notBegunAdvice'))
+    const key = form.includes('KEY') ? await this.#keyOf(transaction, keyArgument, form) : noBytes
     switch (form) {
       case 'get KEY':
       case 'lock KEY': {
@@ -261,13 +261,13 @@ class TransactionSession {
     return rows
   }
 
-  async #keyOf(word: string, form: TransactionStatement['form']): Promise<Uint8Array> {
+  async #keyOf(transaction: Transaction, word: string, form: TransactionStatement['form']): Promise<Uint8Array> {
     const { table } = this.#codec
     if (form.includes('VALUE') && table?.rows !== undefined && !this.#options.flag('hex'))
       throw usageError(text('operations.needsRow', { table: table.name }), text('commandErrors.rowInTransactionAdvice'))
     const keys = keysOfArgument(table, word, this.#options, this.#context.output)
-    if (form === 'get KEY') return this.#codec.encode(keys[0] ?? noBytes)
-    return findKeyInTransaction(this.#cluster, { table, keys }, { signal: this.#context.signal })
+    if (form === 'get KEY' && table === undefined) return this.#codec.encode(keys[0] ?? noBytes)
+    return findKeyInTransaction(this.#cluster, transaction, { table, keys }, { signal: this.#context.signal })
   }
 
   #bytesOf(argumentName: string, word: string): Uint8Array {

@@ -41,6 +41,16 @@ it('names a row by its key column, and writes no value that is not a row', async
   expect(await cluster.run(line.run('get', '7', '--table', 'books'))).toMatchObject({ stdout: '' })
 })
 
+it('finds a row that has the other version of the codec', async () => {
+  await cluster.run(line.run('table', 'create', 'books', '--namespace', 'x', '--column', 'id:BIGINT'))
+  await cluster.run(line.run('put', '800000000000000700000001', '000000010000', '--hex', '--table', 'books'))
+  const get = () => cluster.run(line.run('get', '7', '--table', 'books'))
+  expect((await get()).stdout).not.toBe('')
+  line.files.set('script', Buffer.from('begin\ndelete 7\ncommit'))
+  expect(await cluster.run(line.run('txn', 'script', '--table', 'books'))).toMatchObject({ status: 0 })
+  expect(await get()).toMatchObject({ stdout: '' })
+})
+
 it('reads quotes as the shell does', async () => {
   const { stdout, stderr } = await run(`begin\nput 'a b' "o'brien"\\ x\nget a\\ b\nput c 'open\ncommit`)
   expect(stdout).toBe("o'brien x\n")

@@ -1,0 +1,33 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { openLibraryClient } from '#app/library/library-client'
+import { simulatedEnv } from '#base/env/simulated'
+import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+
+async function setUp() {
+  const { clock, random } = simulatedEnv({ seed: 1 })
+  const cluster = await FakeDingoDB.open({ clock, withWrites: true })
+  onTestFinished(() => cluster.close())
+  const remote = { client: cluster.client(), version: '4.0.0' }
+  const client = openLibraryClient({ clock, random }, { coordinators: [] }, remote)
+  return { cluster, client, run: <Result>(work: Promise<Result>) => clock.finish(work) }
+}
+
+it('reads no table of the SQL layer in a transaction, which would show its passwords', async () => {
+  const { client, run } = await setUp()
+  const users = await run(client.table('MYSQL.USER'))
+  const refusal = { code: 'INVALID_ARGUMENT' }
+  await expect(run(client.transaction((each) => each.get(users, Uint8Array.of(1))))).rejects.toMatchObject(refusal)
+  await expect(run(client.transaction((each) => each.scan(users).next()))).rejects.toMatchObject(refusal)
+})
+
+it('acknowledges no write to a table that it has dropped, although the regions stay for a while', async () => {
+  const { cluster, client, run } = await setUp()
+  const table = await run(client.createTable('gone'))
+  const sameTable = await run(client.table('gone'))
+  await run(table.put('a', '1'))
+  const regions = [...cluster.regions]
+  await run(table.drop())
+  for (const [id, region] of regions) cluster.regions.set(id, region)
+  for (const use of [() => table.put('b', '2'), () => sameTable.get('a'), () => table.scan().next()])
+    await expect(run<unknown>(use())).rejects.toMatchObject({ code: 'CLIENT_NOT_FOUND' })
+})
