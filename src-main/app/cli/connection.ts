@@ -125,7 +125,9 @@ async function runWithClient<Result>(
     const connection = { ...connectionOptions(options, context.environment, knownConnection, tunnel), readOnly }
     const savedFile = options.text('saved')
     const savedCluster = savedFile === undefined ? undefined : await openSavedFile(context, savedFile)
-    const client = savedCluster?.client ?? (await context.connect(connection))
+    // A client that starts read-only keeps its guards against harmful reads.
+    const client = savedCluster?.client ?? (await context.connect({ ...connection, readOnly: true }))
+    if (!readOnly && savedCluster === undefined) client.isReadOnly = false
     const waitNotice = context.clock.setTimer(WAIT_NOTICE_AFTER_MS, () => {
       if (!client.isConnected) context.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })
