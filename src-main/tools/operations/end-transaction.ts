@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { EndEffect } from '#locales/tools/locks'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../inspection/cluster-reader'
-import { readBlockingTransaction, type BlockingTransaction } from '../inspection/transactions/locks'
+import { readBlockingTransaction } from '../inspection/transactions/locks'
 
 /** The effect of ending a transaction, which the user is asked to confirm. */
 export interface EndTransactionPlan {
@@ -35,15 +35,17 @@ const EFFECT_BY_STATE = { running: 'alive', expired: 'abandoned', unknown: 'unkn
  * @throws SandboxError CLIENT_NOT_FOUND if it no longer locks the key; CLIENT_READ_ONLY, CLIENT_TIMED_OUT
  */
 export async function endTransaction(reader: ClusterReader, key: Uint8Array, startTs: bigint): Promise<boolean> {
-  const { holder, locks } = await readLockOwner(reader, key)
+  const { client, holder, locks } = await readLockOwner(reader, key)
   if (holder.startTs !== startTs) {
     const errorText = text('tableErrors.lockedSince', { key: holder.rows[0]?.key.text ?? '' })
     throw new SandboxError('CLIENT_NOT_FOUND', errorText, { advice: text('advice.decideAgain') })
   }
-  return (await reader.client().transactions.forceResolve(locks)) > 0n
+  return (await client.transactions.forceResolve(locks)) > 0n
 }
 
-async function readLockOwner(reader: ClusterReader, key: Uint8Array): Promise<BlockingTransaction> {
+async function readLockOwner(reader: ClusterReader, key: Uint8Array) {
+  // The window can turn to another cluster meanwhile.
+  const client = reader.client()
   const { regions, names } = await reader.maps()
-  return readBlockingTransaction(reader.client(), regions, key, names)
+  return { client, ...(await readBlockingTransaction(client, regions, key, names)) }
 }
