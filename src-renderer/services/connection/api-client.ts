@@ -42,7 +42,10 @@ export function createApiClient(fetchFromProgram: FetchFromProgram, shownCluster
           url,
           transformer,
           methodOverride: 'POST',
-          headers: () => ({ [CLUSTER_HEADER]: shownCluster() }),
+          headers: () => {
+            const key = shownCluster()
+            return key === undefined ? {} : { [CLUSTER_HEADER]: key }
+          },
           fetch: (address, init) => fetchFromProgram(address, init as RequestInit),
         }),
       }),
