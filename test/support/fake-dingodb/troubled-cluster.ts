@@ -3,13 +3,17 @@ import { SimulatedClock } from '#base/env/simulated'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { FakeDingoDB } from './fake-dingodb'
+import { FakeDingoDB, type FakeDingoDBOptions } from './fake-dingodb'
 import { needsLocks, troubles, type Trouble } from './troubles'
 
 /** A healthy fake cluster in simulated time, and what the screens read of it. `begin` starts the trouble. */
-export async function troubledCluster(trouble: Trouble, wrap = (channels: RpcChannels) => channels) {
+export async function troubledCluster(
+  trouble: Trouble,
+  wrap = (channels: RpcChannels) => channels,
+  options: FakeDingoDBOptions = {},
+) {
   const clock = new SimulatedClock({ epochMs: Date.UTC(2027, 0, 5, 3) })
-  const cluster = await FakeDingoDB.open({ clock, moment: needsLocks(trouble) ? 'killed' : 'end' })
+  const cluster = await FakeDingoDB.open({ ...options, clock, moment: needsLocks(trouble) ? 'killed' : 'end' })
   onTestFinished(() => cluster.close())
   const client = cluster.client({ readOnly: true, channels: wrap(cluster.channels()) })
   const reader = new ClusterReader(

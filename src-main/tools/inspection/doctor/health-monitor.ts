@@ -6,6 +6,7 @@ import { Emitter } from '#base/emitter'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { MAX_REGIONS_PER_RESPONSE, type ClusterReader } from '../cluster-reader'
+import { differenceKinds, type RegionDifference } from '../comparison/common/region-differences'
 import { readComparison, type ComparisonView } from '../comparison/comparison-view'
 import type { Coverage } from '../health/common/checks'
 import { verdictOf, type NodeVersions, type Verdict } from '../health/common/verdict'
@@ -31,7 +32,6 @@ const MAX_DIFFERENCES = 10_000
 interface Comparison {
   readonly id: number
   readonly outcome: { readonly view: ComparisonView; readonly versions: NodeVersions } | SandboxError
-  readonly isRequested: boolean
   /** The number of regions when the comparison began. */
   readonly regionCount: number
 }
@@ -47,6 +47,8 @@ interface Watch {
   /** The wall time since which every overview has had replicas with differing epochs. */
   epochsDifferSinceMs?: number | undefined
   comparison?: Comparison | undefined
+  /** The last comparison that a user has asked for, if no node has gone or returned since. */
+  deepest?: ComparisonView | undefined
   /** Cancels the comparison in flight. */
   running?: AbortController | undefined
   /** The comparison in flight, if a user has asked for it. */
@@ -164,6 +166,7 @@ export class HealthMonitor {
   #discardComparison(watch: Watch): void {
     cancelAutomatic(watch)
     watch.comparison = undefined
+    watch.deepest = undefined
     watch.dueAtMs = watch.allowedAtMs
   }
 
@@ -172,11 +175,7 @@ export class HealthMonitor {
     if ((loss ?? overview.error ?? overview.outage ?? running) !== undefined) return false
     if (comparison !== undefined && this.#reader.isSaved) return false
     const hasOtherRegions = this.#reader.hasOwnNodes && comparison?.regionCount !== overview.regionCount
-    if ((hasOtherRegions ? allowedAtMs : dueAtMs) > this.#reader.clock.monotonicMs()) return false
-    if (comparison?.isRequested !== true || comparison.outcome instanceof SandboxError) return true
-    // An automatic comparison would not find these problems again.
-    const { groups } = comparison.outcome.view
-    return !groups.some(({ kind }) => kind === 'index-incomplete' || isLarge(overview))
+    return (hasOtherRegions ? allowedAtMs : dueAtMs) <= this.#reader.clock.monotonicMs()
   }
 
   async #compare(watch: Watch, isRequested: boolean): Promise<ComparisonView> {
@@ -191,12 +190,14 @@ export class HealthMonitor {
     const options = { onlyMap, withCounts: isRequested, maxDifferences: MAX_DIFFERENCES, signal }
     const finish = (outcome: Comparison['outcome'], loadPauseMs: number) => {
       if (signal.aborted || SandboxError.is(outcome, 'CANCELLED') || this.#isFrozen()) return
-      watch.comparison = { id: ++this.#comparisonCount, outcome, isRequested, regionCount }
+      watch.comparison = { id: ++this.#comparisonCount, outcome, regionCount }
       this.#scheduleComparison(watch, outcome instanceof SandboxError || !isClean(outcome), loadPauseMs)
       this.#comparisons.fire()
     }
     try {
-      const { result: view, pauseMs } = await withLoadPause(watch.client, () => readComparison(this.#reader, options))
+      const { result, pauseMs } = await withLoadPause(watch.client, () => readComparison(this.#reader, options))
+      if (isRequested) watch.deepest = result
+      const view = isRequested || watch.deepest === undefined ? result : withUncheckedDifferences(result, watch.deepest)
       finish({ view, versions: await readVersions(watch.client, watch.overview, signal) }, pauseMs)
       return view
     } catch (thrown) {
@@ -237,6 +238,19 @@ function cancelAutomatic({ requested, running }: Watch): void {
 
 /** Whether an automatic comparison must not query the stores, because that would burden the network. */
 const isLarge = ({ regionCount }: ClusterOverview): boolean => regionCount > MAX_REGIONS_PER_RESPONSE
+
+/** Adds the differences of a requested comparison that an automatic one does not look for. */
+function withUncheckedDifferences(view: ComparisonView, requested: ComparisonView): ComparisonView {
+  const isUnchecked = ({ kind }: Pick<RegionDifference, 'kind'>) =>
+    view.onlyMap ? !['no-leader', 'hole', 'overlap'].includes(kind) : kind === 'index-incomplete'
+  const joined = <Item extends Pick<RegionDifference, 'kind'>>(found: readonly Item[], earlier: readonly Item[]) =>
+    [...found, ...earlier.filter(isUnchecked)].sort(
+      (one, other) => differenceKinds.indexOf(one.kind) - differenceKinds.indexOf(other.kind),
+    )
+  const differences = joined(view.differences, requested.differences)
+  const differenceCount = view.differenceCount + differences.length - view.differences.length
+  return { ...view, groups: joined(view.groups, requested.groups), differences, differenceCount }
+}
 
 /** Returns a text that changes when a store, or the coordinators as a whole, stop or begin to answer. */
 const reachableNodesOf = ({ stores, error, outage }: ClusterOverview): string =>

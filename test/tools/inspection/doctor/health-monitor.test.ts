@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import type { FakeDingoDBOptions } from '#test/support/fake-dingodb/fake-dingodb'
+import { VECTOR_REGION_ID } from '#test/support/fake-dingodb/fake-indexes'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
 
-async function setUp(trouble: Trouble) {
-  const world = await troubledCluster(trouble)
+async function setUp(trouble: Trouble, options?: FakeDingoDBOptions) {
+  const world = await troubledCluster(trouble, undefined, options)
   const { clock, reader } = world
   const monitor = new HealthMonitor(reader)
   /** Reads every 5 s, and returns the kinds of the problems at the end. */
@@ -51,6 +53,19 @@ describe('HealthMonitor', () => {
     expect(await problemsAfter(120_000)).toEqual(['store-offline', 'degraded'])
     await cluster.start(cluster.store(20_003))
     expect(await problemsAfter(15_000)).toEqual([])
+  })
+
+  it('keeps comparing after a requested comparison has found what no automatic one looks for', async () => {
+    const { clock, cluster, monitor, problemsAfter } = await setUp('gc-off', { withVectors: true })
+    const index = cluster.region(VECTOR_REGION_ID).index!
+    index.stored += 1
+    await clock.finish(monitor.compare())
+    cluster.regions.delete(1_011)
+    monitor.invalidate()
+    expect(await problemsAfter(60_000)).toEqual(['hole', 'index-incomplete'])
+    index.stored -= 1
+    await clock.finish(monitor.compare())
+    expect(await problemsAfter(60_000)).toEqual(['hole'])
   })
 
   it('lets the comparison that a user has asked for replace the one in flight', async () => {
