@@ -60,7 +60,8 @@ describe('the events of a local cluster', () => {
     const childId = await cluster.run(regions.split(keyOf('m'), { wait: true }))
     await cluster.put('a', '1')
     expect(await kinds()).toEqual([...before, 'leader', 'split'])
-    expect((await kinds({ regionId: childId })).toSorted()).toEqual(['create', 'leader-elected', 'split'])
+    // The history of a new region includes the jobs of its parent.
+    expect((await kinds({ regionId: childId })).toSorted()).toEqual(['create', 'leader', 'leader-elected', 'split'])
   })
 
   it('keep their order if the clock is set back', async () => {
