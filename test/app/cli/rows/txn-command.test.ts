@@ -1,8 +1,12 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
+import { encodeRow } from '#database/model/rows/encode-row'
 import { wrapChannels } from '#database/rpc/rpc-channel'
 import { TestCluster } from '#test/support/test-cluster'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { findTable } from '#tools/operations/find-table'
 import { CommandLine, type Outcome } from '../support'
 
 let cluster: TestCluster
@@ -41,9 +45,12 @@ it('names a row by its key column, and writes no value that is not a row', async
   expect(await cluster.run(line.run('get', '7', '--table', 'books'))).toMatchObject({ stdout: '' })
 })
 
-it('finds a row that has the other version of the codec', async () => {
+it.each([1, 2] as const)('finds a row in version %i of the codec', async (codecVersion) => {
   await cluster.run(line.run('table', 'create', 'books', '--namespace', 'x', '--column', 'id:BIGINT'))
-  await cluster.run(line.run('put', '800000000000000700000001', '000000010000', '--hex', '--table', 'books'))
+  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  const { rows } = await cluster.run(findTable(reader, 'books', undefined))
+  const { key, value } = encodeRow(rows!, ['7'], { codecVersion, schemaVersion: 1 })
+  await cluster.run(line.run('put', bytesToHex(key), bytesToHex(value), '--hex', '--table', 'books'))
   const get = () => cluster.run(line.run('get', '7', '--table', 'books'))
   expect((await get()).stdout).not.toBe('')
   line.files.set('script', Buffer.from('begin\ndelete 7\ncommit'))

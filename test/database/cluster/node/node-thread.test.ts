@@ -171,7 +171,7 @@ describe('a preloaded thread', () => {
 
   it('ends if no node uses it', () => {
     const terminate = preload()
-    endUnusedNodeThreads()
+    void endUnusedNodeThreads()
     expect(terminate).toHaveBeenCalledOnce()
   })
 
@@ -180,7 +180,7 @@ describe('a preloaded thread', () => {
     const host = new Host()
     hosts.push(host)
     await host.ask()
-    endUnusedNodeThreads()
+    void endUnusedNodeThreads()
     expect(terminate).not.toHaveBeenCalled()
   })
 })
