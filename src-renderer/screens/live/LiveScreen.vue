@@ -98,12 +98,12 @@ const liveRequest = useLiveRequest(
 )
 /** The request as it was at the shown moment. */
 const shownRequest = computed(() => live.shown?.request)
-const latestRequest = computed(() => live.requests.get(traceId.value ?? ''))
-const isTableJob = computed(() => tableJobKindOf(latestRequest.value?.stages ?? []) !== undefined)
+const requestNow = computed(() => live.requests.get(traceId.value ?? ''))
+const isTableJob = computed(() => tableJobKindOf(requestNow.value?.stages ?? []) !== undefined)
 const region = useLiveRegion(
   () =>
     lesson.onLive?.regionId ??
-    (route.query['region'] === undefined ? latestRequest.value && regionOfRequest(latestRequest.value) : undefined),
+    (route.query['region'] === undefined ? requestNow.value && regionOfRequest(requestNow.value) : undefined),
   // The form for the next request needs a region that exists.
   () => isTableJob.value && route.query['own'] === undefined,
 )

@@ -10,7 +10,7 @@ import { closedSession, apiError, FakeApi } from '#test/renderer/support/fake-ap
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
 import { remoteSession } from '#test/renderer/support/remote-session'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 
 let api: FakeApi
 let keyspace: FakeKeyspace
@@ -129,7 +129,7 @@ describe('list of rows', () => {
     keyspace.segments = [{ ...segment(100), storeIds: [20001, 20002, 20003] }]
     await useKeyLineStore(api.pinia).load()
     expect(useKeyLineStore(api.pinia).segments[0]?.leaderStoreId).toBe(20001)
-    useOverviewStore(api.pinia).receive({ stores, tiles: [], concerns: {} } as unknown as ClusterOverview)
+    useOverviewStore(api.pinia).receive({ stores, tiles: [], concerns: {} } as unknown as JudgedOverview)
     expect(useKeyLineStore(api.pinia).segments[0]?.leaderStoreId).toBeUndefined()
   })
 

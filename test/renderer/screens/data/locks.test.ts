@@ -8,7 +8,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, keyView, pair, segment } from '#test/renderer/support/key-views'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import type { KeyVersionsView } from '#tools/inspection/keys/key-versions'
 import type { LockHolder, TimedLocksView } from '#tools/inspection/transactions/locks'
 import type { EndTransactionPlan } from '#tools/operations/end-transaction'
@@ -111,7 +111,7 @@ describe('locks', () => {
       takenAtMs: noon + 3_609_000,
       stores: [],
       concerns: {},
-    } as unknown as ClusterOverview)
+    } as unknown as JudgedOverview)
     await flushPromises()
     expect(text()).toMatch(/Since Dec 20, 2026, .* \(1 h 0 min ago\)/)
     expect(text()).toMatch(/The locks expired Dec 20, 2026, \d\d:00:09 .* \(1 h 0 min ago\), unless/)
@@ -278,7 +278,7 @@ it('names the store that does not answer, in place of its rows', async () => {
     stores: [{ storeId: 20001, name: '20001', answers: false }],
     hasOwnNodes: false,
     concerns: {},
-  } as ClusterOverview)
+  } as JudgedOverview)
   await api.router.push('/data/1')
   await flushPromises()
   expect(screen.get('.row-list').text()).toContain('Store 20001 does not answer.')

@@ -9,7 +9,7 @@ import { someSession } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { answerEvents } from '#test/renderer/support/region-changes'
 import { overviewCoverage } from '#test/support/coverage'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import { someDetail, someFields } from './some-detail'
 
@@ -39,7 +39,7 @@ async function open(address = '/regions/80001', language: Language = 'en') {
   return screen
 }
 
-function overviewAt(takenAtMs: number, leaderStoreId = 20001): ClusterOverview {
+function overviewAt(takenAtMs: number, leaderStoreId = 20001): JudgedOverview {
   const tile = {
     regionId: 80001,
     name: '',
