@@ -112,6 +112,8 @@ export function openLibraryClient(
       return open(await findTableById(reader, (await plan.run()).tableId))
     },
     async transaction(work) {
+      if (typeof work !== 'function') throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.noWork'))
+      if (client.isReadOnly) throw new SandboxError('CLIENT_READ_ONLY', text('libraryErrors.transactionNeedsChanges'))
       let last: ClientTransaction | undefined
       const result = await client.transactions.run((transaction) => work(transactionOf(parts, (last = transaction))))
       // The caller may close the client next, which would leave the other rows locked.

@@ -10,8 +10,8 @@ import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secre
 import { shortNodeName } from '#database/model/node-number'
 import { text } from '#locales/app/text'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
-import type { Cluster } from './library-types'
-import { type readClusterOptions, readNode, readOptions } from './read-options'
+import type { Cluster, NodeName } from './library-types'
+import { type readClusterOptions, expectNoNodes, readDelay, readNode, readOptions } from './read-options'
 
 type ClusterChoices = ReturnType<typeof readClusterOptions>
 
@@ -63,6 +63,12 @@ async function findRawEngine({ name, settings }: NonNullable<ClusterChoices['eng
 function clusterOf(host: ClusterHost, client: Cluster['client']): Cluster {
   const { faults } = host
   const close = () => client.close().finally(() => host.close())
+  const onNode =
+    (method: string, act: (nodeId: number) => Promise<void>) =>
+    async (node: NodeName, ...others: unknown[]) => {
+      expectNoNodes(method, others)
+      await act(readNode(node))
+    }
   return {
     get addresses() {
       return host.addresses()
@@ -77,21 +83,28 @@ function clusterOf(host: ClusterHost, client: Cluster['client']): Cluster {
         state,
         address: serverAddress,
       })),
-    kill: async (node) => host.killNode(readNode(node)),
-    stop: async (node) => host.stopNode(readNode(node)),
-    start: async (node) => host.startNode(readNode(node)),
-    restart: async (node) => host.restartNode(readNode(node)),
-    pause: async (node) => host.pauseNode(readNode(node)),
-    resume: async (node) => host.resumeNode(readNode(node)),
+    kill: onNode('kill', (nodeId) => host.killNode(nodeId)),
+    stop: onNode('stop', (nodeId) => host.stopNode(nodeId)),
+    start: onNode('start', (nodeId) => host.startNode(nodeId)),
+    restart: onNode('restart', (nodeId) => host.restartNode(nodeId)),
+    pause: onNode('pause', (nodeId) => host.pauseNode(nodeId)),
+    resume: onNode('resume', (nodeId) => host.resumeNode(nodeId)),
     async disconnect(node, other, options = {}) {
       const oneWay = readOptions(options, 'disconnect', ['oneWay']).optional('oneWay')?.boolean() ?? false
       if (other === undefined && !oneWay) return host.isolateNode(readNode(node))
       return faults.disconnectLink(readNode(node), readNode(other ?? ''), oneWay ? 'one-way' : 'both')
     },
-    delay: async (from, to, delayMs) => faults.delayLink(readNode(from), readNode(to), delayMs, 'one-way'),
-    reconnect: () => faults.reconnectAll(),
-    slowDisk: async (node, delayMs) => faults.slowDisk(readNode(node), delayMs),
-    repair: () => host.repairAll(),
+    delay: async (from, to, delayMs) =>
+      faults.delayLink(readNode(from), readNode(to), readDelay('delay', delayMs), 'one-way'),
+    async reconnect(...nodes) {
+      expectNoNodes('reconnect', nodes)
+      await faults.reconnectAll()
+    },
+    slowDisk: async (node, delayMs) => faults.slowDisk(readNode(node), readDelay('slowDisk', delayMs)),
+    async repair(...nodes) {
+      expectNoNodes('repair', nodes)
+      await host.repairAll()
+    },
     close,
     [Symbol.asyncDispose]: close,
   }

@@ -12,11 +12,14 @@ import type { Bytes, NodeName } from './library-types'
 
 /** Reads an object of options. @throws SandboxError INVALID_ARGUMENT if it has another one than `names` */
 export function readOptions(options: unknown, method: string, names: readonly string[]): PlainData {
+  const advice = text('advice.oneOf', { names: names.join(', ') })
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.notOptions', { method }), { advice })
   const data = new PlainData(options, `${method}()`)
   const unknown = data.fieldNames().find((name) => !names.includes(name))
   if (unknown === undefined) return data
   throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.unknownOption', { method, option: unknown }), {
-    advice: text('advice.oneOf', { names: names.join(', ') }),
+    advice,
     details: { field: unknown },
   })
 }
@@ -70,6 +73,17 @@ export function readNode(node: NodeName): number {
   if (nodeId !== undefined) return nodeId
   throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.invalidNode', { node: String(node) }))
 }
+
+/** Refuses further nodes, which a method would ignore. @throws SandboxError INVALID_ARGUMENT */
+export function expectNoNodes(method: string, extraArguments: readonly unknown[]): void {
+  // `nodes.map(cluster.kill)` also passes an index and the list.
+  const node = extraArguments.find((each) => typeof each === 'string')
+  if (node !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.extraNode', { method, node }))
+}
+
+/** Reads the milliseconds of a fault. @throws SandboxError INVALID_ARGUMENT */
+export const readDelay = (method: string, ms: unknown): number =>
+  new PlainData({ ms }, `${method}()`).field('ms').integer(0)
 
 /** Returns a copy of a key or value, because the caller may reuse its buffer. @throws SandboxError INVALID_ARGUMENT */
 export function readBytes(given: Bytes): Uint8Array {

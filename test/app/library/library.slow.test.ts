@@ -169,6 +169,12 @@ describe('a cluster of the library', () => {
       () => client.createTable(undefined as never),
       () => cluster.kill('leader'),
       () => cluster.delay('S1', 'S2', -1),
+      () => cluster.delay('S1', 'S2', undefined as never),
+      () => cluster.slowDisk('S1', undefined as never),
+      () => (cluster.kill as (...nodes: string[]) => Promise<void>)('S1', 'S2'),
+      () => (cluster.reconnect as (node: string) => Promise<void>)('S1'),
+      () => client.transaction(undefined as never),
+      () => startCluster(3 as never),
       () => connect('nowhere'),
     ]
     for (const call of wrong) await expect(call()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })

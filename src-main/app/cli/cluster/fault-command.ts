@@ -29,8 +29,10 @@ Only for a cluster that your account runs on this machine, in the window or with
   options: clusterOptions.filter(({ name }) => name === 'coordinators' || name === 'json'),
   async run(options, context) {
     if (options.positionals.length === 0) options.expectPositionals('FAULT')
+    // A single argument is a whole statement, as in: fault "pause S2"
+    const isWord = (word: string) => options.positionals.length === 1 || /^\S+$/.test(word)
     const { form, values } = parseFault(
-      options.positionals.map((word) => (/^\S+$/.test(word) ? word : JSON.stringify(word))).join(' '),
+      options.positionals.map((word) => (isWord(word) ? word : JSON.stringify(word))).join(' '),
     )
     const fault = { form, values: await Promise.all(values.map((value) => replaceLeader(value, options, context))) }
     await injectFault(hostEnv(), secretsPath(), givenCoordinators(options, context.environment), fault, context.signal)

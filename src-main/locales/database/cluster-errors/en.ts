@@ -60,8 +60,7 @@ export const en = {
   noRecord: 'The workspace {directory} has nodes ({nodes}), but its {file} is missing.',
   noPorts: 'The file workspace.json in {directory} has no ports for {node}.',
   otherCluster: 'The workspace {directory} holds another cluster: {differences}.',
-  tooManyEngines:
-    'The cluster has too few stores for {count} raw engines. Name fewer engines, or add stores with --stores.',
+  tooManyEngines: 'The cluster has too few stores for {count} raw engines. Name fewer engines, or ask for more stores.',
   secretsShared:
     'A cluster with --remote-access does not accept your own engine while it runs. Restart it without that option, then add the store.',
   runsCode: 'The workspace {directory} uses the raw engine {engine}, whose code would run with your permissions.',

@@ -59,7 +59,7 @@ export const zhCN: Texts<typeof en> = {
   noRecord: '工作区 {directory} 中有节点（{nodes}），但缺少它的 {file}。',
   noPorts: '{directory} 中的 workspace.json 没有 {node} 的端口。',
   otherCluster: '工作区 {directory} 中是另一个集群：{differences}。',
-  tooManyEngines: '集群的 Store 不够分配 {count} 个底层引擎。请减少引擎，或用 --stores 增加 Store。',
+  tooManyEngines: '集群的 Store 不够分配 {count} 个底层引擎。请减少引擎，或增加 Store。',
   secretsShared: '使用 --remote-access 的集群在运行时不接受您自己的引擎。请去掉该选项重新启动，再添加 Store。',
   runsCode: '工作区 {directory} 使用底层引擎 {engine}，它的代码将以您的权限运行。',
   wrongSize: '一个集群有 1 到 {coordinators} 个 Coordinator 和 1 到 {stores} 个 Store。',

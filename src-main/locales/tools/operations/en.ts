@@ -14,7 +14,7 @@ export const en = {
   keyMayExist: 'The key was not found, but it may exist: the columns and partitions of {table} are unknown.',
   needsRow: '{table} has columns, so it needs a row instead of a key and a value.',
   notTransactional: 'The table {table} is not for transactions.',
-  useNamespaceX: 'Create a table in the namespace x.',
+  useNamespaceX: 'Create a transactional table, which is one in the namespace x.',
   noRegionOnStores: 'The stores that were read have no region {region}.',
   noNeighbour: 'Region {region} has no neighbour in its partition, so it cannot be merged.',
   mergeAfterSplit: 'Only parts of a region that was split can be merged.',
@@ -36,7 +36,7 @@ export const en = {
   noLocalCluster:
     'No cluster that this account runs on this machine has a coordinator at {addresses}, so nothing was changed.',
   localClustersOnly:
-    'Faults need a cluster of the window or of "dingo-sandbox cluster", and a data folder that it can write to.',
+    'Faults need a running cluster of the window or of "dingo-sandbox cluster". It must have the same data folder as this command, so give both the same HOME.',
   regionOfTable: 'Region {region} belongs to the table {table}, which could no longer store keys in that range.',
   dropTable: 'Drop the whole table, or force the change.',
   dropWithSql: 'Drop the whole table with SQL, or force the change.',

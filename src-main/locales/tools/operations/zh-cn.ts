@@ -14,7 +14,7 @@ export const zhCN: Texts<typeof en> = {
   keyMayExist: '没有找到这个键，但它可能存在：{table} 的列和分区未知。',
   needsRow: '{table} 有列，因此需要一行数据，而不是键和值。',
   notTransactional: '表 {table} 不能用于事务。',
-  useNamespaceX: '请在命名空间 x 中创建表。',
+  useNamespaceX: '请创建事务表，即命名空间 x 中的表。',
   noRegionOnStores: '已读取的 Store 上没有 Region {region}。',
   noNeighbour: 'Region {region} 在其分区中没有相邻的 Region，因此无法合并。',
   mergeAfterSplit: '只有由同一个 Region 分裂出的各部分才能合并。',
@@ -31,7 +31,8 @@ export const zhCN: Texts<typeof en> = {
   leaderNotConfirmed: 'Coordinator 认为 Store {store} 是 Region {region} 的 leader，但各 Store 没有确认。',
   noLeader: 'Region {region} 已有 {time} ms 没有 leader。请确认它的多数 Store 正在运行且能相互连通。',
   noLocalCluster: '此账户在本机运行的集群中，没有 Coordinator 位于 {addresses}，因此没有做任何更改。',
-  localClustersOnly: '注入故障需要由窗口或“dingo-sandbox cluster”运行的集群，且它能写入数据文件夹。',
+  localClustersOnly:
+    '注入故障需要正由窗口或“dingo-sandbox cluster”运行的集群。它必须与此命令使用同一个数据文件夹，因此请给两者设置相同的 HOME。',
   regionOfTable: 'Region {region} 属于表 {table}，删除后该表将无法在此范围内存储键。',
   dropTable: '请删除整个表，或强制执行。',
   dropWithSql: '请用 SQL 删除整个表，或强制执行。',
