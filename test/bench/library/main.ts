@@ -1,0 +1,51 @@
+// Usage: npm run bench -- library
+// Measures how long a new process takes until its cluster is ready, with the library and with the command, beside an empty
+// Node program.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { resolve } from 'node:path'
+import { upTo } from '#test/support/turns'
+
+const RUNS = 11
+const WITH_LIBRARY = `require(${JSON.stringify(resolve('out/main/library.cjs'))}).startCluster().then((cluster) => {
+  process.once('SIGTERM', cluster.close)
+  console.log('ready')
+})`
+
+/** Each has the arguments of Node. It prints something when it is ready, and ends after SIGTERM. */
+const subjects = [
+  ['an empty program', ['-e', 'console.log(0)']],
+  ['startCluster()', ['-e', WITH_LIBRARY]],
+  ['the command', [resolve('src-main/app/cli/dingo-sandbox.cjs'), 'cluster', '--ephemeral', '--base-port', '0']],
+] as const
+
+async function readyAfterMs(args: readonly string[]): Promise<number> {
+  // With that variable, Node reads its certificates before it starts any program.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
+  const startedMs = performance.now()
+  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'ignore'] })
+  const ended = once(child, 'close')
+  const isReady = await Promise.race([once(child.stdout, 'data').then(() => true), ended.then(() => false)])
+  const readyMs = performance.now() - startedMs
+  child.kill('SIGTERM')
+  await ended
+  if (!isReady) throw new Error(`"${args.join(' ')}" has ended without output. Run npm run build first.`)
+  return readyMs
+}
+
+export async function main(): Promise<number> {
+  const times = subjects.map((): number[] => [])
+  // In turns, because the speed of a machine changes.
+  for (const _ of upTo(RUNS))
+    for (const [index, [, args]] of subjects.entries()) times[index]?.push(await readyAfterMs(args))
+  for (const each of times) each.sort((one, other) => one - other)
+  const median = (index: number) => times[index]?.[(RUNS - 1) / 2] ?? NaN
+  const rows = subjects.map(([name], index) => ({
+    name,
+    'median ms': Math.round(median(index)),
+    'slowest ms': Math.round(times[index]?.at(-1) ?? NaN),
+    ratio: Number((median(index) / median(0)).toFixed(1)),
+  }))
+  console.table(rows)
+  return 0
+}
