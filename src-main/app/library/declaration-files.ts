@@ -20,7 +20,7 @@ export function declarationFiles(root: string, entry: string): Plugin {
           paths.add(`${name.startsWith('#') ? join(root, 'src-main', name.slice(1)) : join(dirname(path), name)}.ts`)
           return ` from './${basename(name)}.cjs'`
         })
-        // Users get `await using` whatever their own `lib` is.
+        // Users get `await using` even if their own `lib` lacks it.
         const source = `/// <reference lib="esnext.disposable" />\n${declarations}`
         this.emitFile({ type: 'asset', fileName: `types/${basename(path, '.ts')}.d.cts`, source })
       }

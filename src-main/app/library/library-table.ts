@@ -34,7 +34,7 @@ import { type TracedRowRequest, planTracedPut, planTracedGet, tracedValue } from
 import type { Bytes, NodeName, Region, Row, ScanOptions, Table, Trace } from './library-types'
 import { readOptions, readBytes, readNode } from './read-options'
 
-/** What the tables of one client share. */
+/** The state that all tables of one client share. */
 export interface TableParts {
   readonly reader: ClusterReader
   /** The tables that this client has dropped. DingoDB's stores accept their rows for up to another minute. */
@@ -244,7 +244,7 @@ export class LibraryTable implements Table {
   }
 }
 
-/** Collects the warnings of a change. Nobody reads a library's warnings, so missing rows become an error. */
+/** Collects the warnings of a change. A library cannot show them, so missing rows become an error. */
 function checkedChange() {
   const warnings: Text[] = []
   return {
