@@ -12,9 +12,8 @@ import type { TraceView } from '#database/tracing/tracing-views'
 import { text } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { storeKeysOf, type PossibleKeys } from '#tools/inspection/keys/keyspace'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
-import { typedKeys, typedBoundary } from '#tools/inspection/keys/typed-key'
+import { type PossibleKeys, storeKeysOf, typedKeys, typedBoundary } from '#tools/inspection/keys/typed-key'
 import { lacksKeys } from '#tools/inspection/regions/region-map'
 import {
   type CatalogueTable,

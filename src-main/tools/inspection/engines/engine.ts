@@ -5,7 +5,8 @@ import type { ColumnFamily, GetEngineResponse, KeyPlace as Place, TableFile } fr
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
-import { type KeyInput, storeKeysOf, possibleKeysOf } from '../keys/keyspace'
+import { type KeyInput, possibleKeysOf } from '../keys/keyspace'
+import { storeKeysOf } from '../keys/typed-key'
 import { typedRowKeys } from '../keys/typed-key'
 import { findRegionOfKey } from '../regions/region-of-key'
 

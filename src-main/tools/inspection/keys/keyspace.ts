@@ -2,8 +2,6 @@ import { noBytes } from '#base/bytes/bytes'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
-import type { ClusterClient } from '#database/client/cluster-client'
-import { expectNoDocuments } from '#database/client/document-indexes'
 import { codecForNewRows } from '#database/client/table-description'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import type { RowValue } from '#database/model/rows/cells'
@@ -16,7 +14,7 @@ import { type CatalogueTable, findTableById } from '../tables/catalogue'
 import type { KeyView } from './key-view'
 import type { RowTable, RowView } from './row-view'
 import { firstExistingKey } from './scan-pairs'
-import { typedKeys } from './typed-key'
+import { type PossibleKeys, storeKeysOf, typedKeys } from './typed-key'
 
 /** Bytes as a user enters them: text or hex. Text is encoded as UTF-8, even if it begins with `0x`. */
 export type TextOrHex = string | { readonly hex: string }
@@ -65,13 +63,6 @@ export interface ExpiryOptions {
   readonly expiresAtMs?: number | undefined
 }
 
-/** The keys that a user's input can mean, the likeliest first: a row can have one for each version of the codec. */
-export interface PossibleKeys {
-  /** The table, whose prefix the keys lack. Without one, they are whole keys of the store. */
-  readonly table?: CatalogueTable | undefined
-  readonly keys: readonly Uint8Array[]
-}
-
 type KeyReader = Pick<ClusterReader, 'client' | 'catalogue'>
 
 /**
@@ -81,14 +72,6 @@ type KeyReader = Pick<ClusterReader, 'client' | 'catalogue'>
 export async function resolveKeyInput(input: KeyInput, reader: KeyReader): Promise<Uint8Array> {
   const keys = storeKeysOf(reader.client(), await possibleKeysOf(input, reader))
   return keys.length > 1 ? firstExistingKey(reader.client(), await reader.catalogue(), keys) : (keys[0] as Uint8Array)
-}
-
-/** Adds the prefix of their table to keys. @throws SandboxError INVALID_ARGUMENT for a document index */
-export function storeKeysOf(client: ClusterClient, { table, keys }: PossibleKeys): readonly Uint8Array[] {
-  if (table === undefined) return keys
-  expectNoDocuments(table)
-  const tableKeys = client.tables.keys(table)
-  return keys.map((key) => tableKeys.encode(key))
 }
 
 /**

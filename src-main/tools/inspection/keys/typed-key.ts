@@ -1,10 +1,12 @@
 // Encodes the keys that users type, for all screens and commands. It is the inverse of row-names.ts. The results have no
-// namespace and no partition id.
+// namespace and no partition id, until `storeKeysOf` adds them.
 
 import { areSameBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { bytesOfEscapedText } from '#base/strings/visible-text'
 import { encodeExactly } from '#base/strings/well-formed-text'
+import type { ClusterClient } from '#database/client/cluster-client'
+import { expectNoDocuments } from '#database/client/document-indexes'
 import { codecForNewRows } from '#database/client/table-description'
 import type { Cell } from '#database/model/rows/cells'
 import { encodeReadings, rowBoundary } from '#database/model/rows/key-readings'
@@ -12,6 +14,21 @@ import { cellsOfKey, possibleKeyPrefixes, possibleRowKeys } from '#database/mode
 import { guessRowKeys } from '#database/model/rows/table-rows'
 import { text } from '#locales/tools/text'
 import type { CatalogueTable } from '../tables/catalogue'
+
+/** The keys that a user's input can mean, the likeliest first: a row can have one for each version of the codec. */
+export interface PossibleKeys {
+  /** The table, whose prefix the keys lack. Without one, they are whole keys of the store. */
+  readonly table?: CatalogueTable | undefined
+  readonly keys: readonly Uint8Array[]
+}
+
+/** Adds the prefix of their table to keys. @throws SandboxError INVALID_ARGUMENT for a document index */
+export function storeKeysOf(client: ClusterClient, { table, keys }: PossibleKeys): readonly Uint8Array[] {
+  if (table === undefined) return keys
+  expectNoDocuments(table)
+  const tableKeys = client.tables.keys(table)
+  return keys.map((key) => tableKeys.encode(key))
+}
 
 /**
  * Returns the keys that a row can have, beginning with that of a new row.
