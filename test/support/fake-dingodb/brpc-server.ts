@@ -22,7 +22,7 @@ export class BrpcServer {
       stream.on('error', () => undefined)
       answer(stream, headers[':path'] ?? '', registry, clock).catch((thrown: unknown) => {
         // A client may leave before it has sent its whole request.
-        if (!stream.destroyed) throw thrown
+        if (!stream.destroyed && !stream.closed) throw thrown
       })
     })
   }
