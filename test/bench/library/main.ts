@@ -4,7 +4,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { resolve } from 'node:path'
-import { upTo } from '#test/support/turns'
 
 const RUNS = 11
 const WITH_LIBRARY = `require(${JSON.stringify(resolve('out/main/library.cjs'))}).startCluster().then((cluster) => {
@@ -36,7 +35,7 @@ async function readyAfterMs(args: readonly string[]): Promise<number> {
 export async function main(): Promise<number> {
   const times = subjects.map((): number[] => [])
   // In turns, because the speed of a machine changes.
-  for (const _ of upTo(RUNS))
+  for (let run = 0; run < RUNS; run++)
     for (const [index, [, args]] of subjects.entries()) times[index]?.push(await readyAfterMs(args))
   for (const each of times) each.sort((one, other) => one - other)
   const median = (index: number) => times[index]?.[(RUNS - 1) / 2] ?? NaN

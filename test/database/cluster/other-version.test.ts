@@ -71,7 +71,9 @@ test('a node warns once about a peer that keeps refusing it', async () => {
 test.each(['status', 'doctor'])('%s names a peer of another version, until that peer is updated', async (command) => {
   const { call, output } = await setUp()
   await call(1, 100)
-  expect(await output(command)).toMatch(/refuses a node of another version[^]*S9 speaks[^]*Run the same version/)
+  expect(await output(command)).toMatch(
+    /refuses a node of another version[^]*Node 20009 speaks[^]*Run the same version/,
+  )
   await call(PEER_PROTOCOL_VERSION, 1)
   expect(await output(command)).not.toContain('another version')
 })

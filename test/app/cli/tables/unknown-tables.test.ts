@@ -35,9 +35,9 @@ const ofDocuments = {
 const KEY_OF_OTHER_TENANT = '72000000000000ea7e01'
 const KEY_OF_SQL_CATALOGUE = '7400000000000000006d00'
 
-async function setUp() {
+async function setUp({ withWrites = false } = {}) {
   const { clock } = simulatedEnv({ seed: 1 })
-  const cluster = await FakeDingoDB.open({ clock })
+  const cluster = await FakeDingoDB.open({ clock, withWrites })
   onTestFinished(() => cluster.close())
   for (const region of [ofOtherTenant, ofDocuments]) {
     cluster.regions.set(region.id, { ...region, confVersion: 1, version: 1, storeIds: [20_001], leaderStoreId: 20_001 })
@@ -92,7 +92,7 @@ describe('a table or index that the program cannot list', () => {
 it.each(['put KEY 01', 'insert KEY 01', 'delete KEY', 'lock KEY'])(
   'refuses "%s" in a transaction for a key of the SQL layer',
   async (statement) => {
-    const { line, run, changes } = await setUp()
+    const { line, run, changes } = await setUp({ withWrites: true })
     const script = `begin pessimistic\n${statement.replace('KEY', KEY_OF_SQL_CATALOGUE)}\ncommit\n`
     line.files.set('script', new TextEncoder().encode(script))
     const { stderr } = await run('txn script --hex')

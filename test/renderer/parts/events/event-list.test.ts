@@ -72,9 +72,10 @@ it('shows only the last step of an election', async () => {
 })
 
 it('shows a handover and its election as one event', async () => {
-  changes = [someChange({ kind: 'leader', jobId: 0, atMs: 900, after: { regionIds: [], storeIds: [20_002] } })]
+  const side = (storeId: number) => ({ regionIds: [], storeIds: [storeId] })
+  changes = [someChange({ kind: 'leader', jobId: 7, atMs: 900, before: side(20_001), after: side(20_002) })]
   const list = await open([{ regions: regions(80_001) }])
-  expect(sentences(list)).toEqual(['S2 became the leader of region 80001, as you asked'])
+  expect(sentences(list)).toEqual(['S1 handed the leadership of region 80001 over to S2, as you asked'])
 })
 
 it.each([

@@ -5,7 +5,7 @@ import RegionsScreen from '#renderer/screens/regions/RegionsScreen.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { someSession } from '#test/renderer/support/cluster-scene'
+import { judged, someSession } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { answerEvents } from '#test/renderer/support/region-changes'
 import { overviewCoverage } from '#test/support/coverage'
@@ -52,7 +52,7 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): JudgedOverview {
     storeIds: [],
     learnerStoreIds: [],
   }
-  return {
+  return judged({
     takenAtMs,
     coordinators: [],
     stores: [],
@@ -75,7 +75,7 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): JudgedOverview {
       'index-incomplete': 0,
     },
     error: undefined,
-  }
+  })
 }
 
 describe('the tabs of a region', () => {
