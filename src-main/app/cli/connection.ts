@@ -125,9 +125,7 @@ async function runWithClient<Result>(
     const connection = { ...connectionOptions(options, context.environment, knownConnection, tunnel), readOnly }
     const savedFile = options.text('saved')
     const savedCluster = savedFile === undefined ? undefined : await openSavedFile(context, savedFile)
-    // A client that starts read-only keeps its guards against harmful reads.
-    const client = savedCluster?.client ?? (await context.connect({ ...connection, readOnly: true }))
-    if (!readOnly && savedCluster === undefined) client.isReadOnly = false
+    const client = savedCluster?.client ?? (await context.connect(connection))
     const waitNotice = context.clock.setTimer(WAIT_NOTICE_AFTER_MS, () => {
       if (!client.isConnected) context.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })

@@ -64,7 +64,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: () => readToEnd(process.stdin, signal),
     readLines: () => readLines(process.stdin, signal),
-    connect: async (options) => (await import('#database/client/connect')).connectToCluster(hostEnv(), options),
+    connect: async (options) => (await import('#database/client/connect')).connectWithGuards(hostEnv(), options),
     access: hostEnv().remoteAccess,
     savedConnections,
     openStepping: async (options) => {

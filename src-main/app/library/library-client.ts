@@ -3,7 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { isHostPort } from '#base/strings/host-port'
 import type { ClusterClientOptions, ClusterClient } from '#database/client/cluster-client'
-import { connectToCluster } from '#database/client/connect'
+import { connectToCluster, connectWithGuards } from '#database/client/connect'
 import type { Transaction as ClientTransaction } from '#database/client/transactions/transaction'
 import { hostEnv } from '#database/cluster/host-env'
 import { PlainData } from '#database/cluster/plain-data'
@@ -51,9 +51,7 @@ export async function connectLibraryClient(given: string | readonly string[], op
     readOnly: data.optional('allowChanges')?.boolean() !== true,
   }
   const env = hostEnv()
-  // A client that starts read-only keeps its guards against harmful reads.
-  const client = connectToCluster(env, { ...connection, readOnly: true })
-  client.isReadOnly = connection.readOnly
+  const client = connectWithGuards(env, connection)
   try {
     const context = { access: env.remoteAccess, signal: new AbortController().signal }
     const tag = await probeCoordinators(context, client, connection, undefined)

@@ -70,3 +70,14 @@ export function connectToCluster(
   })
   return client
 }
+
+/**
+ * Opens a client for a cluster that may be a DingoDB. It refuses harmful reads even if it may change the cluster.
+ * @throws as {@link connectToCluster}
+ */
+export function connectWithGuards(...[env, options]: Parameters<typeof connectToCluster>): ClusterClient {
+  // Only a client that starts read-only has the guards.
+  const client = connectToCluster(env, { ...options, readOnly: true })
+  client.isReadOnly = options.readOnly === true
+  return client
+}

@@ -134,6 +134,8 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
 const nodeCommands = ['store', 'coordinator']
 /** It needs an index of DingoDB: see vector-doctor.slow.test.ts. */
 const rebuildCommand = 'region rebuild-index'
+/** It needs a cluster in a process of its own: see fault-command.slow.test.ts. */
+const faultCommand = 'fault'
 
 /** These options allow something, so a command reads them only if it would otherwise refuse. */
 const PERMISSIONS = ['force', 'scalars']
@@ -164,7 +166,7 @@ describe('--json', () => {
       const name = command.path.join(' ')
       const acceptsJson = (await command.load()).options.some((option) => option.name === 'json')
       const isCovered =
-        [...nodeCommands, rebuildCommand].includes(name) ||
+        [...nodeCommands, rebuildCommand, faultCommand].includes(name) ||
         examples.some(([words]) => `${words} `.startsWith(`${name} `))
       if (acceptsJson && !isCovered) missing.push(name)
     }
