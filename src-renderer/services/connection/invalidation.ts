@@ -52,6 +52,7 @@ const staleAfter: Record<RouterOf<MutationPath>, readonly QueryPath[]> &
   preferences: [],
   regions,
   'regions.compareRows': [],
+  'regions.step': [],
   savedClusters: [],
   scheduling: ['scheduling.get', 'scheduling.decisions'],
   session: ['session.recent'],

@@ -2,20 +2,20 @@ import type { Finding } from './finding'
 
 /** The window needs these on every screen: for the sidebar, for names, and for a pause. */
 const OF_WINDOW =
-  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|history|liveLog)|tables\.(?:tree|jobs)|keyspace\.rowText|lessons\.progress|regions\.change)$/
+  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|lastComparison|history|liveLog)|tables\.(?:tree|jobs)|keyspace\.rowText|lessons\.progress|regions\.change)$/
 
 /** The queries that each part may make while it is open. */
 const queriesOf: Readonly<Record<string, RegExp>> = {
   learn: /^lessons\./,
   live: /^(?:inspection\.(?:events|storeContents)|keyspace\.(?:line|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
-  overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
+  overview: /^(?:inspection\.(?:remoteOverview|compare|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
-  regions: /^(?:inspection\.(?:region|raftLog)|keyspace\.countRows|scheduling\.|regions\.)/,
+  regions: /^(?:inspection\.(?:region|raftLog|compare)|keyspace\.countRows|scheduling\.|regions\.)/,
   stores: /^(?:inspection\.(?:engine|events|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|events)|scheduling\.)/,
   lab: /^(?:lab\.|lessons\.list)/,
-  // The sidebar counts the problems of a remote cluster, and its last hour is recorded on every screen.
-  remote: /^(?:inspection\.(?:compare|lastHour)|tables\.completeness)$/,
+  // The last hour of a remote cluster is recorded on every screen.
+  remote: /^(?:inspection\.lastHour|tables\.completeness)$/,
   panel: /^(?:inspection\.events|regions\.)/,
   search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
   dialog: /^(?:keyspace\.(?:resolve|encodeRow)|tables\.)/,

@@ -95,6 +95,7 @@ export function useTransferForm(table: () => RegionTable | undefined) {
   }
 
   let inputsTableId: number | undefined
+  const suggestionCount = ref(0)
   watch(
     table,
     async (regionTable) => {
@@ -104,15 +105,18 @@ export function useTransferForm(table: () => RegionTable | undefined) {
       inputsTableId = regionTable.tableId
       const isEmpty = () => inputs.from === '' && inputs.to === ''
       if (!isEmpty()) return
+      suggestionCount.value += 1
       const [firstKey = '', secondKey = ''] = await rowsWithAmounts(regionTable)
       if (regionTable === table() && isEmpty()) Object.assign(inputs, { from: firstKey, to: secondKey })
+      suggestionCount.value -= 1
     },
     { immediate: true },
   )
 
   /** Validates the form and returns its sender, or undefined if a field is invalid. Throws API errors. */
   async function check(): Promise<RequestSender | undefined> {
-    await until(() => from.isReading.value || to.isReading.value).toBe(false, { timeout: VALIDATION_TIMEOUT_MS })
+    const isReading = () => suggestionCount.value > 0 || from.isReading.value || to.isReading.value
+    await until(isReading).toBe(false, { timeout: VALIDATION_TIMEOUT_MS })
     wasSubmitted.value = true
     const moved = amount.value
     const source = from.parsedKey.value.input
