@@ -364,7 +364,10 @@ describe('rows of a table with columns', () => {
   })
 
   it.each([
-    [['7', 'Ada'], 'DINGO.people has columns, so it needs a row instead of a key and a value. Give it as JSON: \'{"id": …'],
+    [
+      ['7', 'Ada'],
+      'DINGO.people has columns, so it needs a row instead of a key and a value. Give it as JSON: \'{"id": …',
+    ],
     [['Ada'], '"Ada" is not a row of DINGO.people.'],
     [['{"id": 7, "age": 3}'], 'DINGO.people has no column age.'],
     [['{"name": "Ada"}'], 'The value of the column id is not valid. Enter a value.'],

@@ -6,8 +6,7 @@ import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
 import { type KeyInput, possibleKeysOf } from '../keys/keyspace'
-import { storeKeysOf } from '../keys/typed-key'
-import { typedRowKeys } from '../keys/typed-key'
+import { storeKeysOf, typedRowKeys } from '../keys/typed-key'
 import { findRegionOfKey } from '../regions/region-of-key'
 
 /** The state of a node's raw engine. Values that the engine does not report are undefined. */
