@@ -1,4 +1,4 @@
-import type { ComposerTranslation } from 'vue-i18n'
+import { useI18n, type ComposerTranslation } from 'vue-i18n'
 import type { HistoryEvent } from '#app/session/cluster-history'
 import { maxOf } from '#base/collections'
 import type { Messages } from '#renderer/locales/messages'
@@ -12,10 +12,12 @@ const MAX_LISTED_NODES = 3
 
 /** Returns a function that describes a history event, such as "You killed S1". */
 export function useHistoryMessages(): (event: HistoryEvent) => string {
-  const { t, locale } = useClusterI18n()
+  const { t, locale } = useI18n()
+  const cluster = useClusterI18n()
   const overview = useOverviewStore()
-  return (event) =>
-    describeHistoryEvent(t, locale.value, event, (nodeId) => nodeLabel(nodeId, overview.overview) ?? String(nodeId))
+  const labelOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? String(nodeId)
+  // Only the text of a warning has ids as its parameters. The other messages get labels.
+  return (event) => describeHistoryEvent(event.kind === 'warning' ? cluster.t : t, locale.value, event, labelOf)
 }
 
 /** Describes a history event in one sentence. `labelOf` returns a node's short name, such as `S1`. */
