@@ -2,6 +2,7 @@ import type { Clock } from '#base/env'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, DefinedTable } from '#database/client/cluster-client'
+import { regionIdIn } from '#database/client/table-calls'
 import type { ClusterControl } from '#database/cluster/cluster-control'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { storeNumber } from '#database/model/node-number'
@@ -73,8 +74,11 @@ export class LessonCluster {
   /** Drops the table, and waits until most of its stores have deleted it, which may take as long as the user reads. */
   async drop(traceId: string): Promise<void> {
     assert(this.#table !== undefined, 'the lesson has its table')
-    const options = { wait: true, traceId, timeoutMs: MAX_LESSON_MS, signal: this.#signal }
-    await this.#parts.client.tables.drop(this.#table, options)
+    const { client } = this.#parts
+    const options = { timeoutMs: MAX_LESSON_MS, signal: this.#signal }
+    const regionIds = (await client.tables.regions(this.#table, options)).map(regionIdIn)
+    await client.tables.drop(this.#table, { ...options, traceId })
+    await client.regions.awaitDeletion('table', regionIds, options)
   }
 
   /** Creates the table with a single region, and gives its stores their roles. */
