@@ -12,10 +12,7 @@ import type { PageRequest, ResponsePart } from './page/lockstep'
 
 /** How long an answer travels to the page, in ms. Events during that time arrive with it. */
 const TRAVEL_MS = 10
-/**
- * For this many ms after an answer, Data may complete a save or a page of rows, even if the user has left meanwhile. The
- * answer to a stepped change opens Live at once, so a read that Regions has just begun is sent after that.
- */
+/** For this many ms after an answer, Data may complete a save or a page of rows, even if the user has left meanwhile. */
 const FOLLOW_UP_MS = 50
 
 export type ServedProgram = Awaited<ReturnType<typeof openServedProgram>>
@@ -70,7 +67,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     const send = (part: ResponsePart) => ending.signal.aborted || parts.push(part)
     const { status, headers, body } = await served.handle(new Request(url, { ...init, signal: ending.signal }))
     send({ id, head: { status, headers: { 'content-type': headers.get('content-type') ?? '' } } })
-    if (/keyspace\.(?:compareAndSet|page)|regions\.step/.test(url)) answeredAtMs = clock.monotonicMs()
+    if (/keyspace\.(?:compareAndSet|page)/.test(url)) answeredAtMs = clock.monotonicMs()
     const decoder = new TextDecoder()
     let isPing = false
     for await (const bytes of body as unknown as AsyncIterable<Uint8Array>) {
