@@ -1,6 +1,6 @@
 import { useIntervalFn } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { watch } from 'vue'
+import { nextTick, ref, watch } from 'vue'
 import { useRouter } from 'vue-router'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
@@ -32,6 +32,8 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
     refresh: poll,
   } = useCustomQuery(['regions.change'], readChange, { isManual: true, onData: receive })
 
+  /** Whether a stepped change is being started. The user is about to leave the screen, so it need not reload. */
+  const isOpeningLive = ref(false)
   const polling = useIntervalFn(() => void poll(), POLL_INTERVAL_MS, { immediate: false })
 
   /** Requests a change. If it is refused, a notice with `failureTitle` says so, and offers to force it if possible. */
@@ -62,11 +64,17 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
   /** Starts a change that pauses at each step, and opens it on the Live screen. */
   function step(failureTitle: string, request: SteppedChange): Promise<void> {
     return attempt(failureTitle, async (forceOption) => {
-      // While another request is paused, no time passes, so the change would never end.
-      if (tracing.pauses.length > 0) await client.tracing.continueAll.mutate()
-      const { traceId } = await client.regions.step.mutate({ ...request, ...forceOption })
-      if (change.value?.isFinished === true) dismiss()
-      await router.push({ name: 'live', query: { trace: traceId } })
+      isOpeningLive.value = true
+      try {
+        // While another request is paused, no time passes, so the change would never end.
+        if (tracing.pauses.length > 0) await client.tracing.continueAll.mutate()
+        const { traceId } = await client.regions.step.mutate({ ...request, ...forceOption })
+        if (change.value?.isFinished === true) dismiss()
+        await router.push({ name: 'live', query: { trace: traceId } })
+        await nextTick()
+      } finally {
+        isOpeningLive.value = false
+      }
     })
   }
 
@@ -107,5 +115,5 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
     (isOutOfDate) => isOutOfDate && dismiss(),
   )
 
-  return { change, attempt, begin, step, receive, dismiss }
+  return { change, isOpeningLive, attempt, begin, step, receive, dismiss }
 })

@@ -1,4 +1,5 @@
 import { computed, watch } from 'vue'
+import { useRegionChangeStore } from '#renderer/parts/regions/region-change-store'
 import { useApiQuery } from '#renderer/services/connection/queries'
 import { refreshWhenStale } from '#renderer/services/host-age'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -33,12 +34,14 @@ export function useRegionDetail(regionId: () => number | undefined) {
   }
 
   const isInView = useInView()
+  const changes = useRegionChangeStore()
   let requestedState = reportedState()
   watch(isLoading, (isReading) => isReading && (requestedState = reportedState()), { flush: 'sync' })
   // Changes during a read are coalesced into one more read.
   watch([() => overview.overview, isLoading], ([newOverview], [oldOverview]) => {
     const isRetry = newOverview !== oldOverview && detail.value === undefined
-    if (isInView.value && !isGone.value && (isRetry || requestedState !== reportedState())) void refresh()
+    if (!isInView.value || changes.isOpeningLive) return
+    if (!isGone.value && (isRetry || requestedState !== reportedState())) void refresh()
   })
   refreshWhenStale(
     () => (isGone.value ? undefined : detail.value?.takenAtMs),
