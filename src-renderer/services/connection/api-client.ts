@@ -20,7 +20,7 @@ export type ApiClient = TRPCClient<ApiRouter>
 
 export type { SystemInfo } from '#app/api/procedures/program'
 
-/** A `fetch` that sends its request to the program, wherever that runs. See program.ts. */
+/** A `fetch` that sends its request to the program, in its own process or in a worker. See program.ts. */
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>
 
 /** Creates the tRPC client. Subscriptions use server-sent events, and other calls are batched POSTs. */

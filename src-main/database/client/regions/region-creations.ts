@@ -18,7 +18,7 @@ interface CreationRefusal {
   readonly storeId: number
   readonly tries: number
   readonly error: ErrorMessage
-  /** Whether so many stores have refused that the region can never get a leader. */
+  /** Whether too many stores have refused for the region to ever get a leader. */
   readonly isFinal: boolean
 }
 

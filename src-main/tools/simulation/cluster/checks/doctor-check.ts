@@ -14,7 +14,7 @@ import { advisedNodeIds, performSteps } from './perform-advice'
 type Problem = DoctorFinding['problem']
 
 /**
- * What a run expects of each kind of problem:
+ * A run's expectation for each kind of problem:
  * - `ends`: following all advice ends it
  * - `stays`: it can be true, and no step ends it within a run
  * - `false`: no fault of a run causes it
