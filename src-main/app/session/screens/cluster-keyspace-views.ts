@@ -2,6 +2,7 @@ import { type KeyValue, keyAfter } from '#base/bytes/bytes'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { PARTITION_PREFIX_LENGTH, codecForNewRows } from '#database/client/table-description'
 import { keyOfVector } from '#database/client/vectors/vector-table'
+import { isVectorId } from '#database/model/keys/vector-key'
 import type { Cell } from '#database/model/rows/cells'
 import { changeRow } from '#database/model/rows/change-row'
 import { encodeRow } from '#database/model/rows/encode-row'
@@ -73,14 +74,14 @@ export class ClusterKeyspaceViews {
   }
 
   /**
-   * Finds a few keys that begin with the typed bytes, skipping regions that do not answer soon.
+   * Finds a few keys that begin with the typed bytes, and the vectors with that id, skipping regions that do not answer soon.
    * @param tableIds the tables to search, or undefined for all
    * @throws the error of a skipped region if no key is found
    */
   async find(tableIds: readonly number[] | undefined, prefix: TextOrHex): Promise<readonly KeyView[]> {
-    const { tables } = await this.#reader.catalogue()
-    const searchedTables = tables.filter(({ tableId }) => tableIds?.includes(tableId) ?? true)
-    return findKeys(this.#reader, searchedTables, (table) => {
+    const { tables, vectorTables } = await this.#reader.catalogue()
+    const isSearched = (tableId: number) => tableIds?.includes(tableId) ?? true
+    const prefixesOf = (table: CatalogueTable) => {
       try {
         return userKeyPrefixes(table, prefix)
       } catch (thrown) {
@@ -88,7 +89,11 @@ export class ClusterKeyspaceViews {
         if (typeof prefix === 'string') return []
         throw thrown
       }
-    })
+    }
+    const id = typeof prefix === 'string' && /^\d{1,19}$/.test(prefix) ? BigInt(prefix) : 0n
+    const vectors = vectorTables.flatMap((table) => (isVectorId(id) && isSearched(table.indexId) ? { table, id } : []))
+    const searchedTables = tables.filter(({ tableId }) => isSearched(tableId))
+    return findKeys(this.#reader, searchedTables, prefixesOf, vectors)
   }
 
   /** Reads one page of pairs. */
