@@ -11,6 +11,7 @@ import { HEARTBEAT_LATE_MS } from '../health/read-stores'
 import { findingOf, type ClusterEvidence } from './problem-findings'
 
 const MAX_HEARTBEAT_WAITS = 3
+const HEARTBEAT_POLL_MS = 500
 
 /** A note on what {@link quickCheckCluster} skips, so that a clean result is not mistaken for a healthy cluster. */
 export const QUICK_CHECK_NOTE =
@@ -60,12 +61,29 @@ export async function examineCluster(
   const [comparison] = await Promise.all([
     readComparison(reader, { withCounts: true, signal, onRepeat }),
     awaitHeartbeats(),
+    reader.hasOwnNodes && !reader.isSaved && awaitNextHeartbeats(reader, signal),
   ])
   // The coordinators may have changed their leader meanwhile.
   await awaitHeartbeats()
   await reader.readPendingReports()
   // Read the overview again, so that the verdict describes the end of the examination.
   return judge(reader, await overviewReader.readNow(signal), comparison, signal)
+}
+
+/**
+ * Waits until each running store has sent another heartbeat, or counts as offline. A store that was just cut off from the
+ * other nodes looks healthy until then. Our own stores send one every 2 s.
+ */
+async function awaitNextHeartbeats(reader: ClusterReader, signal: AbortSignal | undefined): Promise<void> {
+  const readRunning = async () =>
+    (await reader.client().inspection.stores({ signal })).filter(({ state }) => state === 'STORE_NORMAL')
+  const firstSeen = new Map((await readRunning()).map(({ id, lastSeenAtMs }) => [id, lastSeenAtMs]))
+  for (let waitedMs = 0; waitedMs <= HEARTBEAT_LATE_MS; waitedMs += HEARTBEAT_POLL_MS) {
+    await reader.clock.sleep(HEARTBEAT_POLL_MS, signal)
+    if ((await readRunning()).every(({ id, lastSeenAtMs }) => firstSeen.get(id) !== lastSeenAtMs)) break
+  }
+  // The cached maps have the stores' earlier states.
+  reader.invalidateTables()
 }
 
 type Reading = Pick<ClusterEvidence, 'overview' | 'known'>
@@ -93,7 +111,11 @@ function needsHeartbeats({ stores, coordinators, conditions, coverage }: Cluster
   const lacksReport = ({ answers, totalBytes }: StoreView) =>
     answers && totalBytes === undefined && typeof coverage.disks === 'object'
   const mayBeCutOff = stores.some((store) => store.isUnheard === true || lacksReport(store))
-  return mayHaveDied || mayBeCutOff || storesWithFault(conditions, 'node-cut-off').length > 0
+  // The cluster forgets a removed store within seconds after its last replica was replaced.
+  const mayBeForgotten = stores.some(
+    ({ isLeaving, answers, regionCount }) => isLeaving && !answers && regionCount === 0,
+  )
+  return mayHaveDied || mayBeCutOff || mayBeForgotten || storesWithFault(conditions, 'node-cut-off').length > 0
 }
 
 /**
