@@ -2,7 +2,6 @@ import type { Clock } from '#base/env'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, DefinedTable } from '#database/client/cluster-client'
-import { regionIdIn } from '#database/client/table-calls'
 import type { ClusterControl } from '#database/cluster/cluster-control'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { storeNumber } from '#database/model/node-number'
@@ -76,7 +75,7 @@ export class LessonCluster {
     assert(this.#table !== undefined, 'the lesson has its table')
     const { client } = this.#parts
     const options = { timeoutMs: MAX_LESSON_MS, signal: this.#signal }
-    const regionIds = (await client.tables.regions(this.#table, options)).map(regionIdIn)
+    const regionIds = (await client.tables.regions(this.#table, options)).map(({ id }) => Number(id?.entityId ?? 0))
     await client.tables.drop(this.#table, { ...options, traceId })
     await client.regions.awaitDeletion('table', regionIds, options)
   }
