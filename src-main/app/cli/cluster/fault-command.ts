@@ -22,7 +22,7 @@ export const faultCommand: Command = {
   disk NODE slow MS              disk NODE sound
   repair                         ends all faults, and starts the nodes that are down
 
-NODE is S1, C1, an id, or "leader of TABLE/KEY", as in: dingo-sandbox fault kill leader of people/ada
+NODE is S1, C1, an id, or "leader of TABLE/KEY", as in "dingo-sandbox fault kill leader of people/ada".
 The command returns when the fault has taken effect, and works even while all nodes are down.
 Only for a cluster that your account runs on this machine, in the window or with "dingo-sandbox cluster".`,
   options: clusterOptions.filter(({ name }) => name === 'coordinators' || name === 'json'),
