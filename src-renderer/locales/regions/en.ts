@@ -7,6 +7,7 @@ export const en = {
   list: 'Regions by table',
   choose: 'Choose a region',
   withoutTable: 'Without a table',
+  lastKnown: 'This is the last known state of the region',
   loadingRegion: 'Loading the region …',
   gone: 'This region was deleted, or merged into another one. This is its last known state.',
   allRegions: 'All regions',

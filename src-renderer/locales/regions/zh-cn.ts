@@ -9,6 +9,7 @@ export const zhCN: Texts<typeof en> = {
   list: '按表列出的 Region',
   choose: '选择 Region',
   withoutTable: '不属于任何表',
+  lastKnown: '这是该 Region 最后已知的状态',
   loadingRegion: '正在加载 Region……',
   gone: '该 Region 已被删除，或已合并到另一个 Region。这是它最后已知的状态。',
   allRegions: '全部 Region',

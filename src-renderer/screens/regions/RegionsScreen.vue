@@ -73,7 +73,7 @@ const regionId = computed(() => (isOfAll.value ? undefined : (routeRegionId.valu
 watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
 
 const region = useRegionLogs(() => regionId.value)
-const { detail, error, isGone } = region
+const { detail, error, isGone, isOutdated } = region
 const metadata = computed(() => detail.value && compareRegionMetadata(detail.value, names))
 const isWithoutRaft = computed(() => detail.value?.row.hasRaft === false)
 const hasLog = computed(() => !isWithoutRaft.value && !region.hidesLogs.value)
@@ -238,7 +238,7 @@ provideCommands(
           <LoadingNote v-else-if="!detail" :text="t('regions.loadingRegion')" />
           <template v-if="detail">
             <p class="quiet">{{ headingOf(detail.row) }}</p>
-            <RegionMetadata v-if="tab === 'metadata'" :detail :is-gone />
+            <RegionMetadata v-if="tab === 'metadata'" :detail :is-gone :is-outdated />
             <template v-else-if="tab === 'history'">
               <h2 class="headline mb-3">{{ t('regions.historyOfOne') }}</h2>
               <EventList :key="detail.row.regionId" :region-id="detail.row.regionId" roomy />

@@ -3,6 +3,7 @@ import { useRegionChangeStore } from '#renderer/parts/regions/region-change-stor
 import { useApiQuery } from '#renderer/services/connection/queries'
 import { refreshWhenStale } from '#renderer/services/host-age'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useInView } from '#renderer/ui/in-view'
 
 /** The age at which the detail is reloaded. The overview does not report every change, such as log positions. */
@@ -27,6 +28,8 @@ export function useRegionDetail(regionId: () => number | undefined) {
     },
   })
   const isGone = computed(() => error.value?.code === 'CLIENT_NOT_FOUND')
+  const session = useSessionStore()
+  const isOutdated = computed(() => error.value !== undefined || session.isDisconnected)
 
   function reportedState(): string {
     const tile = overview.overview?.tiles.find((each) => each.regionId === regionId())
@@ -49,5 +52,5 @@ export function useRegionDetail(regionId: () => number | undefined) {
     () => void refresh(),
   )
 
-  return { detail, error, isGone, load: refresh }
+  return { detail, error, isGone, isOutdated, load: refresh }
 }

@@ -64,6 +64,8 @@ const isComplete = computed(
     typeof comparison.value.coverage.replicas === 'string' &&
     !comparison.value.uncountedIndexes,
 )
+/** Whether the result may no longer be true. Its differences then stay, but it is not called an agreement. */
+const isOutdated = computed(() => store.isRunning || store.error !== undefined || session.isDisconnected)
 const updatedAgo = useUpdatedAgo(() => comparison.value?.takenAtMs)
 const shown = computed(() => {
   const { text, tableId, storeId } = choices
@@ -223,11 +225,11 @@ provideCommands(
         <strong>{{ t('overview.sentence', { text: tablesProblem.title }) }}</strong> {{ tablesProblem.text }}
       </p>
       <EmptyState
-        v-if="comparison.differenceCount === 0"
+        v-if="comparison.differenceCount === 0 && !isOutdated"
         :title="t(`regions.compare.${isComplete ? 'none' : 'noneKnown'}.title`)"
         :text="t(`regions.compare.${isComplete ? 'none' : 'noneKnown'}.text`)"
       />
-      <template v-else>
+      <template v-if="comparison.differenceCount > 0">
         <p v-if="shown.length === 0" class="quiet">{{ t('regions.compare.noMatch') }}</p>
         <p v-if="explanation" class="explained" aria-live="polite">
           <strong :class="{ alarm: explanation.severity === 'error' }">{{

@@ -54,7 +54,7 @@ const repairNotes = computed(() => {
   <div>
     <PictureOrTable :label="t('regions.tab.log')">
       <template #title>
-        <h2 class="headline">{{ verdict }}</h2>
+        <h2 class="headline">{{ region.isOutdated.value ? t('regions.lastKnown') : verdict }}</h2>
       </template>
       <template #picture>
         <LogLanes class="entries mt-3" :region :selected @select="emit('select', $event)" @open="emit('open')" />

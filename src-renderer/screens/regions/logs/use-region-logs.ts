@@ -22,6 +22,8 @@ export interface RegionLogs {
   readonly detail: Readonly<Ref<RegionDetail | undefined>>
   readonly error: Readonly<Ref<SerializedSandboxError | undefined>>
   readonly isGone: Readonly<Ref<boolean>>
+  /** Whether the region cannot be read at the moment, so that `detail` is its last known state. */
+  readonly isOutdated: Readonly<Ref<boolean>>
   readonly load: () => Promise<void>
   /** Whether the stores hide their logs, as DingoDB's do. Only this program's stores expose them. */
   readonly hidesLogs: ComputedRef<boolean>
@@ -40,7 +42,7 @@ export interface RegionLogs {
 export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const { detail: reported, error, isGone, load } = useRegionDetail(regionId)
+  const { detail: reported, error, isGone, isOutdated, load } = useRegionDetail(regionId)
   const detail = computed(
     () => reported.value && { ...reported.value, replicas: reported.value.replicas.toSorted(byStoreId) },
   )
@@ -127,6 +129,7 @@ export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
     detail,
     error,
     isGone,
+    isOutdated,
     load,
     hidesLogs,
     entryAt,

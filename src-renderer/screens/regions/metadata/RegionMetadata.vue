@@ -23,10 +23,16 @@ import { useCountedRows } from './use-counted-rows'
 import { useRegionMetadata } from './use-region-metadata'
 
 /** The Metadata tab: whether the nodes agree about a region, its state on each of them, and its fields. */
-const { detail, isGone = false } = defineProps<{
+const {
+  detail,
+  isGone = false,
+  isOutdated = false,
+} = defineProps<{
   detail: RegionDetail
   /** Whether the region no longer exists, so that `detail` is its last known state. */
   isGone?: boolean
+  /** Whether the region cannot be read at the moment, so that no verdict is given. */
+  isOutdated?: boolean
 }>()
 
 const { t } = useI18n()
@@ -67,6 +73,7 @@ const canWatch = computed(
 const knownDifference = computed(() => overview.differingRowIn(detail.row.regionId))
 const headline = computed(() => {
   if (isGone) return t('regions.unknown.title', { region: detail.row.regionId })
+  if (isOutdated) return t('regions.lastKnown')
   const { agrees, headline: ofMetadata } = metadata.value
   return agrees && knownDifference.value !== undefined ? t('regions.rowCheck.differ') : translateText(t, ofMetadata)
 })

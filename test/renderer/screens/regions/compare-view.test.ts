@@ -7,6 +7,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview } from '#test/renderer/support/cluster-scene'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
+import { remoteSession } from '#test/renderer/support/remote-session'
 import { comparisonCoverage } from '#test/support/coverage'
 import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
@@ -163,5 +164,38 @@ describe('comparison of the coordinators with the stores', () => {
     await flushPromises()
     expect(view.findAll('[role=row]')).toHaveLength(3)
     expect(view.text()).toContain('RPC_UNAVAILABLE')
+  })
+
+  it('no longer says that everything agrees when the next comparison fails', async () => {
+    answer = () => comparisonOf([])
+    const view = await open()
+    answer = () => {
+      throw apiError({ code: 'RPC_UNAVAILABLE', message: 'No coordinator answers.', details: {} })
+    }
+    await useComparisonStore(api.pinia).run()
+    await flushPromises()
+    expect(view.text()).toContain('RPC_UNAVAILABLE')
+    expect(view.text()).not.toContain('The coordinators and the stores agree')
+  })
+
+  it('does not say that everything agrees while the next comparison waits for an answer', async () => {
+    answer = () => comparisonOf([])
+    const view = await open()
+    api.answers.set('inspection.compare', () => new Promise(() => {}))
+    void useComparisonStore(api.pinia).run()
+    await flushPromises()
+    expect(view.text()).toContain('Comparing …')
+    expect(view.text()).not.toContain('The coordinators and the stores agree')
+  })
+
+  it('does not say that everything agrees while the cluster does not answer', async () => {
+    answer = () => comparisonOf([])
+    const view = await open()
+    useSessionStore(api.pinia).receive(remoteSession())
+    await flushPromises()
+    expect(view.text()).toContain('The coordinators and the stores agree')
+    useSessionStore(api.pinia).receive(remoteSession({ state: 'reconnecting' }))
+    await flushPromises()
+    expect(view.text()).not.toContain('The coordinators and the stores agree')
   })
 })

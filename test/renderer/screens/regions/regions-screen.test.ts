@@ -10,8 +10,9 @@ import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
-import { FakeApi } from '#test/renderer/support/fake-api'
+import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { answerEvents } from '#test/renderer/support/region-changes'
+import { remoteSession } from '#test/renderer/support/remote-session'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { detailWithLogs, pageOf, type SketchedLog } from './some-logs'
 import { somePage } from './some-regions'
@@ -221,6 +222,27 @@ describe('regions screen', () => {
     ['/regions?view=scheduling', 'History'],
   ])('opens the saved link %s on the tab %s', async (address, tab) => {
     expect((await open(address)).get('.title-row .chosen').text()).toBe(tab)
+  })
+
+  describe.each(['/regions/80001', '/regions/80001?view=log'])('the headline of %s', (address) => {
+    const lastKnown = 'This is the last known state of the region'
+
+    it('gives no verdict after a read has failed', async () => {
+      const screen = await open(address)
+      api.answers.set('inspection.regionDetail', () => {
+        throw apiError({ code: 'RPC_UNAVAILABLE', message: 'No coordinator answers.', details: {} })
+      })
+      useOverviewStore(api.pinia).receive(someOverview([someTile(80_001, { leaderStoreId: 20_003 })]))
+      await flushPromises()
+      expect(headline(screen)).toBe(lastKnown)
+    })
+
+    it('gives no verdict while a remote cluster does not answer', async () => {
+      const screen = await open(address)
+      useSessionStore(api.pinia).receive({ ...someSession(), remote: remoteSession({ state: 'reconnecting' }).remote })
+      await flushPromises()
+      expect(headline(screen)).toBe(lastKnown)
+    })
   })
 
   it('begins with the table from 40 regions on', async () => {
