@@ -13,12 +13,11 @@ export function useCopyLoaded(): (
   return async (title, load, notesFor) => {
     await runAction(title, async () => {
       const loadedText = await load()
-      const [first = t('action.copied'), second] = copyText(loadedText)
-        ? (notesFor?.(loadedText) ?? [])
-        : [t('action.notCopied')]
+      const problems = copyText(loadedText) ? (notesFor?.(loadedText) ?? []) : [t('action.notCopied')]
+      const [first = t('action.copied'), second] = problems
       const text = second === undefined ? first : t('sentences', { first, second })
 
-      notice.value = { kind: 'reason', title, text }
+      notice.value = { kind: 'reason', title, text, isProblem: problems.length > 0 }
     })
   }
 }

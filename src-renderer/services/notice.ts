@@ -3,7 +3,13 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 
 /** A notification that says why a command is disabled, how it failed, or how to undo it. */
 export type Notice =
-  | { readonly kind: 'reason'; readonly title: string; readonly text: string }
+  | {
+      readonly kind: 'reason'
+      readonly title: string
+      readonly text: string
+      /** Whether an action has failed or its result is incomplete. The notice then stays, as an error does. */
+      readonly isProblem?: boolean
+    }
   | {
       readonly kind: 'error'
       readonly title: string
@@ -20,5 +26,5 @@ export type Notice =
       readonly error?: SerializedSandboxError | undefined
     }
 
-/** The latest notice, until it is closed or times out. `NoticeCard` keeps showing those with errors. */
+/** The latest notice, until it is closed or times out. `NoticeCard` keeps showing errors and problems. */
 export const notice = shallowRef<Notice>()

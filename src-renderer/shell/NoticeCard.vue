@@ -1,5 +1,5 @@
 <script setup lang="ts">
-// Shows the latest notice, until it times out, a newer one replaces it, or the cluster changes. A notice with an error
+// Shows the latest notice, until it times out, a newer one replaces it, or the cluster changes. An error or a problem
 // stays until the user closes it.
 
 import { X } from '@lucide/vue'
@@ -19,11 +19,12 @@ const UNDO_NOTICE_DURATION_MS = 15_000
 
 const { t } = useI18n()
 const session = useSessionStore()
-/** The notices on the screen, newest first: the latest one, and the earlier errors. */
+/** The notices on the screen, newest first: the latest one, and the earlier errors and problems. */
 const shownNotices = shallowRef<readonly Notice[]>([])
 
 const errorOf = (each: Notice) => (each.kind === 'reason' ? undefined : each.error)
-const keyOf = (each: Notice) => `${each.title} ${errorOf(each)?.message ?? ''}`
+const stays = (each: Notice) => (each.kind === 'reason' ? each.isProblem === true : each.error !== undefined)
+const keyOf = (each: Notice) => `${each.title} ${each.kind === 'reason' ? each.text : (each.error?.message ?? '')}`
 
 const timeout = useTimeoutFn(
   () => (notice.value = undefined),
@@ -33,7 +34,7 @@ const timeout = useTimeoutFn(
 watch(
   notice,
   (latest) => {
-    const errors = shownNotices.value.filter((each) => errorOf(each) !== undefined)
+    const errors = shownNotices.value.filter(stays)
     shownNotices.value =
       latest === undefined ? errors : [latest, ...errors.filter((each) => keyOf(each) !== keyOf(latest))]
     timeout.start()

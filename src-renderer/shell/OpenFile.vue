@@ -106,13 +106,13 @@ async function openCode({ name, size }: File, code: string): Promise<void> {
   } else {
     const command = `dingo-sandbox engine test ${shellQuote(`./${name}`)}`
     const text = t(onWebsite() ? 'openFile.onlyJavaScript' : 'openFile.isCode', { name, command })
-    notice.value = { kind: 'reason', title: t('error.known.FILE_UNKNOWN.what'), text }
+    notice.value = { kind: 'reason', isProblem: true, title: t('error.known.FILE_UNKNOWN.what'), text }
   }
 }
 
 function reportUnknownFile(name: string): void {
   const text = t('sessionErrors.unknownFile', { name })
-  notice.value = { kind: 'reason', title: t('error.known.FILE_UNKNOWN.what'), text }
+  notice.value = { kind: 'reason', isProblem: true, title: t('error.known.FILE_UNKNOWN.what'), text }
 }
 
 let lastShownItemId = 0

@@ -85,7 +85,12 @@ function transferLeader(nodeId: number): Promise<void> {
   return regionChanges.attempt(t('regions.change.failed.lead'), async (forceOption) => {
     const warnings = await client.regions.transfer.mutate({ ...input, ...forceOption })
     if (warnings.length > 0)
-      notice.value = { kind: 'reason', title: t('regions.change.lead.unchecked'), text: translateText(t, warnings) }
+      notice.value = {
+        kind: 'reason',
+        isProblem: true,
+        title: t('regions.change.lead.unchecked'),
+        text: translateText(t, warnings),
+      }
     void overview.load()
   })
 }

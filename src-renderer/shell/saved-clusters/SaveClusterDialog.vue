@@ -57,7 +57,7 @@ async function save(): Promise<void> {
     })
     saveFile(fileName, bytes)
     const text = describeMissingParts(missing, check)
-    if (text !== '') notice.value = { kind: 'reason', title: t('savedCluster.incomplete'), text }
+    if (text !== '') notice.value = { kind: 'reason', isProblem: true, title: t('savedCluster.incomplete'), text }
   })
   isSaving.value = false
   if (isSaved) isOpen.value = false

@@ -65,6 +65,17 @@ it('keeps each error until it is closed, and shows an error that is repeated onc
   expect(titles()).toEqual(['Deleted 1 of 2 rows.'])
 })
 
+it('keeps a problem without an error code until it is closed, even when the cluster changes', async () => {
+  const api = new FakeApi()
+  const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
+  notice.value = { kind: 'reason', title: 'The file is incomplete', text: 'S2 did not answer.', isProblem: true }
+  useSessionStore(api.pinia).receive(someSession())
+  await vi.advanceTimersByTimeAsync(600_000)
+  expect(card.text()).toContain('S2 did not answer.')
+  await card.get('.notice [aria-label="Close"]').trigger('click')
+  expect(card.find('.notice').exists()).toBe(false)
+})
+
 it('keeps an error when the cluster changes, without the buttons that would act on the new cluster', async () => {
   const api = new FakeApi()
   const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })

@@ -117,7 +117,7 @@ async function startImport(fromLine: number): Promise<void> {
   await write({ replaces: replacesExistingRows.value, replacesWithShortRows: replacesWithShortRows.value }, fromLine)
   if (!isDisposed) emit('written')
   else if (stoppedMessage.value !== undefined)
-    notice.value = { kind: 'reason', title: title.value, text: stoppedMessage.value }
+    notice.value = { kind: 'reason', isProblem: true, title: title.value, text: stoppedMessage.value }
 }
 </script>
 

@@ -128,7 +128,7 @@ async function save(): Promise<void> {
   ]
   if (problems.length > 0) {
     const text = problems.reduce((first, second) => t('sentences', { first, second }))
-    notice.value = { kind: 'reason', title: t('data.files.saveAllTitle', { table: table.name }), text }
+    notice.value = { kind: 'reason', isProblem: true, title: t('data.files.saveAllTitle', { table: table.name }), text }
   }
   emit('close')
 }

@@ -75,7 +75,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
       const name = rowFileName(table()?.name ?? '', format)
       const [text] = expiryNotes()
       saveFile(name, await serializeSelection(format), rowFileMimeTypes[format])
-      if (text !== undefined) notice.value = { kind: 'reason', title, text }
+      if (text !== undefined) notice.value = { kind: 'reason', isProblem: true, title, text }
     }),
   )
   const saveAllCommand: PageCommand = {

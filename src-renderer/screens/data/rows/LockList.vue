@@ -150,7 +150,12 @@ const askToEnd = ({ startTs, rows: [row] }: LockHolder) =>
     const key = { kind: 'raw', hex: bytesToHex(row?.key.bytes ?? new Uint8Array()) } as const
     const newPlan = await client.inspection.planEnd.query({ key })
     if (newPlan.startTs !== startTs) {
-      notice.value = { kind: 'reason', title: t('data.locks.endTransaction'), text: t('data.locks.otherHolder') }
+      notice.value = {
+        kind: 'reason',
+        isProblem: true,
+        title: t('data.locks.endTransaction'),
+        text: t('data.locks.otherHolder'),
+      }
       await read()
       return
     }

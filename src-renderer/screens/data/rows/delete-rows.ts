@@ -141,7 +141,12 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
       notice.value = { kind: 'undo', title, error, undo: () => void undo(rowsToRetry) }
     } else if (error === undefined) {
       const why = reasons.size > 1 ? 'both' : [...reasons][0]
-      notice.value = { kind: 'reason', title, text: why === undefined ? '' : t(`data.restore.${why}`, failed.length) }
+      notice.value = {
+        kind: 'reason',
+        isProblem: failed.length > 0,
+        title,
+        text: why === undefined ? '' : t(`data.restore.${why}`, failed.length),
+      }
     } else notice.value = { kind: 'error', title, error }
     if (restoredKeys.length > 0) select(restoredKeys)
   }

@@ -14,6 +14,6 @@ export function useLossNotice() {
     reporter.checkRow({ columns, types: columns.map(columnTypeOf) }, typedValues)
     if (notes.length === 0) return
     const text = notes.reduce((first, second) => t('sentences', { first, second }))
-    notice.value = { kind: 'reason', title: t('data.form.savedWithChanges'), text }
+    notice.value = { kind: 'reason', isProblem: true, title: t('data.form.savedWithChanges'), text }
   }
 }
