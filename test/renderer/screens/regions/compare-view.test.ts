@@ -181,7 +181,7 @@ describe('comparison of the coordinators with the stores', () => {
   it('does not say that everything agrees while the next comparison waits for an answer', async () => {
     answer = () => comparisonOf([])
     const view = await open()
-    api.answers.set('inspection.compare', () => new Promise(() => {}))
+    api.answers.set('inspection.compare', () => new Promise(() => undefined))
     void useComparisonStore(api.pinia).run()
     await flushPromises()
     expect(view.text()).toContain('Comparing …')
