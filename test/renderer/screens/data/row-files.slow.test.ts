@@ -330,6 +330,7 @@ describe('all rows of a table', () => {
     expect(saved.size).toBe(1)
     expect(notice.value).toEqual({
       kind: 'reason',
+      isProblem: true,
       title: 'Save all rows of t1',
       text: '2 pairs that are not rows were skipped. 1 row has values that cannot be decoded. The file contains their bytes.',
     })
