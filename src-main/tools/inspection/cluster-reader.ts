@@ -248,6 +248,13 @@ export class ClusterReader {
     this.#mapsCache = undefined
   }
 
+  /** Lets the next call read the SQL layer's tables if their last read has failed. Call it when the cause may be gone. */
+  retrySqlTables(): void {
+    if (this.#sqlTablesCache?.value.error === undefined) return
+    this.#sqlTablesCache = { ...this.#sqlTablesCache, atMs: -Infinity }
+    this.invalidateTables()
+  }
+
   /** Frees all cached data, which can be large. Call it when the cluster closes. */
   clearCache(): void {
     this.invalidateAll()
@@ -381,7 +388,7 @@ export class ClusterReader {
     if (isFromStores !== this.#isFromStores) {
       this.#isFromStores = isFromStores
       this.invalidateTables()
-      this.#sqlTablesCache &&= { ...this.#sqlTablesCache, atMs: -Infinity }
+      this.retrySqlTables()
       this.#coordinatorsCache = undefined
       this.#reportsCache = undefined
     }
@@ -456,8 +463,9 @@ export class ClusterReader {
 
   async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
     const isFromStores = client.outage !== undefined
-    const listing = this.#readCoordinatorTables(client)
-    const [coordinatorTables, sql] = await Promise.all([listing, this.#readSqlTables(client, listing)])
+    // In this order, an outage of the coordinators is not remembered as a failure of the SQL layer's stores.
+    const coordinatorTables = await this.#readCoordinatorTables(client)
+    const sql = await this.#readSqlTables(client, coordinatorTables)
     const hasSqlTables = sql.list.tables.length > 0
     const timeZone =
       this.#getRemoteFacts()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
@@ -491,11 +499,11 @@ export class ClusterReader {
     return list
   }
 
-  async #readSqlTables(client: ClusterClient, tableListing: Promise<TableList>): Promise<SqlTables> {
+  async #readSqlTables(client: ClusterClient, coordinatorTables: TableList): Promise<SqlTables> {
     const last = this.#sqlTablesCache?.client === client ? this.#sqlTablesCache : undefined
     if (last !== undefined && this.clock.monotonicMs() - last.atMs < sqlRetryMs(last.value)) return last.value
     const timeouts = { tablesMs: this.#timeoutOr(TIMEOUT_MS), regionsMs: this.#timeoutMs }
-    const value = await readSqlTables(client, tableListing, last?.value.versionedCatalogue, timeouts)
+    const value = await readSqlTables(client, coordinatorTables, last?.value.versionedCatalogue, timeouts)
     this.#sqlTablesCache = { client, atMs: this.clock.monotonicMs(), value }
     return value
   }

@@ -40,7 +40,12 @@ async function expectOutage(
     expect(overview.problems()[0], `after ${second} s`).toMatch(/^error (coordinator-outage|no-coordinator)$/)
   }
   await end()
-  expect(await timeUntil(pass, () => overview.outcome() === 'healthy')).toBeLessThan(45_000)
+  const isHealthy = () => {
+    // The stores have answered all the time.
+    expect(overview.problems()).not.toContain('warning tables-unreadable')
+    return overview.outcome() === 'healthy'
+  }
+  expect(await timeUntil(pass, isHealthy)).toBeLessThan(MAX_DELAY_MS)
 }
 
 describe.each(['killNode', 'pauseNode'] as const)('Overview after %s of two of our three coordinators', (fault) => {

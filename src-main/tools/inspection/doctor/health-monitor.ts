@@ -130,6 +130,7 @@ export class HealthMonitor {
   /** Lets the next read bypass the caches, and start a comparison. @throws SandboxError CLUSTER_NOT_RUNNING */
   invalidate(): void {
     this.#reader.invalidateTables()
+    this.#reader.retrySqlTables()
     const watch = this.#currentWatch()
     if (watch !== undefined) Object.assign(watch, { dueAtMs: -Infinity, allowedAtMs: -Infinity })
   }
@@ -151,7 +152,10 @@ export class HealthMonitor {
   }
 
   #record(watch: Watch, overview: ClusterOverview, readNumber: number): void {
-    if (reachableNodesOf(overview) !== reachableNodesOf(watch.overview)) this.#discardComparison(watch)
+    if (reachableNodesOf(overview) !== reachableNodesOf(watch.overview)) {
+      this.#discardComparison(watch)
+      this.#reader.retrySqlTables()
+    }
     watch.overview = overview
     watch.readNumber = readNumber
     if (readNumber > (watch.loss?.readNumber ?? 0)) watch.loss = undefined

@@ -25,7 +25,7 @@ export function sqlRetryMs({ error }: SqlTables): number {
 /** Reads the SQL layer's tables. If that fails, returns those of `lastCatalogue`, or those that the regions name. */
 export async function readSqlTables(
   client: ClusterClient,
-  coordinatorTables: Promise<TableList>,
+  coordinatorTables: TableList,
   lastCatalogue: VersionedSqlCatalogue | undefined,
   timeouts: { readonly tablesMs: number; readonly regionsMs: number },
 ): Promise<SqlTables> {
@@ -33,8 +33,7 @@ export async function readSqlTables(
     const versionedCatalogue = await readSqlCatalogue(client.transactionalReads, lastCatalogue, timeouts.tablesMs)
     return { versionedCatalogue, list: versionedCatalogue.catalogue, error: undefined }
   } catch (thrown) {
-    const list =
-      lastCatalogue?.catalogue ?? (await readUnlistedTables(client, [await coordinatorTables], timeouts.regionsMs))
+    const list = lastCatalogue?.catalogue ?? (await readUnlistedTables(client, [coordinatorTables], timeouts.regionsMs))
     return { versionedCatalogue: lastCatalogue, list, error: SandboxError.from(thrown) }
   }
 }

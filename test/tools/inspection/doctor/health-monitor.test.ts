@@ -55,6 +55,27 @@ describe('HealthMonitor', () => {
     expect(await problemsAfter(15_000)).toEqual([])
   })
 
+  it("reads the SQL layer's tables again after a refresh", async () => {
+    const { cluster, monitor, problemsAfter } = await setUp('gc-off')
+    for (const { answers } of cluster.stores) answers['TxnScan'] = () => Promise.reject(new Error('Refused.'))
+    expect(await problemsAfter(5_000)).toContain('tables-unreadable')
+    for (const { answers } of cluster.stores) delete answers['TxnScan']
+    monitor.invalidate()
+    expect(await problemsAfter(5_000)).not.toContain('tables-unreadable')
+  })
+
+  it.each([30, 35, 40, 45, 50, 55])(
+    "reads the SQL layer's tables when the stores return after %d s",
+    async (seconds) => {
+      const { cluster, problemsAfter } = await setUp('gc-off')
+      await problemsAfter(5_000)
+      for (const store of cluster.stores) await cluster.stop(store)
+      expect(await problemsAfter(seconds * 1_000)).toContain('tables-unreadable')
+      for (const store of cluster.stores) await cluster.start(store)
+      expect(await problemsAfter(10_000)).not.toContain('tables-unreadable')
+    },
+  )
+
   it('keeps comparing after a requested comparison has found what no automatic one looks for', async () => {
     const { clock, cluster, monitor, problemsAfter } = await setUp('gc-off', { withVectors: true })
     const index = cluster.region(VECTOR_REGION_ID).index!
