@@ -18,6 +18,7 @@ const firstSeeds: Partial<Readonly<Record<string, number>>> = {
   'the length of a key has 16 bits': 20,
   'a batch is logged in parts of 128 operations': 2,
   'a batch of only deletes is not synced': 6,
+  'getMany reads key by key': 10,
 }
 
 /**
