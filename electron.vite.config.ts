@@ -63,6 +63,7 @@ export default defineConfig({
           'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
           'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
           'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),
+          'counter-hooks': at('src-main/base/env/real/user-modules/counter-hooks.ts'),
           library: at('src-main/app/library/library.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },

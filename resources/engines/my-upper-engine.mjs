@@ -2,40 +2,21 @@
 //   dingo-sandbox engine test ./my-upper-engine.mjs
 //   dingo-sandbox cluster --add-engine ./my-upper-engine.mjs
 
-const MAX_CACHED_KEYS = 1000
 const textOf = (key) => key.join()
 
 class CachedRegion {
+  /** Gives each write its turn and its timestamp, and saves the region's record with it. */
   cache = new Map()
-  queue = Promise.resolve()
 
-  constructor(host, replica, record) {
+  constructor(host, region) {
     this.host = host
-    this.replica = replica
-    this.record = record
-    this.collector = host.mvcc.newCollector(replica, () => this.record, this.write.bind(this))
-  }
-
-  /** Runs one piece of work after another. This order takes the place of the Raft log. */
-  inOrder(work) {
-    const result = this.queue.then(work)
-    this.queue = result.catch(() => undefined) // The caller gets the error.
-    return result
+    this.region = region
   }
 
   write(context, datum) {
-    const { mvcc, rawEngine, stage, timestamps } = this.host
-    return this.inOrder(async () => {
-      // A later write needs a greater timestamp, or an older version would hide it.
-      const ts = await timestamps.next(this.record.maxAppliedTs)
-      const { batch, record, result } = await mvcc.prepare(context, this.replica, this.record, datum, ts)
-      await stage(context, 'cache.evict', { cachedKeys: this.cache.size }, () => this.evict(datum))
-      // The rows and the record go into one write, so that they agree after a power loss.
-      mvcc.putRecord(batch, this.replica.id, record)
-      await mvcc.write(context, batch, { sync: rawEngine.supports.syncWrites })
-      this.record = record
-      return result
-    })
+    const { stage } = this.host
+    const evict = () => stage(context, 'cache.evict', { cachedKeys: this.cache.size }, () => this.evict(datum))
+    return this.region.write(context, datum, evict)
   }
 
   evict(datum) {
@@ -45,16 +26,16 @@ class CachedRegion {
   }
 
   async get(context, rows, key) {
-    const { stage } = this.host
+    const { stage, settings } = this.host
     const cached = await stage(context, 'cache.lookup', { key }, () => this.cache.get(textOf(key)))
     if (cached !== undefined) return cached
     // A write between the read and the filling would leave an old value in the cache.
-    return this.inOrder(async () => {
+    return this.region.inOrder(async () => {
       const value = await rows.kvGet(key)
       const [newest] = await rows.versions({ start: key, end: new Uint8Array([...key, 0]) }, { limit: 1 })
       if (value === undefined || newest?.expiresAtMs !== undefined) return value
       await stage(context, 'cache.fill', { key, value })
-      if (this.cache.size >= MAX_CACHED_KEYS) this.cache.clear()
+      if (this.cache.size >= Number(settings['cachedKeys'] ?? 1000)) this.cache.clear()
       this.cache.set(textOf(key), value)
       return value
     })
@@ -63,12 +44,14 @@ class CachedRegion {
 
 export default {
   name: 'my-upper-engine',
+  // The tests try each of these settings. A small cache is full sooner.
+  vary: { cachedKeys: [2, 1000] },
 
   createEngine(host) {
     const regions = new Map()
     return {
       async addRegion(replica) {
-        regions.set(replica.id, new CachedRegion(host, replica, await host.mvcc.readRecord(replica.id)))
+        regions.set(replica.id, new CachedRegion(host, await host.mvcc.openRegion(replica)))
       },
       async removeRegion(regionId) {
         regions.delete(regionId)
@@ -85,7 +68,7 @@ export default {
         }
       },
       // This part is optional. Without it, old versions stay.
-      collector: (regionId) => regions.get(regionId).collector,
+      collector: (regionId) => regions.get(regionId).region.collector,
       async close() {
         regions.clear()
       },

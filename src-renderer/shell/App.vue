@@ -20,6 +20,7 @@ import NewClusterDialog from './clusters/NewClusterDialog.vue'
 import HelpSheet from './commands/HelpSheet.vue'
 import { provideShellCommands } from './commands/shell-commands'
 import DiscardDialog from './DiscardDialog.vue'
+import EngineEditBanner from './EngineEditBanner.vue'
 import EntityHoverCard from './EntityHoverCard.vue'
 import { followCluster } from './follow-cluster'
 import HostLostBanner from './HostLostBanner.vue'
@@ -90,6 +91,7 @@ watch(
     <div class="panel column relative clipped shrinkable">
       <HostLostBanner />
       <ReconnectingBanner />
+      <EngineEditBanner v-if="session.view?.engineEdit" :key="session.view.engineEdit.paths.join()" />
       <main class="relative clipped" :class="{ stale: isStale, inspecting: isInspecting }" tabindex="-1">
         <ScreenView />
         <FailureBoundary v-if="isInspecting"><InspectorPane /></FailureBoundary>

@@ -2,7 +2,8 @@ import { defineStore } from 'pinia'
 import { ref } from 'vue'
 
 export const panelTabs = ['events', 'problems', 'jobs'] as const
-export type PanelTab = (typeof panelTabs)[number]
+/** `output` exists only while the cluster runs a user's module. */
+export type PanelTab = (typeof panelTabs)[number] | 'output'
 
 /** The state of the bottom panel, which lists events, problems and jobs. */
 export const useLayoutStore = defineStore('layout', () => {

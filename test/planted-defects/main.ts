@@ -30,18 +30,23 @@ export async function main(args: readonly string[]): Promise<number> {
   const limits = [values.minutes, values.shorten].map((minutes) => String(Number(minutes) * 60 * CORES))
   const isChosen = (name: string) => positionals.length === 0 || positionals.some((part) => name.includes(part))
   const found: boolean[] = []
+  const hints: boolean[] = []
   try {
     for (const file of readdirSync(join(here, 'cluster'))) {
       const name = `cluster/${file.replace('.patch', '')}`
       if (isChosen(name)) found.push(isFoundInCluster(name, file, [values.seed, ...limits]))
     }
     for (const defect of [...defects, ...reportedDefects, ...thresholdDefects]) {
-      if (isChosen(`engines/${defect[1]}`)) found.push(await isFoundInEngine(defect, seconds, work))
+      if (isChosen(`engines/${defect[1]}`)) found.push(await isFoundInEngine(defect, seconds, work, hints))
     }
   } finally {
     rmSync(work, { recursive: true, force: true })
   }
   console.log(`${found.filter(Boolean).length} of ${found.length} defects were found`)
+  if (hints.length > 0)
+    console.log(
+      `The hint named the faulty function for ${hints.filter(Boolean).length} of ${hints.length} wrong answers`,
+    )
   return found.every(Boolean) ? 0 : 1
 }
 

@@ -10,7 +10,7 @@ const layers = [
     template: 'resources/engines/my-engine.ts',
     types: 'resources/engines/engine-types.d.ts',
     contract: 'src-main/database/raw-engines/module/storage-engine.ts',
-    names: ['EngineModule', 'StorageEngine'],
+    names: ['EngineModule', 'StorageEngine', 'BasicEngine'],
     opaque: [],
   },
   {

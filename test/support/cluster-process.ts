@@ -23,6 +23,8 @@ export interface LaunchedCluster {
   readonly ready: Promise<ReadyLine>
   /** The end of its standard error. */
   complaints(): string
+  /** Writes a line to its standard input. */
+  type(line: string): void
   /** Sends SIGKILL. */
   kill(): Promise<void>
   /** Sends SIGTERM. @returns the exit status */
@@ -52,7 +54,7 @@ export function launchCluster(
 ): LaunchedCluster {
   const program = join(programRoot, 'out', 'main', 'dingo-sandbox.cjs')
   const child = spawn(process.execPath, [program, 'cluster', ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['pipe', 'pipe', 'pipe'],
     env: { ...process.env, ...environment },
   })
   let complaints = ''
@@ -71,6 +73,7 @@ export function launchCluster(
     pid: child.pid ?? 0,
     ready,
     complaints: () => complaints,
+    type: (line) => void child.stdin.write(`${line}\n`),
     kill: async () => void (await end(child, 'SIGKILL')),
     stop: () => end(child, 'SIGTERM'),
   }

@@ -1,3 +1,4 @@
+import { appendFile, copyFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { projectDirectory } from '#test/support/capabilities'
@@ -42,4 +43,27 @@ it("creates a table on an added Engine, and steps through a get to the author's 
   expect(await page.locator('.code-lines [aria-current]').innerText()).toContain("stage(context, 'cache.lookup'")
   await page.getByRole('button', { name: 'Open in editor' }).waitFor()
   await expect(api.workbench.openCode.mutate({ engineId: '/etc/passwd', line: 1 })).rejects.toThrow('/etc/passwd')
+})
+
+it('offers to restart the stores with an edited Engine, and shows what it prints', async (context) => {
+  const userData = temporaryDirectory()
+  const module = join(userData.path, 'cached.mjs')
+  await copyFile(join(projectDirectory, 'resources', 'engines', 'my-upper-engine.mjs'), module)
+  const cluster = ['--base-port', '0', '--coordinators', '1', '--stores', '1']
+  const { app, page } = await startWindow(context, userData.path, [...cluster, '--add-engine', module])
+  onTestFinished(async () => {
+    await app.close()
+    userData.remove()
+  })
+  await page.evaluate(`location.hash = '/overview'`)
+  await page.getByText('Needs attention').waitFor()
+  await apiOfPage(page).tables.create.mutate({ name: 'scratch', engine: 'memory' })
+
+  await appendFile(module, "console.log('the new code')\n")
+  const banner = page.getByRole('status').filter({ hasText: 'cached.mjs has changed' })
+  await banner.filter({ hasText: 'in memory: scratch' }).getByRole('button', { name: 'Restart' }).click()
+  await banner.waitFor({ state: 'hidden' })
+  await page.keyboard.press('Control+j')
+  await page.getByRole('tab', { name: 'Output' }).click()
+  await page.getByRole('log').getByText('the new code').waitFor()
 })

@@ -20,6 +20,7 @@ export interface OpenCluster {
   readyMs?: number
   writeLoad?: WriteLoadView | undefined
   warnings: readonly SessionWarning[]
+  engineOutput?: SessionView['engineOutput']
   /** A promise that resolves when opening has succeeded or failed. It never rejects. */
   readonly opened: Promise<void>
   /** A promise that resolves when the nodes have started, or have failed to. It never rejects. */
@@ -54,6 +55,10 @@ export function sessionViewOf(
     delayedLinks: cluster?.host?.faults.delayedLinks ?? [],
     slowDisks: cluster?.host?.faults.slowDisks ?? [],
     needsRepair: isRunning && cluster.host?.needsRepair === true,
+    ...(cluster?.host?.userCode.exists && {
+      engineEdit: cluster.host.userCode.edit,
+      engineOutput: cluster.engineOutput ?? [],
+    }),
     writeLoad: isRunning ? cluster.writeLoad : undefined,
     warnings: cluster?.warnings ?? [],
     capabilities: {

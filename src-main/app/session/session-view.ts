@@ -8,6 +8,7 @@ import type {
 } from '#database/cluster/cluster-events'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import type { RawEngineName } from '#database/cluster/engines/raw-engine-registry'
+import type { EngineEdit, PrintedLine } from '#database/cluster/engines/user-code'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import type { LoadPattern } from './common/write-load'
@@ -78,6 +79,10 @@ export interface SessionView {
   readonly cutLinks: readonly DisconnectedLink[]
   readonly delayedLinks: readonly DelayedLink[]
   readonly slowDisks: readonly SlowDisk[]
+  /** The modules of the user that have changed since nodes have loaded them. */
+  readonly engineEdit?: EngineEdit | undefined
+  /** The last 200 lines that the user's modules have printed, or undefined if the cluster runs none. */
+  readonly engineOutput?: readonly PrintedLine[] | undefined
   /** Whether `nodes.repairAll` has anything to do. */
   readonly needsRepair: boolean
   /** The state of the write load, which changes every second while the load runs. */

@@ -7,6 +7,7 @@ import type { ClusterControl } from '#database/cluster/cluster-control'
 import type { ClusterEvent, LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
+import type { PrintedLine } from '#database/cluster/engines/user-code'
 import { rawEngineTitle } from '#database/cluster/engines/user-engine'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import { deleteWorkspace } from '#database/cluster/workspace/delete-workspace'
@@ -53,6 +54,9 @@ export interface SessionParts {
 }
 
 const MAX_WARNINGS = 100
+const MAX_PRINTED_LINES = 200
+/** The time for which printed lines are collected, because an engine can print thousands in a second. */
+const PRINT_DELAY_MS = 250
 
 /** Opens and closes the program's one cluster, which is local, remote or saved. Late events of a closed cluster are ignored. */
 export class Session {
@@ -156,6 +160,7 @@ export class Session {
       host.log.onEvent((event) => {
         if (cluster.ending === undefined) this.#clusterEvents.fire(event)
       })
+      this.#followUserCode(cluster, host)
       // `#startNodes` reports failures through the view.
       cluster.started = this.#startNodes(cluster, host)
     } catch (thrown) {
@@ -316,6 +321,21 @@ export class Session {
     if (directory !== undefined) cluster.stopWatching = this.#watchWorkspace(cluster, directory)
     this.#publishView()
     return host
+  }
+
+  #followUserCode(cluster: OpenCluster, { userCode }: ClusterHost): void {
+    let lines: PrintedLine[] | undefined
+    userCode.onEdit(() => this.#publishView())
+    userCode.onOutput((line) => {
+      if (lines === undefined) {
+        this.#parts.clock.setTimer(PRINT_DELAY_MS, () => {
+          cluster.engineOutput = [...(cluster.engineOutput ?? []), ...(lines ?? [])].slice(-MAX_PRINTED_LINES)
+          lines = undefined
+          this.#publishView()
+        })
+      }
+      ;(lines ??= []).push(line)
+    })
   }
 
   #watchWorkspace(cluster: OpenCluster, directory: string): () => void {

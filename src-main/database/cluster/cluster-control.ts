@@ -14,6 +14,7 @@ export type ClusterControl = Pick<
   | 'resumeNode'
   | 'nodeStatus'
   | 'faults'
+  | 'userCode'
   | 'needsRepair'
   | 'repairAll'
   | 'addStore'

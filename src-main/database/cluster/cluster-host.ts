@@ -26,6 +26,7 @@ import type { PortChange } from './cluster-ports'
 import { ClusterStart } from './cluster-start'
 import { ClusterStores } from './cluster-stores'
 import type { ClusterTopology } from './cluster-topology'
+import { modulesOf, UserCode } from './engines/user-code'
 import type { RawEngineSpec } from './engines/user-engine'
 import { nodeConfigs } from './node-configs'
 import type { NodeIsolation } from './node/containers/node-handle'
@@ -47,6 +48,8 @@ export class ClusterHost implements TraceableNodes {
   readonly log: EventLog<LoggedEvent>
   /** The identity that keeps a client's channels within this cluster, from their first call on. */
   readonly identity: ClusterIdentity
+  /** The output and the edits of the user's modules. */
+  readonly userCode: UserCode
   readonly #clock: Clock
   readonly #workspace: ClusterWorkspace
   readonly #parts: ClusterParts
@@ -94,6 +97,7 @@ export class ClusterHost implements TraceableNodes {
     this.#workspace = workspace
     this.identity = new ClusterIdentity(workspace.ids)
     this.#parts = parts
+    this.userCode = new UserCode(parts.moduleFiles)
     this.#options = options
     this.#isolation = options.isolation ?? (typeof workspace.record.engine === 'string' ? 'worker' : 'process')
     this.#reconcileNodes()
@@ -330,6 +334,7 @@ export class ClusterHost implements TraceableNodes {
 
   async #shutDown(): Promise<void> {
     this.#closeController.abort(new SandboxError('CANCELLED', text('clusterErrors.closed')))
+    this.userCode.close()
     try {
       await Promise.all(this.#closeSteps.map((step) => step())).finally(() => this.stop())
     } finally {
@@ -357,16 +362,29 @@ export class ClusterHost implements TraceableNodes {
     const needsProcess =
       config.addedEngines !== undefined || (config.checksRows === true && typeof config.engine === 'object')
     const isolation = needsProcess && this.#isolation === 'worker' ? 'process' : this.#isolation
+    const { waitForDebugger } = this.#options
+    const userCode = {
+      onLine: (line: string) => this.userCode.print(nodeId, line),
+      waitForDebugger: waitForDebugger && ((address: string) => waitForDebugger(nodeId, address)),
+    }
     return new ClusterNode({
       clock: this.#clock,
       config,
       isolation,
-      createHandle: (listener) => this.#parts.createHandle(isolation, nodeIndex, listener),
+      createHandle: (listener) => {
+        this.userCode.noteStart(config)
+        return this.#parts.createHandle(
+          isolation,
+          nodeIndex,
+          modulesOf(config).length === 0 ? listener : { ...listener, userCode },
+        )
+      },
       generations: this.#workspace.generations,
       links: () => this.faults.linkRulesOf(nodeId),
       diskDelayMs: () => this.faults.diskDelayOf(nodeId),
       closeSignal: this.#closeController.signal,
       onChange: (info) => {
+        if (info.state === 'stopped' || info.state === 'killed') this.userCode.noteEnd(nodeId)
         this.#traceListeners.onNodeChanged(nodeId)
         this.#events.fire({ kind: 'node', node: info })
       },

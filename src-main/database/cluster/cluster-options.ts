@@ -43,6 +43,13 @@ export interface ClusterOptions {
    * loaded only if `allowsEngine` agrees.
    */
   readonly addedEngines?: readonly string[] | undefined
+  /** The settings of the added Engines. They apply to this start only. */
+  readonly addedEngineSettings?: Readonly<Record<string, string>> | undefined
+  /**
+   * Opens a debugger's port in each process that will load a user's module. It gets the `host:port`, and the node starts when
+   * it resolves.
+   */
+  readonly waitForDebugger?: ((nodeId: number, address: string) => Promise<void>) | undefined
   /**
    * Decides whether to run a user's engine that the workspace uses but these options do not name, because the folder
    * may be untrusted. By default, such an engine is refused.

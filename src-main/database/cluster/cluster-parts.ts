@@ -1,5 +1,6 @@
 import type { Disk } from '#base/env'
 import type { RpcChannels } from '../rpc/rpc-channel'
+import type { ModuleFiles } from './engines/user-code'
 import type { NodeHandle, NodeIsolation, NodeHandleListener } from './node/containers/node-handle'
 
 /** Creates the nodes of a host and their connections. Simulations and browsers have their own. */
@@ -9,6 +10,8 @@ export interface ClusterParts {
   createChannels(): RpcChannels
   /** Returns the disk that has the folder of a node. */
   nodeDisk(name: string): Disk
+  /** The files of users' modules. Without it, their edits are not noticed. */
+  readonly moduleFiles?: ModuleFiles
   /** Ends node processes that a killed host left behind, and waits for their end. */
   killLeftoverProcesses(nodeDirectories: readonly string[]): Promise<void>
 }

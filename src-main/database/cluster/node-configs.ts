@@ -11,6 +11,7 @@ import { joinDiskPath } from './workspace/disk-path'
 export interface StartChoices {
   readonly sharesSecrets?: boolean | undefined
   readonly remoteAccess?: readonly RemotePermission[] | undefined
+  readonly addedEngineSettings?: NodeConfig['addedEngineSettings']
   readonly recording?: RecordingOptions | undefined
 }
 
@@ -20,7 +21,7 @@ export interface StartChoices {
  */
 export function nodeConfigs(
   { directory, record, addedEngines, ids }: Pick<ClusterWorkspace, 'directory' | 'record' | 'addedEngines' | 'ids'>,
-  { remoteAccess = [], recording, sharesSecrets }: StartChoices = {},
+  { remoteAccess = [], recording, sharesSecrets, addedEngineSettings }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { engine, storeEngines, host, settings, ports } = record
   const nodesWithAddresses = recordedNodes(record).map(({ nodeId, role, name }) => {
@@ -48,7 +49,7 @@ export function nodeConfigs(
     settings,
     remoteAccess,
     ...(sharesSecrets === false && { sharesSecret: false }),
-    ...(node.role === 'store' && addedEngines.length > 0 && { addedEngines }),
+    ...(node.role === 'store' && addedEngines.length > 0 && { addedEngines, addedEngineSettings }),
     ...(recording !== undefined && {
       recording: { path: joinDiskPath(recording.directory, node.name), hidesValues: recording.hidesValues },
     }),

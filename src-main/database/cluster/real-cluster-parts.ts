@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
-import { lockHolder } from '#base/env/real'
+import { lockHolder, watchCode } from '#base/env/real'
+import { ModuleSource } from '#base/env/real/user-modules/module-source'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { GrpcChannels } from '../rpc/grpc/grpc-channels'
@@ -60,6 +61,7 @@ export function realClusterParts({
       }
     },
     createChannels: () => new GrpcChannels({ env }),
+    moduleFiles: { versionOf: (path) => ModuleSource.versionOf(path), watch: watchCode },
     nodeDisk: () => env.disk,
     killLeftoverProcesses: (nodeDirectories) => killLeftoverProcesses(env, nodeDirectories),
   }

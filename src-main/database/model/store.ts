@@ -39,6 +39,8 @@ export interface Store {
 export interface OfferedEngine {
   readonly name: string
   readonly hasTransactions: boolean
+  /** Whether a restart of the store empties its tables. */
+  readonly isInMemory: boolean
 }
 
 /** A store that a client remembers, to find it again without the coordinators. */

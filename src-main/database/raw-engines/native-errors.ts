@@ -1,5 +1,6 @@
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { formatSourceLine, userLinesOf } from '#base/user-source'
 import { text } from '#locales/database/text'
 import type { Sentences, Text } from '#locales/text'
 
@@ -93,10 +94,10 @@ export function fromUserEngineOpenError(name: string, thrown: unknown, directory
   return openError(name, cause, messageWithLocation(cause), isLocked, directory, text('engineErrors.correct'))
 }
 
-/** Returns an error's message with its line in the user's module, such as `(my-engine.mjs:63:21)`. */
+/** Returns an error's message with its line in the user's code, such as `(my-engine.mjs:63)`. */
 function messageWithLocation(thrown: unknown): string {
-  const location = /file:\/\/\S*\/([^/\s)]+:\d+:\d+)/.exec(thrown instanceof Error ? (thrown.stack ?? '') : '')?.[1]
-  return location === undefined ? messageOf(thrown) : `${messageOf(thrown).replace(/\.$/, '')} (${location})`
+  const [line] = userLinesOf(thrown)
+  return line === undefined ? messageOf(thrown) : `${messageOf(thrown).replace(/\.$/, '')} (${formatSourceLine(line)})`
 }
 
 /** Converts an error of opening LevelDB to ENGINE_LOCKED or ENGINE_OPEN_FAILED. */

@@ -3,6 +3,7 @@ import { untilAborted } from '#base/env/until-aborted'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/tools/workbench-text'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
+import { placesOf, unreachedInBoth, type CodePlace, type UnreachedStatements } from './common/never-ran'
 import { isCompleteRun, runVerdict } from './common/run-verdict'
 import { conformanceRuleOf, countBulkKeys, fileSystemOf, repeatTask } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
@@ -46,6 +47,8 @@ export type TestEvent<Kept extends Finding> =
   /** The defect that this run found the last time is gone. */
   | { readonly kind: 'fixed'; readonly finding: Kept; readonly notes: RunResult['notes'] }
   | { readonly kind: 'ended'; readonly run: RunName; readonly result: TestResult<Kept> }
+  /** No run has found a defect. `neverRan` has the lines that they have missed, if the engine is a module. */
+  | { readonly kind: 'no-defect'; readonly neverRan: readonly CodePlace[] | undefined }
   /** A finding of a run that has ended now has fewer operations. */
   | { readonly kind: 'shortened'; readonly run: RunName; readonly result: TestResult<Kept>; readonly finding: Kept }
 
@@ -75,6 +78,8 @@ export class EngineTests<Kept extends Finding> {
   readonly #options: EngineTestsOptions<Kept>
   #engineView: TestedEngineView | undefined
   #firstSeed = 1
+  /** The statements that no process of the present test has reached. */
+  #unreached: UnreachedStatements = {}
   /** The saved failures that have not passed yet. */
   #savedFailures: Set<SavedFailure> | undefined
   /** The latest result of each run. */
@@ -107,6 +112,7 @@ export class EngineTests<Kept extends Finding> {
       if (!hasProbed) await this.#probeCapabilities(signal)
       hasProbed = true
     }
+    this.#unreached = {}
     this.#firstSeed = this.#options.firstSeed?.() ?? 1
     if (this.#engineView === undefined) await probeOnce()
     if (this.#options.seed === undefined) await onEvent({ kind: 'seeded', firstSeed: this.#firstSeed })
@@ -145,6 +151,9 @@ export class EngineTests<Kept extends Finding> {
       this.#results.set(run, result)
       await onEvent({ kind: 'ended', run, result })
     }
+    const isMeasured = Object.keys(this.#unreached).length > 0
+    if (!runs.some(hasFailed))
+      await onEvent({ kind: 'no-defect', neverRan: isMeasured ? placesOf(this.#unreached) : undefined })
     return this.#orderedResults()
   }
 
@@ -246,7 +255,17 @@ export class EngineTests<Kept extends Finding> {
     if (finding !== undefined) {
       const { output, remains } = finding
       const { operations, savedOperations } = last
-      let again: Kept = { ...last, ...finding, operations, savedOperations, rate: last.rate, output, remains }
+      // The lines of the suspects may have moved.
+      let again: Kept = {
+        ...last,
+        ...finding,
+        operations,
+        savedOperations,
+        rate: last.rate,
+        output,
+        remains,
+        suspects: undefined,
+      }
       // A change of the code can make a defect rarer.
       const { rate } = finding
       if (rate !== undefined) again = withFailureRate(again, rate)
@@ -369,6 +388,7 @@ export class EngineTests<Kept extends Finding> {
 
   #progressListener(run: RunName | 'capabilities') {
     return (event: ProcessEvent) => {
+      if (event.kind === 'coverage') this.#unreached = unreachedInBoth(this.#unreached, event.unreached)
       if (event.kind === 'progress') void this.#options.onEvent({ kind: 'progress', run, progress: event })
     }
   }

@@ -12,16 +12,20 @@ const replacements = {
 /** Adds notes to a finding that explain how the program emulates the operations for which the engine has no method. */
 export function explainMissingMethods(
   finding: Finding,
-  { missingMethods, supports, declared }: Pick<TestedEngineView, 'missingMethods' | 'supports' | 'declared'>,
+  { missingMethods, missingSteps = [], basic, supports, declared }: TestedEngineView,
 ): Finding {
   const { steps = [], details = [] } = finding
   const operations = finding.operations ?? steps.map(({ operation }) => english(operation)).join('\n')
   const notes: Text[] = missingMethods
+    .filter((method) => method !== 'flush' || basic === undefined)
     .filter((method) => new RegExp(`^${method}\\b`, 'm').test(operations))
     .map((method) => text('engines.missingMethod', { method, instead: replacements[method] }))
   if (!supports.nativeDeleteRange && /^(?:[^#\n]*; )?delete-range /m.test(operations)) {
     notes.push(text('engines.deleteRange'))
   }
+  if (missingSteps.includes('scans') && /^(?:scan|(?:[^#\n]*; )?delete-range) /m.test(operations))
+    notes.push(text('engines.scanByGets'))
+  if (basic !== undefined) notes.push(text(basic.storesText ? 'engines.keysAsText' : 'engines.prefixedKeys'))
   // Only a scan before another operation can do harm with its snapshot.
   if (!missingMethods.includes('snapshot') && /^scan [^@].*\n[a-z]/m.test(operations))
     notes.push(text('engines.scanSnapshot'))

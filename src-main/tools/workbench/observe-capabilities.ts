@@ -2,6 +2,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import type { Env } from '#base/env'
 import type { RawEngineSpec, UserEngine } from '#database/cluster/engines/user-engine'
 import { fitLimitsToBatch } from '#database/raw-engines/batch-limits'
+import { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineCapabilities, EngineModule } from '#database/raw-engines/module/storage-engine'
 import { toStorageEngine } from '#database/raw-engines/module/to-storage-engine'
 import { pseudoRandomText } from '#database/raw-engines/operations/bulk-operations'
@@ -25,9 +26,12 @@ export interface ObservationOptions {
 }
 
 const killedDirectory = (directory: string) => `${directory}/killed`
+const flushedDirectory = (directory: string) => `${directory}/flushed`
 /** The time for which a second opening must block before the engine counts as locking its directory. */
 const LOCK_WAIT_MS = 1_000
 const VALUE_STEP_BYTES = 64 * 1024
+/** The longest value that is tried on a basic engine. Such engines often rewrite one file at each put. */
+const MAX_BASIC_VALUE_BYTES = 4 * 1024 * 1024
 
 /**
  * References to all opened engines. Some are never closed, and Node 26 would end the process if the garbage collector
@@ -41,9 +45,14 @@ async function keepAlive<Engine extends object>(opening: Promise<Engine>): Promi
   return engine
 }
 
-/** Writes a probe key. Kill the process afterwards; {@link observeCapabilities} then checks whether the key survived. */
+/** Writes a probe key without a flush, and one with it. Kill the process afterwards; {@link observeCapabilities} looks for them. */
 export async function writeBeforeKill({ open, directory, doing }: ObservationOptions): Promise<void> {
   doing(text('engines.openAndWrite'))
+  const flushed = await keepAlive(open({ directory: flushedDirectory(directory) }))
+  await flushed
+    .write(probeBatch)
+    .then(() => flushed.flush())
+    .catch(() => undefined)
   const engine = await keepAlive(open({ directory: killedDirectory(directory) }))
   await engine.write(probeBatch).catch(() => undefined)
 }
@@ -72,11 +81,16 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
       usesDisk,
       notReopened,
       unusedMethods: known.unusedMethods,
+      missingSteps: known.missingSteps,
+      basic: known.basic,
       ignoredCapabilities: known.ignoredCapabilities,
       supports: {
         ...supports,
         ...capabilities,
-        limits: fitLimitsToBatch({ ...supports.limits, ...observed.limits, ...limits }, declared.limits),
+        limits: {
+          ...fitLimitsToBatch({ ...supports.limits, ...observed.limits, ...limits }, declared.limits),
+          ...(declared.atomicBatches === false && { maxBatchOperations: 1 }),
+        },
       },
     }
   }
@@ -109,6 +123,9 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
   doing(text('engines.openAfterKill'))
   const survivesProcessDeath = await keepsProbe(killedDirectory(directory))
   if (survivesProcessDeath !== undefined) observed = { ...observed, survivesProcessDeath }
+  // Files that do not open show no durability, but an engine that has never promised it must still be tested without it.
+  if (known.missingSteps?.includes('durable') === true && declared.durable === undefined)
+    observed = { ...observed, durable: (await keepsProbe(flushedDirectory(directory))) ?? false }
   yield currentView()
 
   // The engine may fail to open with an additional column family.
@@ -131,13 +148,16 @@ async function observeLimits({ open, directory, doing }: ObservationOptions): Pr
   const columnFamily = 'f'.repeat(63)
   const engine = await keepAlive(open({ directory: `${directory}/limits`, columnFamilies: [columnFamily] }))
   const { maxKeyBytes, maxValueBytes } = engine.supports.limits
+  const basic = engine instanceof ModuleRawEngine ? engine.basic : undefined
+  // As text, the highest bytes are the longest.
+  const storesText = basic?.storesText === true
   const observe = async (maxBytes: number, step: number, lengthsOf: (bytes: number) => readonly [number, number]) => {
     let isDamaged = false
     const maxAcceptedBytes = await findMaxAccepted(maxBytes, step, async (bytes) => {
       const [keyBytes, valueBytes] = lengthsOf(bytes)
       doing(text('engines.writeLongest', { keyBytes, valueBytes }))
-      const key = new Uint8Array(keyBytes).fill(0x61)
-      const value = pseudoRandomText(valueBytes)
+      const key = new Uint8Array(keyBytes).fill(storesText ? 0xff : 0x61)
+      const value = storesText ? new Uint8Array(valueBytes).fill(0xff) : pseudoRandomText(valueBytes)
       try {
         await engine.write(new RawWriteBatch().put(key, value, columnFamily))
         const storedValue = await engine.get(key, { columnFamily }).catch(() => undefined)
@@ -151,7 +171,11 @@ async function observeLimits({ open, directory, doing }: ObservationOptions): Pr
     return isDamaged ? undefined : maxAcceptedBytes
   }
   const longestKey = await observe(maxKeyBytes, 1, (bytes) => [bytes, 1])
-  const longestValue = await observe(maxValueBytes, VALUE_STEP_BYTES, (bytes) => [1, bytes])
+  const longestValue = await observe(
+    basic ? Math.min(maxValueBytes, MAX_BASIC_VALUE_BYTES) : maxValueBytes,
+    VALUE_STEP_BYTES,
+    (bytes) => [1, bytes],
+  )
   // Leave the engine open: if it has not really deleted the values, closing would save tens of megabytes.
   return {
     ...(longestKey !== undefined && { maxKeyBytes: longestKey }),
@@ -200,5 +224,5 @@ async function observeLock(
     () => true,
   )
   // A timeout counts as a lock, because an engine may wait for its lock instead of failing.
-  return withEngineTimeout(clock, isRefused, waitMs).catch(() => true)
+  return withEngineTimeout(clock, isRefused, undefined, waitMs).catch(() => true)
 }

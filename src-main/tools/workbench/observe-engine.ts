@@ -34,9 +34,14 @@ export async function observeEngine(open: OpenTestedEngine, directory: string, m
   const { name, supports } = engine
   const isModule = engine instanceof ModuleRawEngine
   const declared = isModule ? engine.declared : supports
-  const missingMethods = isModule ? engine.missingMethods : []
-  const unusedMethods = isModule ? engine.unusedMethods : []
-  const ignoredCapabilities = isModule ? engine.ignoredCapabilities : []
+  const {
+    missingMethods = [],
+    unusedMethods = [],
+    ignoredCapabilities = [],
+    missingSteps,
+    basic,
+  } = isModule ? engine : {}
+  const known = { name, declared, missingMethods, unusedMethods, ignoredCapabilities, missingSteps, basic, open }
   if (mayWrite) await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
   // A user's engine has its files in `data`; the rest belongs to this program.
   const usesDisk = () =>
@@ -45,17 +50,7 @@ export async function observeEngine(open: OpenTestedEngine, directory: string, m
   if (!mayWrite || !usesDisk() || !supports.syncWrites) {
     await engine.close({ flush: mayWrite }).catch(() => undefined)
     const declaresSyncWrites = declared.syncWrites ?? false
-    return {
-      name,
-      declared,
-      missingMethods,
-      unusedMethods,
-      observed: {},
-      usesDisk: usesDisk(),
-      open,
-      ignoredCapabilities,
-      supports: { ...supports, syncWrites: declaresSyncWrites },
-    }
+    return { ...known, observed: {}, usesDisk: usesDisk(), supports: { ...supports, syncWrites: declaresSyncWrites } }
   }
   disk.crash({ writes: 'none', names: 'none' })
   const syncWrites = await open(openOptions)
@@ -63,13 +58,8 @@ export async function observeEngine(open: OpenTestedEngine, directory: string, m
     // An engine that cannot reopen has a defect, which says nothing about this capability.
     .catch(() => undefined)
   return {
-    name,
-    declared,
-    missingMethods,
-    unusedMethods,
+    ...known,
     usesDisk: true,
-    open,
-    ignoredCapabilities,
     observed: syncWrites === undefined ? {} : { syncWrites },
     supports: { ...supports, syncWrites: declared.syncWrites ?? syncWrites ?? false },
   }

@@ -1,6 +1,7 @@
 import type { FileSystem } from '#base/env/common/file-systems'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { EngineCapabilities, OptionalMethod } from '#database/raw-engines/module/storage-engine'
+import type { EngineStep } from '#database/raw-engines/common/capability-names'
+import type { EngineCapabilities, OptionalMethod, StorageEngine } from '#database/raw-engines/module/storage-engine'
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { Text, TextValue } from '#locales/text'
@@ -8,6 +9,7 @@ import { english } from '#locales/tools/workbench-text'
 import type { EngineOutput } from './common/engine-output'
 import type { FailureRate } from './common/failure-rate'
 import type { FindingStep } from './common/finding-steps'
+import type { CodePlace, UnreachedStatements } from './common/never-ran'
 import { runVerdict } from './common/run-verdict'
 import type { CrashImage } from './crash-image'
 
@@ -62,6 +64,8 @@ export interface Finding {
   readonly actual?: TextValue | undefined
   /** Further lines of explanation, such as a stack trace or the files that were not synced. */
   readonly details?: readonly TextValue[] | undefined
+  /** The places that failing lists have run more often than passing ones, the most suspect first. They are only a hint. */
+  readonly suspects?: readonly CodePlace[] | undefined
   /** The paths whose creation, rename or removal a power loss has undone, or undefined without a power loss. */
   readonly lostNames?: readonly string[] | undefined
   /** The crash or hang, if there was one. `details` then has the engine's last output. */
@@ -151,6 +155,11 @@ export type ProcessEvent =
   | { readonly kind: 'printed'; readonly output: EngineOutput }
   /** Sent before each operation, if the job reports all of them. */
   | { readonly kind: 'calling'; readonly operation: TextValue }
+  /** The engine's call that has no answer yet. Sent before and after each one, if the job reports all operations. */
+  | { readonly kind: 'pending'; readonly call: Text | undefined }
+  /** A loop of the user's code has run for a second. */
+  | { readonly kind: 'looping'; readonly loop: Text }
+  | { readonly kind: 'coverage'; readonly unreached: UnreachedStatements }
   /** Earlier output does not belong to the operations that follow. */
   | { readonly kind: 'attempt' }
   /** The next finding is about this attempt, unless a later one fails, too. */
@@ -180,6 +189,10 @@ export interface TestedEngineView {
   /** Whether the engine accesses its files through `disk`, so they can be simulated. */
   readonly usesDisk: boolean
   readonly missingMethods: readonly OptionalMethod[]
+  /** The steps that a user's raw engine does not declare. `hasStep` says which the runs test. */
+  readonly missingSteps?: readonly EngineStep[] | undefined
+  /** The options of an engine that has `put` and `delete` instead of `write`. */
+  readonly basic?: StorageEngine['basic'] | undefined
   /** The methods of an abstract-level database or a driver that the program never calls. */
   readonly unusedMethods?: readonly string[] | undefined
   /** The reason why the engine could not be reopened, which leaves unknown what data it keeps. */
@@ -192,6 +205,9 @@ export interface TestedEngineView {
 
 /** The capabilities that a cluster needs. Without the others, the program flushes more or locks the directory itself. */
 export const neededByCluster: Partial<EngineCapabilities> = {
+  scans: true,
+  atomicBatches: true,
+  durable: true,
   persistent: true,
   // These limits cover the cluster's own records. The data of clients may need more.
   limits: { maxKeyBytes: 100, maxValueBytes: 64 * 1024, maxBatchBytes: 128 * 1024 },

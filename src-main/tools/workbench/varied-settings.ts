@@ -42,12 +42,14 @@ export class VariedSettings {
     return Object.keys(this.#currentSettings).length === 0 ? undefined : this.#currentSettings
   }
 
-  /** The engine with the current choices and the settings of the user. */
+  /** The current choices and the settings of the user. */
+  get settings(): ChosenSettings {
+    return typeof this.#engine === 'string' ? {} : { ...this.#currentSettings, ...this.#engine.settings }
+  }
+
+  /** The engine with its {@link settings}. */
   get engine(): RawEngineSpec {
-    const engine = this.#engine
-    return typeof engine === 'string'
-      ? engine
-      : { ...engine, settings: { ...this.#currentSettings, ...engine.settings } }
+    return typeof this.#engine === 'string' ? this.#engine : { ...this.#engine, settings: this.settings }
   }
 
   /** Chooses the settings for a seed. Seeds 1, 6, 11, … take the first value of each setting, and others pick at random. */

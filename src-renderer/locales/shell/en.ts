@@ -289,7 +289,15 @@ export const en = {
       resume: 'Resume {node}',
     },
   },
+  engineEdit: {
+    changed: '{files} has changed, but {nodes} still run the old code.',
+    empties: 'A restart empties the tables that are only in memory: {tables}.',
+    mayEmpty: 'A restart empties the tables that are only in memory. The coordinators do not say if there are any.',
+    restart: 'Restart with the new code',
+  },
   panel: {
+    output: 'Output',
+    noOutput: 'Your engine has printed nothing yet.',
     title: 'Events, problems and jobs',
     close: 'Close',
     events: 'Events',

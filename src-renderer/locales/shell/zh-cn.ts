@@ -287,7 +287,15 @@ export const zhCN: Texts<typeof en> = {
       resume: '恢复 {node}',
     },
   },
+  engineEdit: {
+    changed: '{files} 已更改，但 {nodes} 仍在运行旧代码。',
+    empties: '重启会清空只保存在内存中的表：{tables}。',
+    mayEmpty: '重启会清空只保存在内存中的表。Coordinator 没有应答，因此不知道是否有这样的表。',
+    restart: '用新代码重启',
+  },
   panel: {
+    output: '输出',
+    noOutput: '你的引擎还没有输出任何内容。',
     title: '事件、问题和任务',
     close: '关闭面板',
     events: '事件',

@@ -2,15 +2,10 @@
 export const rulesZhCN: Readonly<Record<string, string>> = {
   'keeps all data after it was closed and reopened': '关闭并重新打开后保留全部数据',
   'keeps flushed data after a close without flush': '关闭时不刷盘，也会保留已刷盘的数据',
-  'starts empty after a restart if the engine is not persistent': '非持久化引擎重启后不含任何数据',
-  'refuses a second engine on the same directory until the first is closed':
-    '第一个引擎关闭之前，拒绝在同一目录打开第二个引擎',
-  'refuses every call after the engine was closed': '关闭后拒绝所有调用',
-  'closes only once when close is called several times': '多次调用关闭时只关闭一次',
   'closes the engine while iterators and snapshots are open, even during reads':
     '即使迭代器和快照未关闭、读取尚未结束，也能关闭',
   'completes running calls before the engine closes': '关闭之前完成正在进行的调用',
-  'refuses new calls when the engine is closed under continuous load': '在持续负载下关闭时拒绝新的调用',
+  'closes without an error under continuous load': '在持续负载下也能正常关闭',
   'iterates in order of unsigned bytes, with prefixes first': '按无符号字节的顺序遍历，前缀在前',
   'returns no entries when it iterates over an empty engine': '遍历空引擎时不返回任何条目',
   'iterates only over the keys of a range, in both directions': '正序和倒序都只遍历范围内的 key',
@@ -36,39 +31,14 @@ export const rulesZhCN: Readonly<Record<string, string>> = {
   'returns each entry once when an iterator reads single entries and pages':
     '迭代器混合读取单个条目和整页时，每个条目只返回一次',
   'iterates over the state at its creation, despite later writes': '遍历的是创建迭代器时的状态，不受之后写入的影响',
-  'copies the bounds of an iterator': '复制迭代器的边界',
-  'releases an iterator when the loop is left': '退出循环时释放迭代器',
-  'refuses a second concurrent call of an iterator': '拒绝对同一迭代器的第二个并发调用',
   'estimates the size of a range after a flush': '刷盘后估算范围的大小',
   'has its data on disk after a flush': '刷盘之后数据在磁盘上',
-  'reports properties of every column family': '报告每个列族的属性',
   'keeps all data during a compaction': '压实期间保留全部数据',
-  'reports levels and files for inspection, or refuses it with ENGINE_NOT_SUPPORTED':
-    '报告层级和文件供查看，或以 ENGINE_NOT_SUPPORTED 拒绝',
-  'refuses invalid input with a specific code and changes nothing': '以明确的错误码拒绝无效输入，且不作任何更改',
-  'leaves a batch unchanged when it refuses an operation': '拒绝某个操作时，批次保持不变',
   'keeps snapshots of all families unchanged by later writes': '所有列族的快照不受之后写入的影响',
   'reads each key from the correct state, from a snapshot and the engine in any order':
     '以任意顺序从快照和引擎读取，每个 key 都来自正确的状态',
   'reads the state of each of many snapshots': '存在多个快照时，能读取每个快照的状态',
   'iterates over a complete snapshot while all data is replaced': '替换全部数据的同时，能遍历完整的快照',
-  'counts open snapshots and iterators': '统计未关闭的快照和迭代器',
-  'refuses to use a closed snapshot': '拒绝使用已关闭的快照',
-  'ingests a range of all families and changes nothing outside': '导入所有列族的一个范围，且不改变范围之外的数据',
-  'exports only the requested column families': '只导出请求的列族',
-  'ingests an empty range, which deletes the old data': '导入空范围时删除旧数据',
-  'exports a consistent state: that of the snapshot, or of the first chunk':
-    '导出一致的状态：快照的状态，或第一个数据块的状态',
-  'releases all resources when an export is abandoned': '放弃导出时释放所有资源',
-  'exports and ingests more than one batch, in chunks of limited size': '以大小受限的数据块导出和导入多个批次',
-  'refuses a damaged or truncated stream and changes nothing': '拒绝损坏或截断的数据流，且不作任何更改',
-  'refuses a source that returns a different stream the second time': '数据源第二次返回不同的数据流时予以拒绝',
-  'refuses a stream with unknown column families or outside the allowed range':
-    '拒绝含有未知列族或超出允许范围的数据流',
-  'records a large ingest that fails halfway, so that it can be repeated': '记录中途失败的大型导入，以便重新执行',
-  'deletes the data of a failed ingest when it is discarded': '放弃失败的导入时删除其数据',
-  'still reports a failed ingest after a restart': '重启后仍报告失败的导入',
-  'refuses an overlapping ingest while one is running': '导入进行时，拒绝范围重叠的另一次导入',
   'returns the value of a written key, and undefined for other keys': '返回已写入 key 的值，其他 key 返回 undefined',
   'replaces and deletes stored values': '能替换和删除已存储的值',
   'returns the value of the last write, however often a key was read before':
@@ -81,7 +51,6 @@ export const rulesZhCN: Readonly<Record<string, string>> = {
   'returns plain arrays that belong to the caller': '返回由调用方独占的普通数组',
   'copies keys and values of a write, including Buffers': '写入时复制 key 和值，包括 Buffer',
   'accepts keys and values that are parts of larger arrays': '接受作为较大数组一部分的 key 和值',
-  'lists the default family first, then the others by name': '先列出 default 列族，再按名称列出其他列族',
   'stores the same key separately in each column family': '在每个列族中分别存储同一个 key',
   'separates column families at their smallest and greatest keys': '列族之间在最小和最大的 key 处也互不干扰',
   'opens existing column families that were not requested, and creates new ones':
@@ -93,8 +62,7 @@ export const rulesZhCN: Readonly<Record<string, string>> = {
   'shows concurrent readers all of a batch or nothing': '并发读取要么看到整个批次，要么完全看不到',
   'writes an empty batch, and the same batch twice': '能写入空批次，也能将同一批次写入两次',
   'applies many concurrent writes': '正确执行大量并发写入',
-  'supports synchronous writes, or refuses them with ENGINE_NOT_SUPPORTED':
-    '支持同步写入，或以 ENGINE_NOT_SUPPORTED 拒绝',
+  'applies a write with sync, if it supports that': '如果支持同步写入，则能执行带 sync 的写入',
   'deletes the start of a delete range, but not its end': '范围删除包含起点，但不包含终点',
   'deletes all keys on the open side of a delete range without start or end':
     '范围删除没有起点或终点时，删除该侧的所有 key',

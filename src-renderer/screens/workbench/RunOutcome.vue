@@ -2,10 +2,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RunView } from '#app/session/workbench/workbench-view'
+import { describeLackingSteps, stepsThatClusterLacks } from '#database/raw-engines/common/capability-names'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { formatCount, formatDurationMs, formatList } from '#renderer/ui/format'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
+import { describeSteps } from '#tools/workbench/common/tested-steps'
 import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
 import type { RunResult, TestedEngineView } from '#tools/workbench/run-events'
 import { useEngineMessages } from './use-engine-messages'
@@ -38,6 +40,13 @@ const coverageNote = computed(() => {
   const notRunNotes = titles.length === 0 ? [] : [t('workbench.notRun', { tests: formatList(titles, locale.value) })]
   return [...limitNotes.map(engineText), t('workbench.notTried'), ...notRunNotes].join(' ')
 })
+const lackingSteps = computed(() => stepsThatClusterLacks(engine?.missingSteps))
+/** The sentences about the steps that were tested, and those that a cluster needs. */
+const stepNotes = computed(() => {
+  if (engine?.missingSteps === undefined) return []
+  const refusal = lackingSteps.value.length === 0 ? [] : [describeLackingSteps(name, lackingSteps.value)]
+  return [describeSteps(engine, results.value), ...refusal].map(engineText)
+})
 const uncalledNames = computed(() => engine && uncalledMethods(engine).join(', '))
 function reasonsOf({ skipped, gaps = [], notes }: RunResult): string {
   const reasons = skipped === undefined ? gaps : [skipped]
@@ -58,6 +67,7 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
     <template v-if="incompleteResults.length > 0">
       <h2 class="headline">{{ t('workbench.someIncomplete', incompleteResults.length) }}</h2>
       <p>{{ t('workbench.someIncompleteText', { name }) }}</p>
+      <p v-for="note in stepNotes" :key="note">{{ note }}</p>
       <template v-for="result in incompleteResults" :key="result.run">
         <h3>{{ result.title }}</h3>
         <p><AdviceText :text="reasonsOf(result)" /></p>
@@ -65,7 +75,10 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
     </template>
     <template v-else-if="all">
       <h2 class="headline">{{ t('workbench.allPassed', formatTotals(total), total.checks) }}</h2>
-      <p>{{ t(onWebsite() ? 'workbench.allPassedInTab' : 'workbench.allPassedText', { name }) }}</p>
+      <p v-if="lackingSteps.length === 0">
+        {{ t(onWebsite() ? 'workbench.allPassedInTab' : 'workbench.allPassedText', { name }) }}
+      </p>
+      <p v-for="note in stepNotes" :key="note">{{ note }}</p>
       <p>{{ coverageNote }}</p>
       <p v-if="uncalledNames">{{ t('engines.neverCalled', { names: uncalledNames }) }}</p>
     </template>

@@ -5,7 +5,9 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { FileSystem } from '#base/env/common/file-systems'
 import { shellQuote } from '#base/strings/shell-words'
+import { stepsThatClusterLacks } from '#database/raw-engines/common/capability-names'
 import type { TextValue } from '#locales/text'
+import { text } from '#locales/tools/workbench-text'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
@@ -25,6 +27,7 @@ import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
+import { describeNeverRan } from '#tools/workbench/common/never-ran'
 import type { RunName } from '#tools/workbench/run-events'
 import AccessDenied from './AccessDenied.vue'
 import CallAside from './calls/CallAside.vue'
@@ -103,6 +106,15 @@ const hasFiles = computed(
 const isAllDone = computed(() => runs.value.every(({ state }) => state === 'ended') && !hasBugs.value)
 /** Whether the results of all tests are shown, which lasts until the user chooses one. */
 const isShowingAll = computed(() => isAllDone.value && route.query['run'] === undefined)
+/** The places that a finding suspects, or else those that no run has reached. */
+const listedCode = computed(() => {
+  const { suspects = [] } = (run.value?.isOutdated ? undefined : finding.value) ?? {}
+  if (suspects.length > 0) return { sentence: text('engines.suspects'), places: suspects }
+  const neverRan = isShowingAll.value ? view.value?.neverRan : undefined
+  return neverRan && { sentence: describeNeverRan(neverRan.places), places: neverRan.places ?? [] }
+})
+/** Whether the engine lacks a step without which a cluster refuses it. */
+const lacksSteps = computed(() => stepsThatClusterLacks(view.value?.observed?.missingSteps).length > 0)
 /** The details of the crash, if the engine crashed before the first test. */
 const crash = computed(() => {
   const { doing, end, output } = view.value?.error?.details ?? {}
@@ -237,11 +249,11 @@ provideCommands(
       <ActionButton v-if="view?.testing" quiet @click="runAction(t('workbench.stopTesting'), workbench.stopTesting)">
         {{ t('workbench.stopTesting') }}
       </ActionButton>
-      <ActionButton quiet :disabled="isKindUnknown" @click="startCluster()">
+      <ActionButton quiet :disabled="isKindUnknown || lacksSteps" @click="startCluster()">
         <ClusterIcon :size="15" aria-hidden="true" />{{ t('workbench.startCluster') }}
       </ActionButton>
       <DropdownMenu
-        v-if="!isKindUnknown && !view?.observed?.upper"
+        v-if="!isKindUnknown && !lacksSteps && !view?.observed?.upper"
         :label="t('workbench.cluster.choose')"
         :items="clusterChoices"
       >
@@ -341,7 +353,7 @@ provideCommands(
             :is-stopped="view.isStopped === true"
           >
             <template #progress><TestProgress v-if="view.testing" v-bind="view.testing" :runs /></template>
-            <ActionButton v-if="isAllDone && !onWebsite()" primary large @click="startCluster()">
+            <ActionButton v-if="isAllDone && !lacksSteps && !onWebsite()" primary large @click="startCluster()">
               {{ t('workbench.startCluster') }}
             </ActionButton>
             <ActionButton v-if="run.result?.waitsFor" large @click="testAll">{{ t('workbench.testAll') }}</ActionButton>
@@ -359,6 +371,7 @@ provideCommands(
             :engine
             :step="codeStepIndex"
             :source="steps[codeStepIndex]?.replayed?.source"
+            :listed="listedCode"
             @open="openCode"
           />
           <FileSystemChoice

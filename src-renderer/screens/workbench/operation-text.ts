@@ -49,6 +49,7 @@ export type OperationPart =
   | { readonly kind: 'reopen'; readonly adding?: string | undefined }
   | { readonly kind: 'kill' | 'flush' | 'compact' | 'sync' }
   | { readonly kind: 'snapshot' | 'release'; readonly number: string }
+  | { readonly kind: 'count'; readonly range: TextRange }
   /** An operation or an option that only an Engine has. Its text is `workbench.upper.WORD`. */
   | { readonly kind: 'upper'; readonly word: UpperWord; readonly operands: readonly string[] }
   /** Anything else, such as a power loss. */
@@ -157,11 +158,10 @@ function parsePart([keyword = '', ...tokens]: readonly string[]): OperationPart 
   return { kind: 'other', text: [keyword, ...tokens].join(' ') }
 }
 
-const upperOptions = ['atomic', 'ttl', 'ago', 'page', 'each', 'keys-only', '&'] as const
+const upperOptions = ['atomic', 'ttl', 'ago', 'page', 'bytes', 'versions', 'each', 'keys-only', '&'] as const
 type UpperWord =
   | 'put-if-absent'
   | 'compare-and-set'
-  | 'count'
   | 'collect'
   | 'recreate'
   | 'wait'
@@ -188,7 +188,8 @@ function parseUpperLine([keyword = '', region = '', ...operands]: readonly strin
   const asRaw = (tokens: readonly string[]) => parsePart([keyword, 'default', ...tokens])
   const parseRequest = (): readonly OperationPart[] => {
     if (keyword === 'put' || keyword === 'delete') return eachEntry(keyword === 'put' ? 2 : 1, asRaw)
-    if (keyword === 'count' || keyword === 'collect' || keyword === 'recreate') return [upper(keyword)]
+    if (keyword === 'count') return [{ kind: 'count', range: parseRange(operands) }]
+    if (keyword === 'collect' || keyword === 'recreate') return [upper(keyword)]
     if (keyword !== 'put-if-absent' && keyword !== 'compare-and-set') return [asRaw(operands)]
     return eachEntry(keyword === 'put-if-absent' ? 2 : 3, (tokens) =>
       upper(keyword, ...tokens.map((token) => parseBytesLiteral(token).text || '""')),

@@ -1,14 +1,16 @@
 <script setup lang="ts">
-// The bottom panel, with tabs for events, problems and table jobs.
+// The bottom panel, with tabs for events, problems, table jobs, and the output of a user's engines.
 
 import { X } from '@lucide/vue'
-import { computed } from 'vue'
+import { computed, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EventList from '#renderer/parts/events/EventList.vue'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import IconButton from '#renderer/ui/IconButton.vue'
 import TabStrip from '#renderer/ui/TabStrip.vue'
 import { useLayoutStore } from '../layout-store'
+import EngineOutput from './EngineOutput.vue'
 import JobsList from './JobsList.vue'
 import ProblemsList from './ProblemsList.vue'
 import { useProblems } from './use-problems'
@@ -17,14 +19,20 @@ const { t } = useI18n()
 const layout = useLayoutStore()
 const jobs = useTableJobsStore()
 const { problems, currentProblemCount, isChecked } = useProblems()
+const session = useSessionStore()
 
+const engineOutput = computed(() => session.view?.engineOutput)
 const runningJobCount = computed(() => jobs.jobs.filter(({ state }) => state === 'running').length)
 const noteOf = (count: number) => (count === 0 ? {} : { note: String(count) })
 const tabs = computed(() => [
   { id: 'events' as const, label: t('panel.events') },
   { id: 'problems' as const, label: t('panel.problems'), ...noteOf(currentProblemCount.value) },
   { id: 'jobs' as const, label: t('panel.jobs'), ...noteOf(runningJobCount.value) },
+  ...(engineOutput.value === undefined ? [] : [{ id: 'output' as const, label: t('panel.output') }]),
 ])
+watchEffect(() => {
+  if (layout.panelTab === 'output' && engineOutput.value === undefined) layout.panelTab = 'events'
+})
 </script>
 
 <template>
@@ -36,6 +44,7 @@ const tabs = computed(() => [
     <div class="body clipped shrinkable-height">
       <EventList v-if="layout.panelTab === 'events'" class="events scroll full-height" />
       <ProblemsList v-else-if="layout.panelTab === 'problems'" :problems :is-checked />
+      <EngineOutput v-else-if="layout.panelTab === 'output'" :lines="engineOutput ?? []" />
       <JobsList v-else />
     </div>
   </section>

@@ -4,9 +4,8 @@ import { describe } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
-import { describeRawEngine } from '#tools/workbench/conformance/raw-engine-conformance'
+import { describeAllRules } from './support/all-rules'
 import { temporaryDirectory } from './support/fixtures'
-import { vitestFunctions } from './support/vitest-functions'
 
 const classicLevel: EngineModule = { name: 'classic-level', open: ({ directory }) => new ClassicLevel(directory) }
 
@@ -32,7 +31,7 @@ const firstVersion: EngineModule = {
 }
 
 describe.each([classicLevel, firstVersion])('the abstract-level database: $name', (tested) => {
-  describeRawEngine(vitestFunctions, async () => {
+  describeAllRules(async () => {
     const root = await temporaryDirectory()
     return {
       open: (options) => openModuleEngine(tested, { ...options, directory: `${root}/data`, disk: new RealDisk() }),

@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { describeRawEngine } from '#tools/workbench/conformance/raw-engine-conformance'
+import { describeAllRules } from './support/all-rules'
 import {
   ephemeralFixture,
   levelFixture,
@@ -8,7 +8,6 @@ import {
   simpleFixture,
   simulatedFixture,
 } from './support/fixtures'
-import { vitestFunctions } from './support/vitest-functions'
 
 describe.each([
   ['RawLevelEngine', levelFixture],
@@ -18,5 +17,5 @@ describe.each([
   ['RawMemEngine without a disk', ephemeralFixture],
   ['a simple engine with short keys', simpleFixture],
 ])('raw engine conformance: %s', (_name, createFixture) => {
-  describeRawEngine(vitestFunctions, createFixture)
+  describeAllRules(createFixture)
 })

@@ -7,9 +7,8 @@ import { SortedTree } from '#database/raw-engines/memory/sorted-tree'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineModule, StorageEngine } from '#database/raw-engines/module/storage-engine'
-import { describeRawEngine } from '#tools/workbench/conformance/raw-engine-conformance'
+import { describeAllRules } from './support/all-rules'
 import { temporaryDirectory } from './support/fixtures'
-import { vitestFunctions } from './support/vitest-functions'
 
 const module = await loadEngineModule(resolve('resources/engines/my-engine.mjs'))
 
@@ -32,7 +31,7 @@ const rawDriver: EngineModule = {
 }
 
 describe.each([module, fourMethods, rawDriver])('the engine $name from a module', (tested) => {
-  describeRawEngine(vitestFunctions, async () => {
+  describeAllRules(async () => {
     const root = await temporaryDirectory()
     return {
       open: (options) => openModuleEngine(tested, { ...options, directory: `${root}/data`, disk: new RealDisk() }),

@@ -27,20 +27,20 @@ describe('an engine that saves on sync only if the batch has a put', () => {
   const engine = () => changedExample('if (sync) await', "if (sync && batch.some(({ kind }) => kind === 'put')) await")
 
   it('breaks a rule with operations, and with figures that have names', async () => {
-    const rule = 'figures: has its data on disk after a flush'
+    const rule = 'durability: has its data on disk after a flush'
     expect(printed((await runOn(await engine(), 'conformance', [], { rule })).findings)).toEqual([
       rule,
-      'open',
-      "put default 'a' '1'",
-      'flush',
-      'read its properties',
+      '1. open',
+      "2. put default 'a' '1'",
+      '3. flush',
+      '4. read its properties',
       'expected more than 0 bytes on disk',
       'got      0 bytes on disk',
     ])
   })
 
   it('saves the steps of a broken rule as comments, so that a replay still repeats the rule', async () => {
-    const rule = 'figures: has its data on disk after a flush'
+    const rule = 'durability: has its data on disk after a flush'
     const { findings } = await runOn(await engine(), 'conformance', [], { rule })
     let saved = ''
     const createFile = async (_path: string, bytes: Uint8Array) => void (saved = new TextDecoder().decode(bytes))
@@ -78,7 +78,11 @@ it('lists a second power loss, and the writes before it, in the order in which t
   )
   const operations = parseOperations("# dingo-sandbox operations 1\nput default 'a' 'x'; sync")
   const { findings } = await runOn(engine, 'power-loss', [1], { operations })
-  expect(printed(findings).slice(1, 10)).toEqual([
+  expect(
+    printed(findings)
+      .slice(1, 10)
+      .map((line) => line.replace(/^\d\. /, '')),
+  ).toEqual([
     "put default 'a' 'x'; sync",
     expect.stringMatching(/^The (?:power was lost|engine was stopped)/),
     'open',

@@ -63,7 +63,7 @@ describe('the processes of a raw engine', async () => {
 
   it('save the operations of a crash, which repeat it', async () => {
     const engine = await changedExample('crashing', 'engine.compact = () => process.exit(7)')
-    const { findings } = await processes.runEngine({ engine, run: 'differential', seed: 1, onEvent: () => undefined })
+    const { findings } = await processes.runEngine({ engine, run: 'differential', onEvent: () => undefined })
     const task = replayFileTask(formatFindingFile('differential', findings[0]!, []))
     expect(task.run).toMatchObject({ kind: 'replay' })
     const again = await processes.runEngine({ engine, ...task, onEvent: () => undefined })

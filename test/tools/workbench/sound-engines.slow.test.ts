@@ -4,8 +4,7 @@ import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk } from '#base/env/simulated'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
-import { vitestFunctions } from '#test/database/raw-engines/support/vitest-functions'
-import { describeRawEngine } from '#tools/workbench/conformance/raw-engine-conformance'
+import { describeAllRules } from '#test/database/raw-engines/support/all-rules'
 import { runNames } from '#tools/workbench/run-events'
 import { lsmEngine } from './planted/lsm-engine'
 import { runOn, testedMemoryEngine, testedModule } from './support/run-on'
@@ -30,7 +29,7 @@ describe.each(Object.entries(engines))('%s', (_, engine) => {
 
 describe('the LSM tree of the tests', () => {
   // The run `volume` gives it large values.
-  describeRawEngine(vitestFunctions, async () => {
+  describeAllRules(async () => {
     const disk = new SimulatedDisk({ random: new SeededRandom(1) })
     return {
       open: (options) => openModuleEngine(lsmEngine, { ...options, directory: '/engine', disk }),

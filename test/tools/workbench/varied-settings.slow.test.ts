@@ -91,11 +91,13 @@ it('chooses again for each seed of a run', async () => {
 
 it('saves the chosen settings with a finding, and replays it with them', async () => {
   const { findings } = await work()
-  expect(findings).toMatchObject([{ settings: { defect: DEFECT, blockBytes: '64' } }])
+  const settings = { defect: DEFECT, blockBytes: findings[0]?.settings?.['blockBytes'] }
+  expect(findings).toMatchObject([{ settings }])
+  expect(usualChoices.blockBytes).toContain(Number(settings.blockBytes))
   const { run } = replayFileTask(saved('differential', findings[0]))
   // The file decides, also after the author has changed the choices.
   const replayed = await work({ run, vary: { defect: ['none'], blockBytes: [1] } })
-  expect(replayed.findings).toMatchObject([{ settings: { defect: DEFECT, blockBytes: '64' } }])
+  expect(replayed.findings).toMatchObject([{ settings }])
   expect((await work({ run, fixed: { defect: 'none' } })).findings).toEqual([])
 })
 

@@ -5,6 +5,7 @@ import { MAX_DISK_DELAY_MS, MAX_LINK_DELAY_MS } from '#database/cluster/cluster-
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
 import { isWorkspaceName } from '#database/cluster/common/workspace-name'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
+import { planRestartWithEdit, restartWithEdit } from '#tools/operations/restart-with-edit'
 import { procedure, router, type ApiContext } from '../trpc'
 import { id, lessonId } from './inputs'
 
@@ -89,6 +90,10 @@ export const nodesRouter = router({
   slowDisk: procedure
     .input(nodeInput.extend({ delayMs: z.int().min(0).max(MAX_DISK_DELAY_MS) }))
     .mutation(({ ctx, input }) => hostOf(ctx).faults.slowDisk(input.nodeId, input.delayMs)),
+  /** Says what `restartWithEdit` would do. The session's `engineEdit` says whether there is anything to do. */
+  planRestartWithEdit: procedure.query(({ ctx }) => planRestartWithEdit(hostOf(ctx), ctx.session.running().client)),
+  /** Restarts the nodes that run an older version of a user's module. */
+  restartWithEdit: procedure.mutation(({ ctx }) => restartWithEdit(hostOf(ctx))),
   reconnectAll: procedure.mutation(({ ctx }) => hostOf(ctx).faults.reconnectAll()),
   /**
    * Repairs links, disks and nodes. It also resumes stepped requests, because no leader is elected while time is

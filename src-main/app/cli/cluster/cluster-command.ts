@@ -28,7 +28,8 @@ import { formatError, exitStatus, jsonLine, type Command, type CommandContext } 
 import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
 import { usageError } from '../options'
-import { parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
+import { parseEngineSettings, parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
+import { UserCodeConsole } from './user-code-console'
 
 /** The default folder of the cluster, relative to the working directory. */
 const DEFAULT_DIRECTORY = 'dingo-sandbox-data'
@@ -46,7 +47,8 @@ export const clusterCommand: Command = {
   details: `When the cluster is ready, the command prints one line of JSON with all addresses to standard output. SIGINT or
 SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
 and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
-WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, unless "fault" was used, which can start them again.`,
+WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, unless "fault" was used, which can start them again.
+What a module of yours prints appears on standard error. When its file changes, the command offers to restart the nodes with it.`,
   options: [
     { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
     { name: 'stores', placeholder: 'N', help: 'number of stores, 1 to 9 (default: 3)' },
@@ -67,7 +69,11 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, 
       repeatable: true,
       help: 'add an Engine of your own to all stores, for "table create TABLE --engine NAME": see "engine new --upper". Name it at each start',
     },
-    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
+    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine or Engine' },
+    {
+      name: 'wait',
+      help: 'let each node that loads a module of yours wait at its start, so that you can attach a debugger',
+    },
     {
       name: 'data-dir',
       placeholder: 'DIR',
@@ -120,8 +126,15 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, 
     const storeEngines = await Promise.all(
       options.texts('store-engine').map((text) => resolveStoreEngine(text, options.texts('set'))),
     )
-    refuseUnusedSettings(options, [engine, ...storeEngines])
+    const addedEngines = options.texts('add-engine').map((path) => resolve(path))
+    const engines = [engine, ...storeEngines, ...addedEngines.map((module) => ({ module }))]
+    refuseUnusedSettings(options, engines)
     const isolation = options.choice('isolation', nodeIsolations)
+    if (options.flag('wait') && !engines.some((each) => typeof each === 'object' && 'module' in each))
+      throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'add-engine' }))
+    if (options.flag('wait') && (isolation ?? 'process') !== 'process')
+      throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'isolation process' }))
+    const userCodeConsole = new UserCodeConsole(context)
     if (options.flag('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
       throw usageError(text('commandErrors.needsOption', { option: 'threads', other: 'isolation worker' }))
     const record = options.text('record')
@@ -139,7 +152,9 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, 
       },
       engine,
       storeEngines,
-      addedEngines: options.texts('add-engine').map((path) => resolve(path)),
+      addedEngines,
+      addedEngineSettings: parseEngineSettings(options.texts('set')),
+      waitForDebugger: options.flag('wait') ? userCodeConsole.waitForDebugger : undefined,
       isolation,
       threads: options.wholeNumber('threads', 1, MAX_THREADS),
       basePort,
@@ -154,6 +169,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, 
       entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
     })
     const json = options.flag('json')
+    userCodeConsole.follow(host, json)
     let stopWatching = (): void => undefined
     const workspaceGone = new Promise<never>((_resolve, reject) => {
       if (directory !== undefined) stopWatching = watchWorkspace(env, directory, reject)
@@ -162,7 +178,12 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, 
     try {
       const isElsewhere = basePort === undefined && host.addresses().coordinators[0] !== DEFAULT_COORDINATORS
       status = await Promise.race([
-        runCluster(host, context, { json, isElsewhere, newMode: host.isNew ? undefined : schedulers }),
+        runCluster(host, context, {
+          json,
+          isElsewhere,
+          newMode: host.isNew ? undefined : schedulers,
+          isRestarting: () => userCodeConsole.isRestarting,
+        }),
         workspaceGone,
       ])
     } catch (thrown) {
@@ -202,7 +223,13 @@ async function runCluster(
     json,
     isElsewhere,
     newMode,
-  }: { readonly json: boolean; readonly isElsewhere: boolean; readonly newMode: SchedulerMode | undefined },
+    isRestarting,
+  }: {
+    readonly json: boolean
+    readonly isElsewhere: boolean
+    readonly newMode: SchedulerMode | undefined
+    readonly isRestarting: () => boolean
+  },
 ): Promise<number> {
   const { output, signal } = context
   const note = (line: string) => {
@@ -234,7 +261,10 @@ async function runCluster(
       problemLine({ code: 'CLUSTER_NOT_READY', message: `The cluster works without ${names}.`, details: {} }, json),
     )
   }
-  await Promise.race([untilAborted(signal), rejectWhenAllNodesEnd(host, () => signal.aborted || hasHadFaults)])
+  await Promise.race([
+    untilAborted(signal),
+    rejectWhenAllNodesEnd(host, () => signal.aborted || hasHadFaults || isRestarting()),
+  ])
   output.note('Stopping the cluster. Press Ctrl+C again to quit at once.')
   return exitStatus.ok
 }

@@ -90,7 +90,7 @@ export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyAr
  * Parses `NAME=VALUE` pairs.
  * @throws SandboxError INVALID_ARGUMENT
  */
-function parseEngineSettings(settings: readonly string[]): Readonly<Record<string, string>> {
+export function parseEngineSettings(settings: readonly string[]): Readonly<Record<string, string>> {
   const pairs = settings.map((setting) => {
     const equalsIndex = setting.indexOf('=')
     if (equalsIndex < 1) throw usageError(text('commandErrors.invalidSet', { setting }))

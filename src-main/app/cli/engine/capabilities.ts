@@ -26,6 +26,10 @@ export function formatCapabilities(engine: TestedEngineView, width: number | und
   const table = textTable(
     [name, 'DECLARED', 'OBSERVED', 'NEEDED BY A CLUSTER'],
     [
+      flagRow('scans ranges', 'scans'),
+      flagRow('atomic batches', 'atomicBatches'),
+      flagRow('column families', 'columnFamilies'),
+      flagRow('keeps synced data in a crash', 'durable'),
       flagRow('keeps data when closed', 'persistent'),
       flagRow('keeps data when killed', 'survivesProcessDeath'),
       flagRow('synchronous writes', 'syncWrites'),

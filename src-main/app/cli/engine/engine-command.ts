@@ -79,9 +79,20 @@ export const engineCommand = (command: Command): Command => ({
   },
 })
 
-/** Truncates a long line, and appends its full length. */
-export const truncateLine = (line: string, maxLength = MAX_LINE_LENGTH): string =>
-  line.length <= maxLength ? line : `${line.slice(0, maxLength)}… (${pluralize(line.length, 'character')})`
+/**
+ * Shortens a long line. Long keys and values first lose their middles, because they often differ only at their ends. If that is
+ * not enough, the line is cut, and gets its full length. The place of an error in the user's code stays.
+ */
+export function truncateLine(line: string, maxLength = MAX_LINE_LENGTH): string {
+  if (line.length <= maxLength) return line
+  const shorter = line.replace(/'[^']{100,}'|0x[\da-f]{100,}/g, (literal) => {
+    const bytes = (literal.length - 2) / (literal.startsWith('0x') ? 2 : 1)
+    return `${literal.slice(0, 24)}…(${pluralize(bytes, 'byte')})…${literal.slice(-24)}`
+  })
+  if (shorter.length <= maxLength) return shorter
+  const [place = ''] = / \([^()\s]+:\d+\)/.exec(shorter.slice(maxLength - 40)) ?? []
+  return `${shorter.slice(0, maxLength)}… (${pluralize(line.length, 'character')})${place}`
+}
 
 /** An engine as the user named it. */
 export interface NamedEngine {

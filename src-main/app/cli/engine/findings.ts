@@ -1,4 +1,5 @@
 import { crc32c } from '#base/bytes/crc32c'
+import { maxOf } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { english, text } from '#locales/tools/workbench-text'
@@ -6,6 +7,7 @@ import { OPERATIONS_ADDRESS, encodeLinkPayload } from '#tools/lab/common/links'
 import { groupOutputByOperation, withoutDuplicateOutput } from '#tools/workbench/common/engine-output'
 import { describeFailureRate, isIntermittent, withoutRateLine } from '#tools/workbench/common/failure-rate'
 import { explainFinding, type FindingStep } from '#tools/workbench/common/finding-steps'
+import { formatPlace, type CodePlace } from '#tools/workbench/common/never-ran'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { formatUnsyncedCalls, unpackCrashImage, crashImageNames, type CrashImage } from '#tools/workbench/crash-image'
 import { formatFindingFile, formatSettings } from '#tools/workbench/finding-file'
@@ -133,7 +135,12 @@ function formatFindings(findings: readonly SavedFinding[]): string {
 }
 
 /** Formats a finding as an indented block that begins and ends with a line break. */
-export function formatFinding({ file, outputFile, ...finding }: Finding & Partial<SavedFinding>): string {
+export function formatFinding({
+  file,
+  outputFile,
+  suspects = [],
+  ...finding
+}: Finding & Partial<SavedFinding>): string {
   const shownFinding = withoutDuplicateOutput(finding)
   const { steps, expected, actual, notes } = explainFinding(shownFinding)
   const operations = (finding.operations ?? '')
@@ -144,23 +151,25 @@ export function formatFinding({ file, outputFile, ...finding }: Finding & Partia
   const end = (isLong && operations.findIndex((line) => line.endsWith('# wrong answer')) + 1) || operations.length
   const start = isLong ? Math.max(0, end - EXCERPT_OPERATIONS) : 0
   const omissionLines = (count: number) => (count === 0 ? [] : [`  … ${pluralize(count, 'more operation')}`])
-  const namesSteps = notes.some((note) => typeof note === 'object' && 'id' in note && note.id === 'upperTests.stages')
-  const numberOf = (index: number) => (namesSteps ? `${String(index + 1).padStart(String(end).length)}. ` : '')
+  const numberOf = (index: number) => `${String(index + 1).padStart(String(operations.length + steps.length).length)}. `
   const stepLines = [
     ...omissionLines(start),
     ...operations
       .slice(start, end)
       .flatMap((line, index) => [`  ${numberOf(start + index)}${line}`, ...outputLines(beside.get(start + index))]),
     ...omissionLines(operations.length - end),
-    ...steps.map((step) => `  ${findingStepLine(step)}`),
+    ...steps.map((step, index) => `  ${numberOf(operations.length + index)}${findingStepLine(step)}`),
   ]
   const lines = [
     english(shownFinding.title),
     ...(stepLines.length === 0 ? [] : ['', ...stepLines, '']),
-    ...(expected === undefined ? [] : formatMismatch(english(expected), english(actual ?? 'nothing'))),
+    ...(expected === undefined
+      ? []
+      : formatMismatch(english(expected), english(actual ?? 'nothing'), typeof actual === 'object')),
     ...describeFailureRate(finding.rate).map(english),
     ...(finding.settings === undefined ? [] : [`with the settings ${formatSettings(finding.settings)}`]),
     ...notes.map(english),
+    ...(suspects.length === 0 ? [] : [english(text('engines.suspects')), ...placeLines(suspects)]),
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
     ...(finding.remains === undefined ? [] : powerLossLines(finding.remains)),
     ...(file === undefined ? [] : [`saved as ${file}`]),
@@ -168,6 +177,12 @@ export function formatFinding({ file, outputFile, ...finding }: Finding & Partia
   ]
   const indentedLines = lines.flatMap((line) => line.split('\n')).map((line) => `  ${truncateLine(line)}`.trimEnd())
   return `\n${indentedLines.join('\n')}\n`
+}
+
+/** Formats places in the user's code as indented lines, each with its code. */
+export function placeLines(places: readonly CodePlace[]): readonly string[] {
+  const width = maxOf(places.map((place) => formatPlace(place).length))
+  return places.map((place) => `  ${formatPlace(place).padEnd(width)}  ${truncateLine(place.code, MAX_ANSWER_LENGTH)}`)
 }
 
 /** Returns a step with its answer, in one line. */
@@ -191,12 +206,15 @@ function powerLossLines({ calls, savedIn }: CrashImage): readonly string[] {
  * Formats the expected and the actual answer. Long answers are shown from where they differ. Errors can have several
  * lines.
  */
-function formatMismatch(expected: string, actual = 'nothing'): readonly string[] {
+function formatMismatch(expected: string, actual: string, isSentence: boolean): readonly string[] {
   if (actual.includes('\n')) return [`expected ${expected}`, `got      ${actual}`]
   let commonLength = 0
   while (commonLength < expected.length && expected[commonLength] === actual[commonLength]) commonLength += 1
   const start = expected.lastIndexOf(' ', commonLength) + 1
   const excerptOf = (answer: string) =>
-    truncateLine(start <= MAX_ANSWER_LENGTH / 2 ? answer : `… ${answer.slice(start) || 'no more'}`, MAX_ANSWER_LENGTH)
+    truncateLine(
+      start <= MAX_ANSWER_LENGTH / 2 ? answer : `… ${answer.slice(start) || 'no more'}`,
+      isSentence ? undefined : MAX_ANSWER_LENGTH,
+    )
   return [`expected ${excerptOf(expected)}`, `got      ${excerptOf(actual)}`]
 }

@@ -2,10 +2,13 @@ import { fileSystems, type FileSystem } from '#base/env/common/file-systems'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
 import { codeFilesOf } from '#database/cluster/engines/user-engine'
+import { describeLackingSteps, stepsThatClusterLacks } from '#database/raw-engines/common/capability-names'
 import { english, text } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
+import { describeNeverRan, type CodePlace } from '#tools/workbench/common/never-ran'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
+import { describeSteps } from '#tools/workbench/common/tested-steps'
 import { EngineTests, type TestEvent, type TestResult } from '#tools/workbench/engine-tests'
 import { chooseFirstSeed, FIRST_SEED_VARIABLE, MAX_FIRST_SEED } from '#tools/workbench/first-seed'
 import { effortToRead } from '#tools/workbench/rank-findings'
@@ -33,7 +36,7 @@ import {
   timeOption,
   type NamedEngine,
 } from './engine-command'
-import { formatFinding, formatRunResult, saveFinding, verdictLabels, type SavedFinding } from './findings'
+import { formatFinding, formatRunResult, placeLines, saveFinding, verdictLabels, type SavedFinding } from './findings'
 import { watchAndTest } from './watch-and-test'
 
 const runSummaries: Readonly<Record<RunName, string>> = {
@@ -49,6 +52,8 @@ const runSummaries: Readonly<Record<RunName, string>> = {
 
 /** The number of operations in a finding above which the summary suggests `engine shrink`. */
 const SHRINK_HINT_THRESHOLD = 10
+/** The number of places that never ran up to which all are printed. JSON has all. */
+const MAX_SHOWN_PLACES = 40
 
 /** The `engine test` command, which searches a raw engine for defects. */
 export const testCommand: Command = engineCommand({
@@ -148,6 +153,7 @@ class ConsoleTestRunner {
   readonly #endedRuns = new Set<RunName>()
   #firstSeed: number | undefined
   #observedEngine: TestedEngineView | undefined
+  #neverRan: readonly CodePlace[] | undefined
 
   constructor(context: CommandContext, options: TestOptions) {
     this.#context = context
@@ -214,6 +220,10 @@ class ConsoleTestRunner {
         if (!json)
           await output.write(`To repeat this test with the same operations, add --first-seed ${event.firstSeed}\n\n`)
         return
+      case 'no-defect':
+        this.#neverRan = event.neverRan
+        if (json && event.neverRan !== undefined) await output.write(jsonLine({ neverRan: event.neverRan }))
+        return
       case 'not-replayed':
         output.note(`${event.file} is not replayed: it was saved for another engine name or file system.`)
         return
@@ -266,12 +276,13 @@ class ConsoleTestRunner {
       const debugHint = canWait ? `${DEBUG_HINT}\n` : ''
       return `${waitingText(results)}${isLong ? `To shorten it further, without a time limit:\n${shrinkCommand}\n` : ''}${debugHint}${headline}\n${clearestFinding.repeat}\n`
     }
-    const uncalledLines = describeUncalledMethods(this.#observedEngine)
+    const uncalledLines = this.#describeReach(results)
     if (incompleteRuns(results).length > 0) return [...uncalledLines, incompleteText(results)].join('\n')
     const { clusterWords } = this.#options.engine
     const option = this.#observedEngine?.upper === undefined ? '--engine' : '--add-engine'
     const clusterCommand = programCommand(this.#context, `cluster --ephemeral ${option} ${clusterWords}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
+    const lackingSteps = stepsThatClusterLacks(this.#observedEngine?.missingSteps)
     const volumeNotes = results.get('volume')?.notes.map(english) ?? []
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)
     const moreAdvice = runNames.every((run) => results.has(run))
@@ -282,8 +293,28 @@ class ConsoleTestRunner {
       [`No defect was found in ${pluralize(checks, 'check')}.`, ...volumeNotes].join(' '),
       `Not tried: ${untestedList}. ${moreAdvice}`,
       ...uncalledLines,
-      `Run a cluster on this engine:\n${clusterCommand}\n`,
+      lackingSteps.length === 0
+        ? `Run a cluster on this engine:\n${clusterCommand}\n`
+        : `${english(describeLackingSteps(this.#observedEngine?.name ?? '', lackingSteps))}\n`,
     ].join('\n')
+  }
+
+  /** Returns the lines of a verdict that say which steps, methods and lines of the engine the runs have reached. */
+  #describeReach(results: ReadonlyMap<RunName, RunResult>): readonly string[] {
+    const engine = this.#observedEngine
+    if (engine === undefined || typeof this.#options.engine.spec === 'string') return describeUncalledMethods(engine)
+    const places = this.#neverRan ?? []
+    const omitted = places.length - MAX_SHOWN_PLACES
+    return [
+      ...describeSteps(
+        engine,
+        [...results].map(([run, result]) => ({ ...result, run })),
+      ).map(english),
+      ...describeUncalledMethods(engine),
+      english(describeNeverRan(this.#neverRan)),
+      ...placeLines(places.slice(0, MAX_SHOWN_PLACES)),
+      ...(omitted > 0 ? [`  … and ${pluralize(omitted, 'more place')}. --json lists all.`] : []),
+    ]
   }
 }
 

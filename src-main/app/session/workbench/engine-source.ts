@@ -24,14 +24,14 @@ const CONTEXT_LINES = 5
 
 /** The engine's methods that an operation or a rule's step calls, by its first word (docs/reference/engine-operations.md). */
 const methodsByOperation: Readonly<Record<string, readonly string[]>> = {
-  put: ['write'],
-  delete: ['write'],
-  'delete-range': ['write'],
-  write: ['write'],
-  overwrite: ['write'],
+  put: ['write', 'put'],
+  delete: ['write', 'delete'],
+  'delete-range': ['write', 'delete'],
+  write: ['write', 'batch'],
+  overwrite: ['write', 'put'],
   sync: ['write'],
   get: ['get'],
-  scan: ['scan'],
+  scan: ['scan', 'keys', 'get'],
   snapshot: ['snapshot'],
   // Without a method of its own, a flush is an empty write.
   flush: ['flush', 'write'],
@@ -60,7 +60,7 @@ const faultyMethodPattern = /\b(get|getMany|scan) of .+ returned\b/
 
 /**
  * Finds the code that an operation has called. Returns undefined if the module has no such method.
- * @param answer the operation's result. The text of an error names the line, as in `my-engine.mjs:63:21`.
+ * @param answer the operation's result. The text of an error names the line, as in `my-engine.mjs:63`.
  * @param stageLine the line of a stage that an Engine has marked during the operation, in the same form
  */
 export function findSource(

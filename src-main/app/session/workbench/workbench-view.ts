@@ -1,5 +1,6 @@
 import type { FileSystem } from '#base/env/common/file-systems'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import type { CodePlace } from '#tools/workbench/common/never-ran'
 import type { ReplayStep, RunName, RunResult, TestedEngineView } from '#tools/workbench/run-events'
 import type { CalledSource } from './engine-source'
 import type { OperationsFileView } from './operations-file'
@@ -47,6 +48,8 @@ export interface WorkbenchView {
   readonly runs: readonly RunView[]
   /** The progress of the tests, or undefined unless they are running or shrinking their findings. */
   readonly testing?: { readonly startedAtMs: number; readonly endedRuns: number } | undefined
+  /** The lines that the latest test has not reached. It is set once that has ended without a defect. */
+  readonly neverRan?: { readonly places: readonly CodePlace[] | undefined } | undefined
   /** Whether the user has stopped the latest tests. */
   readonly isStopped?: boolean
   /** The seed at which the runs of the latest test begin. */

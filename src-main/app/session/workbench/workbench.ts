@@ -76,7 +76,8 @@ export class Workbench {
   /** Whether the user wants all tests of this engine, even while a basic one fails. */
   #runsAll = false
   #fileSystem: FileSystem = 'ext4'
-  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'firstSeed' | 'testing' | 'isStopped'> = untestedState
+  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'firstSeed' | 'testing' | 'isStopped' | 'neverRan'> =
+    untestedState
 
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
@@ -395,7 +396,7 @@ export class Workbench {
       const interruptController = new LinkedAbortController(changeSignal, stop.signal)
       this.#interruptController = interruptController
       const testing = { startedAtMs: this.#parts.clock.wallTimeMs(), endedRuns: 0 }
-      this.#updateState({ error: undefined, testing, isStopped: false })
+      this.#updateState({ error: undefined, testing, isStopped: false, neverRan: undefined })
       try {
         await tests.run(interruptController.signal, this.#runsAll)
         await tests.shrink(interruptController.signal, true)
@@ -450,6 +451,9 @@ export class Workbench {
       }
       case 'seeded':
         this.#updateState({ firstSeed: event.firstSeed })
+        return
+      case 'no-defect':
+        this.#updateState({ neverRan: { places: event.neverRan } })
         return
       case 'not-replayed':
       case 'replayed':

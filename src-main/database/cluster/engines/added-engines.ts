@@ -24,7 +24,7 @@ export interface UserModules {
   watchBlocking(limitMs: number, onBlocked: (stack: Error) => void): () => void
 }
 
-type NodeParts = Pick<GuardedEngineOptions, 'clock' | 'storeId' | 'probe' | 'onFailure'>
+type NodeParts = Pick<GuardedEngineOptions, 'clock' | 'storeId' | 'probe' | 'settings' | 'onFailure'>
 
 /** The limit for importing a module. It is generous, because all stores compile it while the cluster starts. */
 const LOAD_TIMEOUT_MS = 3 * ANSWER_TIMEOUT_MS
@@ -107,9 +107,14 @@ export class AddedEngines implements AddedEngineSet {
   }
 
   offered(): readonly OfferedEngine[] {
+    const modules = [...this.#loaded.values()].map(({ module }) => module)
     return this.#engines
       .filter(({ isRunning }) => isRunning)
-      .map(({ name, transactions }) => ({ name, hasTransactions: transactions !== undefined }))
+      .map(({ name, transactions }) => ({
+        name,
+        hasTransactions: transactions !== undefined,
+        isInMemory: modules.some((module) => module.name === name && module.persistent === false),
+      }))
   }
 
   /** The fault that the store reports while a module is not loaded, or an engine or one of its regions has failed. */

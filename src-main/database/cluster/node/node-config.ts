@@ -43,6 +43,8 @@ export interface NodeConfig {
   readonly checksRows?: boolean
   /** The modules with the user's own Engines that a store loads, as absolute paths in the system's notation. */
   readonly addedEngines?: readonly string[]
+  /** The settings that the added Engines get. */
+  readonly addedEngineSettings?: Readonly<Record<string, string>> | undefined
   /** The coordinators, sorted by id. The first one of a new cluster campaigns at once. */
   readonly coordinators: readonly NodeMember[]
   /** The stores known at the start. The node learns of others from the coordinators. */
@@ -123,6 +125,7 @@ export function readNodeConfig(data: PlainData): NodeConfig {
         .list()
         .map((path) => path.text()),
     }),
+    ...(data.field('addedEngineSettings').exists && { addedEngineSettings: data.field('addedEngineSettings').texts() }),
     ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').boolean() }),
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').boolean() }),
     ...(data.field('usedIdsFile').exists && { usedIdsFile: data.field('usedIdsFile').text() }),

@@ -364,6 +364,7 @@ export class NodeRuntime implements RunnableNode {
       clock: this.#env.clock,
       storeId: this.#config.nodeId,
       probe: this.#probe.agent,
+      settings: this.#config.addedEngineSettings,
       onFailure: this.#listener.onWarning,
     })
     this.#parts.addedEngines = addedEngines

@@ -4,6 +4,8 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
 import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
 import { CallLog } from '#database/raw-engines/calls/call-log'
+import { describeLackingSteps, stepsThatClusterLacks } from '#database/raw-engines/common/capability-names'
+import type { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/database/text'
 import type { openRawEngine, OpenRawEngineOptions } from '../engines/open-raw-engine'
@@ -38,7 +40,7 @@ export interface OpenedNodeEngine {
 
 /**
  * Opens a node's raw engine, with call recording if configured, and a watchdog for a user's engine.
- * @throws the errors of openRawEngine
+ * @throws the errors of openRawEngine; SandboxError ENGINE_NOT_SUPPORTED if a user's engine lacks a step that a cluster needs
  */
 export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNodeEngine> {
   const { config, directory, lostRanges, cleanups, listener } = parts
@@ -54,6 +56,11 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNode
     listener.onWarning(new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.batchSplit', { name: engine.name })))
   }
   const engine = await parts.open(config.engine, { disk, directory, columnFamilies, lostRanges, onBatchSplit })
+  const lacking = stepsThatClusterLacks((engine as Partial<ModuleRawEngine>).missingSteps)
+  if (lacking.length > 0) {
+    await engine.close({ flush: false })
+    throw new SandboxError('ENGINE_NOT_SUPPORTED', describeLackingSteps(engine.name, lacking))
+  }
   engine.attach(clock, (write) => parts.watch(directory, write))
   if (typeof config.engine === 'object') startEngineWatchdog(clock, engine, listener.onFailure)
   const callLog =

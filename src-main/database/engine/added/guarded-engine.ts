@@ -53,6 +53,7 @@ const LONG_METHODS: ReadonlySet<string> = new Set([
 ])
 /** The codes of errors that an engine only passes on: refusals for the client, and faults of the raw engine. */
 const STORE_ERROR_CODES = /^(DINGODB_ERROR|CANCELLED|DISK_.*|ENGINE_(IO|CLOSED|CORRUPTION))$/
+const REFUSALS: readonly string[] = ['EKEY_NOT_FOUND', 'EILLEGAL_PARAMTETERS', 'ENOT_SUPPORT']
 
 /** A user's module, and its source. */
 export interface LoadedEngine {
@@ -72,7 +73,8 @@ export interface GuardedEngineOptions {
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
   readonly listener?: EngineListener
-  /** The time limit for an answer. Default: {@link ANSWER_TIMEOUT_MS}. */
+  readonly settings?: Readonly<Record<string, string>> | undefined
+  /** A shorter wait than {@link ANSWER_TIMEOUT_MS}, for a test that has already seen the engine exceed that. */
   readonly timeoutMs?: number
   /** Reports that the engine or one of its regions has failed. The store continues. */
   readonly onFailure: (error: SandboxError) => void
@@ -289,7 +291,7 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   #createHost(): EngineHost {
-    const { name: engine, clock, storeId, probe } = this.#options
+    const { name: engine, clock, storeId, probe, settings = {} } = this.#options
     const rawEngine = this.#countingWaits(this.rawEngine, {
       write: async (batch, options) => {
         this.#ownedKeys.check(batch.operations)
@@ -301,16 +303,18 @@ export class GuardedEngine implements RegisteredEngine {
     })
     const timestamps = this.#countingWaits(this.#options.timestamps)
     const wallTimeMs = () => clock.wallTimeMs()
-    const mvcc = createMvcc(rawEngine, wallTimeMs)
+    const atCaller = (context: EngineContext) => ({ ...context, trace: this.#traceAtCaller(context) })
     return {
       rawEngine,
       timestamps,
       wallTimeMs,
-      mvcc: {
-        ...mvcc,
-        write: (context, batch, options) =>
-          mvcc.write({ ...context, trace: this.#traceAtCaller(context) }, batch, options),
+      settings,
+      refuse: (code, message) => {
+        // Other codes would make clients look for another leader, or repeat the write.
+        if (!REFUSALS.includes(code)) throw new TypeError(`The code must be one of ${REFUSALS.join(', ')}`)
+        throw dingoError(Errno[code], message ?? text('addedEngines.refused', { name: engine }))
       },
+      mvcc: createMvcc({ rawEngine, timestamps, wallTimeMs, atCaller }),
       stage: async (context, name, data = {}, work) =>
         stage(this.#traceAtCaller(context), 'engine.custom', { engine, name: String(name), data }, work), // @stage engine.custom
       createRocksEngine: () => new RocksEngine({ env: { clock }, rawEngine, timestamps, storeId, probe }),
@@ -430,7 +434,7 @@ export class GuardedEngine implements RegisteredEngine {
       const { region, method } = call
       this.#fail(
         region,
-        text('addedEngines.silent', { method, seconds: timeoutMs / 1000 }),
+        text('addedEngines.silent', { method, seconds: ANSWER_TIMEOUT_MS / 1000 }),
         this.#source?.lineOfMethod(method),
       )
     }

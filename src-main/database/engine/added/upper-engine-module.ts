@@ -18,6 +18,11 @@ export interface UpperEngineModule {
   /** Whether rows survive a restart. Default true. If it is false, the tests expect empty regions, as with MemEngine. */
   readonly persistent?: boolean
   /**
+   * Settings that `engine test` varies, each with its choices, such as `{ cachedKeys: [2, 1000] }`. The engine finds one choice
+   * of each in `settings`, as text. Put the smallest first: every fifth seed takes it.
+   */
+  readonly vary?: Readonly<Record<string, ReadonlyArray<string | number | boolean>>>
+  /**
    * Creates the engine of one store, each time the store starts. Keep all state in that engine, not in the module. The
    * store sends requests only for regions that it has added, and sends many at the same time. It waits for their
    * answers before it calls `removeRegion` or `close`.
@@ -30,6 +35,14 @@ export interface EngineHost {
   readonly rawEngine: SharedRawEngine
   readonly mvcc: Mvcc
   readonly timestamps: TimestampProvider
+  /** The user's settings, such as `{ cachedKeys: '50' }` from `--set cachedKeys=50`. Give each one a default. */
+  readonly settings: Readonly<Record<string, string>>
+  /**
+   * Refuses a request by throwing an error that reaches the client, and that does not count as a failure of the engine.
+   * An atomic compare-and-set needs `EKEY_NOT_FOUND` if its first unmet condition is about a missing key.
+   * @param message the reason, for the client
+   */
+  readonly refuse: (code: 'EKEY_NOT_FOUND' | 'EILLEGAL_PARAMTETERS' | 'ENOT_SUPPORT', message?: string) => never
   /** Returns the store's wall time, by which values expire. Use it instead of `Date.now`, because tests move it. */
   readonly wallTimeMs: () => number
   /**
@@ -65,6 +78,8 @@ export interface SharedRawEngine extends RawReader {
 
 /** Stores versions of keys in the raw engine, in DingoDB's format, with the code that the built-in engines use. */
 export interface Mvcc {
+  /** Reads the record of a region, and returns what orders and saves its writes. Most engines need none of the steps below. */
+  openRegion(region: Replica): Promise<MvccRegion>
   /** Reads the record of a region, which has the newest timestamp that it has used. A new region has an empty one. */
   readRecord(regionId: number): Promise<RaftRecord>
   /**
@@ -96,6 +111,27 @@ export interface Mvcc {
   newCollector(region: Replica, record: () => RaftRecord, write: Engine['asyncWrite']): Collector
   /** Deletes all rows of a region and its record, in one batch. */
   deleteRegion(region: Replica): Promise<void>
+}
+
+/** Runs the writes of one region in order, each with a greater timestamp, and saves the region's record with its rows. */
+export interface MvccRegion {
+  /** The garbage collector for the rows of {@link write}. */
+  readonly collector: Collector
+  /** Runs `work` between two writes. This order takes the place of the Raft log. `work` must not wait for a write. */
+  inOrder<Result>(work: () => Promise<Result>): Promise<Result>
+  /**
+   * Applies a write in DingoDB's format, which {@link Mvcc.newReader} reads.
+   * @param beforeSave runs when the write is decided, and may add to its batch
+   */
+  write(context: EngineContext, datum: WriteDatum, beforeSave?: (write: PreparedWrite) => unknown): Promise<WriteResult>
+  /**
+   * Applies a write in a format of your own. `work` gets its timestamp, and a function that stores a batch durably.
+   * It returns the `keyStates` of the answer.
+   */
+  writeOwn(
+    context: EngineContext,
+    work: (ts: bigint, save: (batch: RawWriteBatch) => Promise<void>) => Promise<readonly boolean[]>,
+  ): Promise<WriteResult>
 }
 
 /** A write that is decided, but not yet stored. */

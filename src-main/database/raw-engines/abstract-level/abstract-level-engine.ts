@@ -1,4 +1,4 @@
-import { concatBytes, copyBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
+import { copyBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { assert } from '#base/errors/assert'
 import type { ScanRequest, StorageEngine } from '../module/storage-engine'
 import type { RawWriteOperation } from '../raw-write-batch'
@@ -44,7 +44,7 @@ const PAGE_BYTES = 256 * 1024
 const KEY_BEFORE_ALL_DATA = Uint8Array.of(0)
 const KEY_AFTER_ALL_DATA = Uint8Array.of(0xff)
 
-/** Opens an abstract-level database as a storage engine. Each stored key is the column family's name, a zero byte and the key. */
+/** Opens an abstract-level database as a storage engine. It has no column families, so their names become prefixes of its keys. */
 export async function openAbstractLevel(database: AbstractLevelDatabase): Promise<StorageEngine> {
   await database.open()
   const { supports } = database
@@ -55,24 +55,17 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
   const toStored = (bytes: Uint8Array): Stored => (storesText ? Buffer.from(bytes).toString('hex') : copyBytes(bytes))
   const toBytes = (data: Stored): Uint8Array => copyBytes(typeof data === 'string' ? Buffer.from(data, 'hex') : data)
 
-  const prefixes = new Map<string, Uint8Array>()
-  const prefixOf = (columnFamily: string): Uint8Array => {
-    let prefix = prefixes.get(columnFamily)
-    if (prefix === undefined) prefixes.set(columnFamily, (prefix = new TextEncoder().encode(`${columnFamily}\0`)))
-    return prefix
-  }
-  const storedKey = (columnFamily: string, key: Uint8Array) => toStored(concatBytes(prefixOf(columnFamily), key))
-  const storedRange = (columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined) => ({
-    gte: storedKey(columnFamily, start ?? noBytes),
-    lt: end === undefined ? toStored(new TextEncoder().encode(`${columnFamily}\x01`)) : storedKey(columnFamily, end),
+  const storedRange = (start: Uint8Array = KEY_BEFORE_ALL_DATA, end: Uint8Array = KEY_AFTER_ALL_DATA) => ({
+    gte: toStored(start),
+    lt: toStored(end),
   })
 
   const createReader = (snapshot: LevelSnapshot | undefined): Pick<StorageEngine, 'get' | 'getMany' | 'scan'> => {
     const options = snapshot === undefined ? encodingOptions : { ...encodingOptions, snapshot }
     return {
-      async get(columnFamily, key) {
+      async get(_columnFamily, key) {
         try {
-          const value = await database.get(storedKey(columnFamily, key), options)
+          const value = await database.get(toStored(key), options)
           return value === undefined ? undefined : toBytes(value)
         } catch (thrown) {
           if ((thrown as { readonly code?: unknown }).code === 'LEVEL_NOT_FOUND') return undefined
@@ -81,20 +74,18 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
       },
       ...(database.getMany !== undefined &&
         supports.snapshots === true && {
-          async getMany(columnFamily, keys) {
-            const storedKeys = keys.map((key) => storedKey(columnFamily, key))
-            const values = (await database.getMany?.(storedKeys, options)) ?? []
+          async getMany(_columnFamily, keys) {
+            const values = (await database.getMany?.(keys.map(toStored), options)) ?? []
             return values.map((value) => (value === undefined ? undefined : toBytes(value)))
           },
         }),
-      async scan({ columnFamily, start, end, reverse, keysOnly, limit }: ScanRequest): Promise<readonly KeyValue[]> {
-        const range = storedRange(columnFamily, start, end)
+      async scan({ start, end, reverse, keysOnly, limit }: ScanRequest): Promise<readonly KeyValue[]> {
+        const range = storedRange(start, end)
         const scanOptions = { reverse, limit, values: !keysOnly, highWaterMarkBytes: PAGE_BYTES }
         const iterator = database.iterator({ ...options, ...range, ...scanOptions })
         try {
-          const prefixLength = prefixOf(columnFamily).length
           return (await iterator.nextv(limit)).map(([key, value]) => ({
-            key: toBytes(key).slice(prefixLength),
+            key: toBytes(key),
             value: keysOnly || value === undefined ? noBytes : toBytes(value),
           }))
         } finally {
@@ -106,7 +97,7 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
 
   const toLevelOperation = (operation: RawWriteOperation): LevelOptions => {
     assert(operation.kind !== 'delete-range', 'a range was resolved into its keys')
-    const key = storedKey(operation.columnFamily, operation.key)
+    const key = toStored(operation.key)
     return operation.kind === 'put' ? { type: 'put', key, value: toStored(operation.value) } : { type: 'del', key }
   }
   const flush = async () => {
@@ -132,14 +123,14 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
         },
       }),
     ...(compactRange !== undefined && {
-      async compact(columnFamily, start, end) {
-        const { gte, lt } = storedRange(columnFamily, start, end)
+      async compact(_columnFamily, start, end) {
+        const { gte, lt } = storedRange(start, end)
         await compactRange.call(database, gte, lt, encodingOptions)
       },
     }),
     ...(approximateSize !== undefined && {
-      async approximateSize(columnFamily, start, end) {
-        const { gte, lt } = storedRange(columnFamily, start, end)
+      async approximateSize(_columnFamily, start, end) {
+        const { gte, lt } = storedRange(start, end)
         return approximateSize.call(database, gte, lt, encodingOptions)
       },
     }),
@@ -147,6 +138,7 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
     capabilities: {
       ...(supports.permanence === false && { persistent: false }),
       ...database.capabilities,
+      columnFamilies: false,
       ...(database.capabilities?.nativeDeleteRange === true && { nativeDeleteRange: false }),
     },
     unusedMethods: [

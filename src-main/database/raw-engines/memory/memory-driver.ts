@@ -68,7 +68,7 @@ export class MemoryDriver implements RawDriver<MemorySnapshot> {
     return new Map([...this.#trees].map(([name, tree]) => [name, tree.freeze()]))
   }
 
-  async releaseSnapshot(): Promise<void> {
+  async releaseSnapshot(_snapshot: MemorySnapshot): Promise<void> {
     // The garbage collector frees snapshots.
   }
 

@@ -37,7 +37,6 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   readonly #disk: Disk
   readonly #emulatedSnapshots: EmulatedSnapshots
   readonly #supports: RawEngineSupport
-  readonly #onAnswer: (() => void) | undefined
   readonly #debuggerHooks: DebuggerHooks | undefined
   /** The lock that keeps writes out during snapshots, and during writes that first read what they delete. */
   readonly #writeLock = new SharedExclusiveLock()
@@ -57,7 +56,6 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     engineDirectory: EngineDirectory,
     disk: Disk,
     supports: RawEngineSupport,
-    onAnswer?: () => void,
     debuggerHooks?: DebuggerHooks,
     onBatchSplit?: () => void,
   ) {
@@ -66,7 +64,6 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     this.#engineDirectory = engineDirectory
     this.#disk = disk
     this.#supports = supports
-    this.#onAnswer = onAnswer
     this.#debuggerHooks = debuggerHooks
     this.#onBatchSplit = onBatchSplit
     this.#splitBatchLock = hasBatchLimit(supports.limits) ? new SharedExclusiveLock() : undefined
@@ -217,8 +214,6 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
       return await call()
     } catch (thrown) {
       throw fromUserEngineError(this.name, thrown, action, this.directory)
-    } finally {
-      this.#onAnswer?.()
     }
   }
 }

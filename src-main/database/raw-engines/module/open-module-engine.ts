@@ -2,14 +2,16 @@ import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { fitLimitsToBatch, MIN_BATCH_LIMITS } from '../batch-limits'
-import { capabilityFlags, capabilityLimits, unknownNames } from '../common/capability-names'
+import { capabilityFlags, capabilityLimits, unknownNames, type EngineStep } from '../common/capability-names'
 import { ManagedRawEngine } from '../core/managed-raw-engine'
 import { rawEngineLimits, type RawEngineLimits } from '../limits'
 import { fromUserEngineOpenError } from '../native-errors'
 import type { EngineOperation } from '../operations/operation'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
+import type { CallEngine } from './engine-calls'
 import { EngineDirectory } from './engine-directory'
 import type { EngineWatcher } from './engine-watcher'
+import { missingStepsOf, WrittenKeys } from './missing-steps'
 import { ModuleDriver, type ModuleSnapshot } from './module-driver'
 import type { EngineCapabilities, EngineModule, OptionalMethod, StorageEngine } from './storage-engine'
 import { toStorageEngine } from './to-storage-engine'
@@ -19,8 +21,10 @@ export interface OpenModuleEngineOptions extends RawEngineOptions {
   readonly settings?: Readonly<Record<string, string>> | undefined
   /** The capabilities that were observed, which apply where the engine declares none. */
   readonly observed?: Partial<EngineCapabilities> | undefined
-  /** Called after each call that the engine has answered. */
-  readonly onAnswer?: (() => void) | undefined
+  /** Makes each call of the engine's own methods, so that a test can tell which one does not answer. */
+  readonly callEngine?: CallEngine | undefined
+  /** The keys that stand in for the scans of an engine without them. Default: those of this opening's writes. */
+  readonly writtenKeys?: WrittenKeys | undefined
   /** Called before a batch is written in parts, because it is above the engine's limit. */
   readonly onBatchSplit?: (() => void) | undefined
   readonly watcher?: EngineWatcher | undefined
@@ -34,6 +38,9 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   readonly ignoredCapabilities: readonly string[]
   /** The optional methods that the engine lacks, for which the program has a fallback. */
   readonly missingMethods: readonly OptionalMethod[]
+  /** The steps that the engine does not declare. */
+  readonly missingSteps: readonly EngineStep[]
+  readonly basic: StorageEngine['basic']
   /** The methods of an adapted database or driver that the program never calls. */
   readonly unusedMethods: readonly string[]
   readonly #engine: StorageEngine
@@ -48,6 +55,8 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
       ...unknownNames(Object.keys(this.declared.limits ?? {}), capabilityLimits).map((name) => `limits.${name}`),
     ]
     this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
+    this.missingSteps = missingStepsOf(engine)
+    this.basic = engine.basic
     this.unusedMethods = engine.unusedMethods ?? []
     this.#engine = engine
     this.#driver = driver
@@ -85,15 +94,22 @@ export async function openModuleEngine(
   module: EngineModule,
   options: OpenModuleEngineOptions,
 ): Promise<ModuleRawEngine> {
-  const { disk, settings = {}, observed = {}, onAnswer, watcher } = options
+  const { disk, settings = {}, observed = {}, callEngine, writtenKeys = new WrittenKeys(), watcher } = options
   const { name } = module
   const engineDirectory = await EngineDirectory.open(disk, options.directory, module, options.columnFamilies ?? [])
   const { directory, columnFamilies } = engineDirectory
   try {
-    const openResult: unknown = await module.open({ directory, columnFamilies, disk, settings })
-    const engine = await toStorageEngine(openResult, name, { disk, directory })
-    await checkChoices(engine)
-    await checkBatchLimits(engine)
+    const open = () => module.open({ directory, columnFamilies, disk, settings })
+    const openResult: unknown = await (callEngine?.('open', open) ?? open())
+    const adapted = await toStorageEngine(openResult, name, { disk, directory }, callEngine)
+    const engine = adapted.capabilities?.scans === false ? writtenKeys.withScans(adapted) : adapted
+    try {
+      checkChoices(engine.capabilities?.vary)
+      checkBatchLimits(engine)
+    } catch (thrown) {
+      await engine.close()
+      throw thrown
+    }
     const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
     const driver = new ModuleDriver(
       name,
@@ -101,7 +117,6 @@ export async function openModuleEngine(
       engineDirectory,
       disk,
       supports,
-      onAnswer,
       watcher?.debuggerHooks,
       options.onBatchSplit,
     )
@@ -112,21 +127,19 @@ export async function openModuleEngine(
   }
 }
 
-/** Closes the engine and throws if a setting in `vary` is not a list of choices. */
-async function checkChoices(engine: StorageEngine): Promise<void> {
-  for (const [name, choices] of Object.entries(engine.capabilities?.vary ?? {})) {
+/** Checks that each varied setting is a list of choices. @throws SandboxError ENGINE_OPEN_FAILED */
+export function checkChoices(vary: EngineCapabilities['vary'] = {}): void {
+  for (const [name, choices] of Object.entries(vary)) {
     if (Array.isArray(choices) && choices.length > 0) continue
-    await engine.close()
     throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.noChoices', { name }))
   }
 }
 
-/** Closes the engine and throws if a batch limit is too low, or not a number. */
-async function checkBatchLimits(engine: StorageEngine): Promise<void> {
+/** Throws if a batch limit is too low, or not a number. */
+function checkBatchLimits(engine: StorageEngine): void {
   for (const name of ['maxBatchBytes', 'maxBatchOperations'] as const) {
     const min = MIN_BATCH_LIMITS[name]
     if ((engine.capabilities?.limits?.[name] ?? min) >= min) continue
-    await engine.close()
     throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.lowBatchLimit', { name, min }))
   }
 }
@@ -140,6 +153,9 @@ function supportOf(known: Partial<EngineCapabilities>, observedLimits?: Partial<
     nativeColumnFamilies: true,
     nativeDeleteRange: known.nativeDeleteRange ?? false,
     inspection: false,
-    limits: fitLimitsToBatch({ ...rawEngineLimits, ...observedLimits, ...known.limits }, known.limits),
+    limits: {
+      ...fitLimitsToBatch({ ...rawEngineLimits, ...observedLimits, ...known.limits }, known.limits),
+      ...(known.atomicBatches === false && { maxBatchOperations: 1 }),
+    },
   }
 }

@@ -6,7 +6,7 @@ import type { RawWriteOperation } from '../raw-write-batch'
 /** The default export of an engine's module. */
 export interface EngineModule {
   readonly name: string
-  /** Opens the engine. It may return a {@link StorageEngine}, a database of an abstract-level package, or a `RawDriver`. */
+  /** Opens the engine. It may return a {@link StorageEngine}, a {@link BasicEngine}, a database of an abstract-level package, or a `RawDriver`. */
   open(options: OpenEngineOptions): unknown
 }
 
@@ -66,7 +66,39 @@ export interface StorageEngine {
   readonly ignoredCapabilities?: readonly string[]
   /** The methods of an adapted database or driver that are never called. The program sets this. */
   readonly unusedMethods?: readonly string[]
+  /** The options of the {@link BasicEngine} from which this one was made. The program sets this. */
+  readonly basic?: { readonly storesText: boolean }
 }
+
+/**
+ * The simplest form of a raw engine: one map of keys to values. Each optional method is a further step that the tests
+ * check. Methods may return promises, and may keep the arrays that they get. Calls come one at a time, unless the engine
+ * declares `parallelCalls`.
+ */
+export interface BasicEngine<Data = Uint8Array> {
+  put(key: Data, value: Data): unknown
+  /** Returns the value, or undefined or null if the key does not exist. */
+  get(key: Data): Data | undefined | null | Promise<Data | undefined | null>
+  /** Deletes a key. A missing key is no error. */
+  delete(key: Data): unknown
+  close?(): unknown
+  /** Whether keys and values are strings of letters and digits instead of bytes. They sort like the bytes that they stand for. */
+  readonly storesText?: boolean
+  /** The step `scans`: lists all keys, in any order. */
+  keys?(): Listed<Data> | Promise<Listed<Data>>
+  /** The step `scans` for an ordered engine: lists the keys and values from `start` up to, but not including, `end`. */
+  scan?(start: Data, end: Data): Listed<readonly [Data, Data]> | Promise<Listed<readonly [Data, Data]>>
+  /** The step `atomicBatches`: applies the changes in their order, all or none. A change without a value deletes its key. */
+  batch?(changes: ReadonlyArray<{ readonly key: Data; readonly value: Data | undefined }>): unknown
+  /** The step `durable`: makes all earlier writes survive a power loss. If each write does that, declare `syncWrites` instead. */
+  flush?(): unknown
+  /** Frees the space of overwritten and deleted values. Without it, the engine's files may grow. */
+  compact?(): unknown
+  readonly capabilities?: Partial<EngineCapabilities>
+}
+
+/** An array, or anything else that `for await` can read. */
+export type Listed<Item> = Iterable<Item> | AsyncIterable<Item>
 
 /** The state at one moment. Later writes do not change it. */
 export interface EngineSnapshot extends Pick<StorageEngine, 'get' | 'getMany' | 'scan'> {
@@ -90,6 +122,17 @@ export interface ScanRequest {
 
 /** The capabilities that an engine declares. `engine test` checks them, and observes the missing ones. */
 export interface EngineCapabilities {
+  /** Whether `scan` works. Default: true. Without it, the tests get each key that they have written. */
+  readonly scans: boolean
+  /** Whether a batch is applied as a whole or not at all. Default: true. Without it, each write has one operation. */
+  readonly atomicBatches: boolean
+  /** Whether the engine keeps column families apart. Default: true. Without it, each key begins with its family's name. */
+  readonly columnFamilies: boolean
+  /**
+   * Whether synced or flushed data survives a kill and a power loss. It is the default for an engine that has `flush` or
+   * declares `syncWrites`, and for a {@link StorageEngine} that declares `survivesProcessDeath`.
+   */
+  readonly durable: boolean
   /** Whether data survives `close`. */
   readonly persistent: boolean
   /** Whether resolved writes survive the death of the process. */
@@ -104,7 +147,7 @@ export interface EngineCapabilities {
   readonly verifiesReads: boolean
   /** Whether a damaged log causes an error instead of being truncated. Only its last write may count as interrupted. */
   readonly reportsDamagedLog: boolean
-  /** Whether several threads of an executable may call the engine at once. A module always gets overlapping calls. */
+  /** Whether calls may overlap. Default: true for a {@link StorageEngine}, and false for the other forms. */
   readonly parallelCalls: boolean
   readonly limits: Partial<RawEngineLimits>
   /**

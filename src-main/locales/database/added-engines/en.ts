@@ -19,6 +19,7 @@ export const en = {
   failed: 'The Engine {name} has failed: {reason}.',
   regionFailed: 'The Engine {name} has failed in region {region}: {reason}.',
   correctIt: 'Correct the engine, and restart the store or the cluster.',
+  refused: 'The Engine {name} refuses this request.',
   atLine: '{cause} ({line})',
   threw: '{method} threw "{error}"',
   uncaught: 'no "await" or "catch" received "{error}"',

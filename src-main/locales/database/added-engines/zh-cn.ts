@@ -19,6 +19,7 @@ export const zhCN: Texts<typeof en> = {
   failed: 'Engine {name} 出现故障：{reason}。',
   regionFailed: 'Engine {name} 在 Region {region} 中出现故障：{reason}。',
   correctIt: '请修正该引擎，然后重启 Store 或集群。',
+  refused: 'Engine {name} 拒绝了此请求。',
   atLine: '{cause}（{line}）',
   threw: '{method} 抛出了“{error}”',
   uncaught: '没有 await 或 catch 接收到“{error}”',

@@ -20,6 +20,14 @@ export const en = {
   readOnly: 'Make sure that the folder can be written to and restart the node.',
   seeLog: 'See its LOG file for details.',
 
+  notForCluster: 'A cluster cannot run on {name}.',
+  lacks: {
+    scans: 'It needs scans: add the method "scan" or "keys".',
+    atomicBatches: 'It needs atomic batches: add the method "batch".',
+    durable:
+      'It needs data that survives a crash: keep it in files, and add the method "flush" or declare "syncWrites".',
+  },
+
   // Executables.
   notStarted: 'Cannot start {path}: {reason}. Check the path, and that the file is executable.',
   endedWith: 'The engine {name} ended with {end}',
@@ -43,6 +51,9 @@ export const en = {
   readProperties: 'read its properties',
   wrongType: '{method} of {name} returned {given} instead of {expected}: correct the engine.',
   bytesOrUndefined: 'bytes or undefined',
+  storedBytes: 'the bytes that it was given',
+  storedText: 'the text that it was given',
+  listedWithoutValue: 'keys of {name} listed {key}, but get has no value for it: correct the engine.',
   arrayOfValues: 'an array of {count} value | an array of {count} values',
   arrayOf: 'an array of {what}',
   entriesOf: 'entries of bytes, {what}',

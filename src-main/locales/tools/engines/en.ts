@@ -23,6 +23,9 @@ export const en = {
 
   // Crashes and silence.
   noAnswer: 'The engine does not answer.',
+  pendingCall: 'Its method {call} was called, and has not answered.',
+  atLine: '{reason} ({line})',
+  runningLoop: 'The loop at {line} was still running.',
   during: 'The engine {did} during: {doing}',
   silent: 'did not answer for 10 s',
   ended: 'ended its process ({end})',
@@ -61,6 +64,8 @@ export const en = {
 
   // Wrong answers and lost data.
   wrongAnswer: 'A wrong answer to: {operation}',
+  errorIn: 'The engine fails during: {operation}',
+  wrongKey: 'The first wrong key is {key}',
   waitsFor: 'It waits until the defect that {run} has found is fixed.',
   rate: {
     intermittent: 'It does not fail every time: {failures} of {attempts} attempts failed.',
@@ -77,7 +82,6 @@ export const en = {
   nothing: 'nothing',
   keysInAll: '1 key in all | {count} keys in all',
   keysAfterOpening: '{count} written keys after the next opening',
-  openIterators: '{count} open iterators',
   bytesInValue: '{count} bytes in the value',
   bytesOnDisk: '{count} byte on disk | {count} bytes on disk',
   bytesOfRange: 'a size of {count} byte | a size of {count} bytes',
@@ -95,11 +99,6 @@ export const en = {
     continueScan: 'continue: {operation}',
     seek: 'skip to {key}',
     estimate: 'estimate the size of {rows}',
-    inspect: 'inspect its files',
-    export: 'export a range',
-    ingest: 'ingest a range',
-    listIngests: 'count the incomplete ingests',
-    discardIngest: 'discard the incomplete ingest',
     abandon: 'close without a flush',
     repeat: 'repeat these steps many times',
     measure: 'measure its files',
@@ -242,6 +241,10 @@ export const en = {
   callsInstead: 'calls {call} instead',
   nothingInstead: 'does nothing instead',
   keepsValues: 'keeps the old values itself',
+  scanByGets: 'Your engine has no scans, so the program gets each key that it has ever put.',
+  prefixedKeys: "Your engine gets each key after the name of its column family and a zero byte, such as 'default\\0a'.",
+  keysAsText:
+    "Your engine gets keys and values as letters and digits: the key 'a' is 'default00a', and the value 'b' is 'vb'.",
   scanSnapshot: 'For a scan of the current rows, the program takes a snapshot, reads it, and releases it.',
   deleteRange: 'To clear a range ("delete-range"), the program calls scan, and then deletes each key.',
 
@@ -262,6 +265,26 @@ export const en = {
   excusedCrash: 'Note: the test ended early, so it did not try the remaining damage. {crash}. {excuse}',
   tornManifest: 'A power loss that tears a record of MANIFEST stops the engine, as it does LevelDB and RocksDB. {what}',
   nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
+  steps: {
+    tested: 'Tested: {steps}.',
+    untested: 'Declared, but no run has tested it completely: {steps}.',
+    missing: 'Not declared, and so not tested: {steps}.',
+    basics: 'puts, gets, deletes',
+    scans: 'scans',
+    atomicBatches: 'atomic batches',
+    columnFamilies: 'column families',
+    durable: 'durability',
+  },
+  linesNeverRan:
+    '1 line of your code never ran, so a mistake in it was not looked for: | {count} lines of your code never ran, so a mistake in them was not looked for:',
+  allLinesRan: 'Every statement of your code has run.',
+  linesNotMeasured: 'Which lines never ran is not measured here, only for JavaScript and TypeScript outside a browser.',
+  suspects: 'Look here first. This is only a hint: failing lists have run these lines more often than passing ones.',
+  tooSlow:
+    'The run was given up, because one list took more than {seconds} seconds. With --time, it waits for each list. The last operation was: {doing}',
+  notDurable: 'the engine does not promise that data survives a crash ("flush", "syncWrites")',
+  noBatches: 'the engine has no atomic batches, which this run writes',
+  mayGrow: 'the engine has no method "compact", so its files may grow',
   neverCalled: 'Never called, and so not tested: {names}.',
   mayLoseSynced:
     'A power loss can take writes with "sync", or flushed data. Declare "syncWrites" as true to make that count as a defect, or as false if only a flush is durable.',
@@ -275,7 +298,7 @@ export const en = {
     'During each write, the test also read its first and last key in turn. Once a read has seen a batch, later reads must see all of it.',
   overlaps: '{count} calls began while the engine ran a write.',
   fewOverlaps: 'Too few calls began while the engine ran a write: {count}. Test for longer, or on more processors.',
-  serialCalls: 'the engine declares that it takes one call at a time',
+  serialCalls: 'the engine takes one call at a time',
   parallelUndeclared:
     'No overlapping calls were counted. Declare "parallelCalls" as "yes" if threads can share the engine (in Rust, use serve_parallel), and otherwise as "no".',
   notReopened: 'It cannot read its own files when it opens again, so it is unknown what they keep: {reason}',

@@ -14,7 +14,16 @@ export const en = {
   timestampOrder: 'A write does not have a greater timestamp than the write before it.',
   timestampAfterPowerLoss:
     'After a power loss, a write does not have a greater timestamp than the last answered one. Check that each write is synced.',
-  growingTimestamps: 'growing timestamps, also after a restart',
+  timestampAbove: 'a timestamp above {ts}, which another write already has',
+  timestampOf: '{ts} for: {request}',
+  byTimestamps: 'The expected answer follows from the order of the timestamps that the Engine gave these writes.',
+  howToRefuse: "To refuse it, call host.refuse('EKEY_NOT_FOUND').",
+  leaves: {
+    snapshot: 'The Engine opens a snapshot of the raw engine, and never closes it.',
+    iterator: 'The Engine opens an iterator of the raw engine, and never closes it.',
+  },
+  openHandles: '{count} open after close',
+  openedAt: 'The first one was opened at {line}.',
   noOrder: 'No order of the concurrent requests explains their answers.',
   someOrder: 'answers as if the requests had run one after another',
   theseAnswers: 'the answers below',

@@ -63,7 +63,11 @@ const asText = (message: TextValue): Text | undefined =>
 
 /** Returns whether one operation has returned wrong data or an error, without any injected fault. */
 export const isWrongAnswer = ({ title }: Pick<ReportedFinding, 'title'>): boolean =>
-  asText(title)?.id === 'engines.wrongAnswer'
+  asText(title)?.id === 'engines.wrongAnswer' || asText(title)?.id === 'engines.errorIn'
+
+/** Returns the title of a wrong answer. Data is a plain string, and an error is a text. */
+export const wrongAnswerTitle = (operation: string, actual: TextValue): Text =>
+  text(typeof actual === 'object' ? 'engines.errorIn' : 'engines.wrongAnswer', { operation })
 
 function hasTextId(ids: ReadonlySet<TextId>, message: TextValue): boolean {
   const id = asText(message)?.id

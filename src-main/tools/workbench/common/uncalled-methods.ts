@@ -1,6 +1,7 @@
 /** The part of a `TestedEngineView` that decides which calls the runs make. */
 interface CalledEngine {
   readonly unusedMethods?: readonly string[] | undefined
+  readonly basic?: object | undefined
   readonly missingMethods: readonly string[]
   readonly declared: { readonly syncWrites?: boolean | undefined }
   readonly supports: { readonly nativeDeleteRange: boolean }
@@ -12,7 +13,10 @@ export function uncalledMethods({
   missingMethods,
   declared,
   supports,
+  basic,
 }: CalledEngine): readonly string[] {
+  // The verdict names its missing steps instead.
+  if (basic !== undefined) return []
   return [
     ...unusedMethods,
     // An engine can have these under another name, and an executable can have them without declaring them.

@@ -18,7 +18,6 @@ export const conformanceFamilies = ['alpha', 'beta'] as const
 export const countLabels = {
   keys: 'engines.keysInAll',
   keysAfterOpening: 'engines.keysAfterOpening',
-  iterators: 'engines.openIterators',
   valueBytes: 'engines.bytesInValue',
   diskBytes: 'engines.bytesOnDisk',
   rangeBytes: 'engines.bytesOfRange',
@@ -74,9 +73,6 @@ export function createConformanceContext(
     })
   return { describe, expect, open, testIf, test: (title, body) => testIf({}, title, body) }
 }
-
-/** Calls a function and turns a synchronous throw into a rejected promise. */
-export const callAsPromise = async (call: () => unknown): Promise<unknown> => call()
 
 /** Yields to the event loop. Reads from memory never do, and a write to disk cannot finish without it. */
 export function yieldToEventLoop(): Promise<void> {

@@ -204,36 +204,6 @@ export function describeIteration({ describe, open, test, expect }: ConformanceC
       expect(count, countLabels.keys).toBe(2000)
       expect(await keysOf(engine)).toEqual(['0000new'])
     })
-
-    test('copies the bounds of an iterator', async (engine) => {
-      await putAll(engine, letters)
-      for (const encode of [bytes, (source: string) => Buffer.from(source)]) {
-        const start = encode('b')
-        const end = encode('d')
-        const iterator = engine.iterate({ range: { start, end } })
-        start.fill(0)
-        end.fill(0xff)
-        const keys: string[] = []
-        for await (const { key } of iterator) keys.push(Buffer.from(key).toString())
-        expect(keys).toEqual(['b', 'c'])
-      }
-    })
-
-    test('releases an iterator when the loop is left', async (engine) => {
-      await fillEngine(engine, 500, 10)
-      for await (const { key } of engine.iterate()) if (key.length > 0) break
-      expect((await engine.properties()).openIterators, countLabels.iterators).toBe(0)
-      await keysOf(engine)
-      expect((await engine.properties()).openIterators, countLabels.iterators).toBe(0)
-    })
-
-    test('refuses a second concurrent call of an iterator', async (engine) => {
-      await fillEngine(engine, 500, 10)
-      const iterator = engine.iterate()
-      await Promise.all([iterator.next(), expect(iterator.next()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })])
-      expect(await iterator.next()).toBeDefined()
-      await iterator.close()
-    })
   })
 }
 

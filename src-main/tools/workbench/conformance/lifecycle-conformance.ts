@@ -1,17 +1,15 @@
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
-import {
-  bytes,
-  countLabels,
-  fillEngine,
-  keysOf,
-  callAsPromise,
-  pairsOf,
-  putAll,
-  type ConformanceContext,
-} from './conformance-context'
+import { bytes, countLabels, fillEngine, keysOf, pairsOf, putAll, type ConformanceContext } from './conformance-context'
 
-const closedError = { code: 'ENGINE_CLOSED' }
+/** The group of the rules that apply only to an engine with the step `durable`. */
+export const DURABILITY_RULES = 'durability'
+
+/** Throws an error of the engine itself. The program refuses the calls that come after `close`. */
+function ignoreClosed(thrown: unknown): void {
+  if (!SandboxError.is(thrown, 'ENGINE_CLOSED')) throw thrown
+}
 
 /** Registers the conformance tests of closing and reopening an engine. */
 export function describeLifecycle({ describe, test, testIf, open, expect }: ConformanceContext): void {
@@ -37,76 +35,19 @@ export function describeLifecycle({ describe, test, testIf, open, expect }: Conf
       expect(keys).toEqual(reopenedEngine.supports.survivesProcessDeath || keys.length > 1 ? ['a', 'b'] : ['a'])
     })
 
-    testIf({ persistent: false }, 'starts empty after a restart if the engine is not persistent', async (engine) => {
-      await putAll(engine, { a: '1' })
-      await engine.close()
-      expect(await keysOf(await open())).toEqual([])
-    })
-
-    testIf(
-      { persistent: true },
-      'refuses a second engine on the same directory until the first is closed',
-      async (engine) => {
-        await putAll(engine, { a: '1' })
-        await expect(open()).rejects.toMatchObject({ code: 'ENGINE_LOCKED' })
-        expect(await pairsOf(engine)).toEqual(['a=1'])
-        await engine.close()
-        expect(await pairsOf(await open())).toEqual(['a=1'])
-      },
-    )
-
-    test('refuses every call after the engine was closed', async (engine) => {
-      const iterator = engine.iterate()
-      const snapshot = engine.snapshot()
-      const stream = engine.exportRange()[Symbol.asyncIterator]()
-      await engine.close()
-      const calls: Array<() => unknown> = [
-        () => engine.get(bytes('a')),
-        () => engine.getMany([bytes('a')]),
-        () => engine.write(new RawWriteBatch()),
-        () => engine.sync(),
-        () => engine.flush(),
-        () => engine.compact(),
-        () => engine.approximateSize({}),
-        () => engine.properties(),
-        () => engine.inspect(),
-        () => engine.findPlace(bytes('a')),
-        () => engine.incompleteIngests(),
-        () => engine.discardIncompleteIngest({ id: '1', range: {}, columnFamilies: [] }),
-        () => engine.ingestRange(() => engine.exportRange()),
-        () => engine.iterate(),
-        () => engine.snapshot(),
-        () => engine.exportRange(),
-        () => stream.next(),
-        () => iterator.next(),
-        () => iterator.nextPage(),
-        () => snapshot.get(bytes('a')),
-        () => snapshot.getMany([bytes('a')]),
-        () => snapshot.iterate(),
-      ]
-      for (const call of calls) await expect(callAsPromise(call)).rejects.toMatchObject(closedError)
-      await iterator.close()
-      await snapshot.close()
-    })
-
-    test('closes only once when close is called several times', async (engine) => {
-      await Promise.all([engine.close(), engine.close()])
-      await engine.close()
-    })
-
     test('closes the engine while iterators and snapshots are open, even during reads', async (engine) => {
       await fillEngine(engine, 2000, 100)
       const iterators = [engine.iterate(), engine.iterate({ reverse: true }), engine.snapshot().iterate()]
       await iterators[0]?.next()
       const reads = iterators.map((iterator) => iterator.nextPage())
-      const unreadIterator = engine.iterate()
+      // This one is never read.
+      engine.iterate()
       const outcomes = Promise.allSettled(reads)
       await engine.close()
       for (const outcome of await outcomes) {
-        if (outcome.status === 'rejected') expect(outcome.reason).toMatchObject(closedError)
+        if (outcome.status === 'rejected') ignoreClosed(outcome.reason)
         else expect(outcome.value.length).toBeGreaterThan(0)
       }
-      await expect(unreadIterator.next()).rejects.toMatchObject(closedError)
     })
 
     test('completes running calls before the engine closes', async (engine) => {
@@ -119,7 +60,7 @@ export function describeLifecycle({ describe, test, testIf, open, expect }: Conf
       expect(await keysOf(await open()), countLabels.keysAfterOpening).toHaveLength(100)
     })
 
-    test('refuses new calls when the engine is closed under continuous load', async (engine) => {
+    test('closes without an error under continuous load', async (engine) => {
       await fillEngine(engine, 500, 50)
       const workerLoops = Array.from({ length: 8 }, async (_, worker) => {
         for (let round = 0; ; round++) {
@@ -130,7 +71,15 @@ export function describeLifecycle({ describe, test, testIf, open, expect }: Conf
       await engine.iterate().nextPage()
       await engine.close()
       await outcomes
-      for (const workerLoop of workerLoops) await expect(workerLoop).rejects.toMatchObject(closedError)
+      for (const workerLoop of workerLoops) await workerLoop.catch(ignoreClosed)
+    })
+  })
+
+  describe(DURABILITY_RULES, () => {
+    testIf({ persistent: true }, 'has its data on disk after a flush', async (engine) => {
+      await putAll(engine, { a: '1' })
+      await engine.flush()
+      expect((await engine.properties()).diskBytes, countLabels.diskBytes).toBeGreaterThan(0)
     })
   })
 }

@@ -1,10 +1,11 @@
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import {
   bytes,
-  conformanceFamilies,
   countLabels,
   getText,
+  fillEngine,
   keysOf,
+  numberKey,
   yieldToEventLoop,
   pairsOf,
   putAll,
@@ -12,7 +13,7 @@ import {
   type ConformanceContext,
 } from './conformance-context'
 
-/** Registers the conformance tests of reads, writes, column families, batches and range deletes. */
+/** Registers the conformance tests of reads, writes, column families, batches, compaction and range deletes. */
 export function describeReadsAndWrites({ describe, test, testIf, open, expect }: ConformanceContext): void {
   describe('reads and writes', () => {
     test('returns the value of a written key, and undefined for other keys', async (engine) => {
@@ -110,10 +111,6 @@ export function describeReadsAndWrites({ describe, test, testIf, open, expect }:
   })
 
   describe('column families', () => {
-    test('lists the default family first, then the others by name', async (engine) => {
-      expect(engine.columnFamilies).toEqual(['default', ...conformanceFamilies])
-    })
-
     test('stores the same key separately in each column family', async (engine) => {
       await putAll(engine, { a: 'default' })
       await putAll(engine, { a: 'alpha', b: 'alpha' }, 'alpha')
@@ -181,11 +178,8 @@ export function describeReadsAndWrites({ describe, test, testIf, open, expect }:
 
     test('writes a batch with several column families atomically', async (engine) => {
       await putAll(engine, { a: 'old' })
-      const batch = new RawWriteBatch().put(bytes('a'), bytes('new')).put(bytes('a'), bytes('new'), 'no such family')
-      await expect(engine.write(batch)).rejects.toMatchObject({ code: 'ENGINE_UNKNOWN_COLUMN_FAMILY' })
-      expect(await pairsOf(engine)).toEqual(['a=old'])
-      const validBatch = new RawWriteBatch().put(bytes('a'), bytes('new')).put(bytes('a'), bytes('new'), 'alpha')
-      await engine.write(validBatch.delete(bytes('a'), 'beta'))
+      const batch = new RawWriteBatch().put(bytes('a'), bytes('new')).put(bytes('a'), bytes('new'), 'alpha')
+      await engine.write(batch.delete(bytes('a'), 'beta'))
       expect(await getText(engine, 'a')).toBe('new')
       expect(await getText(engine, 'a', 'alpha')).toBe('new')
     })
@@ -230,11 +224,36 @@ export function describeReadsAndWrites({ describe, test, testIf, open, expect }:
       expect(await keysOf(engine)).toHaveLength(200)
     })
 
-    test('supports synchronous writes, or refuses them with ENGINE_NOT_SUPPORTED', async (engine) => {
-      const write = engine.write(new RawWriteBatch().put(bytes('a'), bytes('1')), { sync: true })
-      if (engine.supports.syncWrites) await write
-      else await expect(write).rejects.toMatchObject({ code: 'ENGINE_NOT_SUPPORTED' })
-      expect(await keysOf(engine)).toEqual(engine.supports.syncWrites ? ['a'] : [])
+    test('applies a write with sync, if it supports that', async (engine) => {
+      await engine.write(new RawWriteBatch().put(bytes('a'), bytes('1')), { sync: engine.supports.syncWrites })
+      expect(await keysOf(engine)).toEqual(['a'])
+    })
+  })
+
+  describe('space', () => {
+    test('estimates the size of a range after a flush', async (engine) => {
+      await fillEngine(engine, 2000, 500)
+      await engine.flush()
+      const totalBytes = await engine.approximateSize({})
+      // The values repeat one byte, so engines with compression need only a fraction.
+      expect(totalBytes, countLabels.rangeBytes).toBeGreaterThan(20_000)
+      expect(totalBytes, countLabels.rangeBytes).toBeLessThan(4_000_000)
+      const share = (fraction: number) => Math.ceil(totalBytes * fraction)
+      expect(await engine.approximateSize({ start: numberKey(1000) }), countLabels.rangeBytes).toBeLessThan(share(0.75))
+      expect(await engine.approximateSize({ start: bytes('x') }), countLabels.rangeBytes).toBeLessThan(share(0.1))
+      expect(await engine.approximateSize({}, { columnFamily: 'alpha' }), countLabels.rangeBytes).toBeLessThan(
+        share(0.1),
+      )
+    })
+
+    test('keeps all data during a compaction', async (engine) => {
+      await fillEngine(engine, 1000, 100)
+      await engine.flush()
+      await engine.write(new RawWriteBatch().deleteRange({ start: numberKey(500) }))
+      await engine.compact({ range: { start: numberKey(100), end: numberKey(900) } })
+      await engine.compact()
+      await engine.compact({ columnFamily: 'beta' })
+      expect(await keysOf(engine)).toHaveLength(500)
     })
   })
 

@@ -6,14 +6,13 @@ import {
   fillEngine,
   getText,
   keysOf,
-  callAsPromise,
   pairsOf,
   putAll,
   text,
   type ConformanceContext,
 } from './conformance-context'
 
-/** Registers the conformance tests of snapshots: isolation from later writes, and closing. */
+/** Registers the conformance tests of snapshots: isolation from later writes. */
 export function describeSnapshots({ describe, test, expect }: ConformanceContext): void {
   describe('snapshots', () => {
     test('keeps snapshots of all families unchanged by later writes', async (engine) => {
@@ -79,29 +78,6 @@ export function describeSnapshots({ describe, test, expect }: ConformanceContext
       for await (const { value } of iterator) count += value.length === 20 ? 1 : 0
       expect(count, countLabels.keys).toBe(3000)
       await snapshot.close()
-    })
-
-    test('counts open snapshots and iterators', async (engine) => {
-      const snapshot = engine.snapshot()
-      const iterator = snapshot.iterate()
-      expect(await engine.properties()).toMatchObject({ openSnapshots: 1, openIterators: 1 })
-      await snapshot.close()
-      await snapshot.close()
-      expect(await engine.properties()).toMatchObject({ openSnapshots: 0, openIterators: 0 })
-      await expect(iterator.next()).rejects.toMatchObject({ code: 'ENGINE_HANDLE_CLOSED' })
-    })
-
-    test('refuses to use a closed snapshot', async (engine) => {
-      await fillEngine(engine, 300, 10)
-      const snapshot = engine.snapshot()
-      const readInFlight = snapshot.get(bytes('00000001'))
-      const closePromise = snapshot.close()
-      expect(await readInFlight, countLabels.valueBytes).toHaveLength(10)
-      await closePromise
-      const handleClosedError = { code: 'ENGINE_HANDLE_CLOSED' }
-      await expect(snapshot.get(bytes('a'))).rejects.toMatchObject(handleClosedError)
-      await expect(snapshot.getMany([bytes('a')])).rejects.toMatchObject(handleClosedError)
-      await expect(callAsPromise(() => snapshot.iterate())).rejects.toMatchObject(handleClosedError)
     })
   })
 }

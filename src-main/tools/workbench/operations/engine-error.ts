@@ -1,12 +1,15 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { formatSourceLine, userLinesOf } from '#base/user-source'
 import type { Sentences, TextValue } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
 
-/** Returns the engine's own message from an error, without the advice that is meant for users of a cluster. */
+/** Returns the engine's own message from an error, with its line, but without the advice that is meant for users of a cluster. */
 export function engineErrorReason(thrown: unknown): TextValue {
-  const { cause, fullText } = SandboxError.from(thrown)
-  if (SandboxError.is(cause)) return cause.fullText
-  return cause instanceof Error ? text('engineErrors.quoted', { text: cause.message }) : fullText
+  const error = SandboxError.from(thrown)
+  const cause = error.cause instanceof Error ? error.cause : error
+  const reason = SandboxError.is(cause) ? cause.fullText : text('engineErrors.quoted', { text: cause.message })
+  const [line] = userLinesOf(cause)
+  return line === undefined ? reason : text('engines.atLine', { reason, line: formatSourceLine(line) })
 }
 
 const textIdsWithoutPath = {

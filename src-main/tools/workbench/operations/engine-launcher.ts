@@ -4,6 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/tools/workbench-text'
 import type { TestedEngine } from '../runs/run'
+import type { PendingCalls } from './pending-calls'
 
 /** Opens an engine on the same files each time, so that a test can restart it. */
 export interface EngineLauncher {
@@ -11,10 +12,11 @@ export interface EngineLauncher {
   open(columnFamilies?: readonly string[]): Promise<RawEngine>
   /** Simulates the death of the engine's process, even if the engine is closed. Absent if that would end the test. */
   kill?(): void
+  readonly calls?: PendingCalls | undefined
 }
 
 /** An {@link EngineLauncher} on a simulated disk, which can always kill its engine. */
-export type SimulatedLauncher = Required<EngineLauncher>
+export type SimulatedLauncher = EngineLauncher & { kill(): void }
 
 const TICK_MS = 100
 /** The time limit for a call to an engine on a simulated disk. */
@@ -29,12 +31,13 @@ export const SIMULATED_DIRECTORY = '/engine'
  */
 export function launcherOn(
   disk: SimulatedDisk,
-  engine: Pick<TestedEngine, 'open'>,
+  engine: Pick<TestedEngine, 'open' | 'calls'>,
   allFamilies: readonly string[],
 ): SimulatedLauncher {
   // Timers of a killed engine still run. They must not reach the disk of the next process.
   let mount: Disk | undefined
   return {
+    calls: engine.calls,
     open: (columnFamilies = allFamilies) => {
       mount ??= disk.mount()
       return engine.open({ directory: SIMULATED_DIRECTORY, columnFamilies, disk: mount })
@@ -59,22 +62,28 @@ export const isEngineFile = (path: string): boolean =>
 
 /** The error for an engine call that has exceeded its time limit. */
 export class EngineTimeoutError extends SandboxError {
-  constructor() {
-    super('ENGINE_IO', text('engines.noAnswer'))
+  constructor(calls: PendingCalls | undefined) {
+    super('ENGINE_IO', [text('engines.noAnswer'), ...[calls?.describe() ?? []].flat()])
   }
 }
 
 /**
- * Awaits an engine call with a time limit. The default suits only engines on a simulated disk, which responds at once.
+ * Awaits an operation with a time limit. The default suits only engines on a simulated disk, which responds at once.
+ * @param calls the engine's own calls. The limit begins again whenever one of them ends.
  * @throws EngineTimeoutError after `timeoutMs`, by default 3 s
  */
-export function withEngineTimeout<T>(clock: Clock, call: Promise<T>, timeoutMs = ENGINE_TIMEOUT_MS): Promise<T> {
+export function withEngineTimeout<T>(
+  clock: Clock,
+  call: Promise<T>,
+  calls: PendingCalls | undefined,
+  timeoutMs = ENGINE_TIMEOUT_MS,
+): Promise<T> {
   return new Promise((resolve, reject) => {
-    const hasTimedOut = createTimeoutCheck(clock, timeoutMs, TICK_MS)
+    const hasTimedOut = createTimeoutCheck(clock, timeoutMs, TICK_MS, calls)
     const timer = clock.setRepeatingTimer(TICK_MS, () => {
       if (!hasTimedOut()) return
       timer.cancel()
-      reject(new EngineTimeoutError())
+      reject(new EngineTimeoutError(calls))
     })
     call.then(resolve, reject).finally(() => {
       timer.cancel()
@@ -83,15 +92,27 @@ export function withEngineTimeout<T>(clock: Clock, call: Promise<T>, timeoutMs =
 }
 
 /**
- * Returns a function to call after each pause of `tickMs`, which says whether `limitMs` has passed.
+ * Returns a function to call after each pause of `tickMs`, which says whether `limitMs` has passed without an answer
+ * to any of the `calls`.
  *
  * Timers also fire while the engine waits for a CPU, and the clock also runs while the engine computes in this thread.
  * So the limit is reached only if both the ticks and the clock say so.
  */
-export function createTimeoutCheck(clock: Pick<Clock, 'monotonicMs'>, limitMs: number, tickMs: number): () => boolean {
+export function createTimeoutCheck(
+  clock: Pick<Clock, 'monotonicMs'>,
+  limitMs: number,
+  tickMs: number,
+  calls?: PendingCalls,
+): () => boolean {
+  let answerCount = calls?.answerCount
   let tickedMs = 0
   let beganMs: number | undefined
   return () => {
+    if (answerCount !== calls?.answerCount) {
+      answerCount = calls?.answerCount
+      tickedMs = 0
+      beganMs = undefined
+    }
     tickedMs += tickMs
     // Most waits end before they need the clock.
     if (tickedMs < limitMs / 3) return false

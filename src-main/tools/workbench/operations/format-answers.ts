@@ -1,6 +1,8 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { OperationResult } from '#database/raw-engines/operations/operation'
-import { formatOperationResult } from '#database/raw-engines/operations/operation-text'
+import { bytesLiteral, formatOperationResult } from '#database/raw-engines/operations/operation-text'
+import type { Text } from '#locales/text'
+import { text } from '#locales/tools/workbench-text'
 import { isSameAnswer } from './same-answer'
 
 /** Longer answers are reduced to the part that differs. */
@@ -26,6 +28,25 @@ export function formatAnswers(expected: OperationResult, actual: OperationResult
     actual: actual === undefined ? '' : formatPart(actualPart, expectedPart),
   }
 }
+
+/** Names the first key at which two answers differ, if they have several. `keys` are those of a get. */
+export function describeWrongKey(
+  expected: OperationResult,
+  actual: OperationResult,
+  keys: readonly Uint8Array[],
+): readonly Text[] {
+  const answers: readonly [Entries, Entries] = [expected ?? [], actual ?? []]
+  if (answers.every(({ length }) => length <= 1)) return []
+  const [at] = commonPrefixAndSuffix(...answers)
+  const keysAt = answers.map((answer) => answer[at]).flatMap((entry) => (entry && 'key' in entry ? [entry.key] : []))
+  // Of two different keys, a scan in either direction has met the missing or surplus one first.
+  const key =
+    keys[at] ?? keysAt.find((each, side) => !answers[1 - side]?.some((entry) => hasKey(entry, each))) ?? keysAt[0]
+  return key === undefined ? [] : [text('engines.wrongKey', { key: bytesLiteral(key) })]
+}
+
+const hasKey = (entry: Entry, key: Uint8Array) =>
+  entry !== undefined && 'key' in entry && Buffer.compare(entry.key, key) === 0
 
 /** Formats an answer, or only the beginning of a long one. */
 export const formatBeginning = (answer: OperationResult): string => (answer === undefined ? '' : formatPart(answer, []))
@@ -59,7 +80,8 @@ function formatPart(part: Entries, otherPart: Entries): string {
 const valueOf = (entry: Entry): Uint8Array | undefined => (entry !== undefined && 'key' in entry ? entry.value : entry)
 
 /** Whether all bytes are equal. A loop would be too slow, because each shrinking attempt checks megabytes. */
-const isOneRepeatedByte = (value: Uint8Array): boolean => Buffer.compare(value.subarray(1), value.subarray(0, -1)) === 0
+export const isOneRepeatedByte = (value: Uint8Array): boolean =>
+  Buffer.compare(value.subarray(1), value.subarray(0, -1)) === 0
 
 /** Abbreviates a long value, as in `...k3j4h5k2...70000-bytes`, to show where it first differs from `otherValue`. */
 export function abbreviateBytes(value: Uint8Array, otherValue: Uint8Array | undefined): Uint8Array {

@@ -3,7 +3,8 @@
 //
 // 1. Try the last operation alone, and then the list without its earlier reads.
 // 2. Halve the keys of the bulk operations as often as possible.
-// 3. Omit ever smaller groups of operations, and try to join the bulk puts into one.
+// 3. Omit ever smaller groups of operations, and try to join the bulk puts into one. Try without a prefix that all keys
+//    share, and with values that repeat one byte.
 // 4. Simplify each operation, from the last to the first: fewer keys, fewer changes, shorter values, no options.
 // 5. Move everything to the column family `default`, and rename the keys to `a`, `b` and so on.
 // 6. Find the shortest keys and values that still fail.
@@ -20,6 +21,7 @@ import {
 } from '#database/raw-engines/operations/bulk-operations'
 import type { ReadPoint, EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import { Shrinker } from '#tools/simulation/common/shrinker'
+import { isOneRepeatedByte } from './format-answers'
 import { abbreviateBatches, resizeBatch, resizeValues, shrinkSize, simplerBulkOptions } from './shrink-sizes'
 
 /**
@@ -54,6 +56,7 @@ export async function shrinkOperations(
     (best, omittedItems) => runnableOperations(best.filter((operation) => !omittedItems.has(operation))),
   )
   await tryEdit(mergeBulkPuts)
+  await shrinker.apply([withoutSharedPrefix, withRepeatedValues])
   await abbreviateBatches(shrinker)
   await shrinkSize(shrinker, resizeBatch)
   for (let index = shrinker.best.length - 1; index >= 0 && !shrinker.isOver; index -= 1) await simplify(shrinker, index)
@@ -129,6 +132,32 @@ function withPlainKeys(operations: readonly EngineOperation[]): readonly EngineO
   const sortedHexKeys = [...keysByHex].sort(([, left], [, right]) => Buffer.compare(left, right)).map(([hex]) => hex)
   const plainKey = (key: Uint8Array) => Uint8Array.of(0x61 + sortedHexKeys.indexOf(Buffer.from(key).toString('hex')))
   return operations.map((operation) => mapKeys(operation, plainKey))
+}
+
+/** Removes the bytes with which all keys begin. Returns undefined if there are none. */
+function withoutSharedPrefix(operations: Operations): Operations | undefined {
+  // The numbered keys of bulk operations cannot follow.
+  if (operations.some((operation) => 'batch' in operation)) return undefined
+  const keys: Uint8Array[] = []
+  for (const operation of operations) mapKeys(operation, (key) => keys[keys.push(key) - 1] as Uint8Array)
+  const [first = noBytes] = keys
+  const length = first.findIndex((byte, at) => keys.some((key) => key[at] !== byte || key.length === at + 1))
+  return length > 0 ? operations.map((operation) => mapKeys(operation, (key) => key.subarray(length))) : undefined
+}
+
+/** Lets each value repeat one letter, which is short as text. Returns undefined if that changes nothing. */
+function withRepeatedValues(operations: Operations): Operations | undefined {
+  let count = 0
+  const plain = (value: Uint8Array) =>
+    isOneRepeatedByte(value) ? value : new Uint8Array(value.length).fill(0x61 + (count++ % 26))
+  const changed = operations.map((operation) => {
+    if (operation.kind !== 'write') return operation
+    return {
+      ...operation,
+      changes: operation.changes.map((each) => ('value' in each ? { ...each, value: plain(each.value) } : each)),
+    }
+  })
+  return count > 0 ? changed : undefined
 }
 
 /** Maps the keys of a write, get or scan, and moves it to `family` if one is given. */

@@ -2,10 +2,18 @@ import type { EngineOperation, OperationList } from '#database/raw-engines/opera
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
+import { hasStep } from '../common/tested-steps'
+import type { TestedEngineView } from '../run-events'
 
 type Support = Pick<RawEngineSupport, 'survivesProcessDeath'>
 
 const syncOperation: EngineOperation = { kind: 'write', changes: [], sync: true }
+
+/** Replaces each `kill` with a `reopen`, if the engine does not promise that anything survives it. */
+export const withoutKills = (list: OperationList, engine: TestedEngineView): OperationList =>
+  hasStep(engine, 'durable') || engine.declared.survivesProcessDeath === true
+    ? list
+    : { ...list, operations: list.operations.map((each) => (each.kind === 'kill' ? { kind: 'reopen' } : each)) }
 
 /** Adds a sync before each `kill`, if the engine may otherwise lose writes. */
 export function withSyncedKills(list: OperationList, { survivesProcessDeath }: Support): OperationList {

@@ -4,11 +4,12 @@ import type { OperationResult, OperationList } from '#database/raw-engines/opera
 import { formatOperation } from '#database/raw-engines/operations/operation-text'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
+import { wrongAnswerTitle } from '../common/finding-steps'
 import type { Failure } from '../run-events'
 import { engineErrorReason } from './engine-error'
 import { withEngineTimeout, type EngineLauncher } from './engine-launcher'
 import { EngineSession } from './engine-session'
-import { formatAnswers, formatBeginning } from './format-answers'
+import { describeWrongKey, formatAnswers, formatBeginning } from './format-answers'
 import { ModelEngine } from './model'
 import { isSameAnswer } from './same-answer'
 
@@ -28,7 +29,7 @@ export async function tryOperations(
   const session = await EngineSession.start(launcher, list)
   // There is no time limit on the real disk, which can be slow.
   const withTimeout = <T>(call: Promise<T>) =>
-    launcher.kill === undefined || clock === undefined ? call : withEngineTimeout(clock, call)
+    launcher.kill === undefined || clock === undefined ? call : withEngineTimeout(clock, call, launcher.calls)
   let isStuck = false
   try {
     for (const [index, operation] of list.operations.entries()) {
@@ -36,7 +37,7 @@ export async function tryOperations(
       onOperation(operationText)
       const expected = model.run(operation)
       const createFailure = (expectedText: string, actual: TextValue): Failure => ({
-        title: text('engines.wrongAnswer', { operation: operationText() }),
+        title: wrongAnswerTitle(operationText(), actual),
         at: index,
         expected: expectedText || text('engines.noError'),
         actual,
@@ -50,7 +51,8 @@ export async function tryOperations(
       }
       if (!isSameAnswer(expected, actual)) {
         const answerTexts = formatAnswers(expected, actual)
-        return createFailure(answerTexts.expected, answerTexts.actual)
+        const details = describeWrongKey(expected, actual, operation.kind === 'get' ? operation.keys : [])
+        return { ...createFailure(answerTexts.expected, answerTexts.actual), details }
       }
       poisonAnswer(actual)
     }

@@ -1,5 +1,5 @@
-// A workload decides which keys a list uses, and what it writes. All but `mixed` stretch one kind of size to the maximum
-// of the run, and keep the others small, so that a list stays quick.
+// The generator of the keys and writes for both layers of engines. Each list draws its contents and each kind of size
+// independently. The workload of its seed also stretches one size to the maximum of the run, so that no round misses it.
 
 import { compareBytes } from '#base/bytes/bytes'
 import type { Random } from '#base/env'
@@ -8,6 +8,7 @@ import { minLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import { keyOfNumber } from '#database/raw-engines/operations/bulk-operations'
 import type { EngineOperation } from '#database/raw-engines/operations/operation'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import { drawContents } from './contents'
 import { shuffled } from './shuffled'
 import { drawSize, drawSwarm, drawWeighted, stretchedSizes, type SizeRange } from './swarm'
 
@@ -37,6 +38,8 @@ export interface RunSizes {
   readonly maxValueBytes: number
   /** The maximum length of a value in the workloads other than `long-values`. */
   readonly usualValueBytes: number
+  /** The number of keys that small batches choose from. Default: 24. */
+  readonly keyCount?: number
   /** The maximum number of open snapshots in the workload `many-snapshots`. */
   readonly maxSnapshots?: number
 }
@@ -51,26 +54,26 @@ export interface WorkloadOptions {
 export interface Workload {
   /** The number of first writes that have the largest sizes, and that even a short list must have. */
   readonly minWrites: number
-  drawFamily(): string
-  drawKey(): Uint8Array
+  readonly drawFamily: () => string
+  readonly drawKey: () => Uint8Array
   /** Draws one atomic batch. */
   drawWrite(sync: boolean): EngineOperation
 }
 
 /** The number of the first numbered key. All have six digits, so they sort like their numbers. */
 export const FIRST_KEY = 100_000
-/** The bytes from which keys are made. They include both ends of the byte order, and the limits of signed bytes. */
-const keyBytes = [0x00, 0x01, 0x61, 0x62, 0x7f, 0x80, 0xff]
-/** The bytes of which each value repeats one. 0xff and 0x00 are not text, and may be mistaken for a terminator. */
-const valueBytes = [...new TextEncoder().encode('abcdefghijklmnopqrstuvwxyz'), 0xff, 0x00]
 const changeWeights = { put: 7, delete: 2, 'delete-range': 1 }
 const USUAL_BATCH_OPERATIONS = 6
 const USUAL_KEY_BYTES = 3
 /** The probability that a size in the workload `mixed` is above the usual ones, up to a sixteenth of the maximum. */
 const MEDIUM_PROBABILITY = 0.02
+/** The probability that a list stretches a size that is not its workload's, also up to a sixteenth of the maximum. */
+const STRETCH_PROBABILITY = 0.2
+/** The longest batch for an engine that takes one operation at a time. A longer one would show nothing more. */
+const MAX_SPLIT_BATCH_OPERATIONS = 32
 const ONE_KIND_PROBABILITY = 0.3
 
-/** Creates a workload. The caller may add to `families` later. */
+/** Creates a workload. `families` are column families or regions; most writes go to the first. The caller may add more later. */
 export const createWorkload = (random: Random, options: WorkloadOptions, families: readonly string[]): Workload =>
   options.workload === 'queue'
     ? queue(random, options, random.pick(families))
@@ -82,10 +85,10 @@ export function drawRange(random: Random, drawKey: () => Uint8Array): KeyBounds 
   return { start: random.chance(0.2) ? undefined : start, end: random.chance(0.2) ? undefined : end }
 }
 
-const batchSizes = ({ maxBatchOperations }: RunSizes): SizeRange => ({
+const batchSizes = ({ sizes, limits }: WorkloadOptions): SizeRange => ({
   min: 1,
   usual: USUAL_BATCH_OPERATIONS,
-  max: maxBatchOperations,
+  max: limits.maxBatchOperations === 1 ? MAX_SPLIT_BATCH_OPERATIONS : sizes.maxBatchOperations,
 })
 
 /** Returns the maximum length of each value in a batch of this size. */
@@ -95,37 +98,42 @@ const valueShare = ({ sizes, limits }: WorkloadOptions, batchSize: number): numb
 /** Returns a workload that changes few keys at random, so that its operations often touch the same ones. */
 function randomChanges(random: Random, options: WorkloadOptions, families: readonly string[]): Workload {
   const { workload, sizes, limits } = options
+  const shape = random.fork('shape')
   const sizesFor = (name: WorkloadName, { min, usual, max }: SizeRange) => {
     if (name === workload) return stretchedSizes(random, { min, usual, max })
+    if (shape.chance(STRETCH_PROBABILITY) && max >> 4 > usual)
+      return stretchedSizes(random, { min, usual, max: drawSize(shape, usual, max >> 4) })
     return () =>
       workload === 'mixed' && random.chance(MEDIUM_PROBABILITY)
         ? drawSize(random, Math.min(usual, max), Math.min(max, usual + (max >> 4)))
         : drawSize(random, min, Math.min(usual, max))
   }
   const { maxKeyBytes, maxValueBytes } = minLimits(sizes, limits)
-  const drawBatchSize = sizesFor('large-batches', batchSizes(sizes))
+  const drawBatchSize = sizesFor('large-batches', batchSizes(options))
   const drawKeyLength = sizesFor('long-keys', { min: 1, usual: USUAL_KEY_BYTES, max: maxKeyBytes })
   const drawValueLength = sizesFor('long-values', { min: 0, usual: sizes.usualValueBytes, max: maxValueBytes })
 
-  const keys = Array.from({ length: 24 }, drawKeyLength).flatMap((length) => {
-    if (length <= USUAL_KEY_BYTES) return [Uint8Array.from({ length }, () => random.pick(keyBytes))]
-    // A repeated byte is short as text. The second key exposes an engine that compares only the first bytes.
-    const key = new Uint8Array(length).fill(random.pick(keyBytes))
-    return [key, key.subarray(1)]
-  })
+  const { alphabet, withPrefix, nearlyEqualTo, drawValue } = drawContents(random.fork('contents'), maxKeyBytes)
+  const keys = Array.from({ length: sizes.keyCount ?? 24 }, drawKeyLength)
+    .flatMap((length) => {
+      if (length <= USUAL_KEY_BYTES) return [Uint8Array.from({ length }, () => random.pick(alphabet))]
+      // A repeated byte is short as text. The second key exposes an engine that compares only some of the bytes.
+      const key = new Uint8Array(length).fill(random.pick(alphabet))
+      return [key, nearlyEqualTo(key)]
+    })
+    .map(withPrefix)
   const hotKeys = keys.slice(0, 3)
   const puts: Array<{ readonly columnFamily: string; readonly key: Uint8Array }> = []
-  const drawFamily = () => (random.chance(0.6) ? 'default' : random.pick(families))
+  const drawFamily = () => (random.chance(0.6) ? (families[0] as string) : random.pick(families))
   const drawKey = () =>
     puts.length > 0 && random.chance(0.2) ? random.pick(puts).key : random.pick(random.chance(0.5) ? hotKeys : keys)
 
-  const drawPut = (key: Uint8Array, length: number): RawWriteOperation => {
+  const drawPut = (key: Uint8Array, length: number, share = maxValueBytes): RawWriteOperation => {
     const target = { columnFamily: drawFamily(), key }
     puts.push(target)
     // Each limit was observed alone, and an engine may need a key and its value to fit into one page.
     const maxLength = key.length > limits.maxKeyBytes / 2 ? 1 : Math.max(0, limits.maxValueBytes - key.length + 1)
-    const byte = valueBytes[puts.length % valueBytes.length] as number
-    return { kind: 'put', ...target, value: new Uint8Array(Math.min(length, maxLength)).fill(byte) }
+    return { kind: 'put', ...target, value: drawValue(Math.min(length, maxLength), Math.min(share, maxLength)) }
   }
   const drawChange = (kind: ChangeKind): RawWriteOperation => {
     if (kind === 'put') return drawPut(drawKey(), random.chance(0.07) ? 0 : drawValueLength())
@@ -140,6 +148,12 @@ function randomChanges(random: Random, options: WorkloadOptions, families: reado
     }
   }
   const listKinds = drawSwarm(random, changeWeights, ['put'])
+  // The first key and value are the largest. They get neighbours, without which their batch could not be torn.
+  const drawLongest = () =>
+    shuffled(
+      hotKeys.map((key) => drawPut(key, drawValueLength())),
+      random,
+    )
   const drawChanges = (length: number): readonly RawWriteOperation[] => {
     if (length > USUAL_BATCH_OPERATIONS) {
       const maxLength = valueShare(options, length)
@@ -147,15 +161,14 @@ function randomChanges(random: Random, options: WorkloadOptions, families: reado
       return Array.from({ length }, () =>
         'delete' in listKinds && random.chance(0.1)
           ? drawChange('delete')
-          : drawPut(keyOfNumber(FIRST_KEY + random.integer(0, 4 * length)), drawSize(random, 0, maxLength)),
+          : drawPut(
+              withPrefix(keyOfNumber(FIRST_KEY + random.integer(0, 4 * length))),
+              drawSize(random, 0, maxLength),
+              maxLength,
+            ),
       )
     }
-    // The first key and value are the largest. They get neighbours, without which their batch could not be torn.
-    if (puts.length === 0)
-      return shuffled(
-        hotKeys.map((key) => drawPut(key, drawValueLength())),
-        random,
-      )
+    if (puts.length === 0) return drawLongest()
     const onlyKind = random.chance(ONE_KIND_PROBABILITY)
       ? random.pick(Object.keys(listKinds) as ChangeKind[])
       : undefined
@@ -165,7 +178,10 @@ function randomChanges(random: Random, options: WorkloadOptions, families: reado
     minWrites: workload === 'mixed' ? 0 : 1,
     drawFamily,
     drawKey,
-    drawWrite: (sync) => ({ kind: 'write', changes: drawChanges(drawBatchSize()), sync }),
+    drawWrite(sync) {
+      const beginsLong = puts.length === 0 && (workload === 'long-keys' || workload === 'long-values')
+      return { kind: 'write', changes: beginsLong ? drawLongest() : drawChanges(drawBatchSize()), sync }
+    },
   }
 }
 
@@ -174,7 +190,7 @@ function randomChanges(random: Random, options: WorkloadOptions, families: reado
  * must skip long runs of tombstones, and a B-tree grows only on the right and shrinks only on the left.
  */
 function queue(random: Random, options: WorkloadOptions, columnFamily: string): Workload {
-  const drawBatchSize = stretchedSizes(random, batchSizes(options.sizes))
+  const drawBatchSize = stretchedSizes(random, batchSizes(options))
   let head = FIRST_KEY
   let tail = FIRST_KEY
   let writeCount = 0

@@ -21,6 +21,15 @@ import { supervise, type UserCodeProcess } from './supervise'
 
 /** The time after which a silent engine counts as hung. Time spent waiting for a CPU is not counted. */
 const HANG_TIMEOUT_MS = 10_000
+/** The events that do not reset the watchdog, because an engine that hangs can cause them, too. */
+const passiveEvents: ReadonlySet<ProcessEvent['kind']> = new Set<ProcessEvent['kind']>([
+  'printed',
+  'calling',
+  'crash-context',
+  'pending',
+  'looping',
+  'coverage',
+])
 
 export interface AttemptOptions {
   readonly clock: Clock
@@ -50,6 +59,8 @@ export interface JobAttempt extends Pick<RunResult, 'isInapplicable' | 'gaps'> {
   /** The operations of the process's last attempt, if the job reports every operation. */
   readonly calls: readonly TextValue[]
   readonly crashContext?: CrashContext | undefined
+  /** The sentences that name the engine's call without an answer, and its loop that was still running. */
+  readonly unfinished?: readonly Text[] | undefined
   /** The varied engine settings at the time of the last operation. */
   readonly settings?: ChosenSettings | undefined
   /** The important lines of the engine's latest output. */
@@ -93,22 +104,19 @@ export async function attemptJob(
   let lastOperation: TextValue = text('engines.itsStart')
   let crashContext: CrashContext | undefined
   let calls: TextValue[] = []
+  let pendingCall: Text | undefined
+  let runningLoop: Text | undefined
   const status = await supervise(engineProcess, clock, signal, async (watchdog) => {
     if (isUnlimited) watchdog.end()
     for await (const event of engineProcess.events) {
-      // Output does not reset the watchdog, because an endless loop can print too.
-      if (event.kind === 'printed') {
-        addOutput(event.output)
-        continue
-      }
-      if (event.kind === 'calling') {
-        calls.push(event.operation)
-        continue
-      }
-      if (event.kind === 'crash-context') {
-        crashContext = event.context
-        continue
-      }
+      if (event.kind === 'printed') addOutput(event.output)
+      if (event.kind === 'calling') calls.push(event.operation)
+      if (event.kind === 'crash-context') crashContext = event.context
+      if (event.kind === 'pending') pendingCall = event.call
+      if (event.kind === 'looping') runningLoop = event.loop
+      if (event.kind === 'coverage') onEvent(event)
+      if (passiveEvents.has(event.kind)) continue
+      runningLoop = undefined
       if (event.kind === 'attempt') {
         calls = []
         crashContext = undefined
@@ -182,6 +190,7 @@ export async function attemptJob(
     lastOperation,
     calls,
     crashContext,
+    unfinished: status === undefined ? [pendingCall ?? [], runningLoop ?? []].flat() : [],
     settings,
     output,
     allOutput: allOutputOf(currentLog),
@@ -193,9 +202,16 @@ export async function attemptJob(
  * @throws SandboxError ENGINE_OPEN_FAILED if the process ended before reporting any, with `end`, `doing` and `output`
  * in the details
  */
-export function observedEngineOf({ observed, end, lastOperation, output }: JobAttempt): TestedEngineView | undefined {
+export function observedEngineOf({
+  observed,
+  end,
+  lastOperation,
+  output,
+  unfinished = [],
+}: JobAttempt): TestedEngineView | undefined {
   if (end === undefined || observed !== undefined) return observed
-  const what = describeProcessEnd(end, lastOperation)
+  const ending = describeProcessEnd(end, lastOperation)
+  const what = unfinished.length === 0 ? ending : text('engines.about', { what: ending, detail: unfinished })
   const trimmedOutput = output.trim()
   const description = trimmedOutput === '' ? what : text('engineErrors.lastMessages', { what, output: trimmedOutput })
   const details = { end: end.status ?? null, doing: lastOperation as ErrorDetail, output: trimmedOutput }
@@ -236,7 +252,11 @@ export async function toRunResult(
     savedOperations: withSettings(context?.savedOperations),
     title: describeProcessEnd(end, lastOperation),
     steps: context?.operations === undefined ? stepsToCrash(shown) : undefined,
-    details: [...(context?.details ?? []), ...(output.trim() === '' ? [] : output.trim().split('\n'))],
+    details: [
+      ...(context?.details ?? []),
+      ...(shown.unfinished ?? []),
+      ...(output.trim() === '' ? [] : output.trim().split('\n')),
+    ],
     crash: { end: end.status, doing: lastOperation },
     allOutput,
     settings,

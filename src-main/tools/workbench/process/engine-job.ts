@@ -26,8 +26,11 @@ export interface EngineJob {
   readonly recorded?: string | undefined
   /** Whether the recorded engine sees a boot id that differs from the machine's. */
   readonly changesBootId?: boolean | undefined
-  /** The setup of a traced job, which only opens the engine in `directory` and serves the requests of its parent process. */
-  readonly traced?: { readonly columnFamilies: readonly string[] } | undefined
+  /**
+   * The setup of a traced job, which only opens the engine in `directory` and serves the requests of its parent process.
+   * An engine without scans also needs the `operations`, to learn which keys its files may have.
+   */
+  readonly traced?: { readonly columnFamilies: readonly string[]; readonly operations?: string | undefined } | undefined
 }
 
 /** The options of a job that is being debugged. Such a job reports its operations and the engine's processes. */

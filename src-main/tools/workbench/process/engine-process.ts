@@ -1,6 +1,8 @@
 import { Console } from 'node:console'
 import { Writable } from 'node:stream'
 import { inputReaderOf, ProcessClock, realEnv, WorkClock, writeLineTo } from '#base/env/real'
+import { ModuleSource } from '#base/env/real/user-modules/module-source'
+import { StatementCounters } from '#base/env/real/user-modules/statement-counters'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
@@ -40,16 +42,20 @@ serveHost(async (job, untilProceed) => {
   }
   // A child under strace needs no watch on the host: it ends with its parent, or with the parent's process group.
   if (!isUnderStrace) exitWithHost(__filename, job)
+  const modulePath = typeof job.engine === 'object' && 'module' in job.engine ? job.engine.module : undefined
+  const source = modulePath === undefined ? undefined : new ModuleSource(modulePath)
   await executeJob(job, {
+    countStatements: (onLongLoop) => new StatementCounters(realEnv().clock, onLongLoop),
+    lineOfMethod: (method) => source?.lineOfMethod(method),
     env: { ...realEnv(), clock: new WorkClock() },
     runs,
     openRawEngine: (...args) => openRawEngine(...args).catch(stopIfDenied),
     loadUserEngine: (engine) => loadUserEngine(engine).catch(stopIfDenied),
-    loadIfUpper: async (path, clock) => {
+    loadIfUpper: async (path, clock, settings) => {
       if (!isUpperExport(await loadDefaultExport(path).catch(stopIfDenied))) return undefined
       // The test of a raw engine starts many processes, which need not load the code of the store.
       const { observeUpperEngine } = await import('../upper/upper-tasks')
-      return observeUpperEngine(path, clock)
+      return observeUpperEngine(path, clock, settings)
     },
     recordEngine,
     traceEngine,

@@ -1,9 +1,12 @@
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { formatSourceLine, type SourceLine, type StatementCoverage } from '#base/user-source'
 import type { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { UserEngine } from '#database/cluster/engines/user-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
+import { WrittenKeys } from '#database/raw-engines/module/missing-steps'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
+import type { OperationList } from '#database/raw-engines/operations/operation'
 import { formatOperations, parseOperations } from '#database/raw-engines/operations/operation-text'
 import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
@@ -12,10 +15,11 @@ import { explainMissingMethods } from '../missing-methods'
 import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'
 import { observeEngine, type OpenTestedEngine } from '../observe-engine'
 import type { EngineLauncher } from '../operations/engine-launcher'
+import { PendingCalls } from '../operations/pending-calls'
 import { runRecorded } from '../recording/recorded-run'
 import type { TracedEngine } from '../recording/traced-engine'
-import type { CrashExcuse, Finding, ProcessEvent } from '../run-events'
-import type { Runs, TestedEngine } from '../runs/run'
+import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent } from '../run-events'
+import type { RunOutcome, Runs, TestedEngine } from '../runs/run'
 import type { TaskContext } from '../task'
 import type { TestedUpperEngine } from '../upper/upper-tasks'
 import { VariedSettings } from '../varied-settings'
@@ -29,6 +33,8 @@ const DEFAULT_RUN_MS = 10_000
 /** The default time for the runs whose lists with large sizes take seconds each. */
 const DEFAULT_LONG_RUN_MS = 20_000
 const longRuns: ReadonlyArray<EngineJob['run']> = ['differential', 'power-loss', 'concurrency', 'volume']
+/** The time after which a search gives up one list, although the engine still answers. */
+const MAX_LIST_MS = 120_000
 /** The number of recent engine directories that are kept. */
 const KEPT_DIRECTORIES = 2
 
@@ -40,19 +46,27 @@ export interface JobEnvironment {
   readonly openRawEngine: typeof openRawEngine
   loadUserEngine(engine: UserEngine): Promise<EngineModule>
   /** Loads a module, and returns it if it is an Engine of the upper layer. A browser tests only raw engines. */
-  readonly loadIfUpper?: (path: string, clock: Clock) => Promise<TestedUpperEngine | undefined>
+  readonly loadIfUpper?: (
+    path: string,
+    clock: Clock,
+    settings: () => ChosenSettings,
+  ) => Promise<TestedUpperEngine | undefined>
   /** Runs the job in another process, whose system calls strace records. */
   recordEngine(job: EngineJob): Promise<void>
   /** Starts a process for a job with `traced`, under strace with these options. */
   traceEngine(job: EngineJob, options: readonly string[], watcher: EngineWatcher): TracedEngine
   /** Serves the parent's requests inside a process that `traceEngine` has started. */
-  answerTracedRequests(launcher: EngineLauncher): Promise<void>
+  answerTracedRequests(launcher: EngineLauncher, coverage?: StatementCoverage): Promise<void>
   /** Sends an event to the host. */
   post(event: ProcessEvent): void
   /** Finds the process to which a debugger should attach. It is undefined in a browser, where none can. */
   readonly findProcess?: JobBreakpointsDependencies['findProcess']
   /** Lets the listener receive what a module prints with `console`. */
   readonly captureConsole?: ((listener: (printed: string) => void) => void) | undefined
+  /** Begins to count the statements of the user's modules. It is undefined in a browser. */
+  readonly countStatements?: ((onLongLoop: (loop: SourceLine) => void) => StatementCoverage) | undefined
+  /** Returns the line of the user's module that defines a method. */
+  readonly lineOfMethod?: ((method: string) => SourceLine | undefined) | undefined
   /** Resolves when the host ends a pause. */
   untilProceed(): Promise<unknown>
 }
@@ -62,15 +76,32 @@ export interface JobEnvironment {
  * engine may still be running.
  */
 export async function executeJob(job: EngineJob, environment: JobEnvironment): Promise<void> {
+  const { post } = environment
+  const code: UserCode = {}
+  // The counters would get in the way of a debugger.
+  if (typeof job.engine === 'object' && 'module' in job.engine && job.debugging?.isUnlimited !== true) {
+    code.coverage = environment.countStatements?.((line) => {
+      code.longLoop = text('engines.runningLoop', { line: formatSourceLine(line) })
+      post({ kind: 'looping', loop: code.longLoop })
+    })
+  }
   try {
-    await runJob(job, environment)
+    await runJob(job, environment, code)
+    if (code.coverage !== undefined) post({ kind: 'coverage', unreached: code.coverage.neverRan() })
   } catch (thrown) {
-    environment.post({ kind: 'refused', error: SandboxError.from(thrown).serialize() })
+    post({ kind: 'refused', error: SandboxError.from(thrown).serialize() })
   }
 }
 
+/** What a job knows about the code of a user's module. */
+interface UserCode {
+  coverage?: StatementCoverage | undefined
+  /** The sentence about the last loop that has run for long. */
+  longLoop?: Text
+}
+
 /** Loads the engine, builds the context through which a task reports to the host, and runs the job's task. */
-async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void> {
+async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCode): Promise<void> {
   const { env, stopwatch, runs, openRawEngine, loadUserEngine, recordEngine, post, untilProceed } = environment
   const { clock, disk } = env
   const pause = async () => {
@@ -91,7 +122,20 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     post({ kind: 'printed', output: { printed, during: describeCurrent(), at: operationIndex } })
   }
   environment.captureConsole?.(onOutput)
+  const writtenKeys = new WrittenKeys()
+  const expectKeysOf = ({ operations }: OperationList) => {
+    for (const operation of operations) if (operation.kind === 'write') writtenKeys.add(operation.changes)
+  }
+  /** The time at which a search gives up its list. Once a list has failed, its finding matters more than the time. */
+  let listDeadlineMs: number | undefined = typeof job.run === 'string' && job.run !== 'resources' ? Infinity : undefined
+  let giveUp: (outcome: RunOutcome) => void = () => undefined
+  const calls = new PendingCalls(environment.lineOfMethod ?? (() => undefined), (hasAnswered) => {
+    if (job.everyOperation) post({ kind: 'pending', call: calls.describe() })
+    if (hasAnswered) reportProgress(false)
+  })
   const beginAttempt = () => {
+    writtenKeys.clear()
+    listDeadlineMs &&= clock.monotonicMs() + MAX_LIST_MS
     currentOperation = () => text('engines.itsStart')
     operationIndex = -1
     post({ kind: 'attempt' })
@@ -118,10 +162,8 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
       observed: job.observed?.observed,
       ...options,
       watcher: { onOutput, onBrokenProtocol, debuggerHooks },
-      // Keep the host's watchdog alive, because one rule of `conformance` can need thousands of calls.
-      onAnswer: () => {
-        reportProgress(false)
-      },
+      callEngine: calls.callEngine,
+      writtenKeys,
     }).then((openedEngine) => {
       const limitError = job.observed && loweredBatchLimitError(openedEngine, job.observed)
       if (limitError) onBrokenProtocol(limitError)
@@ -147,6 +189,11 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     const nowMs = stopwatch.monotonicMs()
     if (!isForced && nowMs - lastReportAtMs < PROGRESS_INTERVAL_MS) return
     lastReportAtMs = nowMs
+    if (job.timeMs === undefined && listDeadlineMs !== undefined && clock.monotonicMs() > listDeadlineMs) {
+      post({ kind: 'gap', gap: text('engines.tooSlow', { seconds: MAX_LIST_MS / 1000, doing: describeCurrent() }) })
+      listDeadlineMs = undefined
+      giveUp({ checks: 0 })
+    }
     post({ kind: 'progress', ...progressCounts, doing: describeCurrent(), excuse, settings: varied.chosen })
   }
   const calling = (operation: TextValue) => {
@@ -175,14 +222,18 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     return
   }
   if (job.traced !== undefined) {
-    const { columnFamilies } = job.traced
-    await environment.answerTracedRequests({ open: () => open({ directory: job.directory, columnFamilies }) })
+    const { columnFamilies, operations } = job.traced
+    if (operations !== undefined) expectKeysOf(parseOperations(operations))
+    const launcher = { open: () => open({ directory: job.directory, columnFamilies }) }
+    await environment.answerTracedRequests(launcher, code.coverage)
     return
   }
   const isKnownAsRaw = job.observed !== undefined && job.observed.upper === undefined
   const modulePath = typeof job.engine === 'object' && 'module' in job.engine ? job.engine.module : undefined
   const upper =
-    isKnownAsRaw || modulePath === undefined ? undefined : await environment.loadIfUpper?.(modulePath, clock)
+    isKnownAsRaw || modulePath === undefined
+      ? undefined
+      : await environment.loadIfUpper?.(modulePath, clock, () => varied.settings)
   if (job.run === 'write-and-die' || job.run === 'observe') {
     const observation = {
       engine: job.engine,
@@ -205,7 +256,8 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     }
     return
   }
-  const engine = upper === undefined ? await loadEngine() : { ...upper.view, open }
+  const engine = { ...(upper?.view ?? (await loadEngine())), open, calls }
+  const lacksScans = engine.missingSteps?.includes('scans') === true
   varied = new VariedSettings(job, engine.declared.vary)
   if (varied.chosen !== undefined) reportProgress(true)
   const task = upper === undefined ? prepareTask(job.run, runs) : upper.prepareTask(job.run)
@@ -239,7 +291,12 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     }
   }
   const report = (finding: Finding) => {
-    post({ kind: 'finding', finding: varied.addTo(explainMissingMethods(explainRefusedBatch(finding), engine)) })
+    const isSilent = /"(?:engines\.noAnswer|addedEngines\.silent)"/.test(
+      JSON.stringify([finding.title, finding.actual]),
+    )
+    const details = isSilent && code.longLoop ? [...(finding.details ?? []), code.longLoop] : finding.details
+    const explained = explainMissingMethods(explainRefusedBatch({ ...finding, details }), engine)
+    post({ kind: 'finding', finding: varied.addTo(explained) })
   }
   for (const note of varied.notes) post({ kind: 'note', note })
   /** Returns the job for another process, which must open the engine with the same settings. */
@@ -252,8 +309,9 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
   const postedNotes = new Set<string>()
   beginAttempt()
   debuggerHooks?.begin()
-  const outcome = await task({
+  const running = task({
     engine,
+    coverage: code.coverage,
     isExecutable: typeof job.engine === 'object' && 'command' in job.engine,
     env: debuggerHooks === undefined ? env : { ...env, clock: debuggerHooks.clock },
     fileSystem: job.fileSystem ?? 'ext4',
@@ -265,15 +323,23 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     remainingMs,
     limitMs: job.timeMs,
     directory,
-    record: (list, engineDirectory, changesBootId) =>
-      recordEngine({ ...childJobIn(engineDirectory), recorded: formatOperations(list), changesBootId }),
-    trace: (engineDirectory, columnFamilies, options, onPrinted) =>
-      environment.traceEngine({ ...childJobIn(engineDirectory), traced: { columnFamilies } }, options, {
+    record: (list, engineDirectory, changesBootId) => {
+      if (lacksScans) expectKeysOf(list)
+      return recordEngine({ ...childJobIn(engineDirectory), recorded: formatOperations(list), changesBootId })
+    },
+    trace: (engineDirectory, list, options, onPrinted) => {
+      if (lacksScans) expectKeysOf(list)
+      const traced = {
+        columnFamilies: list.columnFamilies,
+        operations: lacksScans ? formatOperations(list) : undefined,
+      }
+      return environment.traceEngine({ ...childJobIn(engineDirectory), traced }, options, {
         onOutput: onPrinted,
         onBrokenProtocol,
         // No debugger can attach to a process that strace traces.
         debuggerHooks: undefined,
-      }),
+      })
+    },
     reportOutput: (output) => {
       post({ kind: 'printed', output })
     },
@@ -290,6 +356,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     },
     beginAttempt,
     keepAttempt: () => {
+      listDeadlineMs = undefined
       post({ kind: 'attempt-failed' })
     },
     holdFinding: () => {
@@ -316,6 +383,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     report({ title: thrown.fullText, steps: [{ operation: describeCurrent() }] })
     return { checks: 0 }
   })
+  const outcome = await Promise.race([running, new Promise<RunOutcome>((resolve) => (giveUp = resolve))])
   post(
     'skipped' in outcome
       ? { kind: 'skipped', reason: outcome.skipped, isInapplicable: outcome.isInapplicable }

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { on } from 'node:events'
 import { describeExit, killOnParentExit, killChildGroup } from '#base/env/real/processes/process-group'
+import type { StatementCoverage } from '#base/user-source'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
 import type { EngineLauncher } from '../operations/engine-launcher'
@@ -68,9 +69,15 @@ export class TracedProcess implements TracedEngine {
 }
 
 /** Answers the requests of a {@link TracedProcess} until this process is killed. */
-export async function answerTracedRequests(launcher: EngineLauncher): Promise<void> {
+export async function answerTracedRequests(launcher: EngineLauncher, coverage?: StatementCoverage): Promise<void> {
   const session = new TracedSession(launcher)
+  let lastCount: number | undefined
   for await (const [request] of on(process, 'message') as AsyncIterable<readonly [TracedRequest]>) {
-    process.send?.(await session.execute(request))
+    const outcome = await session.execute(request)
+    // This process has no orderly end, and only here does the engine's code for failed system calls run.
+    const unreached = coverage?.neverRan()
+    const count = unreached && Object.values(unreached).flat().length
+    process.send?.(count === lastCount ? outcome : { ...outcome, event: { kind: 'coverage', unreached } })
+    lastCount = count
   }
 }

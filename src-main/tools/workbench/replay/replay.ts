@@ -10,6 +10,7 @@ import {
 import { formatOperation, formatOperations } from '#database/raw-engines/operations/operation-text'
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
+import { wrongAnswerTitle } from '../common/finding-steps'
 import { contentOf, readContent, type EngineContent } from '../operations/content'
 import { launcherIn, launcherOn, SIMULATED_DIRECTORY } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
@@ -73,7 +74,7 @@ export const replay =
       const expectedText = isCorrect ? undefined : correctText
       if (!isCorrect && !hasFailed) {
         hasFailed = true
-        const title = text('engines.wrongAnswer', { operation: formatOperation(operation) })
+        const title = wrongAnswerTitle(formatOperation(operation), actualText)
         const quotedOperations =
           operations.length > MAX_QUOTED_OPERATIONS
             ? undefined

@@ -39,7 +39,6 @@ function formatValue(value: unknown): string {
       .map((part) => bytesLiteral(abbreviateBytes(Buffer.from(part), undefined)))
       .join('=')
   if (isList(value)) return `(${value.map(formatValue).join(' ')})`
-  if (value instanceof Error) return value.message
   if (typeof value !== 'object' || value === null) return String(value)
   return `(${Object.entries(value)
     .map(([name, item]) => `${name}: ${formatValue(item)}`)

@@ -17,6 +17,7 @@ import {
 } from '#database/raw-engines/operations/operation'
 import { formatOperation } from '#database/raw-engines/operations/operation-text'
 import { text } from '#locales/tools/workbench-text'
+import { hasStep } from '../common/tested-steps'
 import { readContent } from '../operations/content'
 import { engineErrorReason } from '../operations/engine-error'
 import {
@@ -29,6 +30,7 @@ import {
 import { EngineSession } from '../operations/engine-session'
 import { concurrentWorkloads, generateConcurrent, isWholeGroup, probesOf } from '../operations/generate-concurrent'
 import { findLostWrite, findRace, type RecordedCall, type Race } from '../operations/parallel-history'
+import type { PendingCalls } from '../operations/pending-calls'
 import { itemOfSeed } from '../operations/swarm'
 import type { Failure } from '../run-events'
 import { emptyEngineLauncher } from './differential'
@@ -72,8 +74,8 @@ export const concurrency: WorkbenchRun = async (context) => {
   const { parallelCalls } = context.engine.declared
   const isSerial = context.isExecutable && parallelCalls !== true
   const isSearch = context.operations === undefined
-  if (isSerial && isSearch && parallelCalls === false)
-    return { skipped: text('engines.serialCalls'), isInapplicable: true }
+  if (isSearch && parallelCalls === false) return { skipped: text('engines.serialCalls'), isInapplicable: true }
+  if (!hasStep(context.engine, 'atomicBatches')) return { skipped: text('engines.noBatches'), isInapplicable: true }
   let overlapCount = 0
   const operationBudget = OPERATIONS_PER_ATTEMPT * (context.operations === undefined ? 1 : REPLAY_EFFORT_FACTOR)
   const outcome = await searchForFailure(context, {
@@ -161,6 +163,7 @@ class ParallelTest {
       await driveUntilSettled(
         clock,
         env.clock,
+        engine.calls,
         this.#runConcurrently(launcherOn(disk, engine, this.#list.columnFamilies), disk, clock),
       )
     } catch (thrown) {
@@ -318,6 +321,7 @@ class ParallelTest {
   }
 
   async #checkPowerLosses(): Promise<Failure | undefined> {
+    if (!hasStep(this.#context.engine, 'durable')) return undefined
     for (const { disk, at, loss } of this.#powerLosses) {
       this.#context.doing(() => text('engines.openAfterPowerLoss'))
       disk.crash(loss)
@@ -362,7 +366,12 @@ function hadDurableData(calls: readonly RecordedCall[], logicalTime: number): bo
 const IDLE_POLL_MS = 10
 
 /** Runs the events of the simulated disk until the work is done. The engine can also wait for something else, such as a timer. */
-async function driveUntilSettled(simulatedClock: SimulatedClock, clock: Clock, work: Promise<void>): Promise<void> {
+async function driveUntilSettled(
+  simulatedClock: SimulatedClock,
+  clock: Clock,
+  calls: PendingCalls | undefined,
+  work: Promise<void>,
+): Promise<void> {
   let isSettled = false
   const markSettled = () => {
     isSettled = true
@@ -374,8 +383,8 @@ async function driveUntilSettled(simulatedClock: SimulatedClock, clock: Clock, w
     if (simulatedClock.step()) hasTimedOut = undefined
     else {
       await clock.sleep(IDLE_POLL_MS)
-      hasTimedOut ??= createTimeoutCheck(clock, ENGINE_TIMEOUT_MS, IDLE_POLL_MS)
-      if (hasTimedOut()) throw new EngineTimeoutError()
+      hasTimedOut ??= createTimeoutCheck(clock, ENGINE_TIMEOUT_MS, IDLE_POLL_MS, calls)
+      if (hasTimedOut()) throw new EngineTimeoutError(calls)
     }
   }
 }

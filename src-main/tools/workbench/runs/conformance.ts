@@ -2,6 +2,8 @@ import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/workbench-text'
+import { hasStep } from '../common/tested-steps'
+import { DURABILITY_RULES } from '../conformance/lifecycle-conformance'
 import { describeRawEngine } from '../conformance/raw-engine-conformance'
 import { describeEngineError } from '../operations/engine-error'
 import { SIMULATED_DIRECTORY } from '../operations/engine-launcher'
@@ -32,8 +34,7 @@ export const conformance: WorkbenchRun = async ({
   const failures: Array<Omit<Finding, 'title'>> = []
   const allTests = collectTests((functions) => {
     const expect = reportingExpect(functions.expect, (check) => {
-      const steps = check.wantsError ? log.stepsToError(check.value) : log.stepsToAnswer()
-      failures.push({ steps, ...describeFailedCheck(check) })
+      failures.push({ steps: log.stepsToAnswer(), ...describeFailedCheck(check) })
     })
     describeRawEngine({ ...functions, expect }, async () => {
       // A simulated disk is faster, above all for an engine that syncs often.
@@ -46,7 +47,9 @@ export const conformance: WorkbenchRun = async ({
       }
     })
   })
-  const tests = allTests.filter(({ title }) => (rule ?? title) === title)
+  const tests = allTests
+    .filter(({ title }) => (rule ?? title) === title)
+    .filter(({ title }) => hasStep(engine, 'durable') || !title.startsWith(DURABILITY_RULES))
   // A single rule that is replayed has no time limit.
   const deadlineMs = rule === undefined ? env.clock.monotonicMs() + limitMs : Infinity
   let checks = 0

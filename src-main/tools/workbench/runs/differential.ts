@@ -7,7 +7,7 @@ import { generateCycles } from '../operations/generate-cycles'
 import { generateBoundarySizes } from '../operations/generate-large-data'
 import { generateAllKinds } from '../operations/generate-operations'
 import { itemOfSeed } from '../operations/swarm'
-import { describeUnsyncedKill, withSyncedKills } from '../operations/synced-kills'
+import { describeUnsyncedKill, withoutKills, withSyncedKills } from '../operations/synced-kills'
 import { tryOperations } from '../operations/try-operations'
 import type { WorkbenchRun, RunContext, TestedEngine } from './run'
 import { searchForFailure } from './search'
@@ -23,7 +23,8 @@ export const differential: WorkbenchRun = async (context) => {
   return searchForFailure(context, {
     name: 'differential',
     seedsPerRound: listKinds.length,
-    generate: (random, seed) => withSyncedKills(generateList(random, seed, engine), engine.supports),
+    generate: (random, seed) =>
+      withSyncedKills(withoutKills(generateList(random, seed, engine), engine), engine.supports),
     refuses: (list) => describeUnsyncedKill(list, engine.supports),
     attempt: async (list) => {
       const launcher = await emptyEngineLauncher(context, list.columnFamilies)

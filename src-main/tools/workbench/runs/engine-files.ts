@@ -21,9 +21,9 @@ interface EngineFiles {
 
 /** Returns a wrapper that times out calls to an engine on a simulated disk. Other engines are left to the host's watchdog. */
 export const timeoutWrapperFor =
-  ({ engine: { usesDisk }, env: { clock } }: RunContext) =>
+  ({ engine: { usesDisk, calls }, env: { clock } }: RunContext) =>
   <T>(call: Promise<T>): Promise<T> =>
-    usesDisk ? withEngineTimeout(clock, call) : call
+    usesDisk ? withEngineTimeout(clock, call, calls) : call
 
 /** The files of an engine that runs on a simulated disk. */
 export class SimulatedFiles implements EngineFiles {

@@ -35,6 +35,7 @@ export class FailingCase<List extends AnyList> {
   readonly #context: Pick<RunContext, 'env' | 'keepAttempt'>
   readonly #attempt: AttemptList<List>
   readonly #originalList: List
+  readonly #originalFailure: Failure
   #originalRate: FailureRate = { failures: 0, attempts: 0 }
   list: List
   failure: Failure
@@ -48,6 +49,7 @@ export class FailingCase<List extends AnyList> {
     this.#context = context
     this.#attempt = attempt
     this.#originalList = list
+    this.#originalFailure = failure
     this.list = list
     this.failure = failure
   }
@@ -117,6 +119,13 @@ export class FailingCase<List extends AnyList> {
       return this.#measureRate(RATE_ATTEMPTS)
     }
     return rate
+  }
+
+  /** Tries the list once more, and reverts to the original if it passes. */
+  async confirm(): Promise<void> {
+    const failure = await this.#attempt(this.list)
+    if (failure === undefined) this.#adopt(this.#originalList, this.#originalFailure)
+    else this.#adopt(this.list, failure)
   }
 
   /** Returns the original list if the failure is intermittent, because the shorter list may then depend on the current timing. */

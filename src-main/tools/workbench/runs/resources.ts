@@ -5,6 +5,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
+import { hasStep } from '../common/tested-steps'
 import { engineErrorReason } from '../operations/engine-error'
 import { isEngineFile, launcherOn, type EngineLauncher } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
@@ -57,6 +58,8 @@ export const resourcesRun =
   (machine: MachineMeasurements | undefined): WorkbenchRun =>
   async (context) => {
     const { engine, isExecutable, doing, progress, report } = context
+    if (engine.basic !== undefined && engine.missingMethods.includes('compact'))
+      return { skipped: text('engines.mayGrow'), isInapplicable: true }
     const skippedRun = skipUnlessPersistent(engine)
     if (skippedRun !== undefined) return skippedRun
     if (!engine.usesDisk && machine === undefined) return { skipped: text('engines.noDisk') }
@@ -241,7 +244,7 @@ async function findFileLeaks(
 async function findSlowReads(
   meter: ResourceMeter,
   { engine }: EngineSession,
-  { stopwatch, doing }: RunContext,
+  { stopwatch, doing, engine: tested }: RunContext,
 ): Promise<Finding | undefined> {
   const key = Uint8Array.of(0x61)
   await engine.write(new RawWriteBatch().put(key, key).put(Uint8Array.of(0x63), key))
@@ -274,7 +277,7 @@ async function findSlowReads(
   }
   await engine.flush()
   const canCompact = await hasCompaction(meter, engine)
-  for (const kind of canCompact ? (['get', 'scan'] as const) : (['get'] as const)) {
+  for (const kind of canCompact && hasStep(tested, 'scans') ? (['get', 'scan'] as const) : (['get'] as const)) {
     const baselineCost = baselineCosts[kind]
     const finalCost = await costOf(readCalls[kind])
     const hasExtraReads = finalCost.reads > baselineCost.reads + MAX_EXTRA_READS

@@ -22,7 +22,6 @@ interface LoggedCall {
 export class RuleLog {
   readonly #calls: LoggedCall[] = []
   readonly #onCall: (operation: TextValue) => void
-  readonly #innerSnapshots = new WeakMap<RawSnapshot, RawSnapshot>()
   #snapshotCount = 0
 
   /** Creates an empty log. `onCall` runs before each call, because the call may crash the engine. */
@@ -66,29 +65,6 @@ export class RuleLog {
           () => engine.properties(),
           ({ diskBytes }) => (diskBytes === undefined ? '' : text('engines.bytesOnDisk', { count: diskBytes })),
         ),
-      inspect: () => this.#runLogged(text('engines.step.inspect'), () => engine.inspect()),
-      findPlace: (key, options) => this.#runLogged(text('engines.step.inspect'), () => engine.findPlace(key, options)),
-      exportRange: (selection) => {
-        const snapshot = selection?.snapshot && this.#innerSnapshots.get(selection.snapshot)
-        const stream = this.#runLogged(text('engines.step.export'), () =>
-          engine.exportRange({ ...selection, snapshot }),
-        )
-        return this.#wrapStream(stream)
-      },
-      ingestRange: (source, options) =>
-        this.#runLogged(
-          text('engines.step.ingest'),
-          () => engine.ingestRange(source, options),
-          ({ entries }) => text('engines.step.rows', { count: entries }),
-        ),
-      incompleteIngests: () =>
-        this.#runLogged(
-          text('engines.step.listIngests'),
-          () => engine.incompleteIngests(),
-          ({ length }) => length,
-        ),
-      discardIncompleteIngest: (ingest) =>
-        this.#runLogged(text('engines.step.discardIngest'), () => engine.discardIncompleteIngest(ingest)),
     })
   }
 
@@ -128,12 +104,10 @@ export class RuleLog {
     this.#snapshotCount += 1
     const snapshotId = this.#snapshotCount
     const snapshot = this.#runLogged(`snapshot ${snapshotId}`, () => engine.snapshot())
-    const loggedSnapshot = {
+    return {
       ...this.#wrapReader(snapshot, snapshotId),
       close: () => this.#runLogged(`release ${snapshotId}`, () => snapshot.close()),
     }
-    this.#innerSnapshots.set(loggedSnapshot, snapshot)
-    return loggedSnapshot
   }
 
   /** Wraps an iterator so that its consecutive reads are logged as one step. */
@@ -187,18 +161,6 @@ export class RuleLog {
     }
   }
 
-  /** Records a stream's error on the call that created the stream. */
-  #wrapStream(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-    const call = this.#calls.at(-1)
-    if (call === undefined) return stream
-    return {
-      [Symbol.asyncIterator]: () => {
-        const chunks = stream[Symbol.asyncIterator]()
-        return withOverrides(chunks, { next: () => this.#recordResult(call, () => chunks.next()) })
-      },
-    }
-  }
-
   #addCall(operation: TextValue): LoggedCall {
     const call = { operation }
     this.#calls.push(call)
@@ -247,9 +209,7 @@ function withOverrides<Target extends object>(target: Target, overrides: Partial
   })
 }
 
-/** Abbreviates bytes for display. It also accepts a string, which one rule passes on purpose. */
-const abbreviate = (bytes: Uint8Array): Uint8Array =>
-  bytes instanceof Uint8Array ? abbreviateBytes(bytes, undefined) : Buffer.from(String(bytes))
+const abbreviate = (bytes: Uint8Array): Uint8Array => abbreviateBytes(bytes, undefined)
 
 function formatScan(at: ReadPoint, options: Parameters<RawReader['iterate']>[0] = {}): string {
   const { columnFamily = 'default', range = {}, reverse = false, limit = Infinity } = options

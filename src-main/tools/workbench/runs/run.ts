@@ -1,16 +1,21 @@
 import type { Clock, Disk, Env } from '#base/env'
 import type { FileSystem } from '#base/env/common/file-systems'
+import type { StatementCoverage } from '#base/user-source'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
 import type { EngineOutput } from '../common/engine-output'
 import type { FailureRate } from '../common/failure-rate'
+import { hasStep } from '../common/tested-steps'
+import type { PendingCalls } from '../operations/pending-calls'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { CrashContext, CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
 
 /** The engine under test, in this process. */
 export interface TestedEngine extends TestedEngineView {
+  /** The calls of a user's engine that have no answer yet. */
+  readonly calls?: PendingCalls | undefined
   /** Opens the engine in a directory, by default on the real disk. */
   open(options: {
     readonly directory: string
@@ -26,6 +31,8 @@ export interface RunContext {
   readonly isExecutable: boolean
   /** The clock is for time limits: where the system allows it, it does not count waits for a CPU. */
   readonly env: Pick<Env, 'clock' | 'disk' | 'memory'>
+  /** The counters of a module's statements. They are missing for other engines, in a browser, and for a debugger. */
+  readonly coverage?: StatementCoverage | undefined
   /** The file system model, which decides what a power loss can destroy. */
   readonly fileSystem: FileSystem
   /** The clock that measures how long calls take. */
@@ -68,7 +75,7 @@ export interface RunContext {
    */
   trace(
     directory: string,
-    columnFamilies: readonly string[],
+    list: OperationList,
     options: readonly string[],
     onOutput: (output: string) => void,
   ): TracedEngine
@@ -135,6 +142,13 @@ export function skipUnlessPersistent({ supports, declared }: TestedEngineView): 
     : { skipped: text('engines.keptNothing') }
 }
 
-/** Returns a skipped result unless the engine is persistent and can use a simulated disk. */
+/** Returns a skipped result unless the engine keeps its data after a crash, or at least promises that. */
+export function skipUnlessDurable(engine: TestedEngineView): SkippedRun | undefined {
+  const notDurable = { skipped: text('engines.notDurable'), isInapplicable: true }
+  if (engine.declared.durable === false) return notDurable
+  return skipUnlessPersistent(engine) ?? (hasStep(engine, 'durable') ? undefined : notDurable)
+}
+
+/** Returns a skipped result unless the engine is durable and can use a simulated disk. */
 export const skipUnlessSimulated = (engine: TestedEngineView): SkippedRun | undefined =>
-  skipUnlessPersistent(engine) ?? (engine.usesDisk ? undefined : { skipped: text('engines.noDisk') })
+  skipUnlessDurable(engine) ?? (engine.usesDisk ? undefined : { skipped: text('engines.noDisk') })

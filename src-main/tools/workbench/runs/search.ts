@@ -17,6 +17,7 @@ import { withOriginalList } from '../original-list'
 import type { Failure, Finding } from '../run-events'
 import { FailingCase, type AnyList, type AttemptList, type ShowHiddenSteps } from './failing-case'
 import type { RunContext } from './run'
+import { Suspects } from './suspects'
 
 const SHRINK_TIMEOUT_MS = 10_000
 
@@ -36,6 +37,8 @@ export interface RandomRun<List = OperationList> {
   refuses?(list: List): Text | undefined
   /** Whether the same operations fail only now and then, so that more attempts to shrink them are worthwhile. */
   readonly isNondeterministic?: boolean
+  /** Ends a shorter time limit that has made shrinking quicker, and returns whether there was one. */
+  restoreTimeLimit?(): boolean
   /** Runs a list and checks the engine. It is called again to measure the failure rate, and with shorter lists for shrinking. */
   attempt(list: List, seed: number): Promise<CaseAttempt>
 }
@@ -72,6 +75,7 @@ export async function searchLists<List extends AnyList>(
   replayedList: List | undefined,
   randomRun: RandomRun<List>,
 ): Promise<{ readonly checks: number } | { readonly skipped: Text }> {
+  const suspects = new Suspects(context.coverage)
   const run: Search<List> = {
     ...language,
     isReplay: replayedList !== undefined,
@@ -82,7 +86,7 @@ export async function searchLists<List extends AnyList>(
           seed,
           savedOperations: run.format(list, [formatFoundBy(run.name, seed)]),
         }))
-      return randomRun.attempt(list, seed)
+      return suspects.count(() => randomRun.attempt(list, seed))
     },
   }
   const { seeds, isShortening = false, report } = context
@@ -109,10 +113,18 @@ export async function searchLists<List extends AnyList>(
     // With `engine shrink`, the user wants a short example of this defect, not of another one.
     const symptom = context.isThorough === true ? symptomOfFailure(failure) : undefined
     const failingCase = new FailingCase(context, createAttempt(context, run, seed, symptom), list, failure)
-    if (context.isThorough === true) await shrinkThoroughly(context, run, failingCase, seed)
+    // An error has its line, and the counters do not reach the other processes of a run with faults.
+    const reportWithHint = (finding: Finding) =>
+      report(
+        isWrongAnswer(finding) && typeof finding.actual === 'string' && context.coverage !== undefined
+          ? { ...finding, suspects: suspects.ranked() }
+          : finding,
+      )
+    if (context.isThorough === true)
+      await shrinkThoroughly({ ...context, report: reportWithHint }, run, failingCase, seed)
     else {
       await failingCase.measureOriginal()
-      report(await shrinkToFinding(context, run, failingCase, seed))
+      reportWithHint(await shrinkToFinding(context, run, failingCase, seed))
     }
     break
   }
@@ -152,6 +164,7 @@ async function shrinkToFinding<List extends AnyList>(
   const hasTimedOut = !hasTime()
   await failingCase.showHiddenSteps(run.showHiddenSteps)
   const rate = await failingCase.finish()
+  if (run.restoreTimeLimit?.() === true) await failingCase.confirm()
   const isUnfinished = hasTimedOut || ((isNondeterministic || isIntermittent(rate)) && !run.isReplay)
   const left = failingCase.list.operations.length
   const all = Math.max(maxLength, left)
@@ -197,7 +210,9 @@ async function shrinkThoroughly<List extends AnyList>(
     await run.shrink(failingCase.list, tryCandidate, () => true)
   }
   await failingCase.showHiddenSteps(run.showHiddenSteps)
-  await report(await failingCase.finish())
+  const rate = await failingCase.finish()
+  if (run.restoreTimeLimit?.() === true) await failingCase.confirm()
+  await report(rate)
 }
 
 /**

@@ -12,7 +12,7 @@ import {
 import { generateManyKeys } from '../operations/generate-many-keys'
 import { generateWaves } from '../operations/generate-waves'
 import { itemOfSeed } from '../operations/swarm'
-import { describeUnsyncedKill } from '../operations/synced-kills'
+import { describeUnsyncedKill, withoutKills } from '../operations/synced-kills'
 import { tryOperations } from '../operations/try-operations'
 import { emptyEngineLauncher } from './differential'
 import type { WorkbenchRun, RunContext } from './run'
@@ -96,7 +96,7 @@ export const volume: WorkbenchRun = async (context) => {
     { ...context, seeds: () => schedule.seeds() },
     {
       name: 'volume',
-      generate: (random) => schedule.currentShape.generate(random, engine.supports),
+      generate: (random) => withoutKills(schedule.currentShape.generate(random, engine.supports), engine),
       refuses: (list) => describeUnsyncedKill(list, engine.supports),
       attempt: async (list) => {
         // Use no timeout, because a single operation can take long. The host ends an engine that hangs.
@@ -104,7 +104,10 @@ export const volume: WorkbenchRun = async (context) => {
         const failure = await tryOperations(list, launcher, undefined, doing)
         const count = list.operations.reduce((sum, each) => sum + ('batch' in each ? countKeys(each) : 0), 0)
         const details = count < NOTEWORTHY_KEYS ? [] : [text('engines.withKeys', { count: count.toLocaleString('en') })]
-        return { checks: list.operations.length, failure: failure && { ...failure, details } }
+        return {
+          checks: list.operations.length,
+          failure: failure && { ...failure, details: [...(failure.details ?? []), ...details] },
+        }
       },
     },
   )

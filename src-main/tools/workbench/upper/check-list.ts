@@ -22,13 +22,14 @@ import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import { isWrongAnswer } from '../common/finding-steps'
 import type { RegionName } from '../common/upper-words'
-import { formatAnswers } from '../operations/format-answers'
+import { describeWrongKey, formatAnswers } from '../operations/format-answers'
 import { compareRows } from '../replay/compare-rows'
 import type { ComparedRows, Failure, ReplayStep } from '../run-events'
 import { findOrder, type SeenRequest } from './find-order'
 import { EMPTY_REGION, execute, isSameAnswer, versionOf, type Answer, type RegionModel } from './region-model'
 import { TestStore, type UpperSubject } from './test-store'
 import {
+  canOverlap,
   formatUpperOperation,
   isRead,
   isRequest,
@@ -130,9 +131,9 @@ export class ListCheck {
     for (let index = 0; index < this.#operations.length && failure === undefined;) {
       const operations = groupAt(this.#operations, index)
       index += operations.length
-      const wrongAnswer = await this.#runGroupOrEvent(operations).catch(store.noteError)
+      const groupFailure = await this.#runGroupOrEvent(operations).catch(store.noteError)
       pushAll(stageNotes, this.#describeStages(index))
-      const found = store.violation ?? wrongAnswer
+      const found = store.violation ?? groupFailure
       if (found)
         failure = {
           ...found,
@@ -149,7 +150,7 @@ export class ListCheck {
     }
     // A debugger waits before the last operation that was announced, which must be the wrong one.
     if (failure === undefined) this.#options.doing(() => text('engines.itsClosing'))
-    await store.engine.close().catch(store.noteError)
+    await store.close().catch(store.noteError)
     return failure ?? (store.violation && { ...store.violation, at: this.#operations.length - 1 })
   }
 
@@ -255,7 +256,8 @@ export class ListCheck {
         const complete = findOrder(model, seen, nowMs)
         if (complete === undefined) return explainAnswers(model, seen, nowMs, this.#hasLostPower)
         const details = seen.some(({ reply }) => reply === undefined) ? [text('upperTests.wholeOrNothing')] : []
-        return { title, ...compareAnswers(complete, scan, nowMs), details }
+        const compared = compareAnswers(complete, scan, nowMs)
+        return { title, ...compared, details: [...(compared.details ?? []), ...details] }
       }
       // Several outcomes can leave the same rows, so the older versions are unknown.
       const isCertain = seen.every(({ reply }) => reply !== undefined)
@@ -309,15 +311,6 @@ export class ListCheck {
 
 const fullScan = (region: RegionName): UpperRequest => ({ kind: 'scan', region, entries: [] })
 
-/** Whether a request takes effect at one moment, which does not depend on the writes that run with it. */
-const canOverlap = (operation: UpperOperation | undefined): operation is UpperRequest =>
-  operation !== undefined &&
-  isRequest(operation) &&
-  operation.region !== 'txn-region' &&
-  operation.kind !== 'count' &&
-  operation.each !== true &&
-  operation.ago === undefined
-
 /** Returns the operation at an index, with the requests that run at the same time. */
 function groupAt(operations: readonly UpperOperation[], start: number): readonly UpperOperation[] {
   let end = start + 1
@@ -334,23 +327,24 @@ function explainAnswers(
   nowMs: number,
   hasLostPower: boolean,
 ): Failure {
-  if (findOrder(model, seen, nowMs, false) !== undefined) {
-    const timestamps = [
-      model[0].ts,
-      ...seen.toSorted((left, right) => left.endedAt - right.endedAt).map(({ reply }) => reply?.ts),
-    ]
-    const actual = timestamps.filter((ts) => ts !== undefined).join(', ')
-    // A lost write that changed no row shows only in the timestamps.
-    const title = text(hasLostPower ? 'upperTests.timestampAfterPowerLoss' : 'upperTests.timestampOrder')
-    return { title, expected: text('upperTests.growingTimestamps'), actual }
-  }
   const [only, second] = seen
-  if (only !== undefined && second === undefined) {
+  const isAnswerRight = findOrder(model, seen, nowMs, false) !== undefined
+  const writes = seen.flatMap((each) => (each.reply?.ts === undefined ? [] : [{ ...each, ts: each.reply.ts }]))
+  for (const { request, ts, beganAt } of isAnswerRight ? writes : []) {
+    const others = writes.filter((other) => other.request !== request && (other.endedAt < beganAt || other.ts === ts))
+    const earlierTs = [model[0].ts, ...others.map((other) => other.ts)].find((other) => ts <= (other ?? 0n))
+    if (earlierTs === undefined) continue
     return {
-      title: text('engines.wrongAnswer', { operation: formatUpperOperation(only.request) }),
-      ...compareAnswers(model, only, nowMs),
+      // A lost write that changed no row shows only in the timestamps.
+      title: text(hasLostPower ? 'upperTests.timestampAfterPowerLoss' : 'upperTests.timestampOrder'),
+      expected: text('upperTests.timestampAbove', { ts: String(earlierTs) }),
+      actual: text('upperTests.timestampOf', {
+        ts: String(ts),
+        request: formatUpperOperation({ ...request, '&': false }),
+      }),
     }
   }
+  if (only !== undefined && second === undefined) return wrongAnswer(model, only, nowMs)
   const times = seen.flatMap(({ beganAt, endedAt }) => [beganAt, endedAt]).sort((left, right) => left - right)
   const details = seen.map(({ request, beganAt, endedAt, reply }) =>
     text('upperTests.overlap', {
@@ -363,6 +357,16 @@ function explainAnswers(
           : formatAnswer(request, reply.answer) || text('engines.noError'),
     }),
   )
+  // Timestamps say in which order the writes took effect, and so which of them has the wrong answer.
+  let state = model
+  for (const write of writes.length < seen.filter(({ request }) => !isRead(request)).length
+    ? []
+    : writes.toSorted((left, right) => Number(left.ts - right.ts))) {
+    const { answer, next } = execute(state, write.request, nowMs, write.ts)
+    if (!isSameAnswer(answer, write.reply?.answer ?? ''))
+      return { ...wrongAnswer(state, write, nowMs), details: [text('upperTests.byTimestamps'), ...details] }
+    state = next
+  }
   return {
     title: text('upperTests.noOrder'),
     expected: text('upperTests.someOrder'),
@@ -371,21 +375,30 @@ function explainAnswers(
   }
 }
 
+const wrongAnswer = (model: RegionModel, seen: SeenRequest, nowMs: number): Failure => ({
+  title: text('engines.wrongAnswer', { operation: formatUpperOperation({ ...seen.request, '&': false }) }),
+  ...compareAnswers(model, seen, nowMs),
+})
+
 function compareAnswers(
   model: RegionModel,
   { request, reply }: SeenRequest,
   nowMs: number,
-): Pick<Failure, 'expected' | 'actual'> {
+): Pick<Failure, 'expected' | 'actual' | 'details'> {
   const { answer: expected } = execute(model, request, nowMs)
   const actual = reply?.answer ?? ''
   if (typeof expected === 'string' || typeof actual === 'string') {
     const noError = text('engines.noError')
     const describe = (answer: Answer) => labelKeyStates(request, formatAnswer(request, answer) || noError)
-    return { expected: describe(expected), actual: describe(actual) }
+    const details = expected === 'EKEY_NOT_FOUND' ? [text('upperTests.howToRefuse')] : []
+    return { expected: describe(expected), actual: describe(actual), details }
   }
   const withoutExpiry = (rows: typeof actual) => rows.map(({ key, value }) => ({ key, value }))
-  if (!isSameAnswer(withoutExpiry(expected), withoutExpiry(actual)))
-    return formatAnswers(resultOf(request, expected), resultOf(request, actual))
+  if (!isSameAnswer(withoutExpiry(expected), withoutExpiry(actual))) {
+    const results = [resultOf(request, expected), resultOf(request, actual)] as const
+    const keys = request.entries.map(({ key }) => toBytes(key))
+    return { ...formatAnswers(...results), details: describeWrongKey(...results, keys) }
+  }
   const expiries = (rows: typeof actual) =>
     `expiresAtMs ${rows.map(({ expiresAtMs }) => String(expiresAtMs)).join(', ')}`
   return { expected: expiries(expected), actual: expiries(actual) }

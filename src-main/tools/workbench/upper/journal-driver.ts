@@ -32,6 +32,8 @@ export interface JournalHooks {
  */
 export class JournalDriver extends MemoryDriver {
   readonly journal: JournalEntry[]
+  /** The snapshots and iterators that are open, each with the stack of the call that has opened it. */
+  readonly openHandles = new Map<object, { readonly kind: 'snapshot' | 'iterator'; readonly stack: Error }>()
   readonly #hooks: JournalHooks
   #syncedCount: number
 
@@ -56,11 +58,25 @@ export class JournalDriver extends MemoryDriver {
 
   override openCursor(request: CursorRequest<MemorySnapshot>): RawCursor {
     const cursor = super.openCursor(request)
+    this.openHandles.set(cursor, { kind: 'iterator', stack: new Error() })
     return {
       readPage: () => this.#delayed(() => cursor.readPage()),
       seek: (key) => cursor.seek(key),
-      close: () => cursor.close(),
+      close: () => {
+        this.openHandles.delete(cursor)
+        return cursor.close()
+      },
     }
+  }
+
+  override createSnapshot(): MemorySnapshot {
+    const snapshot = super.createSnapshot()
+    this.openHandles.set(snapshot, { kind: 'snapshot', stack: new Error() })
+    return snapshot
+  }
+
+  override async releaseSnapshot(snapshot: MemorySnapshot): Promise<void> {
+    this.openHandles.delete(snapshot)
   }
 
   override write(operations: readonly RawWriteOperation[], sync = false): Promise<void> {

@@ -1,7 +1,8 @@
 // The model of a correct Engine. It shares no code with the real ones, and its states are immutable, so that the search
 // for an order of concurrent requests can go back.
 
-import { isRead, type ByteString, type RequestEntry, type UpperRequest } from './upper-operation'
+import { bytesLiteral } from '#database/raw-engines/operations/operation-text'
+import { isRead, toBytes, type ByteString, type RequestEntry, type UpperRequest } from './upper-operation'
 
 interface ModelRow {
   readonly value: ByteString
@@ -78,6 +79,21 @@ export const expiryOf = ({ ttl }: UpperRequest, nowMs: number): number | undefin
 export const formatKeyStates = (states: readonly boolean[]): string =>
   states.map((state) => (state ? 'yes' : 'no')).join(' ')
 
+/**
+ * Formats the answer to a count. The number of bytes depends on an engine's format, so only 0 means something. A count that
+ * stops early need not find the last key.
+ */
+export function formatMeasure(
+  request: UpperRequest,
+  count: number,
+  bounds: readonly [first: ByteString | undefined, last: ByteString | undefined],
+  hasBytes: boolean,
+): string {
+  const [minKey, maxKey] = bounds.map((key) => (key === undefined ? 'nothing' : bytesLiteral(toBytes(key))))
+  const last = request.bytes === undefined ? `, maxKey ${maxKey}` : ''
+  return `keyCount ${count}, minKey ${minKey}${last}, currentBytes ${hasBytes ? 'above 0' : 0}`
+}
+
 /** Returns whether two answers are equal, including the times at which their rows expire. */
 export function isSameAnswer(left: Answer, right: Answer): boolean {
   if (typeof left === 'string' || typeof right === 'string') return left === right
@@ -100,7 +116,9 @@ function read(
     const row = liveRow(key)
     return row === undefined ? [] : [{ ...row, key, value: request['keys-only'] === true ? '' : row.value }]
   })
-  return request.kind === 'count' ? `measure ${rows.length}, versions ${rows.length}` : rows
+  return request.kind === 'count'
+    ? formatMeasure(request, rows.length, [rows[0]?.key, rows.at(-1)?.key], rows.length > 0)
+    : rows.slice(0, request.limit)
 }
 
 /** Decides which entries of a write take effect. All conditions refer to the rows before the write. */

@@ -1,18 +1,18 @@
 // Turns a request of the test into the calls that a store's services make, and their results into an answer.
 
 import { create } from '@bufbuild/protobuf'
-import { concatBytes, type KeyValue } from '#base/bytes/bytes'
+import { compareBytes, concatBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { assert } from '#base/errors/assert'
 import type { Engine } from '#database/engine/engine'
 import type { EngineContext } from '#database/engine/engine-context'
-import type { EngineReader } from '#database/engine/engine-reader'
+import type { EngineReader, RangeMeasure, StoredVersion } from '#database/engine/engine-reader'
 import type { TransactionReader } from '#database/engine/transactions/transaction-reader'
 import type { WriteDatum } from '#database/engine/write-data'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import { Op, TxnCommitRequestSchema, TxnPrewriteRequestSchema } from '#proto/dingodb/store_pb'
-import { expiryOf, formatKeyStates, type Answer, type AnsweredRow } from './region-model'
+import { expiryOf, formatKeyStates, formatMeasure, type Answer, type AnsweredRow } from './region-model'
 import { isRead, toBytes, toByteString, type ByteString, type UpperRequest } from './upper-operation'
 
 /** The number of rows after which a scan counts as endless. No list writes as many. */
@@ -90,8 +90,8 @@ function datumOf(request: UpperRequest, target: RequestTarget): WriteDatum {
 }
 
 async function read(reader: EngineReader, request: UpperRequest, target: RequestTarget): Promise<Answer> {
-  if (request.kind === 'count') return count(reader, target)
-  if (request.kind === 'scan') return scan(reader, request, target)
+  if (request.kind === 'count') return count(reader, request, target)
+  if (request.kind === 'scan') return (request.versions === true ? scanVersions : scan)(reader, request, target)
   const keys = request.entries.map(({ key }) => fullKey(target, key))
   if (keys.length > 1 && request.each !== true) {
     const values = await reader.kvBatchGet(keys, target.ts)
@@ -103,17 +103,17 @@ async function read(reader: EngineReader, request: UpperRequest, target: Request
 }
 
 async function scan(reader: EngineReader, request: UpperRequest, target: RequestTarget): Promise<Answer> {
-  const { page: maxCount = DEFAULT_PAGE_ROWS } = request
+  const { page: maxCount = DEFAULT_PAGE_ROWS, bytes: maxBytes = MAX_PAGE_BYTES, limit = MAX_SCANNED_ROWS } = request
   const cursor = reader.scan({ range: rangeOf(request, target), ts: target.ts, keysOnly: request['keys-only'] })
   const rows: AnsweredRow[] = []
   try {
-    while (rows.length < MAX_SCANNED_ROWS) {
-      const page = await cursor.next(maxCount, MAX_PAGE_BYTES)
+    while (rows.length < limit) {
+      const page = await cursor.next(maxCount, maxBytes)
       if (page.length === 0) break
       if (page.length > maxCount) return `page ${page.length}`
       for (const { key, value, expiresAtMs } of page) rows.push(rowOf(target, key, value, expiresAtMs))
     }
-    return rows
+    return rows.slice(0, limit)
   } finally {
     await cursor.close()
   }
@@ -130,14 +130,45 @@ async function collect({ engine, context, range, ts: safePoint }: RequestTarget)
   return old.length - new Set(old.map(({ key }) => toByteString(key))).size
 }
 
-/** Counts the rows with the two methods that statistics and inspection use. */
-async function count(reader: EngineReader, { range, nowMs }: RequestTarget): Promise<Answer> {
-  const { keyCount } = await reader.measure(range)
-  const newest = new Map((await reader.versions(range)).toReversed().map((each) => [toByteString(each.key), each]))
-  const live = [...newest.values()].filter(
-    ({ kind, expiresAtMs = Infinity }) => kind !== 'delete' && expiresAtMs > nowMs,
-  )
-  return `measure ${keyCount}, versions ${live.length}`
+/** Measures a range, in parts if the request limits their bytes. */
+async function count(reader: EngineReader, request: UpperRequest, target: RequestTarget): Promise<Answer> {
+  const { start, end } = rangeOf(request, target)
+  const parts: RangeMeasure[] = []
+  for (let from: Uint8Array | undefined = start; from !== undefined && parts.length < MAX_SCANNED_ROWS;) {
+    parts.push(
+      await reader.measure({ start: from, end }, request.bytes === undefined ? {} : { maxBytes: request.bytes }),
+    )
+    from = parts.at(-1)?.endKey
+  }
+  const keyCount = parts.reduce((sum, part) => sum + part.keyCount, 0)
+  const first = parts.find(({ minKey }) => minKey)?.minKey
+  const hasBytes = parts.some(({ currentBytes }) => currentBytes > 0)
+  const shown = (key: Uint8Array | undefined) => key && rowOf(target, key, undefined).key
+  return formatMeasure(request, keyCount, [shown(first), shown(parts.at(-1)?.maxKey)], hasBytes)
+}
+
+/** Finds the rows of a scan among the stored versions, as inspection does. It also checks their order, and one page of them. */
+async function scanVersions(reader: EngineReader, request: UpperRequest, target: RequestTarget): Promise<Answer> {
+  const range = rangeOf(request, target)
+  const versions = await reader.versions(range)
+  const isAfter = (version: StoredVersion, before: StoredVersion | undefined) =>
+    before === undefined || (compareBytes(version.key, before.key) || Number(before.ts - version.ts)) > 0
+  if (!versions.every((version, at) => isAfter(version, versions[at - 1]))) return 'versions out of order'
+  if (versions.some(({ kind, expiresAtMs }) => kind !== 'delete' && (kind === 'put') !== (expiresAtMs === undefined)))
+    return 'a version whose kind does not fit its expiresAtMs'
+  const { page: limit, bytes: maxBytes } = request
+  const page = await reader.versions(range, { offset: limit, limit, maxBytes })
+  const wanted = versions.slice(limit).slice(0, limit)
+  const isSame = ({ key, ts, value }: StoredVersion, at: number) =>
+    ts === wanted[at]?.ts && compareBytes(key, wanted[at].key) === 0 && compareBytes(value, wanted[at].value) === 0
+  if (!page.every(isSame) || page.length < (maxBytes === undefined ? wanted.length : Math.min(1, wanted.length)))
+    return `other versions for offset ${limit ?? 0}, limit ${limit ?? 'none'}`
+  const visible = versions.filter(({ ts }) => ts <= (target.ts ?? ts))
+  return visible
+    .filter(({ key }, at) => at === 0 || compareBytes(key, (visible[at - 1] as StoredVersion).key) !== 0)
+    .filter(({ kind, expiresAtMs = Infinity }) => kind !== 'delete' && expiresAtMs > target.nowMs)
+    .slice(0, request.limit)
+    .map(({ key, value, expiresAtMs }) => rowOf(target, key, request['keys-only'] ? noBytes : value, expiresAtMs))
 }
 
 /** Runs a request as a transaction of its own: a read at a new timestamp, or a prewrite and a commit. */

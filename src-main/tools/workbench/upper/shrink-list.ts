@@ -46,6 +46,7 @@ export async function shrinkUpperList(
       mapRequests(best, (request) => (request.region === 'region-2' ? { ...request, region: 'region-1' } : request)),
     withPlainKeys,
     withPlainValues,
+    withRepeatedValues,
   ])
   const requests = shrinker.best.filter(isRequest)
   const longestValue = requests
@@ -53,6 +54,8 @@ export async function shrinkUpperList(
     .reduce((max, { value }) => Math.max(max, value.length), 0)
   if (longestValue > FEW_ENTRIES)
     await bisect(shrinker, longestValue, (best, length) => mapValues(best, (value) => value.slice(0, length)))
+  // Plain keys and values can make further operations unnecessary.
+  await omitOperations()
   return { attempts: shrinker.attempts }
 }
 
@@ -78,8 +81,15 @@ async function simplifyRequest(shrinker: Shrinker<Operations>, index: number): P
   for (const option of [...requestSyntax[current().kind].options, 'start', 'end'] as const) {
     if ((current()[option] ?? false) !== false) await shrinker.apply([() => changed({ [option]: undefined })])
   }
+  // Two requests may overlap only because they fail in the other order.
+  const next = shrinker.best[index + 1]
+  if (current()['&'] === true && next !== undefined && isRequest(next))
+    await shrinker.apply([(best) => best.toSpliced(index, 2, next, { ...current(), '&': false })])
   if (current().kind === 'put-if-absent' || current().kind === 'compare-and-set')
     await shrinker.apply([() => changed({ kind: 'put' })])
+  // A write that is lost shows in a row more clearly than in a timestamp.
+  if (current().kind === 'delete-range')
+    await shrinker.apply([() => changed({ kind: 'put', entries: [{ key: 'a', expected: '', value: '1' }] })])
 }
 
 /** Finds the least size from 1 with which the list still fails. It assumes that all greater sizes fail, too. */
@@ -130,6 +140,16 @@ function withPlainKeys(operations: Operations): Operations | undefined {
     end: end && plain(end),
     entries: entries.map((entry) => ({ ...entry, key: plain(entry.key) })),
   }))
+}
+
+/** Lets each long value repeat one letter, which is short as text. Equal values stay equal. */
+function withRepeatedValues(operations: Operations): Operations {
+  const letters = new Map<ByteString, string>()
+  return mapValues(operations, (value) => {
+    if (value.length <= FEW_ENTRIES) return value
+    if (!letters.has(value)) letters.set(value, String.fromCharCode(0x61 + (letters.size % 26)))
+    return (letters.get(value) as string).repeat(value.length)
+  })
 }
 
 /** Replaces the values with `1`, `2` and so on. Empty ones stay, because they have a meaning of their own. */

@@ -1,12 +1,14 @@
 import type { Clock, Random } from '#base/env'
+import { endOfTurn } from '#base/env/time/end-of-turn'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { formatSourceLine } from '#base/user-source'
+import { formatSourceLine, type UserSource } from '#base/user-source'
 import { META_FAMILY, raftRecordKey } from '#database/engine/apply/raft-record'
 import type { Engine, TimestampProvider } from '#database/engine/engine'
 import { timestampAt } from '#database/model/keys/timestamp'
 import { newReplica, type Replica } from '#database/model/replica'
 import { ManagedRawEngine } from '#database/raw-engines/core/managed-raw-engine'
 import { rawEngineLimits } from '#database/raw-engines/limits'
+import { bytesLiteral } from '#database/raw-engines/operations/operation-text'
 import type { RawEngine, RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import { NO_DEFINITION } from '#database/rpc/messages/region'
@@ -19,13 +21,22 @@ import type { Failure } from '../run-events'
 import { checkRecord } from './check-record'
 import { JournalDriver, type JournalEntry, type JournalHooks } from './journal-driver'
 import { sendRequest, type Reply } from './send-request'
-import { toBytes, type UpperRequest } from './upper-operation'
+import { toBytes, toByteString, type UpperRequest } from './upper-operation'
 
 /** The wall time at which each list begins: 2030-01-01. */
 const START_MS = 1_893_456_000_000
 /** The longest delay of a call, in microtasks. A whole write takes about a hundred. */
 const MAX_DELAY = 512
 const STORE_ID = 1
+/**
+ * The ids of each region and of its first successors. They are nearly equal as text or in their low bytes, so that a key which is
+ * made from one can meet another's.
+ */
+const regionIds = {
+  'region-1': [80_001, 800_010, 80_257, 8_000_111],
+  'region-2': [800_011, 80_017, 145_537, 800_012],
+  'txn-region': [80_101],
+} as const
 const NOWHERE = { host: '', port: 0 }
 const ONLY_PEER = {
   storeId: STORE_ID,
@@ -58,6 +69,7 @@ export interface TestStoreParts {
 /** An Engine under test: a user's module, or a built-in one. */
 export interface UpperSubject {
   readonly isPersistent: boolean
+  readonly source?: UserSource
   /** Creates the engine. `parts.clock` is the same object for all starts of one store. */
   create(parts: TestStoreParts): Engine
 }
@@ -77,7 +89,6 @@ export class TestStore implements JournalHooks {
   readonly #regions = new Map<RegionName, Replica>()
   #running: { readonly engine: Engine; readonly driver: JournalDriver }
   #time = 0
-  #lastRegionId = 0
 
   /** Creates a store without regions. @param syncWrites whether its raw engine can sync a write; RocksDB cannot */
   constructor(subject: UpperSubject, clock: Clock, syncWrites: boolean) {
@@ -108,23 +119,24 @@ export class TestStore implements JournalHooks {
     const old = this.#regions.get(name)
     if (old !== undefined) {
       await engine.removeRegion(old.id)
+      const ownKeys = this.#keysNamedAfter(old.id)
       await engine.deleteData(old)
       // A store syncs its own record of the deletion.
       await driver.flush()
-      if ((await driver.get(META_FAMILY, raftRecordKey(old.id), undefined)) !== undefined) {
-        this.violation ??= {
-          title: text('upperTests.notDeleted'),
-          expected: 'nothing',
-          actual: text('upperTests.recordLeft'),
-        }
+      const keys = [raftRecordKey(old.id), ...ownKeys]
+      const left = keys[(await driver.getMany(META_FAMILY, keys, undefined)).findIndex((value) => value !== undefined)]
+      if (left !== undefined) {
+        const actual = left === keys[0] ? text('upperTests.recordLeft') : bytesLiteral(left)
+        this.violation ??= { title: text('upperTests.notDeleted'), expected: 'nothing', actual }
       }
     }
     const prefixOf = (partition: number) =>
       toBytes(`${name === 'txn-region' ? 'x' : 'r'}\0\0\0\0\0\0\0${String.fromCharCode(partition)}`)
     const number = regionNames.indexOf(name) + 1
-    this.#lastRegionId += 1
+    const ids: readonly number[] = regionIds[name]
+    const position = old === undefined ? -1 : ids.indexOf(old.id)
     const definition = {
-      id: this.#lastRegionId,
+      id: (old === undefined || position >= 0 ? ids[position + 1] : undefined) ?? 9_000_000 + this.tick(),
       name,
       peers: [ONLY_PEER],
       epoch: { confVersion: 1, version: 1 },
@@ -144,9 +156,26 @@ export class TestStore implements JournalHooks {
    * new one does not get what it writes. By default, the stop is orderly, and all batches survive.
    */
   async restart(survivors?: readonly JournalEntry[]): Promise<void> {
-    await this.engine.close()
+    await this.close()
     this.#running = this.#start(this.#subject.isPersistent ? (survivors ?? this.journal) : [])
     for (const region of this.#regions.values()) await this.#add(region)
+  }
+
+  /** Closes the engine, and checks that it has closed all snapshots and iterators of the raw engine. */
+  async close(): Promise<void> {
+    await this.engine.close()
+    const { openHandles } = this.#running.driver
+    // A read that nothing awaits, such as a prefetch, still closes its iterator.
+    if (openHandles.size > 0) await endOfTurn(this.#clock)
+    const [first] = openHandles.values()
+    if (first === undefined) return
+    const line = this.#subject.source?.lineOf(first.stack)
+    this.violation ??= {
+      title: text(`upperTests.leaves.${first.kind}`),
+      expected: text('upperTests.openHandles', { count: 0 }),
+      actual: text('upperTests.openHandles', { count: openHandles.size }),
+      details: line === undefined ? [] : [text('upperTests.openedAt', { line: formatSourceLine(line) })],
+    }
   }
 
   /** Sends a request, at the timestamp `ts` if it is a read. @throws the engine's errors */
@@ -192,6 +221,15 @@ export class TestStore implements JournalHooks {
       // The error ends with the line, too, but long answers are cut.
       details: hasLine ? [text('upperTests.failedAt', { line: formatSourceLine({ path, line }) })] : [],
     }
+  }
+
+  /** Returns the engine's own keys that have a region's id in their name. Its other keys may serve all regions. */
+  #keysNamedAfter(regionId: number): readonly Uint8Array[] {
+    const name = new RegExp(`^ENGINE[^]{0,40}[^\\da-z]0*${regionId}(?![\\da-z])`, 'i')
+    return this.journal
+      .flatMap(({ operations }) => operations)
+      .flatMap((each) => (each.kind === 'put' && each.columnFamily === META_FAMILY ? [each.key] : []))
+      .filter((key) => name.test(toByteString(key)))
   }
 
   #start(survivors: readonly JournalEntry[]) {

@@ -15,7 +15,8 @@ import { eventKinds, regionNames, requestKinds, type RegionName, type RequestKin
 export type ByteString = string
 
 export const toBytes = (bytes: ByteString): Uint8Array => new Uint8Array(Buffer.from(bytes, 'latin1'))
-export const toByteString = (bytes: Uint8Array): ByteString => Buffer.from(bytes).toString('latin1')
+export const toByteString = (bytes: Uint8Array): ByteString =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
 
 /** One key of a request. The fields that its kind does not use are empty. */
 export interface RequestEntry {
@@ -30,7 +31,7 @@ export interface UpperRequest {
   readonly kind: RequestKind
   readonly region: RegionName
   readonly entries: readonly RequestEntry[]
-  /** The bounds of a scan or a deleted range. A missing one is that of the region. */
+  /** The bounds of a scan, a count or a deleted range. A missing one is that of the region. */
   readonly start?: ByteString | undefined
   readonly end?: ByteString | undefined
   /** The seconds after which the written values expire. */
@@ -39,6 +40,12 @@ export interface UpperRequest {
   readonly ago?: number | undefined
   /** The number of rows that a scan fetches at once. */
   readonly page?: number | undefined
+  /** The bytes that a scan fetches or a count measures at once. */
+  readonly bytes?: number | undefined
+  /** The number of rows after which a scan is closed. */
+  readonly limit?: number | undefined
+  /** Whether a scan finds its rows among the stored `versions`. */
+  readonly versions?: boolean | undefined
   readonly atomic?: boolean | undefined
   /** Whether a get calls `kvGet` for each key, instead of `kvBatchGet`. */
   readonly each?: boolean | undefined
@@ -66,7 +73,18 @@ export const isRead = ({ kind }: UpperRequest): boolean => kind === 'get' || kin
 /** The most requests that run at the same time. The test tries all their orders. */
 export const MAX_CONCURRENT_REQUESTS = 6
 
-type Option = 'ttl' | 'ago' | 'page' | 'atomic' | 'each' | 'keys-only' | '&'
+/** Whether a request takes effect at one moment, which does not depend on the writes that run with it. */
+export const canOverlap = (operation: UpperOperation | undefined): operation is UpperRequest =>
+  operation !== undefined &&
+  isRequest(operation) &&
+  operation.region !== 'txn-region' &&
+  operation.kind !== 'count' &&
+  operation.each !== true &&
+  operation.versions !== true &&
+  operation.ago === undefined
+
+const numberOptions = ['ttl', 'ago', 'page', 'bytes', 'limit'] as const
+type Option = (typeof numberOptions)[number] | 'atomic' | 'each' | 'versions' | 'keys-only' | '&'
 
 /** The fields of each entry, or `range`, and the options of each kind of request, in the order of its line. */
 export const requestSyntax: Readonly<
@@ -81,13 +99,13 @@ export const requestSyntax: Readonly<
   delete: { fields: ['key'], options: ['&'] },
   'delete-range': { fields: 'range', options: ['&'] },
   get: { fields: ['key'], options: ['each', 'ago', '&'] },
-  scan: { fields: 'range', options: ['page', 'keys-only', 'ago', '&'] },
-  count: { fields: [], options: [] },
+  scan: { fields: 'range', options: ['page', 'bytes', 'limit', 'versions', 'keys-only', 'ago', '&'] },
+  count: { fields: 'range', options: ['bytes'] },
   collect: { fields: [], options: ['ago', '&'] },
 }
 
 /** The requests that the transactional region takes. They have no options there. */
-export const transactionalKinds: readonly RequestKind[] = ['put', 'delete', 'get', 'scan']
+const transactionalKinds: readonly RequestKind[] = ['put', 'delete', 'get', 'scan']
 
 /** Formats an operation as one line. */
 export function formatUpperOperation(operation: UpperOperation): string {
@@ -148,10 +166,11 @@ function parseOperation(tokens: LineTokens): UpperOperation {
       ? { kind, region, entries: [], ...parseBounds(tokens) }
       : { kind, region, entries: parseEntries(tokens, fields) }
   for (const option of region === 'txn-region' ? [] : options) {
-    const hasNumber = option === 'ttl' || option === 'ago' || option === 'page'
+    const hasNumber = numberOptions.some((each) => each === option)
     if (tokens.accept(option)) request = { ...request, [option]: hasNumber ? tokens.parseNumber() : true }
   }
-  if (request.page === 0) throw tokens.syntaxError(unexpectedToken('page 0', 'page 1'))
+  for (const option of ['page', 'bytes', 'limit'] as const)
+    if (request[option] === 0) throw tokens.syntaxError(unexpectedToken(`${option} 0`, `${option} 1`))
   return request
 }
 

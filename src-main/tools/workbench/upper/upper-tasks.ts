@@ -4,6 +4,7 @@ import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { loadUpperEngine } from '#database/cluster/engines/load-upper-engine'
 import { ANSWER_TIMEOUT_MS, GuardedEngine, type LoadedEngine } from '#database/engine/added/guarded-engine'
+import { checkChoices } from '#database/raw-engines/module/open-module-engine'
 import { noProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/tools/workbench-text'
 import { readFailureRate } from '../common/failure-rate'
@@ -13,7 +14,7 @@ import type { RunName, TestedEngineView } from '../run-events'
 import { searchLists, type ListLanguage } from '../runs/search'
 import type { Task, TaskContext } from '../task'
 import { checkList, hasVariants, ListCheck, type CheckOptions } from './check-list'
-import { generateUpperList, SEEDS_PER_ROUND, upperRunNames } from './generate-list'
+import { generateUpperList, upperRunNames, workloadsOf } from './generate-list'
 import { shrinkUpperList } from './shrink-list'
 import { testedRawSupport, TestStore, type UpperSubject } from './test-store'
 import { formatUpperList, parseUpperList, type UpperList } from './upper-operation'
@@ -33,34 +34,55 @@ const upperLanguage: ListLanguage<UpperList> = {
   shrink: shrinkUpperList,
 }
 
+type Settings = Readonly<Record<string, string>>
+
+interface ModuleSubject extends UpperSubject {
+  /** Gives the engine its full time again. Returns whether it had less. */
+  restoreTimeLimit(): boolean
+}
+
 /** Returns a user's module as the subject of a test. It runs behind the same guard as in a store. */
-export function subjectOf(loaded: LoadedEngine): UpperSubject {
+export function subjectOf(loaded: LoadedEngine, settings: () => Settings = () => ({})): ModuleSubject {
   const { name, persistent = true } = loaded.module
   let timeoutMs = ANSWER_TIMEOUT_MS
   return {
     isPersistent: persistent,
+    source: loaded.source,
+    restoreTimeLimit() {
+      const wasShort = timeoutMs < ANSWER_TIMEOUT_MS
+      timeoutMs = ANSWER_TIMEOUT_MS
+      return wasShort
+    },
     create(parts) {
       const onFailure = (error: SandboxError) => {
         if (error.details['isSilent'] === true) timeoutMs = TIMEOUT_AFTER_HANG_MS
         parts.onFailure(error)
       }
-      return new GuardedEngine({ ...parts, name, loaded, probe: noProbe, timeoutMs, onFailure })
+      return new GuardedEngine({ ...parts, name, loaded, settings: settings(), probe: noProbe, timeoutMs, onFailure })
     },
   }
 }
 
 /**
  * Loads a user's Engine and creates it once, to learn which parts it has.
+ * @param settings returns the settings for the next start of the engine
  * @throws SandboxError ENGINE_OPEN_FAILED if `createEngine` throws, or does not return an Engine
  */
-export async function observeUpperEngine(path: string, clock: Clock): Promise<TestedUpperEngine> {
-  const subject = subjectOf(await loadUpperEngine(path))
+export async function observeUpperEngine(
+  path: string,
+  clock: Clock,
+  settings: () => Settings,
+): Promise<TestedUpperEngine> {
+  const loaded = await loadUpperEngine(path)
+  const { vary } = loaded.module
+  checkChoices(vary)
+  const subject = subjectOf(loaded, settings)
   const engine = new TestStore(subject, clock, false).engine as GuardedEngine
   const [failure] = engine.failures
   if (failure !== undefined) throw new SandboxError('ENGINE_OPEN_FAILED', failure.text ?? failure.message)
   const upper = { hasTransactions: engine.transactions !== undefined, hasCollector: engine.hasCollector }
   await engine.close()
-  const declared = { persistent: subject.isPersistent }
+  const declared = { persistent: subject.isPersistent, ...(vary && { vary }) }
   const view = {
     name: engine.name,
     declared,
@@ -74,7 +96,7 @@ export async function observeUpperEngine(path: string, clock: Clock): Promise<Te
   return { view, prepareTask: (task) => prepareTask(task, subject, upper.hasTransactions) }
 }
 
-function prepareTask(task: RunName | EngineTask, subject: UpperSubject, hasTransactions: boolean): Task {
+function prepareTask(task: RunName | EngineTask, subject: ModuleSubject, hasTransactions: boolean): Task {
   if (typeof task === 'string') return search(task, subject, hasTransactions)
   const list = task.operations === undefined ? undefined : parseUpperList(task.operations)
   if (!hasTransactions && list?.operations.some((each) => 'region' in each && each.region === 'txn-region') === true) {
@@ -95,7 +117,7 @@ const checkOptions = (context: TaskContext, subject: UpperSubject): CheckOptions
 })
 
 const search =
-  (run: RunName, subject: UpperSubject, hasTransactions: boolean, replayedList?: UpperList): Task =>
+  (run: RunName, subject: ModuleSubject, hasTransactions: boolean, replayedList?: UpperList): Task =>
   async (context) => {
     const name = upperRunNames.find((each) => each === run)
     if (name === undefined) {
@@ -110,8 +132,9 @@ const search =
     if (hasTransactions && name === 'concurrency') context.note(text('upperTests.singleTransactions'))
     return searchLists(context, upperLanguage, replayedList, {
       name,
-      seedsPerRound: SEEDS_PER_ROUND,
+      seedsPerRound: workloadsOf(name).length,
       generate: (random, seed) => generateUpperList(name, random, seed, hasTransactions),
+      restoreTimeLimit: () => subject.restoreTimeLimit(),
       attempt: (list) => checkList(list, checkOptions(context, subject)),
     })
   }

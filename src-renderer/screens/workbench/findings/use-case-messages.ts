@@ -35,6 +35,8 @@ export function useCaseMessages() {
         return t('workbench.op.get', { keys: part.keys.map(({ text }) => text).join(', ') })
       case 'scan':
         return t('workbench.op.scan', { range: describeRange(part.range) })
+      case 'count':
+        return t('workbench.upper.count', { range: describeRange(part.range) })
       case 'upper': {
         const [first, second, third] = part.operands
         return t(`workbench.upper.${part.word}`, { first, second, third })

@@ -299,7 +299,9 @@ describe('engine test', () => {
       'test',
       './mine.mjs',
     )
-    expect(stdout).toMatch(/… 100 more operations\n(?: +flush\n){14} +scan default.*\n +… 1 more operation\n/)
+    expect(stdout).toMatch(
+      /… 100 more operations\n(?: +\d+\. flush\n){14} +115\. scan default.*\n +… 1 more operation\n/,
+    )
   })
 
   it('suggests "engine shrink" for a long finding', async () => {

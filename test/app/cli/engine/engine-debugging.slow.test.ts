@@ -38,7 +38,9 @@ describe('the standard error of an executable', () => {
     const { stdout, stderr } = await (
       await commandLine()
     ).run('engine', 'replay', 'case.ops', '--engine', `exec:${command}`)
-    expect(stdout).toMatch(/put default 'a' 'x'\n +\| writing\n +reopen\n +get default 'a'\n +\| panic: no such page/)
+    expect(stdout).toMatch(
+      /1\. put default 'a' 'x'\n +\| writing\n +2\. reopen\n +3\. get default 'a'\n +\| panic: no such page/,
+    )
     expect(stdout).not.toContain('Its last messages')
     expect(stderr).toMatch(/get default 'a'\n +\| panic: [^]*call250/)
   })

@@ -78,7 +78,7 @@ describe('engine test', () => {
       `if (${files}) { engine.close = () => { throw new Error('It is closed.') } }`,
     )
     const { status, stdout } = await commands.run('engine', 'test', path, ...oneSeed)
-    expect([status, stdout]).toEqual([1, expect.stringMatching(/A wrong answer to: reopen.*It is closed\./s)])
+    expect([status, stdout]).toEqual([1, expect.stringMatching(/The engine fails during: reopen.*It is closed\./s)])
   })
 
   it('says so if the user has ended the confinement', async () => {

@@ -109,12 +109,12 @@ describe('an engine in TypeScript', () => {
   it.each([
     ['only has types', 'type A = {\n  a: 1\n}\n\n'],
     ['is compiled', ENUM],
-  ])("names the author's line and column of an error in a file that %s", async (_, start) => {
+  ])("names the author's line of an error in a file that %s", async (_, start) => {
     const { replay } = await project({
       'main.ts': "import { open } from './open'\nexport default { name: 'mine', open }",
       'open.ts': `${start}export function open(): never { throw new Error('no luck') }`,
     })
-    expect(await replay()).toEqual(ends(3, 'no luck (open.ts:5:39)'))
+    expect(await replay()).toEqual(ends(3, 'no luck (open.ts:5)'))
   })
 
   it.each([

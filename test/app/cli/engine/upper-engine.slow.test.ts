@@ -1,9 +1,9 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startCluster, type ClusterProcess } from '#test/support/cluster-process'
-import { editedTemplate, KEEPS_DELETED_KEY, WRITE, type Edits } from '#test/tools/workbench/upper/planted-engines'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { launchCluster, startCluster, type ClusterProcess } from '#test/support/cluster-process'
+import { editedTemplate, KEEPS_DELETED_KEY, type Edits } from '#test/tools/workbench/upper/planted-engines'
 import { runProgram } from '../program'
 
 // The tests share one folder and one cluster of the built program, and depend on their order.
@@ -16,7 +16,7 @@ const failsWith = (message: string) => ({ stderr: expect.stringContaining(messag
 const prints = (message: string) => ({ stdout: expect.stringContaining(message) })
 
 const writeEngine = (name: string, edits: Edits) =>
-  writeFile(join(root, `${name}.ts`), editedTemplate([["'my-upper-engine'", `'${name}'`], ...edits], 'ts'))
+  writeFile(join(root, `${name}.ts`), editedTemplate([["'my-upper-engine'", `'${name}'`], ...edits], 'typedTemplate'))
 
 async function lineOf(file: string, code: string): Promise<string> {
   const lines = (await readFile(join(root, file), 'utf8')).split('\n')
@@ -87,7 +87,13 @@ describe('a cluster with added Engines', () => {
   })
 
   it('serves a table with the Engine, and traces its stages', async () => {
-    for (const name of ['faulty', 'looping']) await writeEngine(name, [[WRITE, `${faults}\n$&`]])
+    for (const name of ['faulty', 'looping'])
+      await writeEngine(name, [
+        [
+          'return this.region.write(context, datum, evict)',
+          `return this.region.write(context, datum, async () => { ${faults} })`,
+        ],
+      ])
     await restart('cached', 'faulty', 'looping')
     for (const name of ['cached', 'faulty', 'looping', 'rocks']) await run(`table create ${name} --engine ${name}`)
     await run('put ada plain --table rocks')
@@ -136,7 +142,7 @@ describe('a cluster with added Engines', () => {
 
   it('starts although a file is missing and a module loops, and keeps their rows', async () => {
     await rm(join(root, 'cached.ts'))
-    await writeEngine('looping', [['const MAX_CACHED_KEYS', 'while (true);\n$&']])
+    await writeEngine('looping', [['const textOf', 'while (true);\n$&']])
     await restart('cached', 'looping')
     expect(await run('get ada --table rocks')).toMatchObject(prints('plain'))
     expect(await run('doctor')).toMatchObject(prints('cached.ts: there is no such file'))
@@ -146,5 +152,60 @@ describe('a cluster with added Engines', () => {
     await writeEngine('cached', [])
     await restart('cached')
     expect(await run('get ada --table cached')).toMatchObject(prints('hello'))
+  })
+})
+
+describe('editing an added Engine', () => {
+  const saying = (word: string): Edits => [
+    ['async addRegion(replica) {', `$& console.log('${word}', host.settings['mood']);`],
+  ]
+  const options = () => [
+    ...'--coordinators 1 --stores 1 --base-port 0 --ephemeral --set mood=calm --add-engine'.split(' '),
+    join(root, 'talking.ts'),
+  ]
+  const untilSaid = (said: () => string, text: string | RegExp) => expect.poll(said, { timeout: 60_000 }).toMatch(text)
+
+  it('shows its output, and restarts the store with the new code when the user agrees', async () => {
+    await writeEngine('talking', saying('before'))
+    await cluster?.kill()
+    const talking = (cluster = await startCluster(options()))
+    const said = () => talking.complaints()
+    await run('table create talk --engine talking')
+    await run('table create scratch --engine memory')
+    await run('put ada hello --table talk')
+    await untilSaid(said, 'S1 | before calm')
+
+    await writeEngine('talking', saying('after'))
+    await untilSaid(said, /talking\.ts has changed.* restart S1 .*in memory: scratch\./)
+    await run('table create later --engine memory')
+    talking.type('r')
+    await untilSaid(said, /in memory: (?:scratch, later|later, scratch)\./)
+    expect(said()).not.toContain('after')
+    talking.type('r')
+    await untilSaid(said, /S1 \| after calm[^]*Restarted S1|Restarted S1[^]*S1 \| after calm/)
+    expect(await run('get ada --table talk')).toMatchObject(prints('hello'))
+  })
+
+  it('warns in JSON, too, that a restart empties an Engine that is not persistent', async () => {
+    const inMemory: Edits = [['vary: {', 'persistent: false, $&']]
+    await writeEngine('talking', inMemory)
+    await cluster?.kill()
+    const talking = (cluster = await startCluster([...options(), '--json']))
+    await run('table create talk --engine talking')
+    await writeEngine('talking', [...inMemory, ...saying('after')])
+    await untilSaid(() => talking.complaints(), /"edited":.*"emptiedTables":\["talk"\]/)
+  })
+
+  it('lets a store wait for a debugger before it loads the module', async () => {
+    await writeEngine('talking', [['const textOf', "console.log('loaded')\n$&"]])
+    const waiting = launchCluster([...options(), '--wait'])
+    onTestFinished(() => waiting.kill())
+    await untilSaid(() => waiting.complaints(), 'S1 waits for a debugger')
+    const [, address] = /node inspect (\S+)"/.exec(waiting.complaints()) ?? []
+    expect(await (await fetch(`http://${address}/json/list`)).json()).toMatchObject([{ type: 'node' }])
+    expect(waiting.complaints()).not.toContain('loaded')
+    waiting.type('')
+    await waiting.ready
+    expect(waiting.complaints()).toContain('S1 | loaded')
   })
 })

@@ -30,6 +30,7 @@ const options: Readonly<Record<string, string | ((settings: RunSettings) => unkn
   'store-engine': 'it compares real engines, and a run has only simulated ones',
   'add-engine': 'engines of users run in the workbench',
   set: 'engines of users run in the workbench',
+  wait: 'engines of users run in the workbench',
   'data-dir': 'disks are simulated',
   ephemeral: 'disks are simulated',
   'base-port': 'the network is simulated',

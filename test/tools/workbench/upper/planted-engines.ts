@@ -5,20 +5,30 @@ import type { UpperRunName } from '#tools/workbench/upper/generate-list'
 
 export type Edits = ReadonlyArray<readonly [before: string | RegExp, after: string]>
 
-/** Returns the code of the template for Engines with some changes. */
-export function editedTemplate(edits: Edits, extension = 'mjs'): string {
+/** The correct Engines into which tests plant their mistakes. */
+export const engineFiles = {
+  template: 'resources/engines/my-upper-engine.mjs',
+  typedTemplate: 'resources/engines/my-upper-engine.ts',
+  stepwise: 'test/tools/workbench/upper/stepwise-engine.mjs',
+  packing: 'test/tools/workbench/upper/packing-engine.mjs',
+  ownFormat: 'test/tools/workbench/upper/own-format-engine.mjs',
+} as const
+type EngineName = keyof typeof engineFiles
+
+/** Returns the code of an Engine with some changes. */
+export function editedTemplate(edits: Edits, engine: EngineName): string {
   return edits.reduce(
     (code, [before, after]) => {
       assert(code.replace(before, after) !== code, `The template has no ${String(before)}`)
       return code.replace(before, after)
     },
-    readFileSync(`resources/engines/my-upper-engine.${extension}`, 'utf8'),
+    readFileSync(engineFiles[engine], 'utf8'),
   )
 }
 
 /** Runs a changed template in this process, where its lines are unknown. */
-export async function loadTemplate(edits: Edits = []): Promise<LoadedEngine> {
-  const url = `data:text/javascript;base64,${Buffer.from(editedTemplate(edits)).toString('base64')}`
+export async function loadTemplate(edits: Edits = [], engine: EngineName = 'stepwise'): Promise<LoadedEngine> {
+  const url = `data:text/javascript;base64,${Buffer.from(editedTemplate(edits, engine)).toString('base64')}`
   const { default: module } = (await import(/* @vite-ignore */ url)) as { default: LoadedEngine['module'] }
   const unknown = () => undefined
   return {
@@ -45,6 +55,7 @@ export interface PlantedEngine {
   readonly title: string
   readonly maxOperations: number
   readonly edits: Edits
+  readonly engine?: EngineName
 }
 
 const planted = (
@@ -56,7 +67,65 @@ const planted = (
   ...edits: Edits
 ): PlantedEngine => ({ rule, name, run, title, maxOperations, edits })
 
+/** Plants a mistake that `differential` must find in another Engine than the stepwise one. */
+const plantedIn = (engine: EngineName, rule: number, name: string, title: string, ...edits: Edits): PlantedEngine => ({
+  ...planted(rule, name, 'differential', title, 5, ...edits),
+  engine,
+})
+
 export const plantedEngines: readonly PlantedEngine[] = [
+  plantedIn('packing', 1, 'stores a value wrongly if it cannot be compressed', 'wrong answer', [
+    'UNPACKED, value)',
+    'UNPACKED, packed)',
+  ]),
+  plantedIn('packing', 1, 'hashes only the beginning of a value', 'wrong answer', [
+    'update(value)',
+    'update(value.subarray(0, 64))',
+  ]),
+  plantedIn('packing', 1, 'compares a long value instead of its reference', 'wrong answer', [
+    'expectedValues?.map(referenceTo)',
+    'expectedValues?.map((value) => (isLong(value) ? value : referenceTo(value)))',
+  ]),
+  plantedIn('packing', 1, 'shows references in its versions', 'wrong answer', [
+    'await load(version.value)',
+    'version.value',
+  ]),
+  plantedIn('packing', 1, 'drops the row that reaches the bytes of a page', 'wrong answer', [
+    'await scan.next(maxCount, maxBytes)',
+    '($&).filter(({ key, value }) => key.length + value.length < maxBytes)',
+  ]),
+  plantedIn('packing', 7, 'shares long values between regions', '', ['_${regionId}/', '']),
+  plantedIn('packing', 7, 'deletes the values of a region whose id begins alike', '', ['${regionId}/', '${regionId}']),
+  plantedIn('ownFormat', 7, 'keeps its own key of a deleted region', 'leaves data', [
+    /await rawEngine.write\(.*delete\(.*/,
+    '',
+  ]),
+  plantedIn('packing', 10, 'leaves its scans open', 'never closes', [
+    'close: () => scan.close()',
+    'close: async () => {}',
+  ]),
+  plantedIn('packing', 10, 'leaves a snapshot open', 'never closes', [
+    'follow(rawEngine,',
+    'follow(rawEngine.snapshot(),',
+  ]),
+  plantedIn('ownFormat', 1, 'measures the wrong last key', 'wrong answer', ['rows.at(-1)?.key', 'rows[0]?.key']),
+  plantedIn('ownFormat', 1, 'ignores the offset of its versions', 'wrong answer', [/\s*\.slice\(offset\)/, '']),
+  plantedIn('ownFormat', 8, 'does not refuse a missing key', 'wrong answer', ["refuse('EKEY_NOT_FOUND')", ';']),
+  planted(
+    1,
+    'decides a write before its turn',
+    'concurrency',
+    'wrong answer',
+    4,
+    [
+      /return this.inOrder\(async \(\) => \{(?=\s+\/\/ A later)/,
+      'const early = mvcc.prepare(context, this.replica, this.record, datum, this.record.maxAppliedTs + 1n).catch(() => {})\n$&',
+    ],
+    [
+      /return result(?=\s+\}\))/,
+      "return datum.kind === 'compare-and-set' ? { ...(await early)?.result, ...result, keyStates: (await early)?.result.keyStates ?? result.keyStates } : result",
+    ],
+  ),
   planted(1, 'keeps a deleted key in its cache', 'differential', 'wrong answer', 4, ...KEEPS_DELETED_KEY),
   planted(1, 'keeps a deleted range in its cache', 'differential', 'wrong answer', 4, [
     /if \(datum.kind === 'delete-range'\).*/,

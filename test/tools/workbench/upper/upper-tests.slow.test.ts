@@ -46,8 +46,8 @@ async function search(subject: UpperSubject, run: UpperRunName, seeds: number, h
 }
 
 describe('the test of an Engine', () => {
-  it.each(plantedEngines)('finds that one $name', async ({ edits, run, title, maxOperations }) => {
-    const found = await search(subjectOf(await loadTemplate(edits)), run, 300)
+  it.each(plantedEngines)('finds that one $name', async ({ edits, engine, run, title, maxOperations }) => {
+    const found = await search(subjectOf(await loadTemplate(edits, engine)), run, 300)
     expect(found?.title).toContain(title)
     expect(found?.title).not.toBe('passes as text')
     expect(found?.length, found?.text).toBeLessThanOrEqual(maxOperations)
@@ -60,10 +60,18 @@ describe('the test of an Engine', () => {
     expect(english(failure?.details ?? [])).toContain('mine.ts:7')
   })
 
+  it('lets a count that stops early miss a last key before many deleted ones', async () => {
+    const deleted = Array.from({ length: 100 }, (_, number) => `'b${number}'`).join(' ')
+    const list = parseUpperList(
+      `# dingo-sandbox operations 1\nput region-1 'a' '1'\ndelete region-1 ${deleted}\ncount region-1 bytes 100`,
+    )
+    expect(await check(subjectOf(await loadTemplate()), list)).toBeUndefined()
+  })
+
   it('reads all keys of each large list after a restart', () => {
-    for (const seed of [1, 2, 3, 4]) {
-      const { operations } = generateUpperList('volume', new SeededRandom(seed), seed, false)
-      expect(operations.slice(-3).map(({ kind }) => kind)).toEqual(['reopen', 'get', 'scan'])
+    for (const seed of [1, 2, 3, 4, 5]) {
+      const kinds = generateUpperList('volume', new SeededRandom(seed), seed, false).operations.map(({ kind }) => kind)
+      expect(kinds.slice(kinds.lastIndexOf('reopen')).join(' ')).toMatch(/^reopen( get scan)+$/)
     }
   })
 
@@ -71,7 +79,7 @@ describe('the test of an Engine', () => {
     const [, section = ''] =
       /## The rules\n([^]*?)\n## /.exec(readFileSync('docs/use/write-an-engine.md', 'utf8')) ?? []
     const rules = [...section.matchAll(/^(\d+)\. /gm)].map(([, number]) => Number(number))
-    expect([...new Set(plantedEngines.map(({ rule }) => rule))]).toEqual(rules)
+    expect([...new Set(plantedEngines.map(({ rule }) => rule))].sort((left, right) => left - right)).toEqual(rules)
   })
 
   it.each([
@@ -133,7 +141,11 @@ function createRaftEngine(parts: TestStoreParts): Engine {
 
 const except = (...runs: readonly UpperRunName[]) => upperRunNames.filter((run) => !runs.includes(run))
 const correctEngines: ReadonlyArray<readonly [string, UpperSubject, readonly UpperRunName[]]> = [
-  ['the template', subjectOf(await loadTemplate()), upperRunNames],
+  ['the template', subjectOf(await loadTemplate([], 'template')), upperRunNames],
+  ['an Engine with the single steps of mvcc', subjectOf(await loadTemplate()), except('volume')],
+  ['an Engine that packs its values', subjectOf(await loadTemplate([], 'packing')), upperRunNames],
+  // It saves all its rows at each write.
+  ['an Engine with its own format', subjectOf(await loadTemplate([], 'ownFormat')), except('volume')],
   ['RocksEngine', { isPersistent: true, create: (parts) => new RocksEngine({ ...parts, env: parts }) }, upperRunNames],
   [
     'MemEngine',
@@ -147,6 +159,6 @@ const correctEngines: ReadonlyArray<readonly [string, UpperSubject, readonly Upp
 describe.each(correctEngines)('%s', (name, subject, runs) => {
   it.each(runs)('passes %s', async (run) => {
     const seeds = { differential: 30, 'power-loss': 3, 'disk-faults': 3, concurrency: 6, volume: 3 }[run]
-    expect(await search(subject, run, seeds, name !== 'the template')).toBeUndefined()
+    expect(await search(subject, run, seeds, name.endsWith('Engine'))).toBeUndefined()
   })
 })

@@ -1,9 +1,24 @@
-import { spawn, type ChildProcess } from 'node:child_process'
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { childEnvironment } from './child-environment'
 import { pidExists } from './process-identity'
 
 /** Whether the system has process groups, which keep the children of a user's code from outliving it. */
 export const hasProcessGroups = process.platform !== 'win32'
+
+/** Whether this process is in the foreground group of its terminal. Windows has no background jobs. */
+export function isInForeground(): boolean {
+  if (!hasProcessGroups) return true
+  if (process.platform !== 'linux') {
+    const { stdout } = spawnSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)], { encoding: 'utf8' })
+    return /^\s*(\d+)\s+\1\s*$/.test(stdout)
+  }
+  // The fields follow the command's name, which can have spaces (proc_pid_stat(5)).
+  const [, , group, , , foregroundGroup] = readFileSync('/proc/self/stat', 'latin1')
+    .replace(/^.*\) /s, '')
+    .split(' ')
+  return group === foregroundGroup
+}
 
 /** Kills the group of a running process that was started with `detached: hasProcessGroups`. */
 export function killProcessGroup(leader: number): void {

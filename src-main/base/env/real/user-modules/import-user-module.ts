@@ -10,6 +10,8 @@ import type { PostedSourceMap } from './typescript-hooks'
 // TypeScript, in the same way on every version of Node. They cannot be removed, so their state belongs to the thread.
 
 let hookRegistration: Promise<void> | undefined
+/** The hooks that are registered after those for TypeScript, at the next import. */
+const laterHooks: Array<readonly [file: string, hooks: object]> = []
 let sourceMapPort: MessagePort | undefined
 const sourceMaps = new Map<string, SourceMap>()
 
@@ -21,7 +23,16 @@ const sourceMaps = new Map<string, SourceMap>()
  */
 export async function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
   if (isTypeScript(path)) await (hookRegistration ??= registerTypeScript())
+  for (const [file, hooks] of laterHooks.splice(0)) await registerHooks(file, async () => hooks)
   return (await import(/* @vite-ignore */ pathToFileURL(path).href)) as { readonly default?: unknown }
+}
+
+/**
+ * Adds module hooks that get the JavaScript of each file from the next import on.
+ * @param file the built form of `hooks`, for releases of Node that run them in another thread
+ */
+export function addModuleHooks(file: string, hooks: object): void {
+  laterHooks.push([file, hooks])
 }
 
 /** The place in a user's code at which an import failed. */
@@ -63,20 +74,24 @@ function decoratedStack(error: Error): string {
   return error.stack ?? ''
 }
 
-async function registerTypeScript(): Promise<void> {
-  const { port1, port2 } = new MessageChannel()
-  sourceMapPort = port1
+async function registerHooks(file: string, loadHooks: () => Promise<object>, port?: MessagePort): Promise<void> {
   // Node 26 deprecates `register`. But with `registerHooks`, early releases of 22 and 24 give CommonJS packages an incomplete
   // `require`. Electron has a later release.
   const isRecentNode = Number.parseInt(process.versions.node) >= 26 || process.versions['electron'] !== undefined
-  const { registerHooks } = Module as { readonly registerHooks?: (hooks: object) => void }
-  if (!isRecentNode || registerHooks === undefined) {
-    Module.register(pathToFileURL(join(__dirname, 'typescript-hooks.cjs')), { data: port2, transferList: [port2] })
-  } else {
+  const { registerHooks: registerHere } = Module as { readonly registerHooks?: (hooks: object) => void }
+  if (isRecentNode && registerHere !== undefined) registerHere(await loadHooks())
+  else Module.register(pathToFileURL(join(__dirname, file)), { data: port, transferList: port ? [port] : [] })
+}
+
+async function registerTypeScript(): Promise<void> {
+  const { port1, port2 } = new MessageChannel()
+  sourceMapPort = port1
+  const loadHooks = async () => {
     const { initialize, resolve, load } = await import('./typescript-hooks')
     initialize(port2)
-    registerHooks({ resolve, load })
+    return { resolve, load }
   }
+  await registerHooks('typescript-hooks.cjs', loadHooks, port2)
   // Node's own support for source maps would replace the URLs by which findings recognize a user's frames.
   const heading = Error.prepareStackTrace ?? String
   Error.prepareStackTrace = (error, frames) => [heading(error, []), ...frames.map(originalFrame)].join('\n    at ')
@@ -89,7 +104,7 @@ const originalFrame = (frame: NodeJS.CallSite): string =>
   })
 
 /** Maps a 1-based position in compiled code to its source. Returns undefined if compilation kept all positions. */
-function originalPosition(url: string, line: number, column: number) {
+export function originalPosition(url: string, line: number, column: number) {
   for (let envelope; (envelope = sourceMapPort && receiveMessageOnPort(sourceMapPort));) {
     const [file, json] = envelope.message as PostedSourceMap
     sourceMaps.set(file, new SourceMap(JSON.parse(json) as SourceMapPayload))

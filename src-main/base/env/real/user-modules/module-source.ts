@@ -1,13 +1,13 @@
+import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import type { SourceExcerpt, SourceLine, UserSource } from '#base/user-source'
+import { userLinesOf, type SourceExcerpt, type SourceLine, type UserSource } from '#base/user-source'
 import { findImportedFile } from './find-imported-file'
 
 const CONTEXT_LINES = 20
 /** The length at which lines are cut, because a bundle can be one line. */
 const MAX_LINE_LENGTH = 300
 const RELATIVE_IMPORT = /\b(?:from|import|require)[\s(]*['"](\.\.?\/[^'"\n]*)['"]/g
-const STACK_FRAME = /^ +at (?:async )?(?:.*? \((?=.*\)$))?(.+):(\d+):\d+\)?$/gm
 
 /** The source of a user's module on the real disk. */
 export class ModuleSource implements UserSource {
@@ -28,13 +28,19 @@ export class ModuleSource implements UserSource {
     this.#files = files
   }
 
+  /** A hash of the module's file, and of those that it imports by relative paths, as they are now. */
+  static versionOf(path: string): string {
+    const hash = createHash('sha256')
+    for (const file of new ModuleSource(path).#files) hash.update(readText(file))
+    return hash.digest('hex')
+  }
+
   lineOf(thrown: unknown): SourceLine | undefined {
-    const lines = this.#userLinesOf(thrown)
-    return lines.find(({ path }) => !path.includes('node_modules')) ?? lines[0]
+    return linesOnDisk(thrown)[0]
   }
 
   countLinesIn(thrown: unknown): number {
-    return this.#userLinesOf(thrown).filter(({ path }) => this.#files.has(path)).length
+    return linesOnDisk(thrown).filter(({ path }) => this.#files.has(path)).length
   }
 
   lineOfMethod(name: string): SourceLine | undefined {
@@ -50,22 +56,15 @@ export class ModuleSource implements UserSource {
     return { path: path === this.#path ? this.#givenPath : path, line, firstLine, code: lines.join('\n') }
   }
 
-  /** Returns the user's lines in an error's stack, innermost first. Every URL is one, because this program is CommonJS. */
-  #userLinesOf(thrown: unknown): readonly SourceLine[] {
-    // The message can quote a client's value that looks like a stack.
-    const stack = thrown instanceof Error ? String(thrown.stack).replace(thrown.message, '') : ''
-    return [...stack.matchAll(STACK_FRAME)].flatMap(([, place = '', line]) => {
-      const isUrl = place.startsWith('file://')
-      return isUrl || this.#files.has(place) ? [{ path: isUrl ? fileURLToPath(place) : place, line: Number(line) }] : []
-    })
-  }
-
   #linesOf(path: string): readonly string[] {
     const lines = this.#linesByPath.get(path) ?? readLines(path)
     this.#linesByPath.set(path, lines)
     return lines
   }
 }
+
+const linesOnDisk = (thrown: unknown): readonly SourceLine[] =>
+  userLinesOf(thrown).map(({ path, line }) => ({ path: path.startsWith('file://') ? fileURLToPath(path) : path, line }))
 
 /** Returns the files that some code imports by relative paths. Node does not reveal its own graph of modules. */
 function importedFiles(path: string, code: string): readonly string[] {
@@ -83,13 +82,17 @@ function importedFiles(path: string, code: string): readonly string[] {
   })
 }
 
-function readLines(path: string): readonly string[] {
+/** Reads the lines of a user's file for display. A file that cannot be read has one empty line. */
+export const readLines = (path: string): readonly string[] =>
+  readText(path)
+    .split(/\r?\n/)
+    .map((line) => line.slice(0, MAX_LINE_LENGTH))
+
+function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8')
-      .split(/\r?\n/)
-      .map((line) => line.slice(0, MAX_LINE_LENGTH))
   } catch {
     // The import reports a missing module. Any other file still runs, and only cannot be shown.
-    return []
+    return ''
   }
 }

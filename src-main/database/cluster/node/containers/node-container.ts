@@ -1,8 +1,9 @@
 import type { TextValue } from '#locales/text'
-import type { NodeIsolation, NodeCapabilities } from './node-handle'
+import type { NodeIsolation, NodeCapabilities, UserCodeListener } from './node-handle'
 
 /** Receives the events of a container. Its callbacks must not throw. */
 export interface NodeContainerListener {
+  readonly userCode?: UserCodeListener | undefined
   readonly onMessage: (message: object) => void
   /** Reports once that the container has ended, with the reason as part of a sentence. It is empty after a normal exit. */
   readonly onEnd: (reason: TextValue) => void
@@ -12,8 +13,8 @@ export interface NodeContainerListener {
 export interface NodeContainer {
   readonly kind: NodeIsolation
   readonly supports: NodeCapabilities
-  /** Starts the thread or process. Failures are reported through `onEnd`. */
-  launch(listener: NodeContainerListener): void
+  /** Starts the thread or process. Failures are reported through `onEnd`. If it returns a promise, the node waits for it. */
+  launch(listener: NodeContainerListener): Promise<void> | void
   post(message: object): void
   /** Sends a signal to the node's process. A thread has no signals, so its node is asked to pause or kill itself. */
   signal?(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGKILL'): void

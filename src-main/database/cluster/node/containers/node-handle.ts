@@ -16,8 +16,17 @@ export interface NodeCapabilities {
   readonly pause: true | { readonly reason: Text }
 }
 
+/** Follows the process of a node that runs a user's code. A node in a thread ignores it. */
+export interface UserCodeListener {
+  /** Receives each line of the process's standard output and standard error. */
+  readonly onLine: (line: string) => void
+  /** Makes the process open a port for a debugger. It gets the `host:port`, and the node starts when it resolves. */
+  readonly waitForDebugger: ((address: string) => Promise<void>) | undefined
+}
+
 /** Receives the events of a node. Its callbacks must not throw. */
 export interface NodeHandleListener {
+  readonly userCode?: UserCodeListener | undefined
   /** Reports that the node has exited, and its directory and ports are free. It is called once, unless the start failed. */
   readonly onExit: (exit: NodeExit) => void
   /** Reports that a part of the node has failed for good. The rest stays up for inspection. */

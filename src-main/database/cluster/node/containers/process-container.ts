@@ -1,4 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process'
+import { createInterface } from 'node:readline'
 import { childEnvironment, closeSoonAfterExit } from '#base/env/real'
 import { text } from '#locales/database/text'
 import type { TextValue } from '#locales/text'
@@ -10,6 +11,8 @@ export const PARENT_PID_OPTION = '--mounted'
 
 /** The number of trailing characters of standard error that are kept, to be quoted if the process fails. */
 const MAX_STDERR_CHARACTERS = 2_000
+/** The length at which a line that a user's code prints is cut. */
+const MAX_LINE_CHARACTERS = 2_000
 
 /** Runs a node in a child process, which exits by itself when its parent is gone. */
 export class ProcessContainer implements NodeContainer {
@@ -25,12 +28,13 @@ export class ProcessContainer implements NodeContainer {
     this.#entryPath = entryPath
   }
 
-  launch({ onMessage, onEnd }: NodeContainerListener): void {
+  launch({ onMessage, onEnd, userCode }: NodeContainerListener): Promise<void> | undefined {
+    const { onLine, waitForDebugger } = userCode ?? {}
     const child = fork(this.#entryPath, [PARENT_PID_OPTION, String(process.pid)], {
       env: childEnvironment(),
-      execArgv: [],
+      execArgv: waitForDebugger === undefined ? [] : ['--inspect=127.0.0.1:0'],
       serialization: 'advanced',
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      stdio: ['ignore', onLine === undefined ? 'ignore' : 'pipe', 'pipe', 'ipc'],
     })
     closeSoonAfterExit(child)
     let stderrText = ''
@@ -55,6 +59,15 @@ export class ProcessContainer implements NodeContainer {
       else reportEnd(code === 0 ? '' : text('clusterErrors.processEndedWithCode', { code: String(code) }))
     })
     this.#child = child
+    let onInspector: (address: string) => void = () => undefined
+    for (const input of onLine === undefined ? [] : [child.stdout, child.stderr].filter((stream) => stream !== null)) {
+      createInterface({ input }).on('line', (line) => {
+        const address = /^Debugger listening on ws:\/\/([\d.:]+)\//.exec(line)?.[1]
+        if (address !== undefined) onInspector(address)
+        else if (!line.startsWith('For help, see: ')) onLine?.(line.slice(0, MAX_LINE_CHARACTERS))
+      })
+    }
+    return waitForDebugger && new Promise<string>((resolve) => (onInspector = resolve)).then(waitForDebugger)
   }
 
   post(message: object): void {

@@ -67,7 +67,12 @@ export class RemoteNodeHandle implements NodeHandle {
 
   async start(config: NodeConfig, links: readonly LinkRule[]): Promise<void> {
     this.#name = shortNodeName(config.name)
-    this.#container.launch({ onMessage: this.#node.receive, onEnd: (reason) => this.#onContainerEnd(reason) })
+    const launching = this.#container.launch({
+      onMessage: this.#node.receive,
+      onEnd: (reason) => this.#onContainerEnd(reason),
+      userCode: this.#listener.userCode,
+    })
+    if (launching !== undefined) await Promise.race([launching, this.#whenExited])
     try {
       await this.#node.call('start', config, links)
       this.#hasStarted = true

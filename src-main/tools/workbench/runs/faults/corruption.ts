@@ -19,7 +19,7 @@ import { extentsOf } from '#tools/workbench/recording/sparse-file'
 import type { Failure } from '#tools/workbench/run-events'
 import { searchAtomicBatches } from '../atomic-batches'
 import { timeoutWrapperFor, RealFiles, SimulatedFiles } from '../engine-files'
-import { skipUnlessPersistent, type RunContext, type WorkbenchRun } from '../run'
+import { skipUnlessDurable, skipUnlessPersistent, type RunContext, type WorkbenchRun } from '../run'
 import type { CaseAttempt } from '../search'
 import { BitFlipJudge, type Ending, type IntegrityViolation } from './bit-flip-judge'
 
@@ -55,10 +55,10 @@ const FLIPS_DURING_USE = 50
  */
 export const corruption: WorkbenchRun = async (context) => {
   const { engine, isExecutable } = context
-  const skipOutcome = skipUnlessPersistent(engine)
-  if (skipOutcome !== undefined) return skipOutcome
   const judge = new BitFlipJudge(context)
   const { hasGuarantee } = judge
+  const skipOutcome = hasGuarantee ? skipUnlessPersistent(engine) : skipUnlessDurable(engine)
+  if (skipOutcome !== undefined) return skipOutcome
   const inapplicableOutcome = { skipped: text('engines.noDamagePromise'), isInapplicable: true }
   // Native packages often crash on damaged files, which would end the process of the test for a mere note.
   if (!hasGuarantee && !engine.usesDisk && !isExecutable) return inapplicableOutcome

@@ -279,7 +279,7 @@ class FaultTest {
   }
 
   #withTimeout<T>(call: Promise<T>): Promise<T> {
-    return withEngineTimeout(this.#context.env.clock, call)
+    return withEngineTimeout(this.#context.env.clock, call, this.#context.engine.calls)
   }
 }
 

@@ -112,7 +112,7 @@ export class InjectedFaultTest {
     await disk.replaceFile(this.#traceFile, new Uint8Array())
     const options = [...(fault === undefined ? optionsWithoutFault : optionsWithFault(fault)), '-o', this.#traceFile]
     const outputs: EngineOutput[] = []
-    const engine = this.#context.trace(this.#directory, this.#segment.list.columnFamilies, options, (printed) => {
+    const engine = this.#context.trace(this.#directory, this.#segment.list, options, (printed) => {
       outputs.push({ printed, during: this.#currentOperation, at: this.operationIndex })
     })
     let failure: Failure | undefined
@@ -215,11 +215,14 @@ export class InjectedFaultTest {
     const response = engine.send(request)
     // Before the fault, keep waiting: the host's watchdog ends an engine that hangs then.
     for (;;) {
-      const outcome = await withEngineTimeout(this.#context.env.clock, response, TIMEOUT_AFTER_FAULT_MS).catch(
-        (thrown: unknown) => {
-          if (!(thrown instanceof EngineTimeoutError)) throw thrown
-        },
-      )
+      const outcome = await withEngineTimeout(
+        this.#context.env.clock,
+        response,
+        undefined,
+        TIMEOUT_AFTER_FAULT_MS,
+      ).catch((thrown: unknown) => {
+        if (!(thrown instanceof EngineTimeoutError)) throw thrown
+      })
       await this.#readTrace()
       if (outcome !== undefined) return outcome
       if (!this.#hasFaultStruck) continue

@@ -281,6 +281,6 @@ class PowerLossTest {
   }
 
   #withTimeout<T>(call: Promise<T>): Promise<T> {
-    return withEngineTimeout(this.#context.env.clock, call)
+    return withEngineTimeout(this.#context.env.clock, call, this.#context.engine.calls)
   }
 }

@@ -3,16 +3,15 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import {
   bytes,
-  countLabels,
   fillEngine,
   keysOf,
   numberKey,
-  callAsPromise,
   pairsOf,
   putAll,
   type ConformanceContext,
   type TestFunctions,
-} from './conformance-context'
+} from '#tools/workbench/conformance/conformance-context'
+import { callAsPromise } from './wrapper-rules'
 
 /** Registers the conformance tests of exporting and ingesting key ranges. */
 export function describeTransfer({ describe, test, testIf, open, expect }: ConformanceContext): void {
@@ -78,9 +77,9 @@ export function describeTransfer({ describe, test, testIf, open, expect }: Confo
       await fillEngine(engine, count, 2000)
       let maxChunkBytes = 0
       for await (const chunk of engine.exportRange()) maxChunkBytes = Math.max(maxChunkBytes, chunk.length)
-      expect(maxChunkBytes, countLabels.pieceBytes).toBeLessThan(4 * 1024 * 1024)
+      expect(maxChunkBytes).toBeLessThan(4 * 1024 * 1024)
       const stream = await collect(engine.exportRange())
-      expect(stream.length, countLabels.rangeBytes).toBeGreaterThan(atomicIngestBytes)
+      expect(stream.length).toBeGreaterThan(atomicIngestBytes)
       await engine.write(new RawWriteBatch().deleteRange({ start: numberKey(500) }).put(bytes('extra'), bytes('1')))
       const result = await engine.ingestRange(() => inChunks(stream, 100_000))
       expect(result).toMatchObject({ entries: count, atomic: false })

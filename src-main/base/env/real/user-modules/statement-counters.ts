@@ -1,0 +1,109 @@
+import Module from 'node:module'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import type { Clock } from '#base/env/time/clock'
+import type { SourceLine, SourceStatement, StatementCoverage } from '#base/user-source'
+import { addCounters, COUNTERS_GLOBAL, type CountedPlace } from './add-counters'
+import * as counterHooks from './counter-hooks'
+import { addModuleHooks, originalPosition } from './import-user-module'
+import { readLines } from './module-source'
+
+/** The time for which a loop must run to be reported. */
+const LONG_LOOP_MS = 1_000
+
+interface CountedFile {
+  readonly counts: Uint32Array
+  readonly places: ReadonlyArray<{ readonly statement: SourceStatement; readonly loopOf: number | undefined }>
+}
+
+/** Counts how often each statement of a user's modules runs in this thread. Create it once, before they are imported. */
+export class StatementCounters implements StatementCoverage {
+  readonly #files: CountedFile[] = []
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #onLongLoop: (loop: SourceLine) => void
+  #lastLook = { atMs: -Infinity, counts: this.#copyCounts() }
+
+  /** @param onLongLoop is called from inside a loop, each second for as long as it runs */
+  constructor(clock: Pick<Clock, 'monotonicMs'>, onLongLoop: (loop: SourceLine) => void) {
+    this.#clock = clock
+    this.#onLongLoop = onLongLoop
+    Reflect.set(globalThis, COUNTERS_GLOBAL, { add: this.#add.bind(this), onRounds: this.#lookForLongLoop.bind(this) })
+    addModuleHooks('counter-hooks.cjs', counterHooks)
+    // Before Node 22.15, no hook gets the code of CommonJS files.
+    const prototype = Module.prototype as unknown as { _compile(code: string, path: string, format?: string): unknown }
+    const compile = prototype._compile
+    prototype._compile = function (code, path, format) {
+      const { href } = pathToFileURL(path)
+      const isCounted = format !== 'module' && counterHooks.isOwnCode(href)
+      return compile.call(this, isCounted ? addCounters(code, href, 'commonjs') : code, path, format)
+    }
+  }
+
+  neverRan(): Readonly<Record<string, readonly SourceStatement[]>> {
+    return Object.fromEntries(
+      this.#files.flatMap((file) =>
+        file.places
+          .slice(0, 1)
+          .map(({ statement }) => [statement.path, statementsOf(file, (at) => file.counts[at] === 0)]),
+      ),
+    )
+  }
+
+  watch(): () => readonly SourceStatement[] {
+    const before = this.#copyCounts()
+    return () =>
+      this.#files.flatMap((file) => statementsOf(file, (at) => file.counts[at] !== (before.get(file)?.[at] ?? 0)))
+  }
+
+  #add(url: string, json: string): Uint32Array {
+    const path = fileURLToPath(url)
+    const lines = readLines(path)
+    const original = ([line, column]: CountedPlace['start']) =>
+      originalPosition(url, line, column + 1) ?? { line, column: column + 1 }
+    const places = (JSON.parse(json) as readonly CountedPlace[]).map(({ start, end, functionId, loopOf }) => {
+      const { line, column } = original(start)
+      const last = original(end)
+      const lineText = lines[line - 1] ?? ''
+      // A source map has no entry for the end of a statement.
+      const endsInLine = end[0] === start[0] && last.line === end[0] && last.column === end[1] + 1
+      const code = lineText.slice(column - 1, endsInLine ? end[1] : undefined).trim()
+      const beginsLine = lineText.slice(0, column - 1).trim() === ''
+      const endLine = Math.max(line, last.line)
+      return {
+        statement: {
+          path,
+          line,
+          column: beginsLine ? 0 : column,
+          endLine,
+          code,
+          wholeLine: lineText.trim(),
+          functionId,
+        },
+        loopOf,
+      }
+    })
+    const counts = new Uint32Array(places.length + 1)
+    this.#files.push({ counts, places })
+    return counts
+  }
+
+  /** Reports a loop that has made rounds since the last look, without beginning again. Loops inside it do begin again. */
+  #lookForLongLoop(): void {
+    const atMs = this.#clock.monotonicMs()
+    if (atMs - this.#lastLook.atMs < LONG_LOOP_MS) return
+    for (const [{ counts, places }, before] of this.#lastLook.counts) {
+      const loop = places.find(
+        ({ loopOf }, at) => loopOf !== undefined && counts[at] !== before[at] && counts[loopOf] === before[loopOf],
+      )
+      const { path, line } = places[loop?.loopOf ?? -1]?.statement ?? {}
+      if (path !== undefined && line !== undefined) this.#onLongLoop({ path, line })
+    }
+    this.#lastLook = { atMs, counts: this.#copyCounts() }
+  }
+
+  #copyCounts(): ReadonlyMap<CountedFile, Uint32Array> {
+    return new Map(this.#files.map((file) => [file, file.counts.slice()]))
+  }
+}
+
+const statementsOf = ({ places }: CountedFile, isWanted: (index: number) => boolean): readonly SourceStatement[] =>
+  places.filter(({ loopOf }, at) => loopOf === undefined && isWanted(at)).map(({ statement }) => statement)
