@@ -132,8 +132,8 @@ export interface EngineCapabilities {
   /** Whether the engine keeps column families apart. Default: true. Without it, each key begins with its family's name. */
   readonly columnFamilies: boolean
   /**
-   * Whether synced or flushed data survives a kill and a power loss. It is the default for an engine that has `flush`, or
-   * declares `syncWrites` or `survivesProcessDeath`.
+   * Whether synced or flushed data survives a kill and a power loss. It is the default for an engine that has `flush` or
+   * declares `syncWrites`, and for a {@link StorageEngine} that declares `survivesProcessDeath`.
    */
   readonly durable: boolean
   /** Whether data survives `close`. */

@@ -290,7 +290,7 @@ export const en = {
     },
   },
   engineEdit: {
-    changed: '{files} has changed, but {nodes} still run the old code.',
+    changed: '{files} has changed, and takes effect after a restart of {nodes}.',
     empties: 'A restart empties the tables that are only in memory: {tables}.',
     mayEmpty: 'A restart empties the tables that are only in memory. The coordinators do not say if there are any.',
     restart: 'Restart with the new code',

@@ -288,7 +288,7 @@ export const zhCN: Texts<typeof en> = {
     },
   },
   engineEdit: {
-    changed: '{files} 已更改，但 {nodes} 仍在运行旧代码。',
+    changed: '{files} 已更改，重启 {nodes} 后生效。',
     empties: '重启会清空只保存在内存中的表：{tables}。',
     mayEmpty: '重启会清空只保存在内存中的表。Coordinator 没有应答，因此不知道是否有这样的表。',
     restart: '用新代码重启',

@@ -78,7 +78,7 @@ it.each([
 
 it("blames no Engine for an error that may come from the store or from a user's raw engine", async () => {
   const { engines } = await start()
-  expect(engines.absorbUncaught(errorIn(['store.cjs'], 'bad value\n    at file://host/x:1:1'))).toBe(false)
+  expect(engines.absorbUncaught(errorIn(['out/main/store.cjs'], 'bad value\n    at file://host/x:1:1'))).toBe(false)
   const withRawEngine = await start({ engine: { module: join(root, 'raw.ts') } })
   expect(withRawEngine.engines.absorbUncaught(errorIn(['raw.ts']))).toBe(false)
 })

@@ -63,7 +63,8 @@ export class UserCodeConsole {
       }
       this.isRestarting = true
       await restartWithEdit(host).finally(() => (this.isRestarting = false))
-      output.note(`Restarted ${plan.nodeIds.map(shortNodeName).join(', ')} with ${plan.files.join(', ')}.`)
+      // A store also starts if its module does not load, and says so itself.
+      output.note(`Restarted ${plan.nodeIds.map(shortNodeName).join(', ')}.`)
     } catch (thrown) {
       output.note(formatError(SandboxError.from(thrown), json))
     }
@@ -85,7 +86,7 @@ function describeOffer({ files, nodeIds, emptiedTables }: RestartPlan): string {
   const nodes = nodeIds.map(shortNodeName).join(', ')
   const tables = emptiedTables?.join(', ') ?? 'it is unknown which, because the coordinators do not answer'
   const loss = emptiedTables?.length === 0 ? '' : ` That empties the tables that are only in memory: ${tables}.`
-  return `${files.join(', ')} has changed, but the old code still runs. To restart ${nodes} with it, type ${RESTART_LINE} and Enter, or use "fault restart NODE".${loss}`
+  return `${files.join(', ')} has changed, and takes effect after a restart. To restart ${nodes} with it, type ${RESTART_LINE} and Enter.${loss}`
 }
 
 /**

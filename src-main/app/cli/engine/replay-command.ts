@@ -51,7 +51,7 @@ export const replayCommand: Command = engineCommand({
       const [finding] = result.findings
       if (plan.usesRecordedSteps && finding !== undefined) {
         await replayer.showRecordedSteps(finding.steps ?? [])
-        if (replayer.hasQuit) return exitStatus.ok
+        if (replayer.hasQuit) return noteQuit(context)
       }
       await context.output.write(
         options.flag('json') ? jsonLine(resultInEnglish(result)) : describeReplay(context, plan, result),
@@ -59,13 +59,18 @@ export const replayCommand: Command = engineCommand({
       if (finding !== undefined) return exitStatus.failed
       return result.gaps?.length ? exitStatus.incomplete : exitStatus.ok
     } catch (thrown) {
-      if (replayer.hasQuit) return exitStatus.ok
+      if (replayer.hasQuit) return noteQuit(context)
       throw thrown
     } finally {
       await replayer.close()
     }
   },
 })
+
+function noteQuit({ output }: CommandContext): number {
+  output.note('The replay was stopped before its end, so it has no verdict.')
+  return exitStatus.incomplete
+}
 
 type ReplayPlan = Awaited<ReturnType<typeof planReplay>>
 

@@ -130,8 +130,7 @@ const hexDigits = Buffer.from('0123456789abcdef')
 function toLetters(bytes: Uint8Array): string {
   const letters = Buffer.allocUnsafe(3 * bytes.length)
   let length = 0
-  for (let at = 0; at < bytes.length; at += 1) {
-    const byte = bytes[at] as number
+  for (const byte of bytes) {
     if (byte >= LETTER_A) letters[length++] = Math.min(byte, LETTER_Z)
     if (byte >= LETTER_A && byte < LETTER_Z) continue
     letters[length++] = hexDigits[byte >> 4] as number

@@ -4,6 +4,7 @@
 //
 // The shrinker's lists alone do not suffice: they are all alike, so everything that prepares the defect looks suspect, too.
 
+import { groupBy } from '#base/collections'
 import type { SourceStatement, StatementCoverage } from '#base/user-source'
 import type { CodePlace } from '../common/never-ran'
 
@@ -36,19 +37,24 @@ export class Suspects {
     return result
   }
 
-  /** Returns at most five places, the most suspect first. A function gets one, because its statements often run together. */
+  /**
+   * Returns at most five places. The most suspect line of each function comes first, because the statements of a function
+   * often run together, and would fill all places.
+   */
   ranked(): readonly CodePlace[] {
     const scored = this.#candidates.flatMap((statement) => {
       const { failing = 0, passing = 0 } = this.#counts.get(statement) ?? {}
       // Ochiai also divides by the root of all failing lists, which does not change the order.
       return passing < this.#passingLists ? { statement, score: failing / Math.sqrt(failing + passing) } : []
     })
-    const byFunction = new Map<string, CodePlace>()
-    for (const { statement } of scored.sort((left, right) => right.score - left.score)) {
-      const { path, line, wholeLine, functionId } = statement
-      const key = `${path} ${functionId}`
-      if (!byFunction.has(key)) byFunction.set(key, { path, line, endLine: line, code: wholeLine })
-    }
-    return [...byFunction.values()].slice(0, MAX_SUSPECTS)
+    const statements = scored.sort((left, right) => right.score - left.score).map(({ statement }) => statement)
+    const lines = firstOfEach(statements, ({ path, line }) => `${path} ${line}`)
+    const chosen = new Set([...firstOfEach(lines, ({ path, functionId }) => `${path} ${functionId}`), ...lines])
+    return [...chosen]
+      .slice(0, MAX_SUSPECTS)
+      .map(({ path, line, wholeLine }) => ({ path, line, endLine: line, code: wholeLine }))
   }
 }
+
+const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[] =>
+  [...groupBy(items, keyOf).values()].flatMap((group) => group.slice(0, 1))

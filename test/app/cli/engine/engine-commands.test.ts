@@ -503,7 +503,7 @@ describe('engine replay', () => {
     commands.files.set('rule.ops', Buffer.from('# dingo-sandbox operations 1\n# found by conformance: A rule\n'))
     commands.keys = '\rq'
     const { stderr } = await commands.run('engine', 'replay', 'rule.ops', '--engine', './mine.mjs', '--step')
-    expect(stderr).toMatch(/get default 'a' {2}-> 'x'\nflush$/)
+    expect(stderr).toMatch(/get default 'a' {2}-> 'x'\nflush\nThe replay was stopped before its end/)
   })
 
   it.each(['differential, seed 1', 'power-loss, seed 1'])(
@@ -540,9 +540,10 @@ describe('engine replay', () => {
     expect(stderr).toMatch(/put default 'a' 'x'\n +log: new, 40 bytes\nget default 'a'/)
   })
 
-  it('stops when the user quits', async () => {
+  it('stops when the user quits, and does not report that as a success', async () => {
     const { status, stderr } = await stepping('q').run('engine', 'replay', 'case.ops', '--engine', 'level', '--step')
-    expect([status, stderr]).toEqual([0, expect.not.stringContaining('get default')])
+    expect([status, stderr]).toEqual([6, expect.not.stringContaining('get default')])
+    expect(stderr).toContain('stopped before its end')
   })
 
   it('ends with status 2 for a file that it cannot read, because 1 means that the engine has a defect', async () => {
