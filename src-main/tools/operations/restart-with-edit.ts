@@ -1,10 +1,19 @@
 import { basename } from 'node:path'
 import { storageEngineName, type ClusterClient } from '#database/client/cluster-client'
 import { addressOf } from '#database/client/regions/region-route'
-import type { ClusterControl } from '#database/cluster/cluster-control'
 import { ENGINE_PROPERTY } from '#database/model/rows/table-description'
 
-/** What a restart with the user's changed modules would do. */
+/** The part of a local cluster's host that runs the user's modules. */
+export interface ModuleHost {
+  readonly userCode: {
+    /** The changed modules, and the nodes that run an older version of them. */
+    readonly edit: { readonly paths: readonly string[]; readonly nodeIds: readonly number[] } | undefined
+  }
+  nodes(): ReadonlyArray<{ readonly nodeId: number; readonly serverAddress: string }>
+  restartNode(nodeId: number): Promise<unknown>
+}
+
+/** The effects of a restart with the user's changed modules. */
 export interface RestartPlan {
   /** The names of the changed modules, such as `cached.ts`. */
   readonly files: readonly string[]
@@ -14,10 +23,7 @@ export interface RestartPlan {
 }
 
 /** Returns the restart that would let all nodes run the present code of their modules, or undefined if they do. */
-export async function planRestartWithEdit(
-  host: ClusterControl,
-  client: ClusterClient,
-): Promise<RestartPlan | undefined> {
+export async function planRestartWithEdit(host: ModuleHost, client: ClusterClient): Promise<RestartPlan | undefined> {
   const { paths, nodeIds } = host.userCode.edit ?? {}
   if (paths === undefined || nodeIds === undefined) return undefined
   const addresses = host.nodes().flatMap((node) => (nodeIds.includes(node.nodeId) ? node.serverAddress : []))
@@ -39,7 +45,7 @@ export async function planRestartWithEdit(
 }
 
 /** Restarts the nodes that run an older version of a module. @throws the first error, after all nodes were tried */
-export async function restartWithEdit(host: ClusterControl): Promise<void> {
+export async function restartWithEdit(host: ModuleHost): Promise<void> {
   const outcomes = await Promise.allSettled((host.userCode.edit?.nodeIds ?? []).map((id) => host.restartNode(id)))
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
 }

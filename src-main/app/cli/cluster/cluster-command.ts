@@ -48,7 +48,7 @@ export const clusterCommand: Command = {
 SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
 and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
 WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, unless "fault" was used, which can start them again.
-What a module of yours prints appears on standard error. When its file changes, the command offers to restart the nodes with it.`,
+The output of your modules appears on standard error. When a file changes, the command offers to restart the nodes with it.`,
   options: [
     { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
     { name: 'stores', placeholder: 'N', help: 'number of stores, 1 to 9 (default: 3)' },

@@ -206,7 +206,7 @@ function powerLossLines({ calls, savedIn }: CrashImage): readonly string[] {
  * Formats the expected and the actual answer. Long answers are shown from where they differ. Errors can have several
  * lines.
  */
-function formatMismatch(expected: string, actual: string, isSentence = false): readonly string[] {
+function formatMismatch(expected: string, actual = 'nothing', isSentence = false): readonly string[] {
   if (actual.includes('\n')) return [`expected ${expected}`, `got      ${actual}`]
   let commonLength = 0
   while (commonLength < expected.length && expected[commonLength] === actual[commonLength]) commonLength += 1

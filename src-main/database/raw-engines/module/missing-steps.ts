@@ -1,5 +1,5 @@
-// An engine grows in steps: scans, atomic batches, column families and durability. The program stands in for those that
-// an engine lacks, so that the same tests reach the rest. A cluster accepts only the stand-in for column families.
+// An engine grows in steps: scans, atomic batches, column families and durability. The program emulates those that
+// an engine lacks, so that the same tests reach the rest. A cluster accepts only the emulation of column families.
 
 import { concatBytes, copyBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { EngineStep } from '../common/capability-names'

@@ -21,7 +21,7 @@ export interface OpenModuleEngineOptions extends RawEngineOptions {
   readonly settings?: Readonly<Record<string, string>> | undefined
   /** The capabilities that were observed, which apply where the engine declares none. */
   readonly observed?: Partial<EngineCapabilities> | undefined
-  /** Makes each call of the engine's own methods, so that a test can tell which one does not answer. */
+  /** Makes each call of the engine's own methods, so that a test can name the one that does not answer. */
   readonly callEngine?: CallEngine | undefined
   /** The keys that stand in for the scans of an engine without them. Default: those of this opening's writes. */
   readonly writtenKeys?: WrittenKeys | undefined

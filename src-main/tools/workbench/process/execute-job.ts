@@ -93,7 +93,7 @@ export async function executeJob(job: EngineJob, environment: JobEnvironment): P
   }
 }
 
-/** What a job knows about the code of a user's module. */
+/** A job's facts about the code of a user's module. */
 interface UserCode {
   coverage?: StatementCoverage | undefined
   /** The sentence about the last loop that has run for long. */
