@@ -98,9 +98,14 @@ export function generateOperations(random: Random, options: GenerateOptions): Op
       { kind: 'put-many', ...keys, minBytes: Math.floor(0.8 * maxBytes), maxBytes, seed: random.integer(0, 999) },
       ...drawOperations(random.pick(['write', 'flush', 'compact', 'kill' in kinds ? 'kill' : 'flush'] as const)),
       fullScanOf(keys.columnFamily, random.chance(0.5)),
-      ...(random.chance(0.9) ? [{ kind: 'delete-many', ...keys } as const] : []),
+      ...(random.chance(0.9) ? [{ kind: 'delete-many', ...keys } as const, ...drawCleanup()] : []),
     ]
   }
+  /** Sometimes lets the engine drop its garbage at once. Only a reopening shows whether that has revived deleted keys. */
+  const drawCleanup = (): EngineOperation[] =>
+    'compact' in kinds && 'reopen' in kinds && random.chance(0.5)
+      ? [{ kind: 'compact' }, ...drawOperations('reopen'), ...families.map((family) => fullScanOf(family))]
+      : []
   const pickReadPoint = (): ReadPoint => (snapshots.length > 0 && random.chance(0.4) ? random.pick(snapshots) : 'now')
   const drawOperations = (kind: GeneratedKind): EngineOperation[] => {
     switch (kind) {
