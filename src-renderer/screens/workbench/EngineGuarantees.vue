@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { capabilityFlags, capabilityLimits } from '#database/raw-engines/common/capability-names'
 import { formatBytes } from '#renderer/ui/format'
+import { declaredWithSteps } from '#tools/workbench/common/tested-steps'
 import { describeUpperEngine } from '#tools/workbench/common/upper-words'
 import type { TestedEngineView } from '#tools/workbench/run-events'
 import { useEngineMessages } from './use-engine-messages'
@@ -20,7 +21,7 @@ const engineText = useEngineMessages()
 
 /** The columns that have data. Built-in engines are not observed, so they lack `does`. */
 const columns = computed(() => {
-  const sourcesByColumn = { says: engine.declared, does: engine.observed, needed }
+  const sourcesByColumn = { says: declaredWithSteps(engine), does: engine.observed, needed }
   return (['says', 'does', 'needed'] as const)
     .filter((name) => Object.keys(sourcesByColumn[name]).length > 0)
     .map((name) => ({ name, source: sourcesByColumn[name] }))

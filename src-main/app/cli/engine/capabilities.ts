@@ -1,4 +1,5 @@
 import { english, text } from '#locales/tools/workbench-text'
+import { declaredWithSteps } from '#tools/workbench/common/tested-steps'
 import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
 import { describeUpperEngine } from '#tools/workbench/common/upper-words'
 import { neededByCluster, type TestedEngineView } from '#tools/workbench/run-events'
@@ -13,7 +14,7 @@ export const describeIgnoredCapabilities = (names: readonly string[]): string =>
 /** Formats a table of an engine's declared and observed capabilities, beside those that a cluster needs. */
 export function formatCapabilities(engine: TestedEngineView, width: number | undefined): string {
   const { name, declared, ignoredCapabilities = [], observed, notReopened, unconfined } = engine
-  const sources = [declared, observed, neededByCluster]
+  const sources = [declaredWithSteps(engine), observed, neededByCluster]
   const row = (title: string, valueOf: (source: Capabilities) => string | undefined) => [
     title,
     ...sources.map((source) => valueOf(source) ?? ''),

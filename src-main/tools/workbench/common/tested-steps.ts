@@ -17,6 +17,15 @@ export function hasStep({ missingSteps = [], declared, observed }: SteppedEngine
   return step === 'durable' && declared.durable === undefined && [observed.durable, observed.syncWrites].includes(true)
 }
 
+/** Returns the capabilities that an engine declares, with the steps that it has by its methods or by default. */
+export function declaredWithSteps<Engine extends SteppedEngine>({
+  declared,
+  missingSteps,
+}: Engine): Engine['declared'] {
+  const steps = engineSteps.filter((step) => missingSteps?.includes(step) === false)
+  return { ...Object.fromEntries(steps.map((step) => [step, true])), ...declared }
+}
+
 /** The runs that check each step. Only a fault or an overlapping read can see a part of a batch. */
 const runsOfSteps: Readonly<Record<'basics' | EngineStep, readonly string[]>> = {
   basics: ['differential', 'conformance', 'volume'],

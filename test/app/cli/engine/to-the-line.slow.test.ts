@@ -62,6 +62,7 @@ describe('an engine with only some steps', () => {
       0,
       expect.stringMatching(/Tested: puts, gets, deletes, scans\.\nDeclared, but no run .*: atomic batches\./),
     ])
+    expect(stdout).toMatch(/^scans ranges +yes +yes$/m)
     expect(
       await test(
         mapEngine(member.replace('rows.keys()', '[...rows.keys()].slice(1)').replace('>=', '>')),
