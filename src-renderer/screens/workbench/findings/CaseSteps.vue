@@ -44,7 +44,7 @@ interface SideContent {
 }
 
 /** Returns one cell of a step: its result as text, or the stored rows after it as chips. */
-function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side: Side): SideContent {
+function contentOf({ parts, replayed, isWrong, noted, answers, difference }: CaseStep, side: Side): SideContent {
   if (answers !== undefined) {
     return { chips: [], texts: [formatMismatch(answers, parts)[side]], isAnswer: true, isWrong: side === 'actual' }
   }
@@ -56,6 +56,13 @@ function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side:
   // A wrong step that is not a read has thrown an error, because only reads return data.
   if (side === 'actual' && (!rows.isReadable || (isWrong && !isRead && replayed?.breaksRule !== true)))
     return { chips: [], texts: [t('workbench.unreadable')], isWrong: true }
+  // The compared rows have each key once, and in order, so they cannot show duplicates or a wrong order.
+  const hasRightRows = difference && [...difference.missing, ...difference.extra, ...difference.changed].length === 0
+  if (replayed?.expected !== undefined && hasRightRows && !difference.isPartial) {
+    const answer = formatMismatch({ expected: replayed.expected, actual: replayed.answer }, parts)[side]
+    const texts = [t('workbench.returns', { rows: answer.replaceAll('\n', ', ') })]
+    return { chips: [], texts, isAnswer: true, isWrong: side === 'actual' }
+  }
   const more = rows.more === 0 ? [] : [t(rows.isMoreEqual ? 'workbench.equalRows' : 'workbench.moreRows', rows.more)]
   const chips = rows.shown.flatMap((row) => {
     const value = row[side] ?? (side === 'actual' ? row.expected : undefined)

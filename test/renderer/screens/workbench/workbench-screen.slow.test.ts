@@ -245,6 +245,14 @@ describe('workbench screen', () => {
     expect(screen.text()).toContain('3 of 10 attempts failed')
   })
 
+  it('shows a row twice in the step that has returned it twice', async () => {
+    const expected = "'ab'='xy'"
+    const actual = `${expected} ${expected}`
+    steps = steps.map((step, at) => ({ ...step, rows: steps[0]?.rows, ...(at === 2 && { answer: actual }) }))
+    const screen = await open(withFindings({ ...lostRow, expected, actual }))
+    expect(screen.get('[aria-current=step]').text()).toContain('returns ab = xy, ab = xy')
+  })
+
   it('says why a test waits, and offers to run it', async () => {
     const failed = withFindings(lostRow)
     const waiting = { ...result([]), skipped: 'It waits', waitsFor: 'differential' } as const
