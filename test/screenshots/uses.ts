@@ -95,7 +95,7 @@ async function showLesson(page: Page, shoot: () => Promise<void>): Promise<void>
 function writeWrongEngine(folder: string): readonly string[] {
   const file = join(folder, 'my-engine.mjs')
   const template = readFileSync('resources/engines/my-engine.mjs', 'utf8')
-  writeFileSync(file, template.replace('pairs.splice(at, exists ? 1 : 0,', 'pairs.splice(at, 0,'))
+  writeFileSync(file, template.replace('exists ? 1 : 0', "exists && kind === 'put' ? 1 : 0"))
   return ['--no-cluster', '--test-engine', file]
 }
 
