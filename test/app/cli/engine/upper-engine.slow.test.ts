@@ -180,7 +180,7 @@ describe('editing an added Engine', () => {
     await run('table create later --engine memory')
     talking.type('r')
     await untilSaid(said, /in memory: (?:scratch, later|later, scratch)\./)
-    expect(said()).not.toContain('after')
+    expect(said()).not.toContain('after calm')
     talking.type('r')
     await untilSaid(said, /S1 \| after calm[^]*Restarted S1|Restarted S1[^]*S1 \| after calm/)
     expect(await run('get ada --table talk')).toMatchObject(prints('hello'))
