@@ -15,7 +15,7 @@ export const zhCN: Texts<typeof en> = {
   hiddenVersions: '多出 {count} 个版本',
   timestampOrder: '某次写入的时间戳不大于前一次写入的时间戳。',
   timestampAfterPowerLoss: '断电之后，某次写入的时间戳不大于最后一次已应答写入的时间戳。请检查每次写入是否都已同步。',
-  timestampAbove: '大于 {ts} 的时间戳；{ts} 已被另一次写入使用',
+  timestampAbove: '大于 {ts} 的时间戳（该值已被另一次写入使用）',
   timestampOf: '{ts}，来自：{request}',
   byTimestamps: '预期的应答是按 Engine 给这些写入的时间戳顺序推出的。',
   howToRefuse: "要拒绝它，请调用 host.refuse('EKEY_NOT_FOUND')。",
