@@ -20,9 +20,9 @@ export function hasStep({ missingSteps = [], declared, observed }: SteppedEngine
 /** Returns the capabilities that an engine declares, with the steps that it has by its methods or by default. */
 export function declaredWithSteps<Engine extends SteppedEngine>({
   declared,
-  missingSteps,
+  missingSteps = [],
 }: Engine): Engine['declared'] {
-  const steps = engineSteps.filter((step) => missingSteps?.includes(step) === false)
+  const steps = engineSteps.filter((step) => !missingSteps.includes(step))
   return { ...Object.fromEntries(steps.map((step) => [step, true])), ...declared }
 }
 

@@ -71,6 +71,11 @@ describe('an engine with only some steps', () => {
     ).toMatchObject({ status: 1 })
   })
 
+  it('differs from a built-in engine, which has them all', async () => {
+    const { stdout } = await run('', 'engine test memory --only conformance')
+    expect(stdout).toMatch(/^scans ranges +yes +yes\natomic batches +yes +yes$/m)
+  })
+
   const refusesLongKeys = "put(key, value) { if (key.length > 600) throw new Error('too long'); rows.set(key, value) }"
   it.each([
     ['a field that is named like a step, and a helper that is named write', 'keys: rows, write() {}'],
