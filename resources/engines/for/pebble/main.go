@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 )
 
+// Pebble takes a damaged record of its MANIFEST for the end, and then silently lacks tables. So it does not declare verifiesReads.
 var capabilities = Capabilities{
 	"persistent":           "yes",
 	"survivesProcessDeath": "no", // Without sync, the end of the log can still be in memory.
@@ -19,7 +20,6 @@ var capabilities = Capabilities{
 	"parallelCalls":        "yes",
 	"snapshots":            "yes",
 	"compact":              "yes",
-	"verifiesReads":        "yes",
 	"vary.memtableBytes":   "65536,4194304",
 	"vary.tableBytes":      "4096,2097152",
 	"vary.blockBytes":      "64,4096",
