@@ -66,6 +66,7 @@ export const en = {
   wrongAnswer: 'A wrong answer to: {operation}',
   errorIn: 'The engine fails during: {operation}',
   wrongKey: 'The first wrong key is {key}',
+  omittedRows: 'Rows that are equal in both answers are left out: {before} at the beginning, and {after} at the end.',
   waitsFor: 'It waits until the defect that {run} has found is fixed.',
   rate: {
     intermittent: 'It does not fail every time: {failures} of {attempts} attempts failed.',

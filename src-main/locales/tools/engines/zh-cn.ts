@@ -246,6 +246,7 @@ export const zhCN: Texts<typeof en> = {
   runningLoop: '{line} 处的循环当时仍在运行。',
   errorIn: '引擎执行此操作时出错：{operation}',
   wrongKey: '第一个出错的 key 是 {key}',
+  omittedRows: '两个应答中相同的行已省略：开头 {before} 行，末尾 {after} 行。',
   scanByGets: '你的引擎不支持扫描，因此程序会逐个读取写入过的每个 key。',
   prefixedKeys: "你的引擎收到的每个 key 前面都带有列族名和一个零字节，例如 'default\\0a'。",
   keysAsText: "你的引擎收到的 key 和值由字母和数字组成：key 'a' 是 'default00a'，值 'b' 是 'vb'。",

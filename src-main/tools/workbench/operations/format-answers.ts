@@ -19,8 +19,7 @@ export interface FormattedAnswers {
 export function formatAnswers(expected: OperationResult, actual: OperationResult): FormattedAnswers {
   const expectedEntries: Entries = expected ?? []
   const actualEntries: Entries = actual ?? []
-  const isLong = Math.max(expectedEntries.length, actualEntries.length) > MAX_SHOWN_ENTRIES
-  const [prefixLength, suffixLength] = isLong ? commonPrefixAndSuffix(expectedEntries, actualEntries) : [0, 0]
+  const [prefixLength, suffixLength] = omittedEntries(expectedEntries, actualEntries)
   const expectedPart = expectedEntries.slice(prefixLength, expectedEntries.length - suffixLength)
   const actualPart = actualEntries.slice(prefixLength, actualEntries.length - suffixLength)
   return {
@@ -29,8 +28,11 @@ export function formatAnswers(expected: OperationResult, actual: OperationResult
   }
 }
 
-/** Names the first key at which two answers differ, if they have several. `keys` are those of a get. */
-export function describeWrongKey(
+/**
+ * Names the first key at which two answers differ, if they have several, and says what {@link formatAnswers} leaves out.
+ * @param keys the keys of a get
+ */
+export function describeDifference(
   expected: OperationResult,
   actual: OperationResult,
   keys: readonly Uint8Array[],
@@ -42,7 +44,11 @@ export function describeWrongKey(
   // Of two different keys, a scan in either direction has met the missing or surplus one first.
   const key =
     keys[at] ?? keysAt.find((each, side) => !answers[1 - side]?.some((entry) => hasKey(entry, each))) ?? keysAt[0]
-  return key === undefined ? [] : [text('engines.wrongKey', { key: bytesLiteral(key) })]
+  const [before, after] = omittedEntries(...answers)
+  return [
+    ...(key === undefined ? [] : [text('engines.wrongKey', { key: bytesLiteral(key) })]),
+    ...(before + after === 0 ? [] : [text('engines.omittedRows', { before, after })]),
+  ]
 }
 
 const hasKey = (entry: Entry, key: Uint8Array) =>
@@ -53,6 +59,10 @@ export const formatBeginning = (answer: OperationResult): string => (answer === 
 
 type Entry = Uint8Array | KeyValue | undefined
 type Entries = readonly Entry[]
+
+/** Returns how many entries at the beginning and at the end of two answers are not shown. */
+const omittedEntries = (expected: Entries, actual: Entries): readonly [number, number] =>
+  Math.max(expected.length, actual.length) > MAX_SHOWN_ENTRIES ? commonPrefixAndSuffix(expected, actual) : [0, 0]
 
 /** Returns how many entries are equal at the beginning and at the end of two answers. */
 function commonPrefixAndSuffix(expectedEntries: Entries, actualEntries: Entries): readonly [number, number] {

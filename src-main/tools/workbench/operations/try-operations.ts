@@ -9,7 +9,7 @@ import type { Failure } from '../run-events'
 import { engineErrorReason } from './engine-error'
 import { withEngineTimeout, type EngineLauncher } from './engine-launcher'
 import { EngineSession } from './engine-session'
-import { describeWrongKey, formatAnswers, formatBeginning } from './format-answers'
+import { describeDifference, formatAnswers, formatBeginning } from './format-answers'
 import { ModelEngine } from './model'
 import { isSameAnswer } from './same-answer'
 
@@ -51,7 +51,7 @@ export async function tryOperations(
       }
       if (!isSameAnswer(expected, actual)) {
         const answerTexts = formatAnswers(expected, actual)
-        const details = describeWrongKey(expected, actual, operation.kind === 'get' ? operation.keys : [])
+        const details = describeDifference(expected, actual, operation.kind === 'get' ? operation.keys : [])
         return { ...createFailure(answerTexts.expected, answerTexts.actual), details }
       }
       poisonAnswer(actual)

@@ -14,7 +14,7 @@ import { wrongAnswerTitle } from '../common/finding-steps'
 import { contentOf, readContent, type EngineContent } from '../operations/content'
 import { launcherIn, launcherOn, SIMULATED_DIRECTORY } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
-import { formatBeginning } from '../operations/format-answers'
+import { describeDifference, formatBeginning } from '../operations/format-answers'
 import { ModelEngine } from '../operations/model'
 import { formatOutcome, formatOutcomes, isSameOutcome, outcomeOf } from '../operations/outcome'
 import { poisonAnswer } from '../operations/try-operations'
@@ -79,7 +79,11 @@ export const replay =
           operations.length > MAX_QUOTED_OPERATIONS
             ? undefined
             : formatOperations({ columnFamilies, operations, expected })
-        report({ title, operations: quotedOperations, expected: expectedText, actual: actualText })
+        const details =
+          demanded === undefined && 'answer' in actual
+            ? describeDifference(modelOutcome.answer, actual.answer, operation.kind === 'get' ? operation.keys : [])
+            : []
+        report({ title, operations: quotedOperations, expected: expectedText, actual: actualText, details })
       }
       if (isStepping && (index < operations.length || !isCorrect)) {
         const answer = 'error' in actual ? actual.error : isCorrect ? formatBeginning(actual.answer) : actualText

@@ -22,7 +22,7 @@ import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import { isWrongAnswer } from '../common/finding-steps'
 import type { RegionName } from '../common/upper-words'
-import { describeWrongKey, formatAnswers } from '../operations/format-answers'
+import { describeDifference, formatAnswers } from '../operations/format-answers'
 import { compareRows } from '../replay/compare-rows'
 import type { ComparedRows, Failure, ReplayStep } from '../run-events'
 import { findOrder, type SeenRequest } from './find-order'
@@ -397,7 +397,7 @@ function compareAnswers(
   if (!isSameAnswer(withoutExpiry(expected), withoutExpiry(actual))) {
     const results = [resultOf(request, expected), resultOf(request, actual)] as const
     const keys = request.entries.map(({ key }) => toBytes(key))
-    return { ...formatAnswers(...results), details: describeWrongKey(...results, keys) }
+    return { ...formatAnswers(...results), details: describeDifference(...results, keys) }
   }
   const expiries = (rows: typeof actual) =>
     `expiresAtMs ${rows.map(({ expiresAtMs }) => String(expiresAtMs)).join(', ')}`

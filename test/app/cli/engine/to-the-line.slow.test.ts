@@ -198,6 +198,14 @@ describe('a finding', () => {
     expect(await replay(slow, ...operations)).toMatchObject({ status: 0 })
   })
 
+  it('says how many right rows it leaves out of a long answer', async () => {
+    const puts = Array.from({ length: 60 }, (_, at) => `put default 'k${100 + at}' 'v'`)
+    const lacksTail = mapEngine('keys: () => [...rows.keys()].slice(0, 58)')
+    const { stdout } = await replay(lacksTail, ...puts, 'scan default')
+    expect(stdout).toContain("The first wrong key is 'k158'")
+    expect(stdout).toContain('Rows that are equal in both answers are left out: 58 at the beginning, and 0 at the end.')
+  })
+
   it('suspects the line that only wrong answers need', async () => {
     const { stdout } = await test(
       mapEngine('put(key, value) { if (!rows.has(key)) rows.set(key, value)\n else rows.delete(key) }'),
