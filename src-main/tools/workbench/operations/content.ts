@@ -1,7 +1,8 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import { entriesOf } from '#database/raw-engines/memory/sorted-tree'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { formatAnswers } from './format-answers'
+import type { Text } from '#locales/text'
+import { describeOmitted, formatAnswers, type FormattedAnswers } from './format-answers'
 import type { ModelState } from './model'
 import { isSameAnswer } from './same-answer'
 
@@ -45,12 +46,21 @@ export function contentKey(content: EngineContent): string {
 }
 
 /** Formats the column families in which two contents differ. Long ones are reduced to the part that differs. */
-export function formatDifference(expected: EngineContent, actual: EngineContent): { expected: string; actual: string } {
+export function formatDifference(
+  expected: EngineContent,
+  actual: EngineContent,
+): FormattedAnswers & { readonly details: readonly Text[] } {
   const familyNames = [...new Set([...expected.keys(), ...actual.keys()])].sort()
   const differences = familyNames.flatMap((name) => {
     const entries = [expected.get(name) ?? [], actual.get(name) ?? []] as const
-    return isSameAnswer(...entries) ? [] : [{ name, ...formatAnswers(...entries) }]
+    return isSameAnswer(...entries)
+      ? []
+      : [{ name, ...formatAnswers(...entries), omitted: describeOmitted(...entries) }]
   })
   const format = (side: 'expected' | 'actual') => differences.map((each) => `${each.name}: ${each[side]}`).join('; ')
-  return { expected: format('expected'), actual: format('actual') }
+  return {
+    expected: format('expected'),
+    actual: format('actual'),
+    details: differences.flatMap(({ omitted }) => omitted),
+  }
 }

@@ -44,11 +44,14 @@ export function describeDifference(
   // Of two different keys, a scan in either direction has met the missing or surplus one first.
   const key =
     keys[at] ?? keysAt.find((each, side) => !answers[1 - side]?.some((entry) => hasKey(entry, each))) ?? keysAt[0]
-  const [before, after] = omittedEntries(...answers)
-  return [
-    ...(key === undefined ? [] : [text('engines.wrongKey', { key: bytesLiteral(key) })]),
-    ...(before + after === 0 ? [] : [text('engines.omittedRows', { before, after })]),
-  ]
+  const wrongKey = key === undefined ? [] : [text('engines.wrongKey', { key: bytesLiteral(key) })]
+  return [...wrongKey, ...describeOmitted(...answers)]
+}
+
+/** Says how many equal rows {@link formatAnswers} leaves out, if it does. */
+export function describeOmitted(expected: Entries, actual: Entries): readonly Text[] {
+  const [before, after] = omittedEntries(expected, actual)
+  return before + after === 0 ? [] : [text('engines.omittedRows', { before, after })]
 }
 
 const hasKey = (entry: Entry, key: Uint8Array) =>

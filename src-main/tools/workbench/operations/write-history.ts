@@ -85,7 +85,7 @@ export class WriteHistory {
   }
 
   /** Explains what is wrong with a content for which {@link matchingPrefixLength} has found no prefix. */
-  explain(content: EngineContent, minWrites: number): { title: Text; expected: string; actual: string } {
+  explain(content: EngineContent, minWrites: number): { title: Text } & ReturnType<typeof formatDifference> {
     const survivingWrites = this.matchingPrefixLength(content, 0, minWrites - 1)
     const expectedContent = this.content(survivingWrites === undefined ? this.length : minWrites)
     const title = survivingWrites === undefined ? text('engines.neverExisted') : text('engines.lostDurable')

@@ -151,9 +151,11 @@ class FaultTest {
       this.#launcher.kill()
       if (!(thrown instanceof TestFailure)) throw thrown
       const failedOperation = this.#failedOperation
-      const details = failedOperation && [
-        text('engines.failedDiskOperation', { operation: `${failedOperation.operation} ${failedOperation.path}` }),
-      ]
+      const details = [...(thrown.failure.details ?? [])]
+      if (failedOperation !== undefined) {
+        const operation = `${failedOperation.operation} ${failedOperation.path}`
+        details.unshift(text('engines.failedDiskOperation', { operation }))
+      }
       return failUnlessEmpty(this.#context, thrown.isDataLoss, { ...thrown.failure, at: this.#operationIndex, details })
     }
   }

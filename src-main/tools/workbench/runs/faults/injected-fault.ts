@@ -254,8 +254,9 @@ export class InjectedFaultTest {
     const secondOpening = await this.#openAndRead()
     if ('error' in secondOpening) return { title: this.#describeAfterFault(secondOpening.error) }
     if (later.matchingPrefixLength(secondOpening.content, later.length) !== undefined) return undefined
-    const details = [text('engines.afterLastWrite', { operation: formatOperation(lastWrite) })]
-    return { ...this.#explainWrongContent(later, secondOpening.content, later.length), details }
+    const failure = this.#explainWrongContent(later, secondOpening.content, later.length)
+    const afterLastWrite = text('engines.afterLastWrite', { operation: formatOperation(lastWrite) })
+    return { ...failure, details: [afterLastWrite, ...(failure.details ?? [])] }
   }
 
   #explainWrongContent(history: WriteHistory, content: EngineContent, minWrites: number): Failure {
@@ -294,7 +295,10 @@ export class InjectedFaultTest {
     const failure = await this.#checkCrashImage(files)
     // Data that is lost although the sync succeeds belongs to the run `power-loss`.
     if (failure === undefined || (await this.#checkCrashImage(filesWithoutFault)) !== undefined) return undefined
-    return { ...failure, details: [text('engines.lostUnsynced', { file: nameOf(fault.path) ?? fault.path })] }
+    return {
+      ...failure,
+      details: [text('engines.lostUnsynced', { file: nameOf(fault.path) ?? fault.path }), ...(failure.details ?? [])],
+    }
   }
 
   async #checkCrashImage(files: FileTree): Promise<Failure | undefined> {

@@ -219,9 +219,8 @@ class PowerLossTest {
       'title' in content
         ? failUnlessEmpty(this.#context, history.hadData(minWrites), content)
         : checkContent(history, minWrites, content)
-    return (
-      failure && { ...failure, details: [text('engines.recoveryInterrupted')], lostNames, packCrashImage: packImage }
-    )
+    const details = [text('engines.recoveryInterrupted'), ...(failure?.details ?? [])]
+    return failure && { ...failure, details, lostNames, packCrashImage: packImage }
   }
 
   /** Recovers, writes more, and loses the power again. The new writes must not depend on data that the recovery ignored. */
@@ -244,7 +243,11 @@ class PowerLossTest {
     const packImage = losePower(disk)
     const content = await this.#recoverAndRead(disk)
     const failure = 'title' in content ? content : checkContent(history, minWrites, content)
-    const details = [...describeWritesAfterRecovery(operations), text('engines.laterPowerLoss')]
+    const details = [
+      ...describeWritesAfterRecovery(operations),
+      text('engines.laterPowerLoss'),
+      ...(failure?.details ?? []),
+    ]
     const simpler = { ...this.#list, operations }
     return failure && { ...failure, details, simpler, lostNames: disk.lostNames, packCrashImage: packImage }
   }

@@ -251,7 +251,7 @@ class RecordedPowerLossTest {
       for (const loss of losses) {
         const failure = this.#judge(loss, content, history)
         if (failure === undefined) continue
-        const details = [...describe(loss), ...writebackNote(loss), ...this.mappedNote()]
+        const details = [...describe(loss), ...writebackNote(loss), ...this.mappedNote(), ...(failure.details ?? [])]
         const pack = () => packCrashImage(REPLAYED_DIRECTORY, tree, loss.fates, callNames, loss.moment.writebacks)
         return {
           checks,
