@@ -33,7 +33,7 @@ export const en = {
     inTab:
       'You write it here. It runs in this tab, without network and without access to your data. The desktop program also tests engines in files and in other languages, and runs a whole cluster on them.',
     inBrowser: 'Start the program with the path of your file:',
-    fits: 'A module with four functions, or a program in any language.',
+    fits: 'A module with at least put, get and delete, or a program in any language.',
     level: 'Five lines are enough for an abstract-level package',
   },
 

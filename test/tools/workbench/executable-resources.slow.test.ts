@@ -23,7 +23,7 @@ it('does not call large buffers a leak, and does not pass them either', needsLin
   const engine = await testedModule(processEngineModule([process.execPath, code, 'buffers']))
   const { findings, gaps = [] } = await runOn({ ...engine, usesDisk: false }, 'resources', [1], { isExecutable: true })
   expect(findings.map(({ title }) => english(title)).join()).not.toContain('memory')
-  expect(gaps.map(english).join()).toContain('cannot tell a leak from large buffers')
+  expect(gaps.map(english).join()).toContain('cannot distinguish a leak from large buffers')
 })
 
 it('ends a finding about growing files with measuring them', needsLinux('/proc'), async () => {

@@ -209,7 +209,7 @@ export const en = {
   before: 'about {count}, as after {rounds} rounds',
   now: '{count} after {rounds} rounds',
   largeBuffers:
-    'The engine needs {size} MiB of memory after {written} MiB were written. This test cannot tell a leak from large buffers. Give it smaller memtables and caches.',
+    'The engine needs {size} MiB of memory after {written} MiB were written. This test cannot distinguish a leak from large buffers. Give it smaller memtables and caches.',
   growingMemory: 'The engine needs more and more memory, although the same keys are overwritten',
   dataAndCache: 'about {size} MiB, the size of the data, and a cache',
   afterWriting: '{size} MiB after {written} MiB were written',
