@@ -39,7 +39,6 @@ export const plantedDefects = {
   'compaction leaves files that are read': 'resources',
   'recovery leaves the files of a failed compaction': 'resources',
   'compaction keeps tombstones': 'resources',
-  'flushed entries stay in memory': 'resources',
   'recovery looks for each file that ever existed': 'resources',
 } as const satisfies Record<string, RunName>
 

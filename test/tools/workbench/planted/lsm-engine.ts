@@ -57,7 +57,6 @@ class LsmEngine implements StorageEngine {
   #lastFile = 0
   #levels = 1
   #removedLevels = 0
-  readonly #flushed: unknown[] = []
   /** Changes run one after another. */
   #lastChange: Promise<unknown> = Promise.resolve()
   #lastCompaction: Promise<unknown> = Promise.resolve()
@@ -225,12 +224,6 @@ class LsmEngine implements StorageEngine {
     const removesEarly = this.#has('the log is removed before the manifest is durable')
     if (log !== undefined && removesEarly) await this.#disk.remove(log.path)
     await this.#install([...tables, ...this.#tables], next)
-    // Also a copy, to be far above the limit: tests share their process, where the memory of others is freed meanwhile.
-    if (this.#has('flushed entries stay in memory'))
-      this.#flushed.push(
-        entries,
-        entries.map(({ value }) => (value === deleted ? value : copyBytes(value))),
-      )
     if (writesTable) this.#memory = new SortedTree()
     await log?.close()
     if (log !== undefined && !removesEarly) await this.#remove(log.path)

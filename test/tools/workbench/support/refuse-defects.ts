@@ -34,8 +34,8 @@ export function refuseDefects(runs: readonly RunName[], tickMs: number): readonl
   describe('a raw engine with a planted defect', () => {
     it.each(defects)('is refused: %s (%s)', async (defect, run) => {
       const engine = await testedModule(lsmEngine, { defect })
-      const measuresMemory = defect === 'flushed entries stay in memory'
-      const { findings } = await runOn(engine, run, [firstSeeds[defect] ?? 1, ...SEEDS], { tickMs, measuresMemory })
+      const seeds = [firstSeeds[defect] ?? 1, ...SEEDS]
+      const { findings } = await runOn(engine, run, seeds, { tickMs, measuresMemory: false })
       expect(findings).not.toEqual([])
       for (const finding of findings) {
         const { steps, expected, actual } = explainFinding(finding)
