@@ -184,6 +184,17 @@ describe('a finding', () => {
     expect(stdout).toContain('The loop at mine.mjs:7 was still running.')
   })
 
+  it.each([
+    ['itself', 'async get(key) { await null\n return this.get(key) }'],
+    [
+      'another function',
+      'get: function find(key) { const retry = () =>\n find(key)\n return new Promise((done) => setTimeout(done, 5)).then(() => retry()) }',
+    ],
+  ])('names the endless recursion of a function through %s', async (_name, member) => {
+    const { stdout } = await replay(mapEngine(member), "get default 'a'")
+    expect(stdout).toMatch(/The loop at mine\.mjs:8 was still running\./)
+  })
+
   it('names the call that never answers, and not the operation that needed it', async () => {
     const hangs = mapEngine('get: () => new Promise(() => setInterval(() => {}, 1000))')
     const { stdout } = await replay(hangs, 'snapshot 1', "put default 'a' '1'")

@@ -16,7 +16,9 @@ function count(code: string) {
     elsewhere: (text: string): unknown => runInNewContext(text),
   }
   runInNewContext(addCounters(code, 'file:///mine.js', 'commonjs'), context)
-  return { result: context.result, unreached: places.filter((_, at) => counts[at] === 0).map(({ start }) => start[0]) }
+  const unreached = places.filter((_, at) => counts[at] === 0).map(({ start }) => start[0])
+  const recursionsBegun = places.flatMap(({ loopOf }, at) => (loopOf === at ? [counts[at]] : []))
+  return { result: context.result, unreached, recursionsBegun }
 }
 
 it.each([
@@ -34,9 +36,22 @@ it.each([
     4,
     [1, 1, 1, 2],
   ],
+  ['function sum(n) { "use strict"\nreturn n ? n + sum(n - 1) : this ?? 0 }\nresult = sum(3)', 6, []],
+  ['const odd = (n) => even(n - 1), even = (n) => n < 1 || odd(n - 1)\nresult = even(4)', true, []],
+  ['class A { #down(n) { let a = n\nif (a > 0)\nthis.#down(a - 1)\nresult = n } b = this.#down(2) }\nnew A()', 2, []],
   ['let full = false\nfull &&\nString(1)\nresult = full ||\nNumber(2) ||\n3', 2, [3]],
 ])('keeps the meaning of %j, and finds what did not run', (code, result, unreached) => {
-  expect(count(code)).toEqual({ result, unreached })
+  expect(count(code)).toMatchObject({ result, unreached })
+})
+
+it.each([
+  ['function down(n) { if (n > 0) down(n - 1) }\ndown(5); down(5)', [2]],
+  ['const odd = (n) => even(n - 1), even = (n) => n < 1 || odd(n - 1)\neven(4)', [1]],
+  ['class A { get(n) { return n && this.get(n - 1) } }\nclass B { get() {} }\nnew A().get(3); new B().get()', [1]],
+  ['const store = { String(n) { return String(n) }, get: (n) => new Map().get(n) }\nstore.String(store.get(1))', []],
+  ['class A { close() {} }\nclass B extends A { end() { this.close() } close() { super.close() } }\nnew B().end()', []],
+])('counts how often a recursion begins in %j, so that a finite one is not taken for endless', (code, begun) => {
+  expect(count(code).recursionsBegun).toEqual(begun)
 })
 
 it('leaves code with a syntax error as it is, so that Node reports its place', () => {

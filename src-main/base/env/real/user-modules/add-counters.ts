@@ -4,6 +4,7 @@
 // The code only gets insertions without line breaks, so errors keep their lines.
 
 import { parse, type AnyNode, type Node } from 'acorn'
+import { findRecursions, isNode } from './find-recursions'
 
 /** The name of the global object that the rewritten code calls. statement-counters.ts defines it. */
 export const COUNTERS_GLOBAL = 'dingoSandboxCounters'
@@ -14,7 +15,7 @@ export interface CountedPlace {
   readonly end: readonly [line: number, column: number]
   /** The offset of the named function around it, or 0 outside of functions. */
   readonly functionId: number
-  /** For the counter of a loop's rounds, the index of the counter that says how often the loop has begun. */
+  /** For the counters of a loop or recursion, the index of the counter that says how often it has begun. */
   readonly loopOf?: number | undefined
 }
 
@@ -36,11 +37,28 @@ export function addCounters(code: string, url: string, sourceType: 'module' | 'c
   }
 
   // A look at the clock is too slow for each round of a tight loop, but a loop that waits may make few rounds.
-  const roundsPerLook = ({ start, end }: Node) => (/\bawait\b/.test(code.slice(start, end)) ? 1 : 64)
+  const roundsPerLook = (...nodes: readonly Node[]) =>
+    nodes.some(({ start, end }) => /\bawait\b|\.then\b/.test(code.slice(start, end))) ? 1 : 64
+  /** The code that runs before a recursive call, or before the body of a recursive function. */
+  const recursionCode = new Map<Node, string>()
+  for (const { functions, calls } of findRecursions(program)) {
+    // Each entry counts as a beginning, and each recursive call takes that back.
+    const begun = addPlace(calls[0] as Node, 0, places.length)
+    for (const { body } of functions) recursionCode.set(body, `$dingoCount(${begun})`)
+    for (const each of calls) {
+      const round = `$dingoRound(${addPlace(each, 0, begun)}, ${roundsPerLook(...functions)}), $dingoCount(${begun}, -1)`
+      recursionCode.set(each, [recursionCode.get(each) ?? [], round].flat().join())
+    }
+  }
 
   /** @param statement the counter of the nearest statement around the node */
   function visit(node: AnyNode, functionId: number, statement: number): void {
     const ownId = namesFunction(node) ? node.start + 1 : functionId
+    const recursion = recursionCode.has(node) ? call(`(${recursionCode.get(node)})`) : undefined
+    if (recursion !== undefined && node.type === 'BlockStatement') {
+      const first = node.body.find((each) => !('directive' in each))
+      insertions.push([first?.start ?? node.end - 1, `;${recursion};`])
+    } else if (recursion !== undefined) insertions.push([node.start, `(${recursion},`])
     for (const [field, value] of Object.entries(node)) {
       for (const child of (Array.isArray(value) ? value : [value]).filter(isNode)) {
         const role = roleOf(node, field, child, Array.isArray(value))
@@ -60,6 +78,7 @@ export function addCounters(code: string, url: string, sourceType: 'module' | 'c
         if (role !== undefined) insertions.push([child.end, after])
       }
     }
+    if (recursion !== undefined && node.type !== 'BlockStatement') insertions.push([node.end, ')'])
   }
   visit(program as AnyNode, 0, 0)
 
@@ -73,15 +92,13 @@ export function addCounters(code: string, url: string, sourceType: 'module' | 'c
   const counters = `($dingoCounts ??= ${COUNTERS_GLOBAL}.add(${JSON.stringify(url)}, ${JSON.stringify(JSON.stringify(places))}))`
   return `${counted}${code.slice(copied)}
 ;var $dingoCounts
-function $dingoCount(at) { return ++${counters}[at] }
+function $dingoCount(at, by = 1) { return ${counters}[at] += by }
 function $dingoRound(at, rounds) { if ($dingoCount(at) % rounds === 0) ${COUNTERS_GLOBAL}.onRounds() }
 $dingoCount(${places.length})`
 }
 
 /** Guards the call of a counter. A function can be turned into text and run elsewhere, such as in a worker. */
 const call = (counter: string) => `typeof $dingoCount == 'function' && ${counter}`
-
-const isNode = (value: unknown): value is AnyNode => typeof (value as Node | null | undefined)?.type === 'string'
 
 /** Whether a node declares a function, or gives one a name. */
 function namesFunction(node: AnyNode): boolean {

@@ -86,7 +86,7 @@ export class StatementCounters implements StatementCoverage {
     return counts
   }
 
-  /** Reports a loop that has made rounds since the last look, without beginning again. Loops inside it do begin again. */
+  /** Reports a loop or recursion that has made rounds since the last look, without beginning again. Loops inside it do begin again. */
   #lookForLongLoop(): void {
     const atMs = this.#clock.monotonicMs()
     if (atMs - this.#lastLook.atMs < LONG_LOOP_MS) return
