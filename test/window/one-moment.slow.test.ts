@@ -122,6 +122,10 @@ it(
     const random = new SeededRandom('one-moment')
     /** The states that the page showed while a moment was the newest. */
     const seen = new Map<string, Set<string>>()
+    /** The positions of the log up to which the page has drawn each moment while it was the newest. */
+    const drawn = new Set<string>()
+    const positionsOf = ({ moment, upTo }: LiveFrame) => `${moment} to ${upTo}`
+    let comparedCount = 0
     const done: string[] = []
     let shown: LiveFrame | undefined
 
@@ -131,6 +135,7 @@ it(
         expect(problem, `${done.slice(-5).join(', ')}: ${JSON.stringify(frame)}`).toBeUndefined()
         if (frame.isNewest)
           seen.set(frame.moment ?? '', (seen.get(frame.moment ?? '') ?? new Set()).add(partsOf(frame)))
+        if (frame.isNewest) drawn.add(positionsOf(frame))
         shown = frame
       }
       return shown
@@ -186,7 +191,10 @@ it(
             if (frame === undefined) return 'The page shows nothing.'
             if (frame.isNewest) return lie(frame, await truthOf(api, regionId))
             const before = seen.get(frame.moment ?? '')
-            if (before === undefined || before.has(partsOf(frame))) return undefined
+            // The page draws once for a batch of the log, so it can have skipped this state of the moment.
+            if (before === undefined || !drawn.has(positionsOf(frame))) return undefined
+            comparedCount += 1
+            if (before.has(partsOf(frame))) return undefined
             return `Another picture than before: ${[partsOf(frame), ...before].join('\n')}`
           },
           { timeout: PATIENCE_MS, message: `After ${done.join(', ')}` },
@@ -194,5 +202,6 @@ it(
         .toBeUndefined()
     }
     expect(seen.size).toBeGreaterThan(5)
+    expect(comparedCount).toBeGreaterThan(0)
   },
 )

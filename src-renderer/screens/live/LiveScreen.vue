@@ -327,6 +327,7 @@ provideCommands([
       v-else
       class="live"
       :data-moment="live.shown?.id"
+      :data-up-to="live.shown?.upTo"
       :class="{ 'in-lesson': lesson.onLive && live.isNow }"
       @keydown.esc="returnToNow"
     >

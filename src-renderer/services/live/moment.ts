@@ -25,6 +25,8 @@ export type MomentEvent =
 export interface Moment extends Scene {
   /** The position in the log at which the moment began. */
   readonly id: number
+  /** The position of the last entry that has changed the moment. */
+  readonly upTo: number
   /** The wall time of the moment. */
   readonly atMs: number
   /** The event that caused the moment, or undefined if nothing has happened for a while. */
@@ -36,8 +38,8 @@ export interface Moment extends Scene {
   readonly lesson: LessonProgress | undefined
 }
 
-/** The state that a moment captures, without its id, time and event. */
-export type MomentState = Omit<Moment, 'id' | 'atMs' | 'trigger'>
+/** The state that a moment captures, without its positions, time and event. */
+export type MomentState = Omit<Moment, 'id' | 'upTo' | 'atMs' | 'trigger'>
 
 /** Whether two reports of a replica differ only by a heartbeat. */
 export function isOnlyHeartbeat(before: ReplicaMoment | undefined, after: ReplicaMoment): boolean {

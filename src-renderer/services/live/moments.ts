@@ -127,7 +127,7 @@ function withMoment(story: Story, trigger: MomentEvent | undefined): Story {
     trigger?.kind === 'raft' && isMoving(story) && !isChangeOperation(state.request?.summary.operation)
   const request = hasLeftStep ? withoutStep(state.request) : state.request
   const earlier = moments.at(-1)?.trigger === undefined ? moments.slice(0, -1) : moments
-  return { ...story, moments: [...earlier, { ...state, request, id, atMs, trigger }] }
+  return { ...story, moments: [...earlier, { ...state, request, id, upTo: id, atMs, trigger }] }
 }
 
 /** Brings the last moment up to date. A step keeps its picture until the request has reached the next one. */
@@ -136,10 +136,14 @@ function refreshed(story: Story): Story {
   const last = moments.at(-1)
   if (last === undefined || last.request?.summary.traceId !== state.request?.summary.traceId)
     return withMoment(story, undefined)
+  // A position between two entries lies just after the beginning of the last moment.
+  const upTo = Math.max(last.upTo, story.position)
   if (isMoving(story))
-    return last.nodes === state.nodes ? story : { ...story, moments: moments.with(-1, { ...last, nodes: state.nodes }) }
+    return last.nodes === state.nodes
+      ? story
+      : { ...story, moments: moments.with(-1, { ...last, upTo, nodes: state.nodes }) }
   if (last.trigger?.kind === 'step' && state.request?.step === undefined) return withMoment(story, undefined)
-  return { ...story, moments: moments.with(-1, { ...last, ...state, vote: last.vote }) }
+  return { ...story, moments: moments.with(-1, { ...last, ...state, upTo, vote: last.vote }) }
 }
 
 /** Ends the moment of a vote or a fault, so that the screen describes the region's state again. */

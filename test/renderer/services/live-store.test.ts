@@ -80,6 +80,17 @@ describe('the moments of a region', () => {
     expect(live.shown?.replicas.size).toBe(0)
   })
 
+  it('says how far a moment has followed the log, and no longer changes it once the next has begun', () => {
+    log.kill(20_001, 5)
+    const begun = live.shown
+    report(20_002, 10, undefined, { term: 4 })
+    const updated = live.shown
+    expect([updated?.id, updated?.upTo]).toEqual([begun?.id, (begun?.upTo ?? NaN) + 1])
+    report(20_003, 11, { kind: 'elected' })
+    report(20_002, 12, undefined, { term: 5 })
+    expect(live.moments.find(({ id }) => id === begun?.id)).toBe(updated)
+  })
+
   it('keeps the order of the log, even if the clocks of the stores disagree', () => {
     report(20_003, 11, { kind: 'elected' })
     report(20_002, 10, { kind: 'entries-replaced' })

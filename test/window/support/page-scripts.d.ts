@@ -46,6 +46,8 @@ export function pretendLanguage(language: string): void
 export interface LiveFrame {
   /** The id of the shown moment. */
   readonly moment: string | undefined
+  /** The position in the log up to which the shown moment has followed it. */
+  readonly upTo: number
   readonly isNewest: boolean
   readonly about: string
   readonly headline: string

@@ -234,6 +234,7 @@ export function followLive() {
     if (live === null) return undefined
     return {
       moment: live.getAttribute('data-moment') ?? undefined,
+      upTo: Number(live.getAttribute('data-up-to')),
       isNewest: live.querySelector('.past') === null && document.querySelector('.live-frame span.slow') === null,
       about: text(live.querySelector('header p')),
       headline: text(live.querySelector('h2')),
