@@ -157,8 +157,8 @@ export type ProcessEvent =
   | { readonly kind: 'calling'; readonly operation: TextValue }
   /** The engine's call that has no answer yet. Sent before and after each one, if the job reports all operations. */
   | { readonly kind: 'pending'; readonly call: Text | undefined }
-  /** A loop of the user's code has run for a second. */
-  | { readonly kind: 'looping'; readonly loop: Text }
+  /** Loops of the user's code have run for a second. */
+  | { readonly kind: 'looping'; readonly loops: readonly Text[] }
   | { readonly kind: 'coverage'; readonly unreached: UnreachedStatements }
   /** Earlier output does not belong to the operations that follow. */
   | { readonly kind: 'attempt' }

@@ -136,7 +136,7 @@ function refreshed(story: Story): Story {
   const last = moments.at(-1)
   if (last === undefined || last.request?.summary.traceId !== state.request?.summary.traceId)
     return withMoment(story, undefined)
-  // A position between two entries lies just after the beginning of the last moment.
+  // A position between two entries is just after the beginning of the last moment.
   const upTo = Math.max(last.upTo, story.position)
   if (isMoving(story))
     return last.nodes === state.nodes

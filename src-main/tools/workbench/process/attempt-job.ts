@@ -105,7 +105,7 @@ export async function attemptJob(
   let crashContext: CrashContext | undefined
   let calls: TextValue[] = []
   let pendingCall: Text | undefined
-  let runningLoop: Text | undefined
+  let runningLoops: readonly Text[] = []
   const status = await supervise(engineProcess, clock, signal, async (watchdog) => {
     if (isUnlimited) watchdog.end()
     for await (const event of engineProcess.events) {
@@ -113,10 +113,10 @@ export async function attemptJob(
       if (event.kind === 'calling') calls.push(event.operation)
       if (event.kind === 'crash-context') crashContext = event.context
       if (event.kind === 'pending') pendingCall = event.call
-      if (event.kind === 'looping') runningLoop = event.loop
+      if (event.kind === 'looping') runningLoops = event.loops
       if (event.kind === 'coverage') onEvent(event)
       if (passiveEvents.has(event.kind)) continue
-      runningLoop = undefined
+      runningLoops = []
       if (event.kind === 'attempt') {
         calls = []
         crashContext = undefined
@@ -190,7 +190,7 @@ export async function attemptJob(
     lastOperation,
     calls,
     crashContext,
-    unfinished: status === undefined ? [pendingCall ?? [], runningLoop ?? []].flat() : [],
+    unfinished: status === undefined ? [pendingCall ?? [], runningLoops].flat() : [],
     settings,
     output,
     allOutput: allOutputOf(currentLog),

@@ -45,7 +45,7 @@ serveHost(async (job, untilProceed) => {
   const modulePath = typeof job.engine === 'object' && 'module' in job.engine ? job.engine.module : undefined
   const source = modulePath === undefined ? undefined : new ModuleSource(modulePath)
   await executeJob(job, {
-    countStatements: (onLongLoop) => new StatementCounters(realEnv().clock, onLongLoop),
+    countStatements: (onLongLoops) => new StatementCounters(realEnv().clock, onLongLoops),
     lineOfMethod: (method) => source?.lineOfMethod(method),
     env: { ...realEnv(), clock: new WorkClock() },
     runs,

@@ -64,7 +64,7 @@ export interface JobEnvironment {
   /** Lets the listener receive what a module prints with `console`. */
   readonly captureConsole?: ((listener: (printed: string) => void) => void) | undefined
   /** Begins to count the statements of the user's modules. It is undefined in a browser. */
-  readonly countStatements?: ((onLongLoop: (loop: SourceLine) => void) => StatementCoverage) | undefined
+  readonly countStatements?: ((onLongLoops: (loops: readonly SourceLine[]) => void) => StatementCoverage) | undefined
   /** Returns the line of the user's module that defines a method. */
   readonly lineOfMethod?: ((method: string) => SourceLine | undefined) | undefined
   /** Resolves when the host ends a pause. */
@@ -80,9 +80,9 @@ export async function executeJob(job: EngineJob, environment: JobEnvironment): P
   const code: UserCode = {}
   // The counters would get in the way of a debugger.
   if (typeof job.engine === 'object' && 'module' in job.engine && job.debugging?.isUnlimited !== true) {
-    code.coverage = environment.countStatements?.((line) => {
-      code.longLoop = text('engines.runningLoop', { line: formatSourceLine(line) })
-      post({ kind: 'looping', loop: code.longLoop })
+    code.coverage = environment.countStatements?.((lines) => {
+      code.longLoops = lines.map((line) => text('engines.runningLoop', { line: formatSourceLine(line) }))
+      post({ kind: 'looping', loops: code.longLoops })
     })
   }
   try {
@@ -96,8 +96,8 @@ export async function executeJob(job: EngineJob, environment: JobEnvironment): P
 /** A job's facts about the code of a user's module. */
 interface UserCode {
   coverage?: StatementCoverage | undefined
-  /** The sentence about the last loop that has run for long. */
-  longLoop?: Text
+  /** One sentence for each loop that was last seen to run for a long time. */
+  longLoops?: readonly Text[]
 }
 
 /** Loads the engine, builds the context through which a task reports to the host, and runs the job's task. */
@@ -294,7 +294,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
     const isSilent = /"(?:engines\.noAnswer|addedEngines\.silent)"/.test(
       JSON.stringify([finding.title, finding.actual]),
     )
-    const details = isSilent && code.longLoop ? [...(finding.details ?? []), code.longLoop] : finding.details
+    const details = isSilent && code.longLoops ? [...(finding.details ?? []), ...code.longLoops] : finding.details
     const explained = explainMissingMethods(explainRefusedBatch({ ...finding, details }), engine)
     post({ kind: 'finding', finding: varied.addTo(explained) })
   }

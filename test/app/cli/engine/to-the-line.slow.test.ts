@@ -181,7 +181,7 @@ describe('a finding', () => {
       mapEngine('get() { for (;;) {\n for (let n = 0; n < 500; n++) rows.size } }'),
       "get default 'a'",
     )
-    expect(stdout).toContain('The loop at mine.mjs:7 was still running.')
+    expect(stdout.match(/The loop at .*/g)).toEqual(['The loop at mine.mjs:7 was still running.'])
   })
 
   it.each([
@@ -193,6 +193,15 @@ describe('a finding', () => {
   ])('names the endless recursion of a function through %s', async (_name, member) => {
     const { stdout } = await replay(mapEngine(member), "get default 'a'")
     expect(stdout).toMatch(/The loop at mine\.mjs:8 was still running\./)
+  })
+
+  it('names an endless loop although a timer of the engine runs, too', async () => {
+    const members = [
+      'timer: (function sweep() { setTimeout(() => sweep(), 2).unref() })(),',
+      'async get() { for (;;) await new Promise((done) => setTimeout(done, 1)) }',
+    ]
+    const { stdout } = await replay(mapEngine(members.join('\n')), "get default 'a'")
+    expect(stdout).toContain('The loop at mine.mjs:8 was still running.')
   })
 
   it('names the call that never answers, and not the operation that needed it', async () => {

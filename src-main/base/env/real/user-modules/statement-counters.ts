@@ -19,14 +19,14 @@ interface CountedFile {
 export class StatementCounters implements StatementCoverage {
   readonly #files: CountedFile[] = []
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  readonly #onLongLoop: (loop: SourceLine) => void
+  readonly #onLongLoops: (loops: readonly SourceLine[]) => void
   #lastLook = { atMs: -Infinity, counts: this.#copyCounts() }
 
-  /** @param onLongLoop is called from inside a loop, each second for as long as it runs */
-  constructor(clock: Pick<Clock, 'monotonicMs'>, onLongLoop: (loop: SourceLine) => void) {
+  /** @param onLongLoops is called from inside a loop, each second for as long as it runs */
+  constructor(clock: Pick<Clock, 'monotonicMs'>, onLongLoops: (loops: readonly SourceLine[]) => void) {
     this.#clock = clock
-    this.#onLongLoop = onLongLoop
-    Reflect.set(globalThis, COUNTERS_GLOBAL, { add: this.#add.bind(this), onRounds: this.#lookForLongLoop.bind(this) })
+    this.#onLongLoops = onLongLoops
+    Reflect.set(globalThis, COUNTERS_GLOBAL, { add: this.#add.bind(this), onRounds: this.#lookForLongLoops.bind(this) })
     addModuleHooks('counter-hooks.cjs', counterHooks)
     // Before Node 22.15, no hook gets the code of CommonJS files.
     const prototype = Module.prototype as unknown as { _compile(code: string, path: string, format?: string): unknown }
@@ -86,17 +86,21 @@ export class StatementCounters implements StatementCoverage {
     return counts
   }
 
-  /** Reports a loop or recursion that has made rounds since the last look, without beginning again. Loops inside it do begin again. */
-  #lookForLongLoop(): void {
+  /**
+   * Reports the loops and recursions that have made rounds since the last look, without beginning again. Loops inside
+   * them do begin again. All are reported, because a harmless timer can run beside the faulty loop.
+   */
+  #lookForLongLoops(): void {
     const atMs = this.#clock.monotonicMs()
     if (atMs - this.#lastLook.atMs < LONG_LOOP_MS) return
-    for (const [{ counts, places }, before] of this.#lastLook.counts) {
-      const loop = places.find(
-        ({ loopOf }, at) => loopOf !== undefined && counts[at] !== before[at] && counts[loopOf] === before[loopOf],
-      )
-      const { path, line } = places[loop?.loopOf ?? -1]?.statement ?? {}
-      if (path !== undefined && line !== undefined) this.#onLongLoop({ path, line })
-    }
+    const loops = [...this.#lastLook.counts].flatMap(([{ counts, places }, before]) =>
+      places.flatMap(({ loopOf }, at) =>
+        loopOf !== undefined && counts[at] !== before[at] && counts[loopOf] === before[loopOf]
+          ? (places[loopOf]?.statement ?? [])
+          : [],
+      ),
+    )
+    if (loops.length > 0) this.#onLongLoops([...new Set(loops)])
     this.#lastLook = { atMs, counts: this.#copyCounts() }
   }
 
