@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
-import { lockHolder, watchCode } from '#base/env/real'
+import { watchCode } from '#base/env/real'
+import { lockHolder } from '#base/env/real/directory-lock'
 import { ModuleSource } from '#base/env/real/user-modules/module-source'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'

@@ -5,7 +5,7 @@ import { expectWellFormed } from '#base/strings/well-formed-text'
 import { english, text } from '#locales/app/text'
 import { typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { rowJsonAdvice } from '#tools/inspection/row-files/common/cell-json'
-import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
+import type { RowPair } from '#tools/inspection/row-files/row-files'
 import { fullName } from '#tools/operations/find-table'
 import { expectPairFits } from '#tools/operations/rows'
 import type { CommandContext, Output } from '../command'
@@ -70,7 +70,8 @@ export async function readPairArguments(
 ): Promise<(codec: UserKeyCodec) => RowPair> {
   const row = rowArgument ?? (await readRowArgument(options, context))
   if (row !== undefined) {
-    // Only a row needs the JSON parser.
+    // Only a row needs the JSON parser and the code for columns.
+    const { pairOfRow } = await import('#tools/inspection/row-files/row-files')
     const { cellsOfJson } = await import('#tools/inspection/row-files/common/row-json')
     const { LossyValueReporter } = await import('#tools/inspection/row-files/common/lossy-value-reporter')
     const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))

@@ -1,6 +1,5 @@
 export type { LockingProcess } from './directory-lock'
 export { machineBootTimeMs } from './boot-time'
-export { lockHolder } from './directory-lock'
 export { openFileLimit } from './open-file-limit'
 export { RealDisk } from './real-disk'
 export { realEnv } from './real-env'

@@ -6,7 +6,6 @@ import type { DirectoryEntry, Disk, DiskCapacity, DiskFile, DiskLock, FileStatus
 import { checkOpenOptions, diskError, type DiskOperation } from '../disk-error'
 import { compareNames, isAtOrBelow, normalizePath } from '../disk-path'
 import { FileReplacer, readWholeFile } from '../replace-file'
-import { lockDirectory } from './directory-lock'
 import { diskIoError, systemErrorName } from './disk-io-error'
 import { makeDirectories } from './make-directories'
 import { isTrustedDirectory, makeDirectoryPrivate, ownAccount, PRIVATE_FILE_MODE } from './ownership'
@@ -135,7 +134,8 @@ export class RealDisk implements Disk {
       if ((await statusOf(diskPath))?.kind !== 'directory') {
         throw diskError('DISK_NOT_FOUND', 'lock', diskPath, 'the directory does not exist')
       }
-      return lockDirectory(diskPath)
+      // Short commands lock nothing, and start faster without this code.
+      return (await import('./directory-lock')).lockDirectory(diskPath)
     })
   }
 }
