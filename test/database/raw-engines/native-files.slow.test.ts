@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
-import { findTableDamage, liveTables } from '#database/raw-engines/native-files/level-table'
+import { findTableDamage } from '#database/raw-engines/native-files/level-table'
 import { scanLogFile } from '#database/raw-engines/native-files/log-file'
 import { NativeLogChecker } from '#database/raw-engines/native-files/native-log-checker'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
@@ -151,25 +151,25 @@ describe('a table of LevelDB', () => {
     const engine = await files.open()
     await engine.compact()
     await engine.close({ flush: false })
-    const [range, ...others] = liveTables(await files.logs.readManifestEdits()).values()
+    const [listed, ...others] = (await files.logs.readManifest()).tables.values()
     expect(others).toEqual([])
-    return { ...files, table: await files.read(TABLE), range: range! }
+    return { ...files, table: await files.read(TABLE), range: listed!.range }
   }
 
   it('is found damaged after a bit flips in any block, or after it is truncated', async () => {
     const { table, range } = await oneTable()
-    expect(findTableDamage(table, range)).toBeUndefined()
+    expect(await findTableDamage(table, range)).toBeUndefined()
     for (let at = 0; at < table.length - 44; at += 5) {
-      const damage = findTableDamage(flipped(table, at), range)
+      const damage = await findTableDamage(flipped(table, at), range)
       expect(damage).toBeDefined()
-      expect(damage?.salvage && findTableDamage(damage.salvage.bytes, range)).toBeUndefined()
+      expect(damage?.salvage && (await findTableDamage(damage.salvage.bytes, range))).toBeUndefined()
     }
-    expect(findTableDamage(table.subarray(0, -1), range)).toEqual({ offset: table.length - 49 })
+    expect(await findTableDamage(table.subarray(0, -1), range)).toEqual({ offset: table.length - 49 })
   })
 
   it('loses only the keys of a damaged block, and no kind of read passes them', async () => {
     const { table, range, change, open } = await oneTable()
-    const { bytes, lostRanges } = findTableDamage(flipped(table, table.length >> 1), range)!.salvage!
+    const { bytes, lostRanges } = (await findTableDamage(flipped(table, table.length >> 1), range))!.salvage!
     await change(TABLE, () => bytes)
     const lostKeys = keys.filter((key) => rangeContains(lostRanges[0]!, Uint8Array.of(1, ...key)))
     expect(lostKeys.length).toBeLessThan(10)
@@ -187,7 +187,8 @@ describe('a table of LevelDB', () => {
 
   it('is not opened if the numbers of the column families are lost', async () => {
     const { table, range, open } = await oneTable()
-    await expect(open(findTableDamage(flipped(table, 0), range)?.salvage?.lostRanges)).rejects.toMatchObject(corruption)
+    const damage = await findTableDamage(flipped(table, 0), range)
+    await expect(open(damage?.salvage?.lostRanges)).rejects.toMatchObject(corruption)
   })
 
   it('is no longer read once the library has reported damage, because scans would skip the block', async () => {

@@ -4,7 +4,7 @@ import { SerialQueue } from '#base/queues'
 import type { KeyRange } from '#database/model/key-range'
 import type { NodeFault } from '#database/model/node-fault'
 import type { Region } from '#database/model/region'
-import { findTableDamage, liveTables } from '#database/raw-engines/native-files/level-table'
+import { findTableDamage } from '#database/raw-engines/native-files/level-table'
 import { NativeLogChecker } from '#database/raw-engines/native-files/native-log-checker'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { english, text } from '#locales/database/text'
@@ -198,12 +198,12 @@ export class FileChecks {
   async #checkLevelTables(): Promise<void> {
     const { env, config } = this.#parts
     const directory = this.#dataDirectory
-    for (const [name, range] of liveTables(await this.#logChecker.readManifestEdits())) {
-      const path = joinDiskPath(directory, name)
+    for (const { number, range } of (await this.#logChecker.readManifest()).tables.values()) {
+      const path = joinDiskPath(directory, `${String(number).padStart(6, '0')}.ldb`)
       // LevelDB reports a missing file itself.
       if ((await env.disk.status(path)) === undefined) continue
       const bytes = await env.disk.readFile(path)
-      const damage = findTableDamage(bytes, range)
+      const damage = await findTableDamage(bytes, range)
       if (damage === undefined) continue
       const { offset, salvage } = damage
       const reason = text('dataErrors.fileDamaged', { path, offset })

@@ -1,6 +1,7 @@
 // LevelDB and RocksDB write their logs and their MANIFEST in the same format (doc/log_format.md of LevelDB): blocks of
 // 32 KiB, with records that consist of a checksum (u32), a length (u16), a type (u8) and the payload.
 
+import { joinBytes } from '#base/bytes/bytes'
 import { crc32c, findFlippedByte } from '#base/bytes/crc32c'
 
 /** The size of a block of the log. No record crosses a block boundary. */
@@ -11,6 +12,13 @@ const TYPE_OFFSET = 6
 const FULL_TYPE = 1
 const FIRST_TYPE = 2
 const LAST_TYPE = 4
+/** A log that RocksDB reuses has the types 5 to 8 instead, and the low 32 bits of its number after each type. */
+const REUSED_TYPE_OFFSET = 4
+const REUSED_HEADER_BYTES = 11
+/** The most bytes whose checksums are tried in one file, in the search for records after damage. */
+const MAX_SEARCHED_BYTES = 256 * 1024 * 1024
+/** Each position of that search takes as long as the checksum of this many bytes. */
+const SEARCH_STEP_BYTES = 32
 /** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512
 /** The number of trailing zeros which shows that a file got its length, but not its content. */
@@ -49,9 +57,64 @@ export function scanLogFile(file: Uint8Array): LogFileScan {
   return { intactBytes: bytes.length, writes, tail: 'none' }
 }
 
+/** A complete write of a log, or the offset of bytes that are none. A `torn` write ends the file, as after a crash. */
+export type LogItem =
+  | { readonly kind: 'write'; readonly offset: number; readonly payload: Uint8Array }
+  | { readonly kind: 'damaged' | 'torn'; readonly offset: number }
+
+/**
+ * Returns all writes of a log that can be read, including those after damaged bytes.
+ * @param logNumber the number in the file's name, which separates the records of a reused log from its earlier content
+ */
+export function* salvageLogFile(file: Uint8Array, logNumber: number): Generator<LogItem> {
+  const bytes = Buffer.from(file.buffer, file.byteOffset, file.length)
+  const isReused = bytes.length >= REUSED_HEADER_BYTES && (bytes[TYPE_OFFSET] ?? 0) > LAST_TYPE && isRecord(0, true)
+  const headerBytes = isReused ? REUSED_HEADER_BYTES : HEADER_BYTES
+  function isRecord(at: number, hasNumber: boolean): boolean {
+    const type = (bytes[at + TYPE_OFFSET] ?? 0) - (hasNumber ? REUSED_TYPE_OFFSET : 0)
+    if (type < FULL_TYPE || type > LAST_TYPE) return false
+    const end = recordEnd(bytes, at) + (hasNumber ? REUSED_HEADER_BYTES - HEADER_BYTES : 0)
+    if (end > Math.min(bytes.length, blockEnd(at))) return false
+    return (!hasNumber || bytes.readUInt32LE(at + HEADER_BYTES) === logNumber >>> 0) && checksumMatches(bytes, at, end)
+  }
+  let searchedBytes = 0
+  let write: { readonly offset: number; readonly parts: Uint8Array[] } | undefined
+  let invalidAt: number | undefined
+  for (let at = 0; at + headerBytes <= bytes.length;) {
+    if (!isRecord(at, isReused)) {
+      invalidAt ??= at
+      searchedBytes += SEARCH_STEP_BYTES + (looksComplete(bytes, at) ? recordEnd(bytes, at) - at : 0)
+      at = searchedBytes < MAX_SEARCHED_BYTES && !isReused ? at + 1 : blockEnd(at)
+      continue
+    }
+    const type = (bytes[at + TYPE_OFFSET] as number) - (isReused ? REUSED_TYPE_OFFSET : 0)
+    const isFirst = type === FULL_TYPE || type === FIRST_TYPE
+    const lostAt = invalidAt ?? (isFirst ? write?.offset : undefined)
+    if (lostAt !== undefined) yield { kind: 'damaged', offset: lostAt }
+    if (lostAt !== undefined || isFirst) write = isFirst ? { offset: at, parts: [] } : undefined
+    invalidAt = undefined
+    const end = at + headerBytes + bytes.readUInt16LE(at + 4)
+    write?.parts.push(file.subarray(at + headerBytes, end))
+    if (write !== undefined && (type === FULL_TYPE || type === LAST_TYPE)) {
+      const { offset, parts } = write
+      yield { kind: 'write', offset, payload: parts.length === 1 ? (parts[0] as Uint8Array) : joinBytes(parts) }
+      write = undefined
+    }
+    at = blockEnd(at) - end < headerBytes ? blockEnd(at) : end
+  }
+  // Zeros are space that was never written, and the rest of a reused log is from its earlier use.
+  const isOwnRecord = (at: number) => !isReused || bytes.readUInt32LE(at + HEADER_BYTES) === logNumber >>> 0
+  if (invalidAt !== undefined && !isZero(bytes.subarray(invalidAt)) && isOwnRecord(invalidAt)) {
+    const isCut = recordEnd(bytes, invalidAt) > bytes.length && recordEnd(bytes, invalidAt) <= blockEnd(invalidAt)
+    const hasOnlyWrongLength = checksumMatches(bytes, invalidAt, bytes.length)
+    yield { kind: isCut && !hasOnlyWrongLength ? 'torn' : 'damaged', offset: invalidAt }
+  } else if (write !== undefined) yield { kind: 'torn', offset: write.offset }
+}
+
 const blockEnd = (offset: number): number => offset - (offset % LOG_BLOCK_BYTES) + LOG_BLOCK_BYTES
 const recordEnd = (bytes: Buffer, at: number): number => at + HEADER_BYTES + bytes.readUInt16LE(at + 4)
-const isZero = (bytes: Uint8Array): boolean => bytes.every((byte) => byte === 0)
+const isZero = (bytes: Uint8Array): boolean =>
+  !bytes[0] && Buffer.compare(bytes.subarray(1), bytes.subarray(0, -1)) === 0
 
 const checksumMatches = (bytes: Buffer, recordStart: number, end: number): boolean =>
   maskedCrc(crc32c(bytes, 0, recordStart + TYPE_OFFSET, end)) === bytes.readUInt32LE(recordStart)

@@ -1,23 +1,30 @@
-import { BinaryReader } from '@bufbuild/protobuf/wire'
+import { maxOf } from '#base/collections'
 import type { Disk, DiskFile } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { LOG_BLOCK_BYTES, scanLogFile } from './log-file'
+import { Manifest } from './manifest'
 
 /** The name of the file that this program adds to the engine's directory. It holds a {@link SyncedFiles}. */
-const SYNCED_FILE_NAME = 'SYNCED.json'
+export const SYNCED_FILE_NAME = 'SYNCED.json'
 /** The difference up to which two boot times count as the same. They are calculated from two clocks, which drift. */
 const BOOT_TOLERANCE_MS = 10_000
 const LOG_NAME_PATTERN = /^\d+\.log$/
-/** The fields with which an edit in a MANIFEST begins (db/version_edit.cc of both libraries). */
-const Tag = { comparator: 1, logNumber: 2, nextFile: 3, previousLog: 9, minLogToKeep: 10, maxColumnFamily: 203 }
-const leadingTags: ReadonlySet<number> = new Set(Object.values(Tag))
 
 interface SyncedFiles {
   readonly bootTimeMs?: number
   /** The durable length of each file, below which no crash can shorten it. */
   readonly minBytes?: Readonly<Record<string, number>>
+}
+
+/** Parses {@link SYNCED_FILE_NAME}. It may be missing or damaged, and the checksums work without it. */
+export function parseSyncedFiles(bytes: Uint8Array): SyncedFiles {
+  try {
+    return Object(JSON.parse(new TextDecoder().decode(bytes))) as SyncedFiles
+  } catch {
+    return {}
+  }
 }
 
 /** Damage that the library would skip, together with acknowledged writes. */
@@ -48,7 +55,7 @@ export class NativeLogChecker {
   /** Returns the first damage, and leaves damaged files as they are. Call it before the engine opens. */
   async check(library: 'rocksdb' | 'level'): Promise<LogDamage | undefined> {
     if ((await this.#disk.status(this.#directory)) === undefined) return undefined
-    const { bootTimeMs = 0, minBytes = {} } = await this.#readSyncedFiles()
+    const { bootTimeMs = 0, minBytes = {} } = parseSyncedFiles(await this.#readFile(SYNCED_FILE_NAME))
     const mayHaveLostPower = Math.abs(bootTimeMs - this.#bootTimeMs) > BOOT_TOLERANCE_MS
     const scanFile = async (name: string) => {
       const fileScan = scanLogFile(await this.#readFile(name))
@@ -66,9 +73,9 @@ export class NativeLogChecker {
     const manifest = await scanFile(manifestName)
     if (manifest.isDamaged) return { reason: await this.#describeDamage(manifestName, manifest.intactBytes) }
 
-    const maxValuesByTag = maxFieldValues(manifest.writes.map((parts) => Buffer.concat(parts)))
-    const firstUnflushedLog = maxValuesByTag.get(Tag.logNumber) ?? 0
-    const firstNeededLog = library === 'level' ? firstUnflushedLog : (maxValuesByTag.get(Tag.minLogToKeep) ?? 0)
+    const { firstLogs, minLogToKeep } = manifestOf(manifest.writes)
+    const firstUnflushedLog = maxOf(firstLogs.values())
+    const firstNeededLog = library === 'level' ? firstUnflushedLog : minLogToKeep
     const logNames = [...new Set([...fileNames, ...Object.keys(minBytes)])]
       .filter((name) => LOG_NAME_PATTERN.test(name) && numberOf(name) >= firstNeededLog)
       .sort((left, right) => numberOf(left) - numberOf(right))
@@ -95,10 +102,10 @@ export class NativeLogChecker {
     }
   }
 
-  /** Returns the edits in the MANIFEST, or none if the engine is new. */
-  async readManifestEdits(): Promise<readonly Uint8Array[]> {
+  /** Reads the MANIFEST, which is empty if the engine is new. */
+  async readManifest(): Promise<Manifest> {
     const name = await this.#readManifestName()
-    return name === '' ? [] : scanLogFile(await this.#readFile(name)).writes.map((parts) => Buffer.concat(parts))
+    return manifestOf(name === '' ? [] : scanLogFile(await this.#readFile(name)).writes)
   }
 
   /** Copies the logs to `copyDirectory`, and then removes all writes from the damage on. */
@@ -152,16 +159,6 @@ export class NativeLogChecker {
     return use(file).finally(() => file.close())
   }
 
-  async #readSyncedFiles(): Promise<SyncedFiles> {
-    const json = new TextDecoder().decode(await this.#readFile(SYNCED_FILE_NAME))
-    try {
-      return Object(JSON.parse(json)) as SyncedFiles
-    } catch {
-      // The file may be missing or damaged. The checksums work without it.
-      return {}
-    }
-  }
-
   async #writeSyncedFiles(minBytes: Readonly<Record<string, number>>): Promise<void> {
     const syncedFiles: SyncedFiles = { bootTimeMs: this.#bootTimeMs, minBytes }
     await this.#disk.replaceFile(this.#pathOf(SYNCED_FILE_NAME), new TextEncoder().encode(JSON.stringify(syncedFiles)))
@@ -198,17 +195,8 @@ export class NativeLogChecker {
 
 const numberOf = (name: string): number => Number.parseInt(name, 10)
 
-/** Returns the highest value of each leading field in the edits of a MANIFEST, by its tag. */
-function maxFieldValues(edits: readonly Uint8Array[]): ReadonlyMap<number, number> {
-  const maxValues = new Map<number, number>()
-  for (const edit of edits) {
-    const reader = new BinaryReader(edit)
-    while (reader.pos < reader.len) {
-      const tag = reader.uint32()
-      if (!leadingTags.has(tag)) break
-      if (tag === Tag.comparator) reader.bytes()
-      else maxValues.set(tag, Math.max(maxValues.get(tag) ?? 0, Number(reader.uint64())))
-    }
-  }
-  return maxValues
+function manifestOf(edits: ReadonlyArray<readonly Uint8Array[]>): Manifest {
+  const manifest = new Manifest()
+  for (const parts of edits) manifest.apply(Buffer.concat(parts))
+  return manifest
 }
