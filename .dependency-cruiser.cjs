@@ -42,6 +42,19 @@ const table = {
       mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client'],
       mayImportTypes: ['raft/core', 'cluster/node'],
     },
+    folders: {
+      mayImport: [
+        'rpc',
+        'raft/log',
+        'raw-engines',
+        'engine',
+        'store',
+        'coordinator',
+        'client',
+        'cluster',
+        'inspection',
+      ],
+    },
     operations: { mayImport: ['rpc', 'client', 'inspection'] },
     simulation: {
       mayImport: [
@@ -83,6 +96,7 @@ const table = {
         'rpc',
         'client',
         'inspection',
+        'folders',
         'operations/*',
         'cluster',
         'workbench',
@@ -104,6 +118,7 @@ const table = {
         'rpc',
         'client',
         'inspection',
+        'folders',
         'operations/*',
         'cluster',
         'stepping',
@@ -224,7 +239,7 @@ module.exports = {
         path: '^src-main/',
         pathNot: ['^src-main/database/raw-engines/', '^src-main/(database/cluster|tools/workbench)/'],
       },
-      to: { path: '^src-main/database/raw-engines/(rocks|level|memory)/' },
+      to: { path: '^src-main/database/raw-engines/(rocks|level|memory)/', pathNot: '/level-catalog\\.ts$' },
     },
     {
       name: 'renderer-imports-types-of-main-only',

@@ -10,6 +10,7 @@ import { en as jobPicture } from './job-picture/en'
 import { en as learn } from './learn/en'
 import { en as metrics } from './metrics/en'
 import { en as newCluster } from './new-cluster/en'
+import { en as openFolders } from './open-folders/en'
 import { en as regions } from './regions/en'
 import { en as savedCluster } from './saved-cluster/en'
 import { en as shell } from './shell/en'
@@ -87,6 +88,7 @@ export const en = {
   newCluster,
   cluster,
   savedCluster,
+  openFolders,
   stageCode,
   stageSentence,
   vectorData,

@@ -28,6 +28,7 @@ import { zhCN as traceErrors } from '#locales/database/trace-errors/zh-cn'
 import { zhCN as vectorRequests } from '#locales/database/vector-requests/zh-cn'
 import { zhCN as vectorTables } from '#locales/database/vector-tables/zh-cn'
 import { zhCN as engines } from '#locales/tools/engines/zh-cn'
+import { zhCN as folders } from '#locales/tools/folders/zh-cn'
 import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
 import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
 import { logEntryMessages } from '#locales/tools/log-entries'
@@ -59,6 +60,7 @@ import type { Messages } from './messages'
 import { zhCN as metrics } from './metrics/zh-cn'
 import { zhCN as newCluster } from './new-cluster/zh-cn'
 import { zhCN as newTable } from './new-table/zh-cn'
+import { zhCN as openFolders } from './open-folders/zh-cn'
 import { zhCN as overview } from './overview/zh-cn'
 import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
@@ -177,6 +179,7 @@ export const zhCN: Messages = {
   newCluster,
   cluster,
   savedCluster,
+  openFolders,
   stageCode,
   stageSentence,
   data,
@@ -187,6 +190,7 @@ export const zhCN: Messages = {
   regionMetadata,
   repairs,
   storeView,
+  folders,
   history,
   inside,
   glossary,

@@ -7,8 +7,8 @@ export function useClusterCloseWarning(): ComputedRef<string | undefined> {
   const { t } = useI18n()
   const session = useSessionStore()
   return computed(() => {
-    const { phase = 'closed', workspace } = session.view ?? {}
-    if (phase === 'closed' || session.remote !== undefined) return undefined
+    const { phase = 'closed', hiddenWorkspace, workspace = hiddenWorkspace } = session.view ?? {}
+    if (phase === 'closed' || (session.remote !== undefined && workspace === undefined)) return undefined
     if (session.isLesson) return t('newCluster.closesLesson')
     return workspace?.name === undefined
       ? t('newCluster.closesTemporary')

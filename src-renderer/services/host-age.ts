@@ -46,15 +46,26 @@ export function useMsSince(sinceMs: () => number | undefined): Readonly<Ref<numb
 /** The age below which data counts as fresh. Screens refresh older data. */
 const FRESH_MS = 15_000
 
+/** Returns a text for the moment that a saved cluster or a folder shows, or undefined for a running cluster. */
+export function usePastMoment(): ComputedRef<string | undefined> {
+  const { t, locale } = useI18n()
+  const session = useSessionStore()
+  return computed(() => {
+    if (session.labEvent !== undefined) return t('lab.cursor', { event: session.labEvent })
+    const savedAtMs = session.remote?.savedAtMs
+    if (savedAtMs === undefined) return undefined
+    const at = formatDateTime(savedAtMs, locale.value)
+    return t(session.folders ? 'openFolders.changedAt' : 'savedCluster.savedAt', { at })
+  })
+}
+
 /** Returns a text that says how old some data is. `takenAtMs` is the server's wall time, or undefined without data. */
 export function useUpdatedAgo(takenAtMs: MaybeRefOrGetter<number | undefined>): ComputedRef<string> {
   const { t, locale } = useI18n()
   const nowMs = useHostNowMs()
-  const session = useSessionStore()
+  const pastMoment = usePastMoment()
   return computed(() => {
-    if (session.labEvent !== undefined) return t('lab.cursor', { event: session.labEvent })
-    const savedAtMs = session.view?.remote?.savedAtMs
-    if (savedAtMs !== undefined) return t('savedCluster.savedAt', { at: formatDateTime(savedAtMs, locale.value) })
+    if (pastMoment.value !== undefined) return pastMoment.value
     const ageMs = Math.max(0, nowMs.value - (toValue(takenAtMs) ?? nowMs.value))
     if (ageMs < FRESH_MS) return t('shell.updatedFresh', { seconds: FRESH_MS / 1000 })
     return t('shell.updated', { age: formatExactAge(ageMs, locale.value) })

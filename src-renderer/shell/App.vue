@@ -33,7 +33,7 @@ import NoticeCard from './NoticeCard.vue'
 import { notifyOfFailures } from './notify-of-failures'
 import OpenFile from './OpenFile.vue'
 import BottomPanel from './panel/BottomPanel.vue'
-import ReconnectingBanner from './remote/ReconnectingBanner.vue'
+import SourceBanner from './remote/SourceBanner.vue'
 import { reportFailedActions } from './report-failed-actions'
 import SaveClusterDialog from './saved-clusters/SaveClusterDialog.vue'
 import { screenOf } from './screens'
@@ -90,7 +90,7 @@ watch(
     <SideBar />
     <div class="panel column relative clipped shrinkable">
       <HostLostBanner />
-      <ReconnectingBanner />
+      <SourceBanner />
       <EngineEditBanner v-if="session.view?.engineEdit" :key="session.view.engineEdit.paths.join()" />
       <main class="relative clipped" :class="{ stale: isStale, inspecting: isInspecting }" tabindex="-1">
         <ScreenView />

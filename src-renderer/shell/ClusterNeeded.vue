@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import ScreenFrame from '../parts/frame/ScreenFrame.vue'
 import ErrorCard from '../parts/notices/ErrorCard.vue'
 import { runCommand } from '../services/commands/run-command'
+import { useFolders } from '../services/folders'
 import { useProgressText } from '../services/messages/progress-text'
 import { useSessionStore } from '../services/stores/session-store'
 import { useWorkspacesStore } from '../services/stores/workspaces-store'
@@ -20,6 +21,8 @@ const session = useSessionStore()
 const workspaces = useWorkspacesStore()
 const progressText = useProgressText()
 const error = computed(() => session.view?.error)
+const folders = useFolders()
+const failedDirectory = computed(() => session.view?.failedDirectory)
 const last = computed(() => workspaces.recent?.find(({ state }) => state === 'usable'))
 void workspaces.load()
 </script>
@@ -31,6 +34,10 @@ void workspaces.load()
     <EmptyState v-else-if="session.view.phase === 'starting'" :title="t('shell.starting')" :text="progressText" />
     <template v-else>
       <ErrorCard v-if="error" :error />
+      <p v-if="failedDirectory && folders.areReadable" class="row wrap gap-3 pt-2">
+        <ActionButton @click="folders.offer(failedDirectory)">{{ t('openFolders.ofWorkspace') }}</ActionButton>
+        <span class="quiet">{{ t('openFolders.ofWorkspaceHint') }}</span>
+      </p>
       <EmptyState :title="t('shell.noCluster')" :text="t('shell.noClusterText')">
         <ActionButton v-if="last" primary @click="workspaces.openFolder(last.directory)">
           {{ t('clusterMenu.open', { name: last.name }) }}

@@ -91,7 +91,7 @@ describe('store show on DingoDB', () => {
     await cluster.stop(store)
     const { status, stdout, stderr } = await run('store show 20001')
     expect(status).not.toBe(0)
-    expect(stdout).toMatch(/Disk of the machine +unknown.*Last heartbeat +\d+ s ago\n$/s)
+    expect(stdout).toMatch(/^(?!.*unknown).*Last heartbeat +\d+ s ago\n$/s)
     expect(stderr).toContain('RPC_UNAVAILABLE')
     expect((await run('store show 7')).stderr).toContain('no store 7')
   })

@@ -7,6 +7,7 @@ import type { AddressMap } from '#database/rpc/address-map'
 import type { ClusterIdentity } from '#database/rpc/cluster-identity'
 import { text } from '#locales/app/text'
 import type { Sentences } from '#locales/text'
+import type { openFolders } from '#tools/folders/open-folders'
 import type { SavedClusterEnv } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import type { StartLabThread } from '#tools/lab/lab-thread'
 import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
@@ -63,6 +64,8 @@ export interface CommandContext extends EngineRunner {
   openWriter(path: string): Promise<FileWriter>
   /** The environment for reading saved clusters. */
   readonly env: SavedClusterEnv
+  /** Opens the folders of stopped nodes. @throws the errors of `openFolders` */
+  openFolders(paths: readonly string[]): ReturnType<typeof openFolders>
   /** Starts the program with its screens, and resolves with its exit status. */
   startProgram(args: readonly string[]): Promise<number>
   /**

@@ -13,7 +13,6 @@ import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { differentClusterError } from '../session/connections/explain-no-contact'
-import { fallBackToStores, knownStoresOf } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
 import { commandInterrupted, unlessInterrupted, type CommandContext, type ConnectionOptions } from './command'
@@ -112,7 +111,8 @@ async function runWithClient<Result>(
   subject: 'cluster' | 'table' | 'health',
   ...[context, options, access, action]: WithClientArguments<Result, TableCluster>
 ): Promise<Result> {
-  options.refuseTogether('saved', ['coordinators', 'node', 'connection', 'ssh', 'address'])
+  options.refuseTogether('saved', ['coordinators', 'node', 'connection', 'ssh', 'address', 'folder'])
+  options.refuseTogether('folder', ['coordinators', 'node', 'connection', 'ssh', 'address'])
   const name = options.text('connection')
   const knownConnection = name === undefined ? undefined : await findSavedConnection(context, options, name)
   const sshHost = options.text('ssh') ?? knownConnection?.sshHost
@@ -124,13 +124,24 @@ async function runWithClient<Result>(
     const readOnly = access === 'reads'
     const connection = { ...connectionOptions(options, context.environment, knownConnection, tunnel), readOnly }
     const savedFile = options.text('saved')
-    const savedCluster = savedFile === undefined ? undefined : await openSavedFile(context, savedFile)
+    const paths = options.texts('folder')
+    const opening = savedFile === undefined ? undefined : openSavedFile(context, savedFile)
+    const folderNotes = paths.length === 0 ? undefined : await import('./cluster/folder-notes')
+    folderNotes?.expectOutputElsewhere(options)
+    const savedCluster = await (folderNotes ? unlessInterrupted(context.openFolders(paths), context.signal) : opening)
     const client = savedCluster?.client ?? (await context.connect(connection))
     const waitNotice = context.clock.setTimer(WAIT_NOTICE_AFTER_MS, () => {
       if (!client.isConnected) context.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })
     const ended = new AbortController()
-    const cacheKey = JSON.stringify([connection.coordinators, name, sshHost, options.texts('address'), savedFile])
+    const cacheKey = JSON.stringify([
+      connection.coordinators,
+      name,
+      sshHost,
+      options.texts('address'),
+      savedFile,
+      paths,
+    ])
     const cachedNodes = context.knownNodes?.get(cacheKey)
     client.knownCoordinators = cachedNodes?.coordinators ?? []
     let knownStores = cachedNodes?.stores ?? knownConnection?.knownStores ?? []
@@ -165,6 +176,7 @@ async function runWithClient<Result>(
       if (!readOnly || savedCluster !== undefined || !(thrown instanceof SandboxError)) throw thrown
       const failure = hasOtherWayIn() ? await askCoordinators(client, thrown, signal) : thrown
       const known = { coordinators: client.knownCoordinators, stores: knownStores }
+      const { fallBackToStores, knownStoresOf } = await import('../session/connections/fall-back-to-stores')
       const stores = await fallBackToStores(client, failure, known).catch((error: unknown) => {
         throw error === failure ? thrown : error
       })
@@ -183,15 +195,17 @@ async function runWithClient<Result>(
         const advice = namesCoordinators(client.outage) ? [] : [text('conditions.storesAlone.connect')]
         context.output.note(english([...STORES_ALONE_NOTE, ...advice]))
       }
-      const remoteSettings = {
-        timeZone: knownConnection?.timeZone,
-        savedAtMs: savedCluster?.savedAtMs,
-        readTimeoutMs: readTimeoutMs(options),
-        version: parseVersionTag(tag ?? ''),
-      }
       let reader: ClusterReader | undefined
       const loadReader = async () => {
         const readers = await import('#tools/inspection/cluster-reader')
+        // A coordinator that has sent the table was not asked for its version.
+        if (named !== undefined) tag ??= await client.inspection.versionTag({ signal })
+        const remoteSettings = {
+          timeZone: knownConnection?.timeZone,
+          savedAtMs: savedCluster?.savedAtMs,
+          readTimeoutMs: readTimeoutMs(options),
+          version: parseVersionTag(tag ?? ''),
+        }
         return (reader ??= new readers.ClusterReader(
           () => client,
           client.clock,
@@ -201,7 +215,9 @@ async function runWithClient<Result>(
       const tables =
         named === undefined ? await loadReader() : { client: () => client, catalogue: () => Promise.resolve(named) }
       tableReader = tables
-      return action(client, { connection, loadReader, cluster: interruptible(tables, signal), reconnect })
+      const act = () => action(client, { connection, loadReader, cluster: interruptible(tables, signal), reconnect })
+      if (folderNotes === undefined || subject === 'health') return act()
+      return folderNotes.withFolderNotes(await loadReader(), context.output, act)
     }
     try {
       // An interrupted write must report whether it took effect.

@@ -59,12 +59,18 @@ export const clusterOptions: readonly Option[] = [
     help: 'time limit in ms (default: 10000, or 30000 to create or drop something, or to read all regions)',
   },
   { name: 'saved', placeholder: 'FILE', help: 'read a file of "snapshot save" instead of a running cluster' },
+  {
+    name: 'folder',
+    placeholder: 'FOLDER',
+    repeatable: true,
+    help: 'read the folder of a stopped store or coordinator, or a workspace, instead of a running cluster',
+  },
   jsonOption,
 ]
 
 /** The options of commands that can change a cluster. */
 export const writingOptions: readonly Option[] = clusterOptions.filter(
-  ({ name }) => name !== 'connection' && name !== 'saved',
+  ({ name }) => !['connection', 'saved', 'folder'].includes(name),
 )
 
 /** The options and positional arguments of a command line, with accessors that validate their values. */
@@ -215,6 +221,9 @@ export function usageError(problem: Sentences, advice: Sentences = text('command
 export const isUsageError = (error: SandboxError): boolean => usageErrors.has(error)
 
 function unknownOptionError(typedOption: string, names: readonly string[], takesPositionals: boolean): SandboxError {
+  // The nearest option of a command that deletes can be --force.
+  if (typedOption === '--folder' && names.includes('coordinators'))
+    return usageError(text('commandErrors.notWithFolder'), text('folders.readOnly'))
   const suggestion = nearestName(typedOption.replace(/^-+/, ''), names)
   const advice =
     suggestion === undefined ? text('commandErrors.seeHelp') : text('commandErrors.didYouMeanOption', { suggestion })

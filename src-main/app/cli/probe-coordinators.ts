@@ -7,7 +7,6 @@ import { isOtherClusterError } from '#database/rpc/cluster-identity'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { contactWithFallback, firstSuccess } from '../session/connections/contact-coordinators'
 import { clusterTooOld, explainNoContact, isTooOld } from '../session/connections/explain-no-contact'
-import { knownStoresOf } from '../session/connections/fall-back-to-stores'
 import type { CommandContext, ConnectionOptions } from './command'
 
 /** This timeout gives the user an answer within 5 s, including the program's startup. */
@@ -39,11 +38,13 @@ export async function discoverCoordinators(client: ClusterClient, signal: AbortS
 }
 
 /** Reads the stores, so that later commands can continue without the coordinators. Returns undefined if these do not answer. */
-export const discoverStores = (
+export async function discoverStores(
   client: ClusterClient,
   signal: AbortSignal,
-): Promise<readonly KnownStore[] | undefined> =>
-  client.inspection.stores({ signal, timeoutMs: PROBE_TIMEOUT_MS }).then(knownStoresOf, () => undefined)
+): Promise<readonly KnownStore[] | undefined> {
+  const { knownStoresOf } = await import('../session/connections/fall-back-to-stores')
+  return client.inspection.stores({ signal, timeoutMs: PROBE_TIMEOUT_MS }).then(knownStoresOf, () => undefined)
+}
 
 /**
  * Probes each coordinator once, and returns the version tag, which is empty if it is unknown. A client would retry a

@@ -61,6 +61,10 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     regularFileSize,
     openWriter: async (path) => (await import('../files/file-writer')).openWriter(path, signal),
     env: hostEnv(),
+    openFolders: async (paths) => {
+      const { realFolderAccess: access } = await import('#base/env/real/real-folder-access')
+      return (await import('#tools/folders/open-folders')).openFolders(paths, { ...hostEnv(), access })
+    },
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: () => readToEnd(process.stdin, signal),
     readLines: () => readLines(process.stdin, signal),

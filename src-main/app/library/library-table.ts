@@ -202,7 +202,7 @@ export class LibraryTable implements Table {
       typeof key === 'string' ? typedBoundary(this.definition, key) : key === undefined ? undefined : readBytes(key),
     )
     const table = this.definition
-    expectDefinition(table)
+    expectDefinition(this.#reader.client(), table)
     expectNoDocuments(table)
     const keys = this.#reader.client().tables.keys(table)
     try {

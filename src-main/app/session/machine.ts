@@ -1,4 +1,5 @@
 import type { Env } from '#base/env'
+import type { FolderAccess } from '#base/env/folder-access'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
@@ -38,6 +39,8 @@ export interface Machine {
   watchCode(files: readonly string[], onChange: () => void): () => void
   /** Resolves links and letter case, or returns undefined if there is no such file. A browser tab does not need this. */
   readonly realPath?: (path: string) => Promise<string | undefined>
+  /** Reads the folders of stopped nodes. A browser tab cannot. */
+  readonly folderAccess?: FolderAccess
   readonly resources: ProgramResources
 }
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { Env } from '#base/env'
 import { watchCode } from '#base/env/real'
+import { realFolderAccess } from '#base/env/real/real-folder-access'
 import { resolveRealPath } from '#base/env/real/real-path'
 import { rawEngines } from '#database/cluster/engines/raw-engines'
 import { secretsPath } from '#database/cluster/host-env'
@@ -46,6 +47,7 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
     createEngineRunner: (interrupt) => createEngineRunner(program('engine-process'), interrupt),
     watchCode,
     realPath: resolveRealPath,
+    folderAccess: realFolderAccess,
     resources: {
       disk: env.disk,
       lessonsDirectory: resourcePath('lessons'),

@@ -203,7 +203,13 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
   const overviews: HealthMonitor = new HealthMonitor(reader, () => stepping.isFrozen)
   const { lastHour } = overviews
   const regionRows = new RegionRowsReader(clock)
-  const savedClusters = new SavedClusters({ clock, random: random.fork('saved-clusters'), session, lastHour })
+  const savedClusters = new SavedClusters({
+    clock,
+    random: random.fork('saved-clusters'),
+    session,
+    lastHour,
+    folderAccess: machine.folderAccess,
+  })
   session.onChange(({ phase, remote }) => {
     // The outage is recorded here, because the check that noticed it may reconnect at once.
     if (phase === 'running' && remote?.error !== undefined) lastHour.recordNoResponse()

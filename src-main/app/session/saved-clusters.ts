@@ -1,4 +1,6 @@
+import { basename, isAbsolute } from 'node:path'
 import type { Clock, Random } from '#base/env'
+import type { FolderAccess } from '#base/env/folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { text } from '#locales/app/text'
@@ -13,11 +15,12 @@ import type { Session } from './session'
 export interface SavedClustersParts {
   readonly clock: Clock
   readonly random: Random
-  readonly session: Pick<Session, 'running' | 'show' | 'view'>
+  readonly session: Pick<Session, 'running' | 'show' | 'showOverlay' | 'view'>
+  readonly folderAccess?: FolderAccess | undefined
   readonly lastHour: Pick<HourRecorder, 'view' | 'restore'>
 }
 
-/** Saves the open cluster to a file, and opens such files. */
+/** Saves the open cluster to a file, and opens such files, or the folders of stopped nodes. */
 export class SavedClusters {
   readonly #parts: SavedClustersParts
 
@@ -33,6 +36,7 @@ export class SavedClusters {
     const { clock, session, lastHour } = this.#parts
     const { client } = session.running()
     if (session.view.remote?.savedAtMs !== undefined) {
+      if (session.view.remote.folders) throw new SandboxError('INVALID_ARGUMENT', text('folders.needsCluster'))
       throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.alreadyInFile'), {
         advice: text('advice.copyFile'),
       })
@@ -53,6 +57,29 @@ export class SavedClusters {
         view: { connectionId: '', name, colour: 'grey', version: parseVersionTag(versionTag), savedAtMs },
         answersInspection: false,
         refusal: { reason: text('sessionErrors.savedIsReadOnly'), advice: text('sessionErrors.adviceFor.NOT_SAVED') },
+      }),
+    )
+  }
+
+  /**
+   * Shows the folders of stopped nodes until `Session.closeOverlay`. The open cluster keeps running meanwhile.
+   * @param paths absolute paths in the system's notation
+   * @throws SandboxError INVALID_ARGUMENT, NOT_SUPPORTED_IN_BROWSER; the errors of openFolders
+   */
+  async openFolders(paths: readonly string[]): Promise<void> {
+    const { clock, random, session, folderAccess: access } = this.#parts
+    if (access === undefined) throw new SandboxError('NOT_SUPPORTED_IN_BROWSER', text('folders.notInBrowser'))
+    const path = paths.find((each) => !isAbsolute(each))
+    if (path !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('folders.notAbsolute', { path }))
+    const { openFolders } = await import('#tools/folders/open-folders')
+    const { client, savedAtMs, versionTag } = await openFolders(paths, { access, clock, random })
+    const names = { connectionId: `folders ${paths.join()}`, name: paths.map((each) => basename(each)).join(', ') }
+    await session.showOverlay(
+      createPastCluster({
+        client,
+        view: { ...names, colour: 'grey', version: parseVersionTag(versionTag), savedAtMs, folders: paths },
+        answersInspection: true,
+        refusal: { reason: text('folders.readOnly'), advice: text('folders.needsCluster') },
       }),
     )
   }

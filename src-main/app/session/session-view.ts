@@ -63,6 +63,10 @@ export interface SessionView {
   readonly remote: RemoteClusterView | undefined
   /** Whether a lesson's temporary cluster has taken the place of the user's cluster. */
   readonly isLesson?: true
+  /** The local cluster that keeps running while `remote` is shown in its place. */
+  readonly hiddenWorkspace?: WorkspaceReference
+  /** The workspace that has failed with `error`, if the folders of its nodes may still be readable. */
+  readonly failedDirectory?: string
   /** The cluster's phase. It serves clients only while `running`. See `progress` while `starting`, and `error` when `closed`. */
   readonly phase: 'closed' | 'starting' | 'running' | 'closing'
   readonly workspace: WorkspaceReference | undefined

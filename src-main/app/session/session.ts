@@ -16,6 +16,7 @@ import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { withScreenReads } from '#database/rpc/screen-reads'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { text } from '#locales/app/text'
+import { offersFolders } from '#tools/inspection/folder-source'
 import type { ExternalCluster } from './connections/connection'
 import { alreadyOpenError, notRunningError, sessionViewOf, type OpenCluster } from './open-cluster'
 import { resolveWorkspaceDirectory, workspaceName, type RecentWorkspaces } from './recent-workspaces'
@@ -70,6 +71,7 @@ export class Session {
   #overlay: OpenCluster | undefined
   /** The error that ended the last cluster. There is none if the user closed it. */
   #lastError: SerializedSandboxError | undefined
+  #failedDirectory: string | undefined
   /** Warnings from before a cluster was opened. They are shown with the next one. */
   #earlyWarnings: readonly SessionWarning[] = []
   #view: SessionView
@@ -122,6 +124,7 @@ export class Session {
     const { host, remote } = this.#shownCluster ?? {}
     if (host !== undefined)
       return { host, client, createChannels: () => host.identity.guard(this.#parts.createChannels()) }
+    if (remote?.view.folders) throw new SandboxError('CLUSTER_IS_REMOTE', text('folders.needsCluster'))
     const textId = remote?.view.savedAtMs === undefined ? 'sessionErrors.isRemote' : 'sessionErrors.isSaved'
     throw new SandboxError('CLUSTER_IS_REMOTE', text(textId, { name: remote?.view.name ?? '' }))
   }
@@ -404,6 +407,7 @@ export class Session {
   }
 
   #markClosed(error: SandboxError | undefined): void {
+    this.#failedDirectory = error && offersFolders(error) ? this.#openCluster?.workspace?.directory : undefined
     this.#openCluster = undefined
     this.#lastError = error?.serialize()
     this.#publishView()
@@ -472,7 +476,14 @@ export class Session {
 
   #publishView(): void {
     const isLesson = this.#lessonCluster !== undefined
-    this.#view = { ...sessionViewOf(this.#shownCluster, this.#lastError), ...(isLesson && { isLesson }) }
+    const hiddenWorkspace = this.#overlay && this.#openCluster?.workspace
+    const failedDirectory = this.#lastError && this.#failedDirectory
+    this.#view = {
+      ...sessionViewOf(this.#shownCluster, this.#overlay ? undefined : this.#lastError),
+      ...(isLesson && { isLesson }),
+      ...(hiddenWorkspace && { hiddenWorkspace }),
+      ...(failedDirectory !== undefined && { failedDirectory }),
+    }
     this.#changes.fire()
   }
 }

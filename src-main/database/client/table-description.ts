@@ -293,3 +293,12 @@ export class TableKeys {
     })
   }
 }
+
+/** Formats a type as `--column` takes it, such as `DECIMAL(10,2)` or `INTEGER ARRAY`. */
+export function typeText({ sqlType, elementType, precision, scale = 0 }: RowColumn): string {
+  const isList = elementType !== undefined && /^(?:ARRAY|MULTISET)$/.test(sqlType)
+  const name = isList ? elementType : sqlType
+  const hasSize = precision !== undefined && /DECIMAL|CHAR|BINARY/.test(name)
+  const size = name === 'DECIMAL' ? `(${precision},${scale})` : `(${precision})`
+  return `${name}${hasSize ? size : ''}${isList ? ` ${sqlType}` : ''}`
+}

@@ -6,6 +6,7 @@ export const isIndexConcern = (kind: string): kind is IndexConcern => indexConce
 
 /** The problems that a region can have, the most serious first. */
 export const regionConcerns = [
+  'rows-missing',
   'no-leader',
   'engine-failed',
   ...indexConcerns,
@@ -18,6 +19,7 @@ export type RegionConcern = (typeof regionConcerns)[number]
 
 /** Returns a count of 0 regions for each problem. */
 export const emptyConcernCounts = (): Record<RegionConcern, number> => ({
+  'rows-missing': 0,
   'no-leader': 0,
   'engine-failed': 0,
   'index-failed': 0,
@@ -56,4 +58,5 @@ export const regionSquareStates = [
   'replication-lag',
   'under-replicated',
   'engine-failed',
+  'rows-missing',
 ] as const

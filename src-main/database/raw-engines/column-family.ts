@@ -39,3 +39,9 @@ export function visibleFamilies(families: Iterable<string>): string[] {
   const otherFamilies = [...families].filter((name) => name !== defaultColumnFamily && name !== systemColumnFamily)
   return [defaultColumnFamily, ...otherFamilies.sort()]
 }
+
+/** The column families of each kind of node, in addition to `default`. */
+export const COLUMN_FAMILIES: Readonly<Record<'store' | 'coordinator', readonly string[]>> = {
+  store: ['meta', 'data', 'lock', 'write'],
+  coordinator: ['meta'],
+}

@@ -115,6 +115,12 @@ export const problemsZhCN = {
     effect: '该副本已损坏：它的 epoch 正确，并没有错过分裂或合并。',
     advice: '请更换该副本。',
   },
+  'rows-missing': {
+    label: '缺少数据行',
+    title: '{count} 个 Region 缺少数据行',
+    effect: '它们的文件已损坏，或不在任何已打开的文件夹中。',
+    advice: '请打开另一个拥有它们的 Store 的文件夹。',
+  },
   'engine-failed': {
     label: 'Engine 故障',
     title: '{count} 个 Region 所用的自定义 Engine 无法工作',

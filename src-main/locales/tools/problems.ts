@@ -30,6 +30,9 @@ export type NodeProblem =
 /** The problems of a whole cluster. Their texts are in `conditions`. */
 export type ConditionKind =
   | NodeFaultKind
+  | 'files-damaged'
+  | 'rows-not-in-folders'
+  | 'only-folders'
   | 'coordinator-outage'
   | 'read-only'
   | 'forced-read-only'
@@ -173,6 +176,12 @@ const en = {
     title: '{count} region has a replica with another key range | {count} regions have replicas with other key ranges',
     effect: 'The replica is damaged: its epoch is right, so it has missed no split or merge.',
     advice: 'Replace the replica.',
+  },
+  'rows-missing': {
+    label: 'Rows missing',
+    title: '{count} region lacks rows | {count} regions lack rows',
+    effect: 'Their files are damaged, or they are in no open folder.',
+    advice: 'Open the folder of another store that has them.',
   },
   'engine-failed': {
     label: 'Engine failed',

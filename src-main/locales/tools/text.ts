@@ -1,5 +1,6 @@
 import { databaseTexts } from '../database/text'
 import { loadTexts, type IdsIn } from '../text'
+import { en as folders } from './folders/en'
 import { en as labErrors } from './lab-errors/en'
 import { en as labRequests } from './lab-requests/en'
 import { en as lab } from './lab/en'
@@ -22,6 +23,7 @@ export const toolsTexts = {
   ...databaseTexts,
   sessionErrors,
   rowFiles,
+  folders,
   labErrors,
   overview,
   regionMetadata,

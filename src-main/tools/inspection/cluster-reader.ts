@@ -7,6 +7,7 @@ import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { RegionEntry } from '#database/model/region'
 import type { Store } from '#database/model/store'
+import { foldersOf, incompleteRegionIds, type FolderSource } from './folder-source'
 import { coordinatorListOf, type CoordinatorList } from './health/coordinator-list'
 import { readStores } from './health/read-stores'
 import type { TableNames } from './keys/key-view'
@@ -88,6 +89,11 @@ export interface ClusterMaps {
   readonly steppedRegionIds?: ReadonlySet<number> | undefined
   /** The state of the coordinators, set only if these maps come from the stores alone. */
   readonly outage?: CoordinatorOutage | undefined
+  /**
+   * Set only if these maps come from the folders of stopped nodes. The last leader of a region is then the store from
+   * which its rows come, and the set has the regions that are known to lack rows.
+   */
+  readonly incompleteInFolders?: ReadonlySet<number> | undefined
 }
 
 /** The last reports of the stores, by id. If `tooLarge` is set, the remaining reports were not read; with `isPending`, none yet. */
@@ -212,6 +218,18 @@ export class ClusterReader {
   /** Whether this is a saved cluster, which never changes. */
   get isSaved(): boolean {
     return this.#getRemoteFacts()?.savedAtMs !== undefined
+  }
+
+  /** The folders of stopped nodes that are read in place of a cluster, if any. They count as saved, too. */
+  get folders(): FolderSource | undefined {
+    return this.isSaved ? foldersOf(this.client()) : undefined
+  }
+
+  /** Checks all files of the folders, if there are any. @throws the errors of {@link FolderSource.verify} */
+  async verifyFolders(signal?: AbortSignal, onProgress?: (share: number) => void): Promise<void> {
+    if (this.folders === undefined) return
+    await this.folders.verify(signal, onProgress)
+    this.invalidateTables()
   }
 
   /** The current wall time, or for a saved cluster the time at which it was saved. */
@@ -420,8 +438,11 @@ export class ClusterReader {
     ])
     // Read the region map last: on a slow link, the other calls would wait for its large response and time out.
     const mapped = await readRegionMap(client, { ...options, onLeftOut })
+    const folders = foldersOf(client)
     const leaders =
-      this.isRemote || mapped.some(lacksLeader) ? await this.askLeaders(client, stores, mapped) : undefined
+      !folders && (this.isRemote || mapped.some(lacksLeader))
+        ? await this.askLeaders(client, stores, mapped)
+        : undefined
     const regions = leaders === undefined ? mapped : withElectedLeaders(mapped, leaders)
     const cacheEntry = this.#reportsCache?.client === client ? this.#reportsCache.value : PENDING_REPORTS
     const coordinatorReports = this.#isLarge(regions) ? cacheEntry : await this.#readReports(client, stores, regions)
@@ -450,6 +471,7 @@ export class ClusterReader {
       regionsLeftOut,
       steppedRegionIds: this.steppedRegionIds(),
       outage: client.outage ?? outageAtStart,
+      incompleteInFolders: folders && incompleteRegionIds(folders),
     }
   }
 
@@ -462,7 +484,7 @@ export class ClusterReader {
   }
 
   async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
-    const isFromStores = client.outage !== undefined
+    const isFromStores = (client.outage ?? foldersOf(client)) !== undefined
     // In this order, an outage of the coordinators is not remembered as a failure of the SQL layer's stores.
     const coordinatorTables = await this.#readCoordinatorTables(client)
     const sql = await this.#readSqlTables(client, coordinatorTables)

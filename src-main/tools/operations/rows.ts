@@ -44,14 +44,20 @@ export interface ReadRow {
 export async function readRow(
   cluster: OperatedCluster,
   row: PossibleKeys,
-  options: SignalOption = {},
+  {
+    readStored,
+    ...options
+  }: SignalOption & {
+    /** Reads a key in place of its present value, and returns undefined if the search should continue. */
+    readonly readStored?: (storeKey: Uint8Array) => Promise<Uint8Array | undefined>
+  } = {},
 ): Promise<ReadRow> {
   const client = writerOf(cluster)
   const catalogue = await cluster.catalogue()
   const read = async (key: Uint8Array, storeKey: Uint8Array) => ({
     key,
     storeKey,
-    value: await readValue(client, catalogue, storeKey, options),
+    value: await (readStored?.(storeKey) ?? readValue(client, catalogue, storeKey, options)),
   })
   if (row.table?.source === 'regions') return searchAllPartitions(row.table, row.keys, read)
   let likeliest: ReadRow | undefined

@@ -1,5 +1,6 @@
 import { en as advice } from '#locales/base/advice/en'
 import { en as requestErrors } from '#locales/database/request-errors/en'
+import { en as folders } from '#locales/tools/folders/en'
 import { en as sessionErrors } from '#locales/tools/session-errors/en'
 
 /** The folder may be the only copy: of a cluster with one store, or of a region with one replica. */
@@ -144,9 +145,15 @@ export const en = {
       next: sessionErrors.adviceFor.SAVED_CLUSTER_VERSION,
     },
     NOT_SAVED: {
-      what: 'The saved cluster does not contain this',
+      what: 'The saved data does not contain this',
       next: sessionErrors.adviceFor.NOT_SAVED,
     },
+    FOLDER_UNKNOWN: { what: 'This folder cannot be read', next: folders.whichFolder },
+    FOLDER_IN_USE: { what: 'The node of this folder is running', next: folders.connect },
+    FOLDER_CHANGED: { what: 'The folder has changed', next: folders.connect },
+    FOLDERS_DIFFER: { what: 'These folders do not belong together', next: folders.openOne },
+    FOLDER_ROWS_MISSING: { what: 'Rows are missing in the folders', next: folders.otherStore },
+    FOLDER_MAY_BE_OLD: { what: 'The rows may be old', next: folders.preferCluster },
     DISK_LOCKED: { what: 'The folder is in use', next: 'Close the program that uses it, then try again.' },
     DISK_FULL: {
       what: 'The disk is full',

@@ -1,6 +1,7 @@
 import { zhCN as advice } from '#locales/base/advice/zh-cn'
 import { zhCN as requestErrors } from '#locales/database/request-errors/zh-cn'
 import type { Texts } from '#locales/text'
+import { zhCN as folders } from '#locales/tools/folders/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import type { en } from './en'
 
@@ -111,9 +112,15 @@ export const zhCN: Texts<typeof en> = {
     },
     SAVED_CLUSTER_VERSION: { what: '此集群由更新版本的程序保存', next: sessionErrors.adviceFor.SAVED_CLUSTER_VERSION },
     NOT_SAVED: {
-      what: '已保存的集群不包含此内容',
+      what: '已保存的数据不包含此内容',
       next: sessionErrors.adviceFor.NOT_SAVED,
     },
+    FOLDER_UNKNOWN: { what: '无法读取该文件夹', next: folders.whichFolder },
+    FOLDER_IN_USE: { what: '该文件夹的节点正在运行', next: folders.connect },
+    FOLDER_CHANGED: { what: '文件夹已发生变化', next: folders.connect },
+    FOLDERS_DIFFER: { what: '这些文件夹不属于同一组', next: folders.openOne },
+    FOLDER_ROWS_MISSING: { what: '文件夹中缺少一些行', next: folders.otherStore },
+    FOLDER_MAY_BE_OLD: { what: '这些行可能是旧的', next: folders.preferCluster },
     DISK_LOCKED: { what: '文件夹正被占用', next: '请关闭占用它的程序，然后重试。' },
     DISK_FULL: { what: '磁盘已满', next: '请腾出空间，或改用其他磁盘上的文件夹，然后重试。' },
     DISK_OPEN_FILE_LIMIT: {

@@ -126,6 +126,7 @@ export const en = {
       differs: 'Region {region} in {table}: {problems}',
       'no-leader': 'Region {region} in {table}: no leader',
       'engine-failed': 'Region {region} in {table}: its Engine has failed',
+      'rows-missing': 'Region {region} in {table}: rows are missing',
     },
     regions: {
       healthy: '{count} regions in {table}',
@@ -135,6 +136,7 @@ export const en = {
       differs: '{count} regions in {table}; region {region}: {problems}',
       'no-leader': '{count} regions in {table}: region {region} has no leader',
       'engine-failed': '{count} regions in {table}: the Engine of region {region} has failed',
+      'rows-missing': '{count} regions in {table}: rows of region {region} are missing',
     },
   },
   report: 'Copy report',

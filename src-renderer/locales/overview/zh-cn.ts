@@ -124,6 +124,7 @@ export const zhCN: Texts<typeof en> = {
       differs: '{table} 的 Region {region}：{problems}',
       'no-leader': '{table} 的 Region {region}：没有 leader',
       'engine-failed': '{table} 的 Region {region}：Engine 故障',
+      'rows-missing': '{table} 的 Region {region}：缺少一些行',
     },
     regions: {
       'replication-lag': '{table} 的 {count} 个 Region：Region {region} 有副本落后很多',
@@ -133,6 +134,7 @@ export const zhCN: Texts<typeof en> = {
       differs: '{table} 的 {count} 个 Region；Region {region}：{problems}',
       'no-leader': '{table} 的 {count} 个 Region：Region {region} 没有 leader',
       'engine-failed': '{table} 的 {count} 个 Region：Region {region} 的 Engine 故障',
+      'rows-missing': '{table} 的 {count} 个 Region：Region {region} 缺少一些行',
     },
   },
   report: '复制报告',

@@ -21,6 +21,8 @@ export const en = {
   /** The words for 1, 2, 3 … in sentences. */
   numbers: 'one two three four five six seven eight nine',
   verdict: {
+    stopped: 'The log is committed at least up to entry {index}',
+    noCommit: 'The folders do not say which entries are committed',
     noLeader: 'No leader',
     noLeaderFor: 'No leader for {age}',
     replaced:
@@ -48,6 +50,7 @@ export const en = {
     position: 'First visible entry',
   },
   replica: {
+    stopped: 'Stopped',
     leader: 'Leader',
     oldLeader: 'Old leader',
     candidate: 'Candidate',
@@ -60,6 +63,7 @@ export const en = {
     last: 'to entry {index}',
   },
   entryState: {
+    undecided: 'may be committed',
     committed: 'committed',
     pending: 'not committed yet',
     replaced: 'never committed',
@@ -78,6 +82,10 @@ export const en = {
     showBytes: 'Show bytes',
   },
   meaning: {
+    undecided: {
+      title: 'Is it committed?',
+      text: 'The folders do not say. A store saves an entry before it learns that, and may have applied it since.',
+    },
     nextLeader: 'the next leader',
     client: 'A client that waited for it got no answer, and has to read the row to know.',
     committed: {

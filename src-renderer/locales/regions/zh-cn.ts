@@ -22,6 +22,8 @@ export const zhCN: Texts<typeof en> = {
   term: 'term {term}',
   numbers: '1 2 3 4 5 6 7 8 9',
   verdict: {
+    stopped: '日志至少已提交到条目 {index}',
+    noCommit: '无法根据文件夹判断哪些条目已提交',
     noLeader: '没有 leader',
     noLeaderFor: '已有 {age} 没有 leader',
     replaced: '{store} 有 {count} 个条目从未得到多数派确认',
@@ -48,6 +50,7 @@ export const zhCN: Texts<typeof en> = {
     position: '可见的第一个条目',
   },
   replica: {
+    stopped: '已停止',
     leader: 'Leader',
     oldLeader: '旧 leader',
     candidate: 'Candidate',
@@ -60,6 +63,7 @@ export const zhCN: Texts<typeof en> = {
     last: '到条目 {index}',
   },
   entryState: {
+    undecided: '可能已提交',
     committed: '已提交',
     pending: '尚未提交',
     replaced: '从未提交',
@@ -78,6 +82,10 @@ export const zhCN: Texts<typeof en> = {
     showBytes: '显示字节',
   },
   meaning: {
+    undecided: {
+      title: '它提交了吗？',
+      text: '无法根据文件夹判断。Store 先保存条目，之后才得知它是否提交，也可能已经应用了它。',
+    },
     nextLeader: '下一任 leader',
     client: '等待这次写入的客户端没有收到应答，需要读取该行才能知道结果。',
     committed: {

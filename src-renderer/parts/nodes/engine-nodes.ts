@@ -32,17 +32,21 @@ export function useEngineNodes() {
         const isDown = !['running', 'starting'].includes(state)
         return { nodeId, role, ordinal, label: ownNodeNames.short(nodeId), isDown }
       })
-  const hasFiles = computed(() => session.remote === undefined || session.view?.capabilities.inspect === true)
+  const hasFiles = computed(
+    () => session.remote === undefined || (session.view?.capabilities.inspect === true && !session.folders),
+  )
   const stores = computed<readonly EngineNode[]>(() =>
     session.remote === undefined
       ? ownNodes('store')
-      : (overview.overview?.stores ?? []).map(({ storeId, type, ordinal, name, answers }) => ({
-          nodeId: storeId,
-          role: roleOfStore({ type }),
-          ordinal: overview.overview?.hasOwnNodes === false ? 0 : ordinal,
-          label: name,
-          isDown: !answers,
-        })),
+      : (overview.overview?.stores ?? [])
+          .filter(({ answers }) => answers || !session.folders)
+          .map(({ storeId, type, ordinal, name, answers }) => ({
+            nodeId: storeId,
+            role: roleOfStore({ type }),
+            ordinal: overview.overview?.hasOwnNodes === false ? 0 : ordinal,
+            label: name,
+            isDown: !answers,
+          })),
   )
   const coordinators = computed<readonly EngineNode[]>(() =>
     session.remote === undefined

@@ -16,6 +16,9 @@ import { useNodeProblemMessages } from './node-problems'
 import { useProblemHeadings, type ClusterProblem, type ProblemTexts } from './problem-messages'
 import { useRemoteOverviewStore } from './remote-overview-store'
 
+/** The most damaged places that a problem lists. `doctor` lists all. */
+const MAX_FOLDER_LINES = 10
+
 /** Puts the problems in the overview's verdict into the user's language. All screens show this list. */
 export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   const { t, locale } = useClusterI18n()
@@ -97,6 +100,11 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
         ...messages,
         link: { label: t('regions.rowCheck.show'), address: `/regions/${condition.differences[0].regionId}` },
       }
+    }
+    if ('lines' in condition && condition.lines.length > 0) {
+      const places = condition.lines.slice(0, MAX_FOLDER_LINES).map((line) => translateText(t, line))
+      const more = condition.lines.length > places.length ? ['…'] : []
+      return { ...messages, lines: { effect: [messages.effect, ...places, ...more], advice: [messages.advice] } }
     }
     if (condition.kind !== 'switched-off') return messages
     return { ...messages, lines: { effect: linesOf([effect, ...since]), advice: linesOf(advice) } }

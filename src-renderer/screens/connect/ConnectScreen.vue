@@ -24,6 +24,7 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import AddressRules from './AddressRules.vue'
 import { draftOf, hostOf, lacksPort, settingsOf, withRule, findInvalidAddress } from './connection-draft'
 import ConnectionTest from './ConnectionTest.vue'
+import OpenFoldersDialog from './OpenFoldersDialog.vue'
 import { useConnectionTest } from './use-connection-test'
 
 /** Sets up and tests a remote cluster's connection: `/connect` for a new one, `/connect?connection=…` for a saved one. */
@@ -50,6 +51,7 @@ const connectionTest = useConnectionTest(
 )
 const error = shallowRef<SerializedSandboxError>()
 const isConnecting = ref(false)
+const isChoosingFolders = ref(false)
 
 void connections.load()
 onShownAgain(connections.load)
@@ -106,6 +108,7 @@ async function removeConnection(): Promise<void> {
   <ScreenFrame :title="t('screen.connect')" flush>
     <template #cluster><ReadOnlyMark /></template>
     <template #commands>
+      <ActionButton quiet @click="isChoosingFolders = true">{{ t('openFolders.command') }}</ActionButton>
       <DropdownMenu v-if="savedItems.length > 0" :label="t('connect.saved')" :items="savedItems" />
       <!-- An X icon would look like the window's close button beside it. -->
       <ActionButton quiet @click="router.back()">{{ t('action.cancel') }}</ActionButton>
@@ -198,6 +201,7 @@ async function removeConnection(): Promise<void> {
         @own="router.push('/live')"
       />
     </div>
+    <OpenFoldersDialog v-if="isChoosingFolders" v-model:open="isChoosingFolders" />
   </ScreenFrame>
 </template>
 

@@ -32,6 +32,7 @@ import { useDataRoute } from './data-route'
 import DeletionDialog from './DeletionDialog.vue'
 import IncompleteTables from './IncompleteTables.vue'
 import KeyNames from './KeyNames.vue'
+import MissingRows from './MissingRows.vue'
 import NewTable from './new-table/NewTable.vue'
 import RowTransfers from './row-files/RowTransfers.vue'
 import LockList from './rows/LockList.vue'
@@ -283,6 +284,7 @@ provideDataCommands({
         />
         <p v-if="whyReadOnly" class="note">{{ whyReadOnly }}</p>
         <p v-if="regions.detail.value?.lacksRegions" class="alarm" role="alert">{{ t('data.lacksRegions') }}</p>
+        <MissingRows v-if="session.folders" :table-id />
         <ErrorCard v-if="error" :error :retry="() => (load(), list.read())" />
         <VectorTableViews
           v-if="vectors"

@@ -21,6 +21,7 @@ export function useRegionMessages(regions: () => TableRegions) {
   }
 
   function headingText(region: RegionRows): string {
+    if (session.folders && leaderOf(region) === undefined) return t('folders.why.absent')
     const store = silentStoreOf(region)
     const hasRows = region.rows.length > 0
     if (store !== undefined) {
@@ -35,7 +36,7 @@ export function useRegionMessages(regions: () => TableRegions) {
 
   function restText(region: RegionRows): string {
     if (rowsStore.canRead(region.regionId)) return '…'
-    if (session.isSaved) return t('data.notSaved')
+    if (session.isSaved) return t(session.folders ? 'problem.rows-missing.label' : 'data.notSaved')
     return t(silentStoreOf(region) === undefined ? 'data.waitsForLeader' : 'data.waitsForStore')
   }
 

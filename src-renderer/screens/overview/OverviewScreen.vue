@@ -17,20 +17,21 @@ import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview
 import { useHealthIssues, type HealthIssue } from '#renderer/parts/problems/use-health-issues'
 import WriteLoadMenu from '#renderer/parts/requests/WriteLoadMenu.vue'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
-import { useHostNowMs } from '#renderer/services/host-age'
+import { useHostNowMs, usePastMoment } from '#renderer/services/host-age'
 import { useStoreFaults } from '#renderer/services/store-faults'
 import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CopyButton from '#renderer/ui/CopyButton.vue'
-import { formatCount, formatDateTime, formatList, formatTime, formatExactAge } from '#renderer/ui/format'
+import { formatCount, formatList, formatTime, formatExactAge } from '#renderer/ui/format'
 import IconButton from '#renderer/ui/IconButton.vue'
 import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { createEscapeHandler } from '#renderer/ui/overlays/escape'
 import { useAffectedTables } from './affected-tables'
 import ConnectClient from './ConnectClient.vue'
+import FolderTable from './FolderTable.vue'
 import LastHour from './LastHour.vue'
 import NodeTable from './NodeTable.vue'
 import RegionCards from './RegionCards.vue'
@@ -98,6 +99,7 @@ const headline = useHealthHeadline(
   () => store.regions,
   () => problems.value,
 )
+const savedAt = usePastMoment()
 const heartbeatAge = useHeartbeatAge()
 const answeredAtMs = useHostNowMs()
 /** The current time. It also follows the last hour's record, which continues while the cluster is silent. */
@@ -142,6 +144,10 @@ const factsText = computed(() => {
   const version = isOwn.value ? clusterName.value : (session.remote?.version ?? 'DingoDB')
   // The regions can arrive before the overview, which has the counts of nodes.
   if (overview.overview === undefined) return version
+  if (overview.overview.folders) {
+    const regionsText = countText('regions', overview.overview.regionCount)
+    return t('overview.twoFacts', { first: version, second: regionsText })
+  }
   const roles = overview.overview.stores.map(roleOfStore)
   const countOf = (wantedRole: string) => roles.filter((role) => role === wantedRole).length
   const nodeCountTexts = [countText('storeCount', countOf('store'))]
@@ -170,9 +176,7 @@ function refresh(): void {
 <template>
   <ScreenFrame :title="t('screen.overview')" :aside-label="t('overview.attention')">
     <template #commands>
-      <span v-if="session.remote?.savedAtMs !== undefined" class="nowrap numbers quiet">{{
-        t('savedCluster.savedAt', { at: formatDateTime(session.remote.savedAtMs, locale) })
-      }}</span>
+      <span v-if="savedAt" class="nowrap numbers quiet">{{ savedAt }}</span>
       <AddStoreButton v-else-if="isOwn" class="add" quiet />
       <template v-else>
         <span v-if="regions" class="nowrap numbers quiet">{{ t('overview.updated', { age }) }}</span>
@@ -211,7 +215,8 @@ function refresh(): void {
         :store-id="selectedStoreId"
       />
       <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />
-      <NodeTable v-model:selected="selectedStoreId" :picture />
+      <FolderTable v-if="overview.overview?.folders" :folders="overview.overview.folders" />
+      <NodeTable v-else v-model:selected="selectedStoreId" :picture />
       <ConnectClient v-if="!session.isSaved && !isStoresAlone && isNarrow" :addresses />
     </template>
     <template v-if="isReady" #aside>
@@ -230,7 +235,7 @@ function refresh(): void {
           <component :is="iconOf(problem)" :size="15" aria-hidden="true" />
           <strong>{{ problem.title }}</strong>
           <template v-if="problem.lines">
-            <p v-for="line in problem.lines.effect" :key="line" class="point quiet">{{ line }}</p>
+            <p v-for="line in problem.lines.effect" :key="line" class="point quiet breaks">{{ line }}</p>
           </template>
           <p v-else class="quiet">{{ problem.effect }}</p>
           <details v-if="problem.advice" :open="at === 0 && !problem.lines">
@@ -253,8 +258,10 @@ function refresh(): void {
               <span class="bold breaks">{{ table }}</span>
               <span v-if="keys" class="quiet small breaks">{{ keys }}</span>
             </span>
-            <span :class="failing > 0 ? 'fails' : 'quiet'">{{
-              t(failing > 0 ? 'overview.affected.fails' : 'overview.affected.works')
+            <span :class="failing > 0 || session.folders ? 'fails' : 'quiet'">{{
+              session.folders
+                ? t('problem.rows-missing.label')
+                : t(failing > 0 ? 'overview.affected.fails' : 'overview.affected.works')
             }}</span>
           </li>
         </ul>
@@ -262,14 +269,14 @@ function refresh(): void {
           {{ t('overview.map.others', { count: tables.length - MAX_TABLES }, tables.length - MAX_TABLES) }}
         </p>
       </template>
-      <p v-if="!isOwn && !isStoresAlone && !session.isDisconnected" class="compared">
+      <p v-if="!isOwn && !isStoresAlone && !session.isDisconnected && !session.folders" class="compared">
         {{ comparisonText }}
         <RouterLink v-if="overview.overview?.comparisonId !== undefined" to="/regions?view=compare">{{
           comparisonLinkText
         }}</RouterLink>
       </p>
       <p v-if="!isOwn && !comparison.comparison?.oldLocks.length" class="compared">
-        <template v-if="session.isSaved">{{ t('savedCluster.noLocks') }}</template>
+        <template v-if="session.isSaved && !session.folders">{{ t('savedCluster.noLocks') }}</template>
         <RouterLink v-else to="/data/all?view=locks">{{ t('overview.locks') }}</RouterLink>
       </p>
       <ConnectClient v-if="!session.isSaved && !isStoresAlone && !isNarrow" :addresses />

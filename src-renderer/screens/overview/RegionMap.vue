@@ -6,6 +6,7 @@ import { useRouter } from 'vue-router'
 import { isIndexConcern, regionSquareStates } from '#database/model/region-choices'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { useRowProblems } from '#renderer/parts/regions/region-problems'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatList } from '#renderer/ui/format'
 import type { RemoteOverview, TableSquares } from '#tools/inspection/health/remote-overview'
 import { layOutSquares, squarePosition, squareAt, TABLE_NAME_PX } from './region-map-layout'
@@ -26,6 +27,7 @@ const mapStates = [
   'differs',
   'no-leader',
   'engine-failed',
+  'rows-missing',
 ] as const
 type MapState = (typeof mapStates)[number]
 
@@ -40,6 +42,7 @@ const CHARACTER_PX = 7.5
 const { t, locale } = useI18n()
 const router = useRouter()
 const comparison = useComparisonStore()
+const session = useSessionStore()
 const problemsOf = useRowProblems()
 const host = useTemplateRef<HTMLElement>('host')
 const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
@@ -120,8 +123,8 @@ const legend = computed(() => {
       ? t('overview.map.allReplicas')
       : t('overview.replicas', { count: regions.replicas }, regions.replicas)
   return [
-    { state: 'healthy', text: healthyText },
-    ...(['replication-lag', 'under-replicated', 'engine-failed'] as const)
+    { state: 'healthy', text: session.folders ? t('openFolders.inFolder') : healthyText },
+    ...(['replication-lag', 'under-replicated', 'engine-failed', 'rows-missing'] as const)
       .filter((state) => states.value.includes(state))
       .map((state) => ({ state, text: t(`problem.${state}.label`) })),
     ...(states.value.includes('degraded') ? [{ state: 'degraded', text: degradedText.value }] : []),
@@ -187,6 +190,7 @@ function draw(): void {
     degraded: [accent, 0.5],
     differs: [resolveColour('--color-alarm'), 0.35],
     'no-leader': [resolveColour('--color-alarm'), 0.8],
+    'rows-missing': [resolveColour('--color-alarm'), 0.8],
     'engine-failed': [resolveColour('--color-alarm'), 0.8],
   }
   for (const [state, name] of mapStates.entries()) {
@@ -349,6 +353,7 @@ figcaption i {
 }
 
 .engine-failed,
+.rows-missing,
 .no-leader {
   background: color-mix(in srgb, var(--color-alarm) 80%, var(--color-canvas));
 }

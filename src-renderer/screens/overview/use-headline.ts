@@ -42,6 +42,8 @@ export function useHealthHeadline(
     const alarms = problems().filter((problem) => problem.tone === 'alarm' && !isExplained(problem))
     const causes = alarms.length > 0 ? faults.slice(0, 1) : faults
     const sentences = [...causes, ...alarms].slice(0, MAX_SENTENCES).map(({ title }) => title)
+    // Folders say nothing about leaders, or about the other replicas.
+    if (session.folders) return firstProblem === undefined ? '' : t('overview.sentence', { text: firstProblem.title })
     const stores = overview.overview?.stores ?? []
     if (session.remote && stores.length > 0 && stores.every(({ answers }) => !answers))
       sentences.push(t('overview.onlyCoordinators'))

@@ -32,7 +32,13 @@ const leaderOf = (tile: RegionTile) =>
 
 /** Leaves out a store that is down: it affects most regions, and the sidebar shows it. */
 const shownConcernOf = ({ concerns }: RegionTile) =>
-  concerns.find((concern) => concern === 'no-leader' || concern === 'engine-failed' || concern === 'replication-lag')
+  concerns.find(
+    (concern) =>
+      concern === 'no-leader' ||
+      concern === 'engine-failed' ||
+      concern === 'rows-missing' ||
+      concern === 'replication-lag',
+  )
 
 watch(
   [list, () => selectedId, () => tables.value.length],
@@ -130,6 +136,7 @@ small {
 }
 
 .engine-failed,
+.rows-missing,
 .no-leader {
   margin-left: auto;
   color: var(--color-alarm);

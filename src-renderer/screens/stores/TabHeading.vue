@@ -1,9 +1,11 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { Text } from '#locales/text'
 import type { EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
+import { useFolders } from '#renderer/services/folders'
 import { useUpdatedAgo } from '#renderer/services/host-age'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
@@ -12,7 +14,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 
 /** The top of a tab: one sentence about the store and its age, or the reason why the store could not be read. */
-const { takenAtMs } = defineProps<{
+const { takenAtMs, node } = defineProps<{
   node: EngineNode
   /** The part of the store that the tab shows. */
   subject: string
@@ -25,6 +27,8 @@ const { takenAtMs } = defineProps<{
 const { t } = useI18n()
 const session = useSessionStore()
 const nodeControl = useNodeControlStore()
+const folders = useFolders()
+const directory = computed(() => session.view?.nodes.find(({ nodeId }) => nodeId === node.nodeId)?.directory)
 const updated = useUpdatedAgo(() => takenAtMs)
 </script>
 
@@ -44,9 +48,15 @@ const updated = useUpdatedAgo(() => takenAtMs)
     </h2>
     <h2 v-else-if="headline" class="headline numbers">{{ translateText(t, headline) }}</h2>
   </header>
-  <div v-if="error && node.isDown && session.view?.capabilities.control">
+  <div v-if="error && node.isDown && session.view?.capabilities.control" class="row wrap gap-2">
     <ActionButton primary @click="nodeControl.runNodeAction('start', node.nodeId)">
       {{ t('storage.start', { node: node.label }) }}
+    </ActionButton>
+    <ActionButton
+      v-if="directory && folders.areReadable"
+      @click="folders.offer(directory, `/stores?store=${node.nodeId}&view=regions`)"
+    >
+      {{ t('openFolders.ofStore') }}
     </ActionButton>
   </div>
   <ErrorCard v-else-if="error" :error :retry="refresh" />

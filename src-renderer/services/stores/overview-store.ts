@@ -45,7 +45,9 @@ export const useOverviewStore = defineStore('overview', () => {
   )
   /** The stores that are offline or silent. If all remote stores are silent, they count as merely unreachable. */
   const downStoreIds = computed(() => {
-    const { stores = [], hasOwnNodes } = overview.value ?? {}
+    const { stores = [], hasOwnNodes, folders } = overview.value ?? {}
+    // A store whose folder is not open may well be running.
+    if (folders !== undefined) return new Set<number>()
     const canReachStores = hasOwnNodes === true || stores.some(({ answers }) => answers)
     const downStores = stores.filter(({ state, answers }) => state === 'STORE_OFFLINE' || (canReachStores && !answers))
     return new Set(downStores.map(({ storeId }) => storeId))

@@ -21,7 +21,9 @@ export const useSessionStore = defineStore('session', () => {
   const isDisconnected = computed(() => remote.value?.state === 'reconnecting')
   /** The event at which a simulated cluster is being inspected, or undefined for other clusters. */
   const labEvent = computed(() => remote.value?.lab?.event)
-  /** Whether the cluster is a fixed snapshot: a saved file, or one event of a run in the Lab. */
+  /** The paths of the stopped nodes' folders that the screens show, or undefined for other clusters. */
+  const folders = computed(() => remote.value?.folders)
+  /** Whether the cluster is a fixed snapshot: a saved file, folders, or one event of a run in the Lab. */
   const neverChanges = computed(() => remote.value?.savedAtMs !== undefined)
   const isSaved = computed(() => neverChanges.value && labEvent.value === undefined)
   /** The engines that new tables can have. The `inspect` capability shows whether the nodes are this program's own. */
@@ -52,6 +54,7 @@ export const useSessionStore = defineStore('session', () => {
     neverChanges,
     changeableCluster,
     isSaved,
+    folders,
     labEvent,
     engines,
     engineOf,

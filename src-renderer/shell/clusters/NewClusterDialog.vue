@@ -4,6 +4,7 @@
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import FolderField from '#renderer/parts/frame/FolderField.vue'
 import { useClusterCloseWarning } from '#renderer/services/cluster-close-warning'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { useSystemStore } from '#renderer/services/stores/system-store'
@@ -26,7 +27,6 @@ import {
   topologyOf,
   type ClusterFormProblem,
 } from './cluster-form'
-import FolderField from './FolderField.vue'
 
 const { t } = useI18n()
 const system = useSystemStore()
@@ -171,6 +171,9 @@ function submitOnEnter(event: KeyboardEvent): void {
       <FolderField
         v-if="form.place === 'directory'"
         v-model="form.directory"
+        required
+        :label="t('newCluster.chosenFolder')"
+        :hint="t('newCluster.chosenFolderHint')"
         :error="directoryError"
         @focusout="isFolderTouched = true"
       />

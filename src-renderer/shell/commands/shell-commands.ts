@@ -111,7 +111,7 @@ function provideScreenCommands(t: Translate): void {
     group: 'view',
     run: () => void router.push('/data/all?view=locks'),
   }
-  provideCommands([locks], () => session.remote !== undefined && !session.isSaved)
+  provideCommands([locks], () => session.remote !== undefined && (!session.isSaved || session.folders !== undefined))
 }
 
 function provideSharingCommands(t: Translate): void {
@@ -153,7 +153,8 @@ function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readon
       isHarmful: true,
       unavailable: () => (isClosed() ? t('shell.noCluster') : undefined),
       run: async () => {
-        if (session.isLesson) await switchLesson()
+        if (session.folders) await client.session.closeFolders.mutate()
+        else if (session.isLesson) await switchLesson()
         else if (await mayDiscardAll()) await client.session.close.mutate()
       },
     },

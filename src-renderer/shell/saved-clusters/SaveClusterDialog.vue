@@ -36,6 +36,7 @@ provideCommands([
     unavailable: () => {
       if (!session.isRunning) return t('shell.noCluster')
       if (session.remote?.state === 'stores-alone') return t('savedCluster.needsCoordinators')
+      if (session.folders) return t('folders.needsCluster')
       return session.isSaved ? t('savedCluster.isSaved') : undefined
     },
     run: () => {

@@ -9,6 +9,8 @@ import ConnectionDot from '#renderer/parts/frame/ConnectionDot.vue'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
+import { useFolders } from '#renderer/services/folders'
+import { usePastMoment } from '#renderer/services/host-age'
 import { routeOfLesson, useSwitchLesson } from '#renderer/services/lessons'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
@@ -18,13 +20,12 @@ import { useRemoteConnectionsStore } from '#renderer/services/stores/remote-conn
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useWorkspacesStore } from '#renderer/services/stores/workspaces-store'
 import ClusterIcon from '#renderer/ui/ClusterIcon.vue'
-import { formatDateTime } from '#renderer/ui/format'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import AllowWritingDialog from '../remote/AllowWritingDialog.vue'
 
-const { t, locale } = useI18n()
+const { t } = useI18n()
 const session = useSessionStore()
 const lesson = useLessonStore()
 const switchLesson = useSwitchLesson()
@@ -32,6 +33,8 @@ const lab = useLabStore()
 const workspaces = useWorkspacesStore()
 const connections = useRemoteConnectionsStore()
 const router = useRouter()
+const folders = useFolders()
+const savedAt = usePastMoment()
 const isDeleteDialogOpen = ref(false)
 const isAllowWritingDialogOpen = ref(false)
 
@@ -46,9 +49,7 @@ const name = computed(() => {
 const about = computed(() => {
   if (connections.openingId !== undefined) return t('clusterMenu.connecting')
   if (session.isDisconnected) return t('clusterMenu.reconnecting')
-  if (session.labEvent !== undefined) return t('lab.cursor', { event: session.labEvent })
-  const savedAtMs = session.remote?.savedAtMs
-  if (savedAtMs !== undefined) return t('savedCluster.savedAt', { at: formatDateTime(savedAtMs, locale.value) })
+  if (savedAt.value !== undefined) return savedAt.value
   if (session.remote !== undefined) return t(session.remote.isReadOnly ? 'clusterMenu.readOnly' : 'clusterMenu.writing')
   const stores = session.view?.topology?.stores
   return isOpen.value && stores !== undefined ? t(onWebsite() ? 'clusterMenu.inTab' : 'clusterMenu.local', stores) : ''
@@ -70,7 +71,9 @@ let pendingOpen: () => unknown
 
 function switchCluster(open: () => unknown): void {
   pendingOpen = open
-  isDataLossDialogOpen.value = isOpen.value && session.remote === undefined && directory.value === undefined
+  const hidden = session.view?.hiddenWorkspace
+  const isLocal = hidden !== undefined || (isOpen.value && session.remote === undefined)
+  isDataLossDialogOpen.value = isLocal && (hidden?.directory ?? directory.value) === undefined
   if (!isDataLossDialogOpen.value) open()
 }
 
@@ -172,7 +175,8 @@ const items = computed<readonly MenuItem[]>(() => [
     : [{ id: 'connect', label: t('command.connect'), run: () => void runCommand('session.connect') }]),
   ...remoteItems.value,
   ...(session.labEvent === undefined ? [] : [leaveLabItem.value]),
-  ...(isOpen.value && session.labEvent === undefined
+  ...(session.folders ? [{ id: 'closeFolders', label: t('openFolders.close'), run: folders.close }] : []),
+  ...(isOpen.value && session.labEvent === undefined && !session.folders
     ? [
         {
           id: 'close',

@@ -57,8 +57,9 @@ const searchShortcut = computed(() => {
 })
 const remoteStatusText = computed(() => {
   if (session.isDisconnected) return t('remote.reconnecting')
-  const stores = overview.overview?.stores
+  const { stores, folders } = overview.overview ?? {}
   if (stores === undefined) return ''
+  if (folders !== undefined) return t('openFolders.count', folders.length)
   for (const role of storeRoles) {
     const nodes = stores.filter((store) => roleOfStore(store) === role)
     const answering = nodes.filter(({ answers }) => answers).length

@@ -10,10 +10,12 @@ import { runShell } from '#app/cli/shell/run-shell'
 import type { ShellTerminal } from '#app/cli/shell/shell-context'
 import type { KnownConnection } from '#app/session/connections/saved-connections'
 import { SeededRandom, RealClock, type Clock } from '#base/env'
+import { realFolderAccess } from '#base/env/real/real-folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, ClusterClientOptions } from '#database/client/cluster-client'
 import { rawEngineLimits } from '#database/raw-engines/limits'
 import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
+import { openFolders } from '#tools/folders/open-folders'
 import { serveLab } from '#tools/lab/serve-lab'
 import type { TestedEngineView } from '#tools/workbench/run-events'
 import { MemoryFiles } from './memory-files'
@@ -23,8 +25,10 @@ await Promise.all([
   ...commands.map((command) => command.load()),
   import('#tools/inspection/saved-cluster/open-saved-cluster'),
   import('#tools/inspection/cluster-reader'),
+  import('#app/cli/rows/key-versions'),
   import('#tools/inspection/health/explain-outage'),
   import('#app/session/connections/cluster-route'),
+  import('#app/session/connections/fall-back-to-stores'),
   import('#app/files/file-writer'),
 ])
 
@@ -53,6 +57,7 @@ export class CommandLine {
   readonly connections: ConnectionOptions[] = []
   savedConnections: readonly KnownConnection[] = []
   access: CommandContext['access']
+  folderAccess = realFolderAccess
   /** Capabilities of the tested raw engine. */
   observed: TestedEngineView = {
     name: 'fake',
@@ -144,6 +149,8 @@ export class CommandLine {
         })
       },
       env: { clock: this.envClock, random: new SeededRandom(1) },
+      openFolders: (paths) =>
+        openFolders(paths, { access: this.folderAccess, clock: this.envClock, random: new SeededRandom(1) }),
       startProgram: (args) => {
         this.started.push(args)
         return Promise.resolve(0)

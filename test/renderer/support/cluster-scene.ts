@@ -96,6 +96,7 @@ export function someOverview(tiles: readonly RegionTile[]): JudgedOverview {
       'other-epoch': 0,
       'under-replicated': 0,
       'engine-failed': 0,
+      'rows-missing': 0,
       'index-failed': 0,
       'index-not-ready': 0,
       'index-incomplete': 0,

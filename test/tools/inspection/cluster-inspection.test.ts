@@ -43,6 +43,7 @@ describe('inspection of a cluster', () => {
     )
     expect(overview.tiles.map(({ tableName }) => tableName).sort()).toEqual(['users', 'users', undefined])
     expect(overview.concerns).toEqual({
+      'rows-missing': 0,
       'no-leader': 0,
       degraded: 0,
       'replication-lag': 0,

@@ -16,6 +16,8 @@ const directory = z
   .max(4096)
   .refine((path) => !path.includes('\0'), 'no zero character')
 
+const MAX_FOLDERS = 256
+
 const openInput = z.strictObject({
   where: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('directory'), directory }),
@@ -47,6 +49,11 @@ export const sessionRouter = router({
       ctx.session.open({ where, topology, engine, exampleTable }),
     ),
   close: procedure.mutation(({ ctx }) => ctx.session.close()),
+  /** Shows the folders of stopped nodes, or of a workspace, until `closeFolders`. The open cluster keeps running. */
+  openFolders: procedure
+    .input(z.strictObject({ paths: z.array(directory).min(1).max(MAX_FOLDERS) }))
+    .mutation(({ ctx, input }) => ctx.savedClusters.openFolders(input.paths)),
+  closeFolders: procedure.mutation(({ ctx }) => ctx.session.closeOverlay()),
   /** Deletes a cluster from disk. */
   remove: procedure
     .input(z.strictObject({ directory }))

@@ -21,8 +21,9 @@ import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes, schedulingSettings, type SchedulerMode } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
-import { text } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import { serveFaults } from '#tools/faults/fault-service'
+import { offersFolders } from '#tools/inspection/folder-source'
 import { configureSchedulers } from '#tools/operations/schedulers'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
@@ -143,6 +144,12 @@ The output of your modules appears on standard error. When a file changes, the c
     if (hidesValues && record === undefined) throw usageError(text('commandErrors.hideValues'))
     const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
     const schedulers = options.choice('schedulers', schedulerModes)
+    const offerFolders = (thrown: unknown): never => {
+      if (directory === undefined || !offersFolders(thrown) || options.flag('json')) throw thrown
+      const command = `dingo-sandbox doctor --folder ${shellQuote(dataDirectory ?? DEFAULT_DIRECTORY)}`
+      context.output.note(english(text('folders.offer', { command })))
+      throw thrown
+    }
     const host = await openHost({
       env,
       directory,
@@ -167,7 +174,7 @@ The output of your modules appears on standard error. When a file changes, the c
       },
       schedulers: 'on',
       entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
-    })
+    }).catch(offerFolders)
     const json = options.flag('json')
     userCodeConsole.follow(host, json)
     let stopWatching = (): void => undefined
@@ -189,7 +196,7 @@ The output of your modules appears on standard error. When a file changes, the c
     } catch (thrown) {
       // Print an error from closing first, so that the original error comes last.
       await host.close().catch((error: unknown) => context.output.note(formatError(error, json)))
-      throw thrown
+      return offerFolders(thrown)
     } finally {
       stopWatching()
     }

@@ -90,7 +90,7 @@ its whole replica, and only the numbers of stored versions and bytes are compare
       }
       if (differences.length + unread.length > 0) return exitStatus.findings
       const isComplete = gap === undefined && count === 0 && comparison.hasAllTables && !comparison.regionsLeftOut
-      return isComplete ? exitStatus.ok : exitStatus.incomplete
+      return isComplete && !reader.folders ? exitStatus.ok : exitStatus.incomplete
     })
   },
 }
@@ -117,10 +117,12 @@ export async function withComparisonProgress<Result>(
 function formatDifferences(
   differences: readonly RegionDifference[],
   isComplete: boolean,
-  { nodeNames: nodes, isSaved }: ClusterReader,
+  { nodeNames: nodes, isSaved, folders }: ClusterReader,
   width: number | undefined,
 ): string {
   if (differences.length === 0) {
+    if (folders?.folders.length === 1) return 'One folder has nothing to be compared with.'
+    if (folders) return 'The records in these folders agree. Rows were not compared.'
     const verdict = isComplete
       ? 'The coordinators and the stores agree on the metadata.'
       : 'No differences were found in the metadata of the stores that answer.'

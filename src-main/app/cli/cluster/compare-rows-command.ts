@@ -20,7 +20,7 @@ export function runRowComparison(
   options: ParsedOptions,
   selection: RowComparisonOptions,
 ): Promise<number> {
-  options.refuseTogether('rows', ['problem', 'csv', 'saved'])
+  options.refuseTogether('rows', ['problem', 'csv', 'saved', 'folder'])
   return withClient(context, options, 'reads', async (client, { reader }) => {
     // DingoDB only counts, but our nodes add an entry to the Raft log. A saved connection stays read-only.
     if (reader.hasOwnNodes && !options.flag('connection')) client.isReadOnly = false

@@ -25,7 +25,7 @@ If --keys reaches the end of a region in DingoDB, its replicas are compared as i
     { name: 'hide-keys', help: 'replace the boundaries of regions by their order' },
     { name: 'keys', placeholder: 'N', help: 'also save the first N keys of each region, with their values' },
     noCompareOption,
-    ...clusterOptions.filter(({ name }) => name !== 'saved'),
+    ...clusterOptions.filter(({ name }) => name !== 'saved' && name !== 'folder'),
   ],
   acceptsDash: true,
   async run(options, context) {

@@ -44,7 +44,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read. Without coordinators, a finding says that they are unknown.
     client.inspection.jobs({ signal }).catch((thrown: unknown) => {
-      if (isUnknownMethod(thrown) || client.outage !== undefined) return []
+      if (isUnknownMethod(thrown) || client.outage !== undefined || reader.folders !== undefined) return []
       throw thrown
     }),
   ])
@@ -53,7 +53,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
     regions.flatMap(({ storeIds }) => storeIds),
     String,
   )
-  const leaderCounts = countBy(regions, ({ leaderStoreId }) => String(leaderStoreId))
+  const leaderCounts = countBy(reader.folders ? [] : regions, ({ leaderStoreId }) => String(leaderStoreId))
   const jobSummaries = jobs.map((job) => ({
     jobId: job.id,
     name: job.name,
@@ -62,7 +62,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
   const versionAt = new Map(versions.map(({ address, version }) => [address, version]))
   const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
   const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
-  const engines = reader.hasOwnNodes ? await differingEngines(client, overview, signal) : undefined
+  const engines = reader.hasOwnNodes && !reader.folders ? await differingEngines(client, overview, signal) : undefined
   const status = {
     ...verdictJson(verdict),
     /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
@@ -73,11 +73,18 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
       away: !answers,
       ...ownReport(address),
     })),
-    blockedJobs: maps.outage ? null : jobSummaries.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
+    ...(overview.folders && { folders: overview.folders }),
+    blockedJobs:
+      (maps.outage ?? overview.folders)
+        ? null
+        : jobSummaries.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
     stores: stores.map((store) => {
       const { answers = false, silence, isOtherNode = false, serverAddress = '' } = storeViews.get(store.id) ?? {}
       const status = { ...storeStatus(store, replicaCounts, leaderCounts), engine: engines?.get(store.id) }
-      const state = maps.outage !== undefined && (!answers || isOtherNode) ? 'UNKNOWN' : status.state
+      const state =
+        overview.folders !== undefined || (maps.outage !== undefined && (!answers || isOtherNode))
+          ? 'UNKNOWN'
+          : status.state
       return { ...status, state, away: !answers, silence, otherNode: isOtherNode, ...ownReport(serverAddress) }
     }),
     regions: {
@@ -143,11 +150,17 @@ function countBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): R
 }
 
 function formatStatus(
-  { coordinators, stores, regions, blockedJobs }: ClusterStatus,
+  { coordinators, stores, regions, blockedJobs, folders }: ClusterStatus,
   displayNames: StatusResult['named'],
   width: number | undefined,
 ): string {
   const { findings, nodes } = displayNames
+  const findingLines = findings.flatMap((finding) => [formatDoctorFinding(finding), ''])
+  if (folders !== undefined) {
+    const rows = folders.map(({ path, role, nodeId }) => [path, role, nodeId === undefined ? '' : nodes.short(nodeId)])
+    const table = textTable(['FOLDER', 'ROLE', 'NODE'], rows, width)
+    return [...findingLines, table, '', `Regions: ${regions.total}. Only "doctor" checks the files.`].join('\n')
+  }
   const coordinatorRows = coordinators.map(({ address, leader, away }, index) => [
     ...(displayNames.coordinators[index] ?? []),
     address || 'address unknown',
@@ -176,7 +189,7 @@ function formatStatus(
   })
   const states = Object.entries(regions.states).map(([state, count]) => `${count} ${state}`)
   return [
-    ...findings.flatMap((finding) => [formatDoctorFinding(finding), '']),
+    ...findingLines,
     ...(coordinators.length === 0 ? [] : [textTable(coordinatorHeadings, coordinatorRows, width), '']),
     ...storeTables,
     ...versionLines([...coordinators, ...stores]),

@@ -1,7 +1,10 @@
-import { shellQuote } from '#base/strings/shell-words'
+import { shellJoin, shellQuote } from '#base/strings/shell-words'
+import { printableLine } from '#base/strings/visible-text'
 import type { NodeNames } from '#database/model/node-names'
 import { diagnoseCluster, diagnoseOutage, type Diagnosis } from '#tools/inspection/doctor/diagnose'
 import { formatDoctorFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
+import type { Catalogue } from '#tools/inspection/tables/catalogue'
+import { fullName, shortName } from '#tools/operations/find-table'
 import { withComparisonProgress } from '../cluster/compare-command'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withDiagnosticClient } from '../connection'
@@ -18,13 +21,20 @@ Asks DingoDB's index nodes whether their vector indexes are ready, and have all 
 the keys of at most 200 regions, and stops after two million vectors.
 Differences are checked again after ten seconds, because stores report changes late. "region compare" lists them one by one.
 The exit status is 5 if there are problems, and 6 if none was found, but a check is incomplete. --json has the result of each check, and the steps of the advice.
-It does not compare the rows of replicas, but reports the differences that "region compare --rows" or a regular check has found.`,
+It does not compare the rows of replicas, but reports the differences that "region compare --rows" or a regular check has found.
+With --folder, it checks every block of every file, and names the damaged files with their regions and keys.`,
   options: clusterOptions,
   async run(options, context) {
     options.expectPositionals()
-    const { namedFindings, summary, ...result } = (await connectAndDiagnose(context, options)).diagnosis
+    const { diagnosis, tablesInFolders = [] } = await connectAndDiagnose(context, options)
+    const { namedFindings, summary, ...result } = diagnosis
     await printResult(context, options, result, () =>
-      [...namedFindings.map(formatDoctorFinding), ...connectionHint(namedFindings, options), summary ?? []]
+      [
+        ...namedFindings.map(formatDoctorFinding),
+        ...connectionHint(namedFindings, options),
+        ...exportHint(tablesInFolders, options),
+        summary ?? [],
+      ]
         .flat()
         .join('\n\n'),
     )
@@ -36,15 +46,28 @@ It does not compare the rows of replicas, but reports the differences that "regi
 export const connectAndDiagnose = (
   context: CommandContext,
   options: ParsedOptions,
-): Promise<{ readonly diagnosis: Diagnosis; readonly nodes?: NodeNames }> =>
+): Promise<{
+  readonly diagnosis: Diagnosis
+  readonly nodes?: NodeNames
+  readonly tablesInFolders?: readonly string[]
+}> =>
   withDiagnosticClient(context, options, 'reads', async (client, { reader }) => ({
-    diagnosis: await withComparisonProgress(context, (progress) => diagnoseCluster(client, { reader, ...progress })),
+    diagnosis: await withComparisonProgress(context, (progress) =>
+      diagnoseCluster(client, {
+        reader,
+        ...progress,
+        onVerified: (share) => {
+          context.output.progress(`Checking files: ${Math.floor(100 * share)} %`)
+        },
+      }),
+    ),
     nodes: reader.nodeNames,
+    ...(reader.folders && { tablesInFolders: tableNamesOf(await reader.catalogue()) }),
   })).catch((thrown: unknown) => ({ diagnosis: diagnoseOutage(thrown, context.env.clock.wallTimeMs()) }))
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
 export function connectionHint(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
-  if (!findings.some(({ advice }) => /"(?:dingo-sandbox|jobs) /.test(advice))) return []
+  if (!findings.some(({ advice }) => /(?:"|\n +)(?:dingo-sandbox|jobs) /.test(advice))) return []
   const given = ['coordinators', 'node', 'ssh', 'address'].flatMap((name) =>
     options.texts(name).map((value) => `--${name} ${shellQuote(value)}`),
   )
@@ -52,4 +75,21 @@ export function connectionHint(findings: readonly DoctorFinding[], options: Pars
     return ['To send the suggested commands to this cluster, name its coordinators with --coordinators.']
   }
   return given.length === 0 ? [] : [`To send the suggested commands to this cluster, add: ${given.join(' ')}`]
+}
+
+const MAX_EXPORT_HINTS = 20
+
+const tableNamesOf = ({ tables, vectorTables }: Catalogue) =>
+  // A name must not look like an option.
+  [...tables, ...vectorTables].map((table) => (table.name.startsWith('-') ? fullName(table) : shortName(table)))
+
+/** Returns the commands that save the rows of folders. */
+function exportHint(tables: readonly string[], options: ParsedOptions): readonly string[] {
+  const folders = options.texts('folder').flatMap((path) => ['--folder', path])
+  const line = (...words: readonly string[]) => `  ${printableLine(shellJoin(['dingo-sandbox', 'table', ...words]))}`
+  const lines = tables.slice(0, MAX_EXPORT_HINTS).map((name) => {
+    return line('export', name, ...folders, '--output', `${name.replace(/[^\p{L}\p{N}_.]|^\./gu, '_')}.jsonl`)
+  })
+  if (tables.length > lines.length) lines.push('For the other tables, see:', line('list', ...folders))
+  return lines.length === 0 ? [] : [['To save the rows that can be read:', ...lines].join('\n')]
 }

@@ -40,7 +40,7 @@ export class LastHourPoller {
 
   /** Starts polling, unless the cluster is a saved one. */
   start(): void {
-    if (this.#options.text('saved') === undefined) void this.#poll()
+    if (!this.#options.flag('saved') && !this.#options.flag('folder')) void this.#poll()
   }
 
   /**

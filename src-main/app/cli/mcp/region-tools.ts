@@ -28,6 +28,7 @@ import { withDiagnosticClient } from '../connection'
 import { usageError } from '../options'
 import { rangeTexts } from '../output/format'
 import { readRegions } from '../regions/read-regions'
+import { leaderHeading } from '../tables/table-regions'
 import { findingHeadline, findingLines } from './doctor-tool'
 import { formatClusterError, clusterLink, compactTable, quoteUntrusted } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
@@ -97,7 +98,15 @@ export const overviewTool = ({ options, showsRows }: McpSettings) =>
               ? 2
               : userTableRank(maps.names.table(ownTableIdOf(entry)))
         const chosen = regions.filter(matchesFilter).sort((one, other) => priorityOf(other) - priorityOf(one))
-        const headings = ['region', 'table', 'leader', 'stores', 'state', 'bytes', 'problems']
+        const headings = [
+          'region',
+          'table',
+          leaderHeading(reader).toLowerCase(),
+          'stores',
+          'state',
+          'bytes',
+          'problems',
+        ]
         const regionLines = listSection(skip === 0 ? 'region' : 'more region', chosen.slice(skip), (shownRegions) =>
           compactTable(
             [...headings, ...(showsRows ? ['keys'] : [])],
@@ -135,12 +144,13 @@ async function nodeAndTableLines(
   regions: readonly RegionFacts[],
 ): Promise<readonly string[]> {
   const { overview, namedFindings: findings } = await quickCheckCluster(reader, context.signal)
-  const { coordinators, stores } = overview
+  const { coordinators, stores, folders } = overview
+  const subject = folders ? 'The folders of stopped nodes, as they were' : 'A saved cluster, as it was'
   const { tables, vectorTables } = await reader.catalogue()
   const regionsByTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
   const yesOrNo = (value: boolean) => (value ? 'yes' : 'no')
   return [
-    `${reader.isSaved ? 'A saved cluster, as it was' : 'The cluster'} at ${formatWallTime(reader.nowMs)} (UTC).`,
+    `${reader.isSaved ? subject : 'The cluster'} at ${formatWallTime(reader.nowMs)} (UTC).`,
     ...findings.map(findingHeadline),
     QUICK_CHECK_NOTE,
     ...listSection('coordinator', coordinators, (rows) =>
@@ -155,7 +165,7 @@ async function nodeAndTableLines(
     ),
     ...storeRoles.flatMap((role) => {
       const nodes = stores.filter((node) => roleOfStore(node) === role)
-      if (nodes.length === 0 && role !== 'store') return []
+      if (folders || (nodes.length === 0 && role !== 'store')) return []
       nodes.sort((one, other) => Number(one.answers) - Number(other.answers))
       return listSection(storeRoleNouns[role], nodes, (rows) =>
         compactTable(
@@ -232,7 +242,7 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
           ...regionFindings.flatMap((finding) =>
             isIndexConcern(finding.problem) ? findingLines(finding, showsRows, nodes) : findingHeadline(finding),
           ),
-          ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
+          ...(row.hasRaft && !reader.folders && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
             ? ['No replica that answers is the leader.']
             : []),
           ...replicas.flatMap((replica) => replicaProblem(replica, replicas, nodes, showsRows) ?? []),
@@ -336,7 +346,9 @@ export const regionLogTool = ({ options, showsRows }: McpSettings) =>
         const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
           if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
           throw usageError(
-            reader.isSaved ? text('commandErrors.noSavedEntries') : text('commandErrors.hiddenEntries'),
+            reader.isSaved && !reader.folders
+              ? text('commandErrors.noSavedEntries')
+              : text('commandErrors.hiddenEntries'),
             text('commandErrors.seeLogPositions'),
           )
         })

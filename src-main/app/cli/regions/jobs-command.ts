@@ -30,7 +30,7 @@ const listCommand: Command = {
         .map((job) => ({
           ...jobDetail(job, options.flag('json') ? undefined : nodeNames),
           awaitedStoreIds: awaitedStores(job),
-          missingStoreIds: missingStores(job, stores),
+          missingStoreIds: reader.folders ? [] : missingStores(job, stores),
         }))
         .sort((left, right) => right.jobId - left.jobId)
       return printResult(context, options, { jobs }, (width) => formatJobs(jobs, finished, nodeNames, width))

@@ -8,6 +8,7 @@ import type { Region, RegionEntry } from '#database/model/region'
 import { regionConcerns, type RegionConcern } from '#database/model/region-choices'
 import { english, text } from '#locales/app/text'
 import { problemMessages } from '#locales/tools/problems'
+import type { ClusterMaps, ClusterReader } from '#tools/inspection/cluster-reader'
 import { differingRowLines } from '#tools/inspection/comparison/differing-row-text'
 import { probeReplicasForKeys, runningSplits } from '#tools/inspection/regions/orphan-regions'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
@@ -18,7 +19,7 @@ import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { examineIndex } from '#tools/inspection/vectors/count-vectors'
 import { regionNotFound } from '#tools/operations/change-region'
 import { createRegion, dropRegion } from '#tools/operations/create-and-drop-region'
-import { printResult, unlessInterrupted, type Command } from '../command'
+import { printResult, unlessInterrupted, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
 import { addressJson, rangeTexts, regionJson, stateName, textTable } from '../output/format'
@@ -32,6 +33,7 @@ import {
   replicaOptionsOf,
 } from '../tables/creation-options'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
+import { leaderHeading } from '../tables/table-regions'
 import { readDifferingRows, readRegions } from './read-regions'
 import { recordsText, replicasJson, replicasText } from './replica-text'
 
@@ -40,6 +42,14 @@ const problemsOf = (
   differingRows: ReadonlyMap<number, unknown>,
 ) => (differingRows.has(entry.id) ? ['rows-differ', ...concerns] : concerns)
 
+/** No stopped store leads, so the JSON of a region in folders says from which store its rows come. */
+const sourceJson = ({ folders }: ClusterReader, { leaderStoreId }: RegionFacts) =>
+  folders && { leaderStoreId: null, rowsFromStoreId: leaderStoreId === undefined ? null : String(leaderStoreId) }
+
+function noteUncheckedFiles({ folders }: ClusterReader, { output }: CommandContext): void {
+  if (folders !== undefined) output.note('This command does not read the rows. Run "doctor" to find damaged ones.')
+}
+
 const listCommand: Command = {
   options: clusterOptions,
   async run(options, context) {
@@ -47,7 +57,7 @@ const listCommand: Command = {
     return withClient(context, options, 'reads', async (_client, { reader }) => {
       const { regions, maps } = await readRegions(reader, context.output)
       const differingRows = await readDifferingRows(reader, maps)
-      const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', 'LEADER', 'STORES', 'START', 'END']
+      const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', leaderHeading(reader), 'STORES', 'START', 'END']
       if (regions.some(({ index }) => index !== undefined)) headings.push('INDEX')
       const { short } = reader.nodeNames
       const rowOf = ({ entry, concerns, leaderStoreId, storeIds, index }: RegionFacts) => [
@@ -65,8 +75,13 @@ const listCommand: Command = {
         index === undefined ? '' : english(describeIndexSummary(index)),
       ]
       const json = {
-        regions: regions.map((facts) => ({ ...regionJson(facts), problems: problemsOf(facts, differingRows) })),
+        regions: regions.map((facts) => ({
+          ...regionJson(facts),
+          ...sourceJson(reader, facts),
+          problems: problemsOf(facts, differingRows),
+        })),
       }
+      noteUncheckedFiles(reader, context)
       return printResult(context, options, json, (width) => textTable(headings, regions.map(rowOf), width))
     })
   },
@@ -76,7 +91,7 @@ const showCommand: Command = {
   details: `It asks the coordinators and each store of the region, and prints their states, the two numbers of the epoch, and where
 they differ. A value that all of them share is printed once. "region compare" checks all regions.`,
   options: [
-    { name: 'record', help: 'also print the record META_REGION_ID that each store has saved' },
+    { name: 'record', help: 'also print the record META_REGION_ID that each store has saved; --folder always does' },
     ...clusterOptions,
   ],
   async run(options, context) {
@@ -103,19 +118,21 @@ they differ. A value that all of them share is printed once. "region compare" ch
       if (isUncounted) context.output.note(english(text('indexState.uncounted', { count: 1 })))
       const facts = withIndex(region, index)
       const nodes = new NodeNames(reader.hasOwnNodes, maps.stores)
-      const withRecords = options.flag('record')
+      const withRecords = options.flag('record') || reader.folders !== undefined
+      noteUncheckedFiles(reader, context)
       const row = differingRows.get(regionId)
       const json = {
         ...regionJson(facts),
+        ...sourceJson(reader, facts),
         problems: problemsOf(facts, differingRows),
         ...replicasJson(detail, nodes, withRecords),
       }
       return printResult(context, options, json, (width) =>
         [
-          regionText(facts, maps.names),
+          regionText(facts, maps),
           ...(row ? [['Problem: the replicas have different rows', ...differingRowLines(row)].join('\n')] : []),
           replicasText(detail, nodes, width),
-          peersText(facts, nodes, width),
+          peersText(reader.folders ? { ...facts, leaderStoreId: undefined } : facts, nodes, width),
           ...(withRecords ? [recordsText(detail, nodes)] : []),
         ].join('\n\n'),
       )
@@ -226,10 +243,10 @@ function indexLines({ entry, index }: RegionFacts): readonly string[] {
 
 const reportedConcerns: ReadonlySet<RegionConcern> = new Set(['degraded', 'replication-lag', 'other-epoch'])
 
-function regionText(facts: RegionFacts, names: Catalogue): string {
+function regionText(facts: RegionFacts, { names, incompleteInFolders }: ClusterMaps): string {
   const { entry, concerns, leaderStoreId } = facts
   const [start, end] = formatBounds(entry, names)
-  const leader = leaderStoreId === undefined ? ', no leader' : ''
+  const leader = leaderStoreId === undefined && !incompleteInFolders ? ', no leader' : ''
   const problems = concerns.map((concern) => {
     const source = reportedConcerns.has(concern) ? ' (from the last reports; the answers below are newer)' : ''
     return `Problem: ${problemMessages.en[concern].label}${source}`
@@ -238,7 +255,7 @@ function regionText(facts: RegionFacts, names: Catalogue): string {
     `Region ${entry.id}: ${stateName(entry.state)}${leader}, epoch ${formatEpoch(entry.epoch)}`,
     `from ${start} up to ${end}`,
     `Name: ${printableLine(entry.name)}`,
-    sizeText(facts),
+    ...(incompleteInFolders ? [] : [sizeText(facts)]),
     ...indexLines(facts),
     ...problems,
   ].join('\n')

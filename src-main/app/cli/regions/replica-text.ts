@@ -41,14 +41,15 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames, width: 
   )
   return [
     `${printableLine(english(headline))}.`,
-    printableLine(english(reason)),
+    // The command has already said what folders cannot know.
+    ...('id' in reason && reason.id === 'folders.limits' ? [] : [printableLine(english(reason))]),
     '',
     fieldsTable(metadata, nodeNames, width),
     ...keysLines(metadata, nodeNames),
     ...indexLines(metadata, detail, nodeNames),
     ...(hasDifference ? ['* differs'] : []),
     ...errors,
-    ...sharedLines(metadata),
+    ...sharedLines(metadata, detail.isFromFolders ? 'The same in all folders:' : 'The same on all nodes that answer:'),
     '',
     'The epoch counts changes of the peers (conf_version), then of the range (version). DingoDB leaves conf_version at 1.',
   ].join('\n')
@@ -85,14 +86,14 @@ function fieldsTable(
 }
 
 /** Lists the values on which all nodes agree. They are printed once, so that they do not widen the table. */
-function sharedLines({ fields }: RegionMetadata): string[] {
+function sharedLines({ fields }: RegionMetadata, title: string): string[] {
   const rows = fields
     .filter(isInTable)
     .flatMap(({ label, shared }) => (shared === undefined ? [] : { label: english(label), value: english(shared) }))
   if (rows.length === 0) return []
   const width = maxOf(rows.map(({ label }) => label.length))
   const lines = rows.map(({ label, value }) => `  ${label.padEnd(width)}  ${printableLine(value)}`)
-  return ['', 'The same on all nodes that answer:', ...lines]
+  return ['', title, ...lines]
 }
 
 /** Lists the key range that each node reports. Returns no lines if all nodes agree. */
@@ -152,17 +153,21 @@ function fieldLines(message: object, indent: string): string[] {
 /** Returns the fields that the stores' answers add to the JSON of a region. Documented in docs/reference/command-line.md. */
 export function replicasJson(detail: RegionDetail, nodeNames: NodeNames, withRecords: boolean) {
   const { agrees, stores, fields } = metadataOf(detail, nodeNames)
-  const replicas = detail.replicas.map(({ storeId, fields: storeFields, raft, record, recordEpoch }, replicaIndex) => ({
-    storeId: String(storeId),
-    answer: stores[replicaIndex]?.answer,
-    state: storeFields?.state ?? null,
-    epoch: epochJson(storeFields),
-    term: raft === undefined ? null : String(raft.term),
-    savedIndex: raft === undefined ? null : String(raft.savedIndex),
-    appliedIndex: raft === undefined ? null : String(raft.appliedIndex),
-    differs: fields.filter((row) => row.stores[replicaIndex]?.differs).map(({ field }) => field),
-    ...(withRecords && { record: record === undefined ? null : recordJson(record, recordEpoch) }),
-  }))
+  const replicas = detail.replicas.map(
+    ({ storeId, fields: storeFields, raft, votedFor, record, recordEpoch }, replicaIndex) => ({
+      storeId: String(storeId),
+      answer: stores[replicaIndex]?.answer,
+      state: storeFields?.state ?? null,
+      epoch: epochJson(storeFields),
+      term: raft === undefined ? null : String(raft.term),
+      votedFor: votedFor === undefined ? null : String(votedFor),
+      firstIndex: raft === undefined ? null : String(raft.firstIndex),
+      savedIndex: raft === undefined ? null : String(raft.savedIndex),
+      appliedIndex: raft === undefined ? null : String(raft.appliedIndex),
+      differs: fields.filter((row) => row.stores[replicaIndex]?.differs).map(({ field }) => field),
+      ...(withRecords && { record: record === undefined ? null : recordJson(record, recordEpoch) }),
+    }),
+  )
   return { agrees, replicas }
 }
 

@@ -24,7 +24,9 @@ In CSV, NULL is an empty field, and the empty text is "".
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.
 In DingoDB, the export fails if the counts of a region's replicas differ. If they cannot be compared, as during writes,
-FILE is saved, and the exit status is 6.`,
+FILE is saved, and the exit status is 6.
+From --folder, it saves the rows that can be read, and always exits with 6: FOLDER_MAY_BE_OLD, or FOLDER_ROWS_MISSING with the
+missing keys. Without the folder of a coordinator, the columns are unknown, and the file has keys and values.`,
   options: [
     schemaOption,
     {
@@ -81,7 +83,7 @@ async function exportTable(
   const names = await reader.catalogue()
   const ranges = client.tables.keys(table).ranges(noBytes, undefined)
   const snapshot = client.snapshot('copy')
-  expectDefinition(table)
+  expectDefinition(client, table)
   const readOptions = { snapshot, required: rangesOfTables([table]), signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
   const source = await createTableSource(client, table, format, scan, context.signal)

@@ -65,7 +65,7 @@ export async function exportFile(
       (head) => (bufferedText = head),
     )
     await flush()
-    check = await checkCommandRead(reader.client(), source.ranges, options, context.signal)
+    check = await checkCommandRead(reader, source.ranges, options, context.signal)
     await file?.finish()
   } catch (thrown) {
     // A failure of this flush is ignored, so that the original error is reported.

@@ -6,6 +6,7 @@ import type { ExpiringPair } from '#database/model/expiring-pair'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { isUnreadable } from '#database/model/rows/cells'
 import { text } from '#locales/app/text'
+import { foldersOf } from '#tools/inspection/folder-source'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import type { ExtraColumn } from '#tools/inspection/row-files/common/extra-columns'
 import type { RowFileFormat } from '#tools/inspection/row-files/common/file-table'
@@ -32,7 +33,7 @@ export async function createTableSource(
 ): Promise<Omit<ExportSource, 'ranges'> & { losses(): Iterable<string> }> {
   const fileTable = fileTableOf(table)
   const canExpire = canRowsExpire(client, table)
-  const readsExpiry = canExpire && (await client.inspection.isSandbox({ signal }))
+  const readsExpiry = canExpire && (foldersOf(client) !== undefined || (await client.inspection.isSandbox({ signal })))
   const hasColumns = table.rows !== undefined
   const counts = { skipped: 0, damaged: 0 }
   return {

@@ -79,7 +79,9 @@ const getCommand: Command = {
   details: `Exits with 3 if the key has no value. The value is printed with a newline, except to --output.
 In a table with columns, KEY is the value of its key column, or one value for each: "get 7 --table SHOP.ORDERS".
 In a vector table, KEY is the id, and the vector is printed as JSON.
-If the columns are unknown, as without coordinators, KEY is tried as text, INTEGER, BIGINT and VARCHAR, and the value is printed as bytes.`,
+If the columns are unknown, as without coordinators, KEY is tried as text, INTEGER, BIGINT and VARCHAR, and the value is printed as bytes.
+--versions prints all that is stored for the key, newest first, and exits with 3 if that is nothing. A running DingoDB reports
+this only for tables with transactions. For others, it prints the present value, and exits with 6.`,
   options: [
     ...keyOptions,
     keyFileOption,
@@ -90,6 +92,10 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
       acceptsDash: true,
       help: 'write the exact bytes of the value to this file; - for standard output',
     },
+    {
+      name: 'versions',
+      help: 'print the versions of the key with their deletions and expiry, its lock, and rollbacks',
+    },
     scalarsOption,
     ...clusterOptions,
   ],
@@ -97,16 +103,23 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
     const file = options.text('output')
     if (file === '-' && options.flag('json'))
       throw usageError(text('commandErrors.notCombined', { option: 'output -', other: 'json' }))
+    options.refuseTogether('versions', ['output'])
     const keysOf = await readKeyArguments(options, context)
-    return withTable(context, options, 'reads', async (client, { cluster }) => {
+    return withTable(context, options, 'reads', async (client, { cluster, loadReader }) => {
       const vectorTable = await findVectorTableToRead(cluster, options.text('table'), 'printed', options, context)
       if (vectorTable !== undefined) {
-        const { getVector } = await importVectorRows()
+        const { getVector, refuseForVectors } = await importVectorRows()
+        refuseForVectors(options, 'versions')
         return getVector(cluster, vectorTable, options, context)
       }
       const codec = await resolveKeyCodec(cluster, options, findTable)
       const lacksDefinition = codec.table?.source === 'regions'
       const possibleKeys = { table: codec.table, keys: keysOf(codec) }
+      if (options.flag('versions')) {
+        const { printVersions } = await import('./key-versions')
+        const status = await printVersions(await loadReader(), codec, possibleKeys.keys, options, context)
+        if (status !== undefined) return status
+      }
       const { key, storeKey, value } = await readRow(cluster, possibleKeys, { signal: context.signal })
       const found = value !== undefined
       const row =
@@ -139,7 +152,7 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
       } else if (!found) {
         context.output.note(`The key ${formatKey(options, key)} has no value.`)
       }
-      return found ? exitStatus.ok : exitStatus.notFound
+      return options.flag('versions') ? exitStatus.incomplete : found ? exitStatus.ok : exitStatus.notFound
     })
   },
 }

@@ -135,7 +135,7 @@ A list of rows is not checked in this way; to save a table, use "table export".`
         failures = await readByRegion(client, catalogue, ranges, readOptions, printPair)
         // Missing rows cannot change a count that has reached its limit.
         if (options.flag('count') && count < limit && failures.length === 0)
-          check = await checkCommandRead(client, ranges, options, signal, required)
+          check = await checkCommandRead(cluster, ranges, options, signal, required)
         if (snapshot.doubtfulRows > 0) {
           const rows = pluralize(snapshot.doubtfulRows, 'row')
           output.note(

@@ -106,7 +106,7 @@ export async function listVectors(
   if (options.flag('count')) {
     const count = Math.min(limit, await client.vectors.count(table, { start, end, signal, isRequested: true }))
     const ranges = vectorRangesOf(table, { start, end })
-    const check = count < limit ? await checkCommandRead(client, ranges, options, signal) : undefined
+    const check = count < limit ? await checkCommandRead(cluster, ranges, options, signal) : undefined
     return printCount(count, check, options, output)
   }
   let outputBuffer = options.flag('json') ? '' : options.flag('keys') ? 'id\n' : 'id\tvector\tscalars\n'

@@ -41,7 +41,9 @@ async function greet(session: ShellSession, terminal: ShellTerminal, options: Pa
   const { output, environment, signal } = context
   try {
     const coordinators = await session.connect()
-    output.note(`Connected to ${options.text('saved') ?? coordinators.join(',')}.`)
+    output.note(
+      `Connected to ${options.text('saved') ?? (options.texts('folder').join(', ') || coordinators.join(','))}.`,
+    )
   } catch (thrown) {
     const isClusterSpecified = routeArguments(options).length > 0 || Boolean(environment['DINGO_SANDBOX_COORDINATORS'])
     if (isClusterSpecified || !SandboxError.is(thrown, 'COORDINATOR_NOT_REACHED')) throw thrown

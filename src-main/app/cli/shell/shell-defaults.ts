@@ -5,7 +5,7 @@ import { clusterOptions, jsonOption, usageError, type ParsedOptions } from '../o
 import { parseCommand } from '../run'
 
 /** The options that each select a cluster. */
-export const clusterSelectors = ['coordinators', 'node', 'connection', 'saved']
+export const clusterSelectors = ['coordinators', 'node', 'connection', 'saved', 'folder']
 const routeOptions = [...clusterSelectors, 'ssh', 'address']
 const COMMANDS_WITH_KEYS = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region split)$/
 

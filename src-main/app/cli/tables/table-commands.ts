@@ -3,8 +3,8 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { engineNameOfTable, type DefinedTable } from '#database/client/cluster-client'
-import { rowColumnsOf } from '#database/client/table-description'
-import { type RowColumn, breaksSqlLayer } from '#database/model/rows/row-columns'
+import { rowColumnsOf, typeText } from '#database/client/table-description'
+import { breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/app/text'
@@ -19,7 +19,14 @@ import { schemaOption, clusterOptions, writingOptions } from '../options'
 import { withoutOfflineLeaders, rangeJson, rangeTexts, textTable } from '../output/format'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
 import { newTableOptions, readNewTable, createTable } from './new-table'
-import { distributionCells, distributionJson, noteMissingRegions, readTableRanges, storeNameAt } from './table-regions'
+import {
+  distributionCells,
+  distributionJson,
+  leaderHeading,
+  noteMissingRegions,
+  readTableRanges,
+  storeNameAt,
+} from './table-regions'
 import { actualReplicasIn, readActualReplicas, replicasText } from './table-replicas'
 import { textOrderNote } from './table-rows'
 import { indexSummary, vectorTableJson, vectorTableText } from './vector-tables'
@@ -147,7 +154,7 @@ const showCommand: Command = {
           ...noteMissingRegions(context, vectorTable, regions),
         }
         return printResult(context, options, json, (width) =>
-          vectorTableText(vectorTable, regions, storeNameAt(stores, reader.nodeNames), width),
+          vectorTableText(vectorTable, regions, storeNameAt(stores, reader.nodeNames), leaderHeading(reader), width),
         )
       }
       const table = await findTable(reader, name, options.text('schema'))
@@ -167,7 +174,15 @@ const showCommand: Command = {
       }))
       const json = { ...tableJson(table, regions), indexes, ...noteMissingRegions(context, table, regions) }
       return printResult(context, options, json, (width) =>
-        tableText(table, regions, catalogue, indexes, storeNameAt(stores, reader.nodeNames), width),
+        tableText(
+          table,
+          regions,
+          catalogue,
+          indexes,
+          storeNameAt(stores, reader.nodeNames),
+          leaderHeading(reader),
+          width,
+        ),
       )
     })
   },
@@ -235,6 +250,7 @@ function tableText(
   catalogue: Catalogue,
   indexes: readonly IndexInfo[],
   storeNameOf: (address: string) => string,
+  storeHeading: string,
   width: number | undefined,
 ): string {
   const { definition } = table
@@ -256,17 +272,8 @@ function tableText(
     table.isDocumentIndex === true ? 'This is a document index.' : columnsText,
     '',
     ...(indexes.length === 0 ? [] : [indexesText(indexes, width), '']),
-    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], regionRows, width),
+    textTable(['REGION', 'PARTITION', 'STATE', storeHeading, 'START', 'END'], regionRows, width),
   ].join('\n')
-}
-
-/** Formats a type as `--column` takes it, such as `DECIMAL(10,2)` or `INTEGER ARRAY`. */
-function typeText({ sqlType, elementType, precision, scale = 0 }: RowColumn): string {
-  const isList = elementType !== undefined && /^(?:ARRAY|MULTISET)$/.test(sqlType)
-  const name = isList ? elementType : sqlType
-  const hasSize = precision !== undefined && /DECIMAL|CHAR|BINARY/.test(name)
-  const size = name === 'DECIMAL' ? `(${precision},${scale})` : `(${precision})`
-  return `${name}${hasSize ? size : ''}${isList ? ` ${sqlType}` : ''}`
 }
 
 const indexesText = (indexes: readonly IndexInfo[], width: number | undefined): string =>

@@ -9,6 +9,7 @@ import { lenient } from '#database/rpc/messages/lenient'
 import { epochOf, keyRangeOf } from '#database/rpc/messages/region'
 import { RegionState } from '#proto/dingodb/common_pb'
 import { RangeDistributionSchema, type RangeDistribution } from '#proto/dingodb/meta_pb'
+import { FIRST_SPARE_ID, foldersOf } from '#tools/inspection/folder-source'
 import { hasKeysWithoutRegion, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import type { CommandContext } from '../command'
 import { epochJson, rangeJson, stateName } from '../output/format'
@@ -28,7 +29,8 @@ export async function readTableRanges(
   const regionsByPartition = partitions.map(async ({ id, range }) => {
     const scannedRegions =
       range && (await semaphore.run(() => client.inspection.scanRegions(keyRangeOf(range), { signal, budget })))
-    return (scannedRegions ?? []).map(({ regionId, leader, regionEpoch, status, voters, range: regionRange }) =>
+    const regions = (scannedRegions ?? []).filter(({ regionId }) => !foldersOf(client) || regionId < FIRST_SPARE_ID)
+    return regions.map(({ regionId, leader, regionEpoch, status, voters, range: regionRange }) =>
       create(RangeDistributionSchema, {
         id: { entityId: regionId, parentEntityId: id?.entityId ?? 0n },
         status: { state: status?.state ?? 0 },
@@ -78,3 +80,7 @@ export function distributionCells(region: RangeDistribution, storeNameOf: (addre
   const { id, partitionId, state, leader } = distributionJson(region)
   return [String(id), String(partitionId), state, leader === null ? 'none' : storeNameOf(leader)]
 }
+
+/** Returns the heading for the leaders of regions. No stopped store leads, so folders have the source of the rows there. */
+export const leaderHeading = ({ folders }: { readonly folders: object | undefined }): string =>
+  folders ? 'ROWS FROM' : 'LEADER'

@@ -131,6 +131,7 @@ export function vectorTableText(
   table: VectorTable,
   regions: readonly RangeDistribution[],
   nameAt: (address: string) => string,
+  storeHeading: string,
   width: number | undefined,
 ): string {
   const { hnsw, scalarSchema } = table.index
@@ -148,6 +149,6 @@ export function vectorTableText(
     `Vectors: ${indexSummary(table.index)}${hnswDetails ?? ''}`,
     '',
     ...(columns.length === 0 ? [] : [textTable(['COLUMN', 'TYPE', ''], columns, width), '']),
-    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'FIRST ID', 'LAST ID'], rows, width),
+    textTable(['REGION', 'PARTITION', 'STATE', storeHeading, 'FIRST ID', 'LAST ID'], rows, width),
   ].join('\n')
 }

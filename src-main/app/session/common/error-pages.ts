@@ -30,6 +30,8 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   CLIENT_UNSAFE_MOVE: 'docs/reference/client.md#changes-in-dingodb',
   RPC_UNAUTHENTICATED: 'docs/reference/several-machines.md#access-from-another-machine',
   NOT_SAVED: 'docs/reference/saved-clusters.md#what-it-contains',
+  FOLDER_UNKNOWN: 'docs/reference/folders.md#which-folders',
+  FOLDER_ROWS_MISSING: 'docs/reference/folders.md#damage',
 
   CLIENT_OUTCOME_UNKNOWN: 'docs/guide/06-a-put-and-a-get.md#when-a-put-fails',
   CLIENT_TIMED_OUT: 'docs/reference/client.md#retries',

@@ -92,6 +92,8 @@ export interface RemoteClusterView {
    * be written to, and has no connection.
    */
   readonly savedAtMs?: number | undefined
+  /** The paths that were opened, if the cluster is the folders of stopped nodes. `savedAtMs` is their last change. */
+  readonly folders?: readonly string[] | undefined
   /** The position in the Lab's run that is shown. Only a simulated cluster has one. */
   readonly lab?: LabPosition | undefined
 }

@@ -45,12 +45,25 @@ export interface SwitchedOff {
   readonly count: number
 }
 
+/** A finding about the folders of stopped nodes. It has its own sentences, because they name files and keys. */
+export interface FolderCondition extends Omit<ConditionDescription, 'steps'> {
+  readonly kind: 'files-damaged' | 'rows-not-in-folders' | 'only-folders'
+  /** One sentence for each damaged place or missing range of keys. */
+  readonly lines: readonly Text[]
+  readonly regionIds: readonly number[]
+  /** The tables and indexes that lack rows, and 0 for rows outside of any. */
+  readonly tableIds?: readonly number[]
+  /** Whether writes to unknown keys are lost. */
+  readonly affectsAllRows?: boolean
+}
+
 /** A cluster-wide problem that leaves nodes and regions looking healthy. Times are wall times in ms. */
 export type ClusterCondition =
   | NodeFaultCondition
   | CoordinatorOutage
   | StuckJobCondition
   | RowsDifferCondition
+  | FolderCondition
   /** `reason` is that of the coordinators. */
   | { readonly kind: 'read-only'; readonly shortages: readonly ResourceShortage[]; readonly reason: string }
   | { readonly kind: 'forced-read-only'; readonly reason: string }
@@ -63,6 +76,9 @@ export type ClusterCondition =
 
 /** The severity of each kind of condition. `error` means that requests fail. */
 export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error' | 'warning'>> = {
+  'files-damaged': 'error',
+  'rows-not-in-folders': 'warning',
+  'only-folders': 'warning',
   'coordinator-outage': 'error',
   'node-damaged': 'error',
   'node-failed': 'error',
@@ -157,6 +173,10 @@ export function describeClusterCondition(
     case 'node-recovered':
     case 'node-unchecked':
       return describeNodeFault(condition, list, new NodeNames(hasOwnNodes))
+    case 'files-damaged':
+    case 'rows-not-in-folders':
+    case 'only-folders':
+      return condition
     case 'coordinator-outage':
       return describeOutage(condition)
     case 'rows-differ':

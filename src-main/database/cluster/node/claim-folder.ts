@@ -6,6 +6,9 @@ import { PlainData } from '../plain-data'
 import { joinDiskPath } from '../workspace/disk-path'
 import type { NodeConfig } from './node-config'
 
+/** The name of the file that says which node of which cluster a folder belongs to. */
+export const OWNER_FILE_NAME = 'owner.json'
+
 /**
  * Records the owner of a node's folder, unless it already has one. All clusters use the same ids for regions and
  * tables, so a node would mistake another node's replicas and votes for its own. The record repeats the format number,
@@ -17,7 +20,7 @@ export async function claimFolder(
   disk: Disk,
   { directory, clusterId, nodeId }: Pick<NodeConfig, 'directory' | 'clusterId' | 'nodeId'>,
 ): Promise<void> {
-  const path = joinDiskPath(directory, 'owner.json')
+  const path = joinDiskPath(directory, OWNER_FILE_NAME)
   if ((await disk.status(path)) === undefined) {
     const record = JSON.stringify({ version: WORKSPACE_VERSION, clusterId, nodeId })
     await disk.replaceFile(path, new TextEncoder().encode(`${record}\n`))
@@ -39,7 +42,11 @@ export async function claimFolder(
   })
 }
 
-function parseOwner(bytes: Uint8Array, path: string): Readonly<Record<'version' | 'clusterId' | 'nodeId', number>> {
+/** Parses the record of a folder's owner. @throws SandboxError NODE_FOLDER_MISMATCH if it is damaged */
+export function parseOwner(
+  bytes: Uint8Array,
+  path: string,
+): Readonly<Record<'version' | 'clusterId' | 'nodeId', number>> {
   try {
     const owner = PlainData.parse(new TextDecoder().decode(bytes), path)
     return {

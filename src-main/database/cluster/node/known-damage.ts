@@ -23,19 +23,25 @@ export interface KnownDamage {
 export async function readKnownDamage(disk: Disk, directory: string): Promise<KnownDamage | undefined> {
   const path = joinDiskPath(directory, KNOWN_DAMAGE_FILE_NAME)
   if ((await disk.status(path)) === undefined) return undefined
-  const json = new TextDecoder().decode(await disk.readFile(path))
+  const bytes = await disk.readFile(path)
   try {
-    const { reason, lostRanges } = JSON.parse(json) as { reason: string; lostRanges: Array<[string, string]> }
-    return {
-      reason: reason.trim(),
-      lostRanges: lostRanges.map(([start, end]) => ({ start: parseKey(start), end: parseKey(end) })),
-    }
+    return parseKnownDamage(bytes)
   } catch (cause) {
     throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.fileDamaged', { path, offset: 0 }), {
       advice: text('advice.rebuild'),
       details: { directory },
       cause,
     })
+  }
+}
+
+/** Parses the file of a node's known damage. @throws SyntaxError, TypeError if it is damaged itself */
+export function parseKnownDamage(bytes: Uint8Array): KnownDamage {
+  const json = new TextDecoder().decode(bytes)
+  const { reason, lostRanges } = JSON.parse(json) as { reason: string; lostRanges: Array<[string, string]> }
+  return {
+    reason: reason.trim(),
+    lostRanges: lostRanges.map(([start, end]) => ({ start: parseKey(start), end: parseKey(end) })),
   }
 }
 

@@ -5,6 +5,7 @@ import { RaftKvEngine } from '#database/engine/raft-kv/raft-kv-engine'
 import { MemEngine, RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
+import { COLUMN_FAMILIES } from '#database/raw-engines/column-family'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { ServiceRegistry } from '#database/rpc/service-registry'
@@ -19,7 +20,7 @@ import type { DivergedReplicas } from './diverged-replicas'
 import type { FileChecks } from './file-checks'
 import { hostMetrics } from './host-metrics'
 import type { KnownFaults } from './known-faults'
-import type { NodeConfig, NodeRole } from './node-config'
+import type { NodeConfig } from './node-config'
 import type { NodeNetwork } from './node-network'
 import type { NodeSettings } from './node-settings'
 import type { OutdatedFolder } from './outdated-folder'
@@ -89,12 +90,6 @@ const NO_REGIONS: ReadonlySet<number> = new Set()
 /** Returns the ids of a node's regions that do not use Raft. `role` is undefined while the node starts. */
 export const regionsWithoutRaft = (role: RoleNode | undefined): ReadonlySet<number> =>
   role?.regionsWithoutRaft?.() ?? NO_REGIONS
-
-/** The column families of each role, in addition to `default`. */
-export const COLUMN_FAMILIES: Readonly<Record<NodeRole, readonly string[]>> = {
-  store: ['meta', 'data', 'lock', 'write'],
-  coordinator: ['meta'],
-}
 
 /** Creates a store or a coordinator, depending on the configured role. */
 export function createRoleNode(parts: RoleNodeParts): RoleNode {

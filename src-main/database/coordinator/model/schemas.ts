@@ -10,7 +10,8 @@ import { indexes, schemas, stores, tables, type MetaView } from '../meta/meta-ta
 
 const ROOT_ID: number = ReservedSchemaIds.ROOT_SCHEMA
 
-const BUILT_IN_SCHEMAS: readonly Schema[] = [
+/** The schemas that every cluster has. */
+export const BUILT_IN_SCHEMAS: readonly Schema[] = [
   [ReservedSchemaIds.ROOT_SCHEMA, 'ROOT'] as const,
   [ReservedSchemaIds.META_SCHEMA, 'META'] as const,
   [ReservedSchemaIds.DINGO_SCHEMA, 'DINGO'] as const,

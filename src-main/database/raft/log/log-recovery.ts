@@ -47,31 +47,46 @@ export interface RecoveredLog {
  * @throws SandboxError RAFT_LOG_DAMAGED naming file and offset, DISK_*
  */
 export async function recoverLog(disk: Disk, directory: string): Promise<RecoveredLog> {
-  const recovery = new LogRecovery(disk, directory)
-  return await recovery.run()
+  const directoryEntries = await listIfExists(disk, directory)
+  const names = directoryEntries.filter(({ kind }) => kind === 'file').map(({ name }) => name)
+  // New records in the spare file were never acknowledged: that happens only after it is renamed.
+  if (names.includes(SPARE_SEGMENT_NAME)) await disk.remove(`${directory}/${SPARE_SEGMENT_NAME}`)
+  return await new LogRecovery(directory, disk).run(names, (name) => disk.readFile(`${directory}/${name}`))
 }
 
+/**
+ * Replays a log as {@link recoverLog} does, but changes no file.
+ * @param names the names of the files in the directory, in ascending order
+ * @throws SandboxError RAFT_LOG_DAMAGED naming file and offset, and the errors of `readFile`
+ */
+export async function replayLog(directory: string, names: readonly string[], readFile: ReadFile): Promise<LogReplay> {
+  return (await new LogRecovery(directory, undefined).run(names, readFile)).replay
+}
+
+type ReadFile = (name: string) => Promise<Uint8Array>
+
 class LogRecovery {
-  readonly #disk: Disk
+  /** The disk on which interrupted writes are repaired, or undefined if they stay. */
+  readonly #disk: Disk | undefined
   readonly #directory: string
   readonly #replay = new LogReplay()
   readonly #segments: Segment[] = []
   #tornWrite: RecoveredLog['tornWrite']
   #hasDurableData = false
 
-  constructor(disk: Disk, directory: string) {
+  constructor(directory: string, disk: Disk | undefined) {
     this.#disk = disk
     this.#directory = directory
   }
 
-  async run(): Promise<RecoveredLog> {
-    const sequences = await this.#findSegments()
+  async run(names: readonly string[], readFile: ReadFile): Promise<RecoveredLog> {
+    const sequences = names.map(parseSegmentName).filter((sequence) => sequence !== undefined)
     // Segments are removed in order, but a crash can restore some of them.
     const start = sequences.findLastIndex((sequence, position) => sequence - 1 !== sequences[position - 1])
     const neededSequences = sequences.slice(Math.max(0, start))
     for (const sequence of neededSequences) {
       const name = segmentName(sequence)
-      const bytes = await this.#disk.readFile(this.#pathOf(name))
+      const bytes = await readFile(name)
       const isLast = sequence === neededSequences.at(-1)
       if (!isLast || !(await this.#removeIfUnfinished(name, bytes))) await this.#readSegment(sequence, bytes, isLast)
     }
@@ -96,15 +111,6 @@ class LogRecovery {
     )
   }
 
-  /** Returns the numbers of the segments on disk, in ascending order, and removes a leftover spare file. */
-  async #findSegments(): Promise<readonly number[]> {
-    const directoryEntries = await listIfExists(this.#disk, this.#directory)
-    const names = directoryEntries.filter(({ kind }) => kind === 'file').map(({ name }) => name)
-    // New records in the spare file were never acknowledged: that happens only after it is renamed.
-    if (names.includes(SPARE_SEGMENT_NAME)) await this.#disk.remove(this.#pathOf(SPARE_SEGMENT_NAME))
-    return names.map(parseSegmentName).filter((sequence) => sequence !== undefined)
-  }
-
   /**
    * Removes the last segment if a crash interrupted its creation, and returns whether it did. The segment before it is
    * durable and can be continued.
@@ -115,8 +121,8 @@ class LogRecovery {
     if (header !== undefined && isPayloadIntact(bytes, 0, header)) return false
     if (!canBeTornTail(bytes, 0, undefined)) throw logDamagedError(path, 0, text('damageReasons.log.firstRecord'))
     await this.#quarantine(name, 0, bytes)
-    await this.#disk.remove(path)
-    await this.#disk.syncDirectory(this.#directory)
+    await this.#disk?.remove(path)
+    await this.#disk?.syncDirectory(this.#directory)
     return true
   }
 
@@ -178,6 +184,7 @@ class LogRecovery {
    * after a failed one, the system may still show data that it has dropped.
    */
   async #repairLastSegment(segment: Segment, bytes: Uint8Array, provenDurableOffset: number): Promise<void> {
+    if (this.#disk === undefined) return
     const end = segment.encodedBytes
     const path = this.#pathOf(segment.name)
     // Trailing zeros were preallocated, so there is nothing to save.
@@ -209,7 +216,7 @@ class LogRecovery {
   async #quarantine(name: string, offset: number, bytes: Uint8Array): Promise<string> {
     const fileName = damagedBytesName(name, offset)
     try {
-      if (bytes.length > 0) await this.#disk.replaceFile(this.#pathOf(fileName), bytes)
+      if (bytes.length > 0) await this.#disk?.replaceFile(this.#pathOf(fileName), bytes)
     } catch (thrown) {
       // The bytes are kept only for inspection. After a write that failed on a full disk, the log must open without them.
       if (!SandboxError.is(thrown, 'DISK_FULL')) throw thrown

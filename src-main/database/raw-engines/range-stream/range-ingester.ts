@@ -34,7 +34,8 @@ export interface IngestTarget {
 
 type CheckedStream = RangeStreamHeader & RangeStreamTotals
 
-const MARKER_PREFIX = 'ingest/'
+/** The prefix of the keys in the system family that mark an ingest in steps, until it is complete. */
+export const INGEST_MARKER_PREFIX = 'ingest/'
 
 /** Writes the stream of an exported range to an engine. range-transfer.ts describes the guarantees. */
 export class RangeIngester {
@@ -66,11 +67,11 @@ export class RangeIngester {
   async listIncomplete(): Promise<IncompleteIngest[]> {
     if (this.#mayHaveMarkers === false) return []
     const markers: IncompleteIngest[] = []
-    const markerRange = prefixRange(new TextEncoder().encode(MARKER_PREFIX))
+    const markerRange = prefixRange(new TextEncoder().encode(INGEST_MARKER_PREFIX))
     const entries = await this.#target.readAll(systemColumnFamily, markerRange)
     this.#mayHaveMarkers ??= entries.length > 0
     for (const { key, value } of entries) {
-      const id = new TextDecoder().decode(key).slice(MARKER_PREFIX.length)
+      const id = new TextDecoder().decode(key).slice(INGEST_MARKER_PREFIX.length)
       this.#lastIngestNumber = Math.max(this.#lastIngestNumber, Number.parseInt(id, 16))
       if (!this.#runningIds.has(id)) markers.push({ id, ...decodeHeaderPayload(value) })
     }
@@ -199,5 +200,5 @@ function deleteMarker(id: string): RawWriteOperation {
 }
 
 function markerKey(id: string): Uint8Array {
-  return new TextEncoder().encode(MARKER_PREFIX + id)
+  return new TextEncoder().encode(INGEST_MARKER_PREFIX + id)
 }

@@ -10,7 +10,7 @@ import type { TextValue } from '#locales/text'
 export const metaColumnFamily = 'meta'
 
 /** The key prefix of each kind of record. Decimal ids follow, separated by underscores (DingoDB, meta/transform_kv_able.h). */
-const keyPrefixes = {
+export const recordKeyPrefixes = {
   /** The record of a replica, as a store_internal.Region. */
   region: 'META_REGION_',
   /** A replica's store_internal.RaftMeta, which its engine writes. */
@@ -25,7 +25,7 @@ const keyPrefixes = {
   command: 'CONTROL_CMD_',
 } as const
 
-type RecordKind = keyof typeof keyPrefixes
+type RecordKind = keyof typeof recordKeyPrefixes
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
@@ -38,7 +38,7 @@ export const lostRegionsKey = encoder.encode('META_LOST')
 
 /** Builds the key of a record from its kind and ids. */
 export const storeMetaKey = (kind: RecordKind, ...ids: readonly number[]): Uint8Array =>
-  encoder.encode(keyPrefixes[kind] + ids.join('_'))
+  encoder.encode(recordKeyPrefixes[kind] + ids.join('_'))
 
 export const metaKeyText = (key: Uint8Array): string => decoder.decode(key)
 
@@ -47,7 +47,7 @@ export const metaKeyText = (key: Uint8Array): string => decoder.decode(key)
  * @throws SandboxError STORE_RECORD_DAMAGED
  */
 export function regionIdOf(key: Uint8Array, kind: RecordKind): number {
-  const [, digits = ''] = /^(\d{1,16})(?:_\d+)?$/.exec(metaKeyText(key).slice(keyPrefixes[kind].length)) ?? []
+  const [, digits = ''] = /^(\d{1,16})(?:_\d+)?$/.exec(metaKeyText(key).slice(recordKeyPrefixes[kind].length)) ?? []
   const regionId = Number(digits)
   if (digits === '' || !Number.isSafeInteger(regionId)) throw damagedRecord(key, text('damageReasons.record.noRegion'))
   return regionId
@@ -107,7 +107,7 @@ export class MetaStorage {
    * @throws SandboxError ENGINE_*
    */
   async readAll(kind: RecordKind, options: { readonly keysOnly?: boolean } = {}): Promise<KeyValue[]> {
-    const range = prefixRange(encoder.encode(keyPrefixes[kind]))
+    const range = prefixRange(encoder.encode(recordKeyPrefixes[kind]))
     const entries: KeyValue[] = []
     const iterator = this.#engine.iterate({ ...options, columnFamily: metaColumnFamily, range })
     for await (const entry of iterator) entries.push(entry)

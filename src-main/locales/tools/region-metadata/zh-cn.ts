@@ -3,6 +3,10 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   field: {
+    vote: '投票给',
+    entries: '日志条目',
+    applied: '至少已应用到',
+    source: '数据行来自这里',
     keys: '键范围',
     epoch: 'Epoch',
     peers: '成员',
@@ -18,7 +22,15 @@ export const zhCN: Texts<typeof en> = {
   engine: '{engine}，基于 {rawEngine}',
   noKeys: '没有 key',
   noLeader: '无',
+  entries: '{first} 到 {last}',
+  noEntries: '无，下一条是 {first}',
+  isSource: '是',
+  isNoSource: '否',
   headline: {
+    oneFolder: '一个已打开的文件夹中有副本',
+    foldersAgree: '各文件夹中的记录一致',
+    noFolder: '已打开的文件夹中都没有副本',
+    shorterLog: '{stores} 的日志结束得更早',
     agree: 'Coordinator 与 {count} 个 Store 的元数据一致',
     missing: '{stores} 没有副本',
     silent: '{stores} 没有响应',

@@ -5,6 +5,7 @@ export const en = {
     id: 'Id',
     address: 'Address for clients',
     raftAddress: 'Address for Raft',
+    folder: 'Folder',
     version: 'Version',
     disk: 'Disk of the machine',
     memory: 'Memory of the machine',
@@ -18,6 +19,8 @@ export const en = {
   needsCoordinators: 'unknown without the coordinators',
   records:
     '{store} has a record of {number} region, and leads {leads}. | {store} has records of {number} regions, and leads {leads}.',
+  recordsInFolder:
+    'The folder of {store} has a record of {number} region. | The folder of {store} has records of {number} regions.',
   noRecords: '{store} has no regions.',
   allListed: 'The coordinators list all of them.',
   unlisted: 'The coordinators lack {number} of them, which is normal for a while after a split, merge, move or drop.',
@@ -30,6 +33,7 @@ export const en = {
     learner: 'learner',
     candidate: 'candidate',
     failed: 'Raft error',
+    stopped: 'stopped',
     alone: 'without Raft',
     none: 'no Raft node',
   },

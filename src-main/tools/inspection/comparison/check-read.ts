@@ -4,13 +4,16 @@
 
 import { Budget } from '#base/budget'
 import { compareBytes } from '#base/bytes/bytes'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { foldersOf } from '../folder-source'
 import { ignoreCallFailure } from '../health/failure-coverage'
 import { splitByRegion, type RegionPart } from '../regions/split-by-region'
+import type { Catalogue } from '../tables/catalogue'
 import {
   countReplicas,
   describeLacking,
@@ -25,6 +28,19 @@ export interface ReadCheck {
   readonly outcome: 'equal' | 'single' | 'incomplete'
   /** The sentences that say what was not compared. */
   readonly notes: readonly Text[]
+  /** The gaps of a read of folders, as `--json` prints them. */
+  readonly ofFolders?: {
+    readonly code: 'FOLDER_MAY_BE_OLD' | 'FOLDER_ROWS_MISSING'
+    /** The stores from which the rows come. */
+    readonly storeIds: readonly string[]
+    readonly missingRanges: ReadonlyArray<
+      Readonly<Record<'startHex' | 'endHex' | 'reason', string> & { regionId: string | null }>
+    >
+    /** The number of locks whose transactions may or may not have committed. */
+    readonly undecidedLocks: number
+    /** False if other stores may have further partitions of the table. */
+    readonly hasAllPartitions: boolean
+  }
 }
 
 /** The options of {@link checkRead}. */
@@ -33,6 +49,8 @@ export interface ReadCheckOptions {
   readonly skipsComparison?: boolean | undefined
   /** The ranges that must have regions. By default, all must. */
   readonly required?: readonly KeyRange[]
+  /** The tables, which name the keys that folders lack. Only a read of folders needs them. */
+  readonly names?: Catalogue | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -40,7 +58,7 @@ const MAX_PARALLEL_REGIONS = 4
 
 /**
  * Checks a finished read of DingoDB by comparing the replicas of all regions in the ranges. Every replica reads its whole
- * region, so call it only if the user has asked to count or save rows.
+ * region, so call it only if the user has asked to count or save rows. For folders, it says what they lack.
  *
  * @returns undefined if the check is turned off, and for our own stores, which report damage themselves
  * @throws SandboxError CLIENT_INCOMPLETE_READ if replicas differ; CANCELLED, CLIENT_CLOSED
@@ -48,8 +66,13 @@ const MAX_PARALLEL_REGIONS = 4
 export async function checkRead(
   client: ClusterClient,
   ranges: readonly KeyRange[],
-  { skipsComparison = false, required = ranges, signal }: ReadCheckOptions,
+  { skipsComparison = false, required = ranges, names, signal }: ReadCheckOptions,
 ): Promise<ReadCheck | undefined> {
+  const folders = foldersOf(client)
+  if (folders !== undefined) {
+    assert(names !== undefined, 'a read of folders has the names of their tables')
+    return (await import('../folder-findings')).checkFolderRead(folders, ranges, names)
+  }
   if (skipsComparison || ranges.length === 0) return undefined
   const listParts = () => splitByRegion(client, ranges, { signal, budget: new Budget('regions') })
   const countsByRegion = new Map<number, ReplicaCounts | 'single'>()

@@ -95,6 +95,8 @@ export interface ComparisonOptions {
   readonly signal?: AbortSignal | undefined
   /** Called with the number of differences, before they are checked a second time. */
   readonly onRepeat?: ((count: number) => void) | undefined
+  /** Called with the share of the files in folders that has been checked, from 0 to 1. */
+  readonly onVerified?: ((share: number) => void) | undefined
 }
 
 const MAX_CONCURRENT_STORES = 8
@@ -126,16 +128,26 @@ export async function compareCluster(
   const maps = await reader.withCurrentLeaders(await reader.maps())
   if (maps.outage !== undefined) throw needsCoordinatorsError()
   const wantedRegionIds = regionId === undefined ? undefined : new Set([regionId])
-  const storesToAsk = onlyMap ? [] : maps.stores
+  const { folders } = reader
+  const storesToAsk = onlyMap ? [] : maps.stores.filter(({ state }) => !folders || state === 'STORE_NORMAL')
   const firstPass = {
     onlyMap,
-    ...(await runPass(client, clock, { maps, wantedRegionIds, storesToAsk, checksRanges: true, withCounts, signal })),
+    ...(await runPass(client, clock, {
+      maps,
+      wantedRegionIds,
+      storesToAsk,
+      checksRanges: !folders,
+      withCounts,
+      signal,
+    })),
   }
   if (regionId !== undefined && firstPass.regionCount === 0 && firstPass.differences.length === 0) {
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
       details: { regionId },
     })
   }
+  // No stopped replica leads.
+  if (folders) return { ...firstPass, differences: firstPass.differences.filter(({ kind }) => kind !== 'no-leader') }
   if (reader.isSaved) return firstPass
   const wait = async (durationMs: number) => {
     await clock.sleep(durationMs, signal)

@@ -56,7 +56,7 @@ export async function readComparison(
       () => compareCluster(reader, options),
       (result) => typeof result.replicaCoverage === 'object' && result.unread.length === 0,
     ),
-    onlyMap || regionId !== undefined
+    onlyMap || regionId !== undefined || reader.folders !== undefined
       ? SKIPPED_LOCKS
       : withRetry(
           () => readLockProblems(reader, withCounts),

@@ -20,7 +20,7 @@ export interface Diagnosis extends VerdictJson {
   readonly storeCount?: number
 }
 
-export interface DiagnosisOptions extends Pick<ComparisonOptions, 'signal' | 'onRepeat'> {
+export interface DiagnosisOptions extends Pick<ComparisonOptions, 'signal' | 'onRepeat' | 'onVerified'> {
   /** The reader of a caller that has already reached the cluster. A saved cluster needs one. */
   readonly reader?: ClusterReader | undefined
 }

@@ -26,7 +26,7 @@ export async function quickCheckCluster(reader: ClusterReader, signal?: AbortSig
   const overviewReader = new OverviewReader(reader)
   const reading = await overviewReader.readNow(signal)
   const { regions, names, outage } = reading.known.maps
-  const hasAllRegions = outage === undefined && !reading.overview.regionsLeftOut
+  const hasAllRegions = outage === undefined && reader.folders === undefined && !reading.overview.regionsLeftOut
   if (!hasAllRegions || (await findHoles(regions, names, reader.clock)).length === 0)
     return judge(reader, reading, undefined, signal)
   const comparison = await readComparison(reader, { onlyMap: true, signal })
@@ -35,14 +35,15 @@ export async function quickCheckCluster(reader: ClusterReader, signal?: AbortSig
 
 /**
  * Examines the whole cluster, which includes comparing the replicas and reading the locks. It takes ten seconds longer
- * if a difference must be confirmed. From the stores alone, it is the quick check.
+ * if a difference must be confirmed. From the stores alone, it is the quick check. Of folders, it checks all files.
  * @throws the errors of the client
  */
 export async function examineCluster(
   reader: ClusterReader,
-  { signal, onRepeat }: Pick<ComparisonOptions, 'signal' | 'onRepeat'> = {},
+  { signal, onRepeat, onVerified }: Pick<ComparisonOptions, 'signal' | 'onRepeat' | 'onVerified'> = {},
 ) {
-  if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
+  await reader.verifyFolders(signal, onVerified)
+  if ((reader.client().outage ?? reader.folders) !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
   let hasWaited = false
   const awaitHeartbeats = async () => {

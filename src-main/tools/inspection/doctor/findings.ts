@@ -145,12 +145,14 @@ export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
  * details only with --rows.
  */
 function conditionDetails(condition: ClusterCondition, time: string, nodes: NodeNames): readonly string[] {
+  if ('lines' in condition) return condition.lines.map((line) => nodes.english(line))
   if (condition.kind === 'job-stuck') return stuckJobReasons(condition).map((reason) => nodes.english(reason))
   if (condition.kind === 'rows-differ') return differingRowLines(condition.differences[0])
   return [english(text('conditions.seenAt', { time }))]
 }
 
 function regionIdsOf(condition: ClusterCondition): readonly number[] {
+  if ('lines' in condition) return condition.regionIds
   if (condition.kind === 'rows-differ') return condition.differences.map(({ regionId }) => regionId)
   return condition.kind === 'job-stuck' ? [condition.regionId] : []
 }
@@ -167,9 +169,9 @@ const MAX_SHOWN_DETAILS = 5
 
 /** Formats a finding as several lines of text. */
 export function formatDoctorFinding({ severity, problem, message, details, advice }: DoctorFinding): string {
-  // The details of `rows-differ` form one explanation, so they are never cut short.
+  // The details of `rows-differ` form one explanation, so they are never cut short. Nor are damaged files.
   const detailLines = details
-    .slice(0, problem === 'rows-differ' ? undefined : MAX_SHOWN_DETAILS)
+    .slice(0, problem === 'rows-differ' || problem === 'files-damaged' ? undefined : MAX_SHOWN_DETAILS)
     .map((detail) => `  ${printableLine(detail)}`)
   const omittedCount = details.length - detailLines.length
   const omissionLines = omittedCount > 0 ? [`  and ${omittedCount.toLocaleString('en')} more`] : []

@@ -199,6 +199,10 @@ export class HealthMonitor {
       this.#comparisons.fire()
     }
     try {
+      if (this.#reader.folders?.isVerified === false) {
+        await this.#reader.verifyFolders(signal)
+        watch.overview = await this.#overviews.read()
+      }
       const { result, pauseMs } = await withLoadPause(watch.client, () => readComparison(this.#reader, options))
       if (isRequested) watch.deepest = result
       const view = isRequested || watch.deepest === undefined ? result : withUncheckedDifferences(result, watch.deepest)

@@ -21,6 +21,10 @@ function nodeCountText(nodes: ClusterOverview['stores']): string {
 
 /** Sums up the verdict on a cluster, and names the checks that it lacks. */
 export function summarizeVerdict({ outcome, checks, problemCount }: Verdict, overview: ClusterOverview): string {
+  if (overview.folders !== undefined) {
+    const { regionCount, folders } = overview
+    return `Read ${pluralize(regionCount, 'region')} in ${pluralize(folders.length, 'folder')}. No running node was asked.`
+  }
   const scope = `${pluralize(overview.regionCount, 'region')} on ${nodeCountText(overview.stores)}`
   if (outcome === 'healthy') {
     const unsupported = checks.filter(({ result }) => result === 'unsupported')

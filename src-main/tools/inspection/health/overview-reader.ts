@@ -1,6 +1,7 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
+import { folderConditions } from '../folder-findings'
 import { HourRecorder } from '../last-hour/hour-recorder'
 import { OverviewHistory } from '../overview-history'
 import { clusterFactsOf } from '../regions/region-facts'
@@ -56,7 +57,7 @@ export class OverviewReader {
     error: SandboxError | undefined,
     signal?: AbortSignal,
   ) {
-    const { isRemote, isSaved, hasOwnNodes } = this.#reader
+    const { isRemote, isSaved, hasOwnNodes, folders } = this.#reader
     const history = this.#historyByClient.get(client) ?? new OverviewHistory()
     this.#historyByClient.set(client, history)
     // The Lab may have to replay its run before it answers.
@@ -64,11 +65,13 @@ export class OverviewReader {
     const [known, checks, found] = await Promise.all([
       clusterFactsOf(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, history, signal),
-      error === undefined ? readConditions(client, maps, hasOwnNodes, options, history.switches) : UNREAD_CONDITIONS,
+      (error ?? folders) === undefined
+        ? readConditions(client, maps, hasOwnNodes, options, history.switches)
+        : UNREAD_CONDITIONS,
     ])
     const leaderless = await readLeaderlessRegion(client, known, checks.stores, signal)
     const { nowMs } = this.#reader
-    const conditions = [...found.conditions, ...checks.faults]
+    const conditions = folders ? folderConditions(folders, maps.names) : [...found.conditions, ...checks.faults]
     const overview = buildOverview({
       known,
       checks,
@@ -80,6 +83,7 @@ export class OverviewReader {
       stateCoverage: found.coverage,
       error: error?.serialize(),
     })
+    if (folders) return { overview: { ...overview, folders: folders.folders }, known }
     return { overview, known }
   }
 }

@@ -18,6 +18,7 @@ import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
 import type { ClusterMaps } from '../cluster-reader'
 import { rowsDifferConditions } from '../comparison/differing-row'
+import type { FolderView } from '../folder-source'
 import type { LastResponse, HistoryFacts, OverviewHistory, SeenCondition } from '../overview-history'
 import type { ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
@@ -43,6 +44,8 @@ export interface ClusterOverview {
   readonly leaderWithoutMajority?: string | undefined
   /** The state of the coordinators, set only if the overview comes from the stores alone. */
   readonly outage?: CoordinatorOutage | undefined
+  /** The folders of stopped nodes, set only if the overview comes from them. A store `answers` if its folder is one. */
+  readonly folders?: readonly FolderView[] | undefined
   readonly stores: StoreView[]
   /** Whether this program runs the nodes. It is set, to false, only for DingoDB's nodes, which users know by their ids. */
   readonly hasOwnNodes?: boolean

@@ -2,6 +2,7 @@ import {
   conditionSeverity,
   resourceOf,
   type ClusterCondition,
+  type FolderCondition,
   type NodeFaultCondition,
 } from '#database/client/common/cluster-conditions'
 import type { ClusterOverview, StoreView } from '../health/overview'
@@ -35,7 +36,7 @@ export function findNodeFailures(overview: ClusterOverview, stores: Unresponsive
   return [
     ...(leaderWithoutMajority === undefined ? [] : [createFailure('coordinator-outage')]),
     ...conditions.flatMap((condition) =>
-      'nodes' in condition ? failuresOfNodes(condition) : failureOfCondition(condition),
+      'nodes' in condition ? failuresOfNodes(condition) : 'lines' in condition ? [] : failureOfCondition(condition),
     ),
     ...stores.update(overview),
     ...coordinators
@@ -104,7 +105,7 @@ function failuresOfNodes({ kind, nodes }: NodeFaultCondition): readonly FoundFai
   )
 }
 
-function failureOfCondition(condition: Exclude<ClusterCondition, NodeFaultCondition>): FoundFailure {
+function failureOfCondition(condition: Exclude<ClusterCondition, NodeFaultCondition | FolderCondition>): FoundFailure {
   if (condition.kind !== 'read-only') return createFailure(condition.kind)
   const { shortages } = condition
   const resources = new Set(shortages.map(resourceOf))

@@ -41,6 +41,8 @@ export interface RegionDetail {
   readonly coordinator: ReplicaFields
   /** Whether the region was read from the stores alone, so that the coordinators' view of it is unknown. */
   readonly isFromStores?: boolean
+  /** Whether the region was read from the folders of stopped nodes. `replicas` then has only those with a folder. */
+  readonly isFromFolders?: boolean
   /** The replica of each peer in the coordinators' entry, sorted by store id. There are at most 100. */
   readonly replicas: ReplicaView[]
   /** The fields on which the coordinators and the replicas disagree. */
@@ -113,8 +115,10 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const storeIdOf = storeIdLookup(stores)
   const addresses = new Map(stores.map(({ id, serverLocation }) => [id, formatLocation(serverLocation)]))
   const addressOf = ({ storeId, serverLocation }: Peer) => addresses.get(storeId) ?? formatLocation(serverLocation)
+  const folders = reader.folders?.folders
   const replicas = await Promise.all(
     peers
+      .filter(({ storeId }) => folders?.some(({ role, nodeId }) => role === 'store' && nodeId === storeId) ?? true)
       .toSorted((one, other) => one.storeId - other.storeId)
       .map((peer) => inspectReplica(client, known, peer, addressOf(peer), names, storeIdOf, budget)),
   )
@@ -128,7 +132,8 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
     startKey: keyViewOf(range.start, names),
     endKey: keyViewOf(range.end, names),
     coordinator,
-    ...(maps.outage && { isFromStores: true }),
+    ...((maps.outage ?? folders?.every(({ role }) => role === 'store')) && { isFromStores: true }),
+    ...(folders && { isFromFolders: true }),
     replicas: replicas.map(({ view }) => (leaderIndex && view.index === leaderIndex ? { ...view, index } : view)),
     differing: differingFields(
       coordinator,

@@ -27,7 +27,7 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly tableName: string | undefined
   /** The name of the index if the region belongs to one, otherwise `tableName`. */
   readonly ownTableName: string | undefined
-  /** The store that leads the region now and reaches a majority of the voters, if any does. */
+  /** The store that leads the region now and reaches a majority of the voters, if any does. Of folders, the one that gives its rows. */
   readonly leaderStoreId: number | undefined
   /** The stats from the last report of the store that the coordinators name as the leader. */
   readonly stats: LeaderStats | undefined
@@ -112,10 +112,12 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   const { entry, status } = region
   const { storeIds, learnerStoreIds } = storesOf(entry.peers)
   const stats = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.leaderStats
-  const leaderStoreId = runningLeader(region, runningIds, maps.leaders)
-  const index = hasVectorIndex(entry, maps.stores)
-    ? vectorIndexSummaryOf(region, leaderStoreId !== undefined, maps)
-    : undefined
+  const { incompleteInFolders } = maps
+  const leaderStoreId = incompleteInFolders ? status.lastLeaderId : runningLeader(region, runningIds, maps.leaders)
+  const index =
+    !incompleteInFolders && hasVectorIndex(entry, maps.stores)
+      ? vectorIndexSummaryOf(region, leaderStoreId !== undefined, maps)
+      : undefined
   // A reported "not ready" may be stale, so it counts only if the leader was asked directly.
   const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
@@ -125,7 +127,8 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   if (entry.addedEngine !== undefined && leaderStoreId !== undefined && stats?.raft?.state === 'STATE_ERROR')
     concerns.push('engine-failed')
   // A dropped region loses its leader and its replicas on purpose.
-  const isInUse = !isStepped && !isIncomplete(entry)
+  const isInUse = !isStepped && !isIncomplete(entry) && !incompleteInFolders
+  if (incompleteInFolders?.has(entry.id) === true) concerns.push('rows-missing')
   // If the coordinators' clock is ahead, a region must not count as new until this machine's has caught up.
   if (isInUse && Math.abs(maps.takenAtMs - entry.createdAtMs) >= NEW_REGION_GRACE_MS) {
     if (indexProblem !== undefined) concerns.push(indexProblem)

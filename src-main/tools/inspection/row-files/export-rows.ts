@@ -67,10 +67,10 @@ export async function exportRows(
   if (partition === undefined) throw missingRegionError(from?.key ?? noBytes)
   const remainingRange = { start: from?.key ?? partition.start, end: partition.end }
   const snapshot = client.snapshot('copy', from?.timestamp)
-  expectDefinition(table)
+  expectDefinition(client, table)
   const endPartBefore = async (key: Uint8Array | undefined) => {
     await snapshot.verify()
-    const check = key === undefined ? await checkRead(client, partitions, checkOptions) : undefined
+    const check = key === undefined ? await checkRead(client, partitions, { ...checkOptions, names }) : undefined
     return { ...part, check, next: key && { key, timestamp: snapshot.timestamp } }
   }
   const required = rangesOfTables([table])

@@ -28,7 +28,7 @@ export function rowOfPair(
 
 /** Returns whether rows of a table can have a time to live. Neither transactions nor the SQL layer give them one. */
 export const canRowsExpire = (client: ClusterClient, table: CatalogueTable): boolean =>
-  table.source === 'coordinator' &&
+  table.source !== 'sql' &&
   client.tables
     .keys(table)
     .ranges(noBytes, undefined)

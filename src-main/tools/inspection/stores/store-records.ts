@@ -33,7 +33,7 @@ export interface StoreRecord {
   readonly earlierStates: readonly string[]
   readonly epoch: Epoch
   /** The role in Raft. It is `alone` if the engine has no Raft, and `none` if no Raft node runs. */
-  readonly role: 'leader' | 'follower' | 'learner' | 'candidate' | 'failed' | 'alone' | 'none'
+  readonly role: 'leader' | 'follower' | 'learner' | 'candidate' | 'failed' | 'stopped' | 'alone' | 'none'
   readonly appliedIndex: number | undefined
   readonly firstIndex: number | undefined
   readonly lastIndex: number | undefined
@@ -81,7 +81,7 @@ export async function readStoreRecords(source: StoreSource, query: RecordQuery):
   return {
     takenAtMs: source.reader.nowMs,
     recordCount: ids.length,
-    leaderCount,
+    leaderCount: source.reader.folders ? undefined : leaderCount,
     unlistedCount: isCompared ? unlistedIds.length : undefined,
     matchCount: matchingIds.length,
     offset,
@@ -145,5 +145,6 @@ function roleOf({ region, raft }: ReplicaInfo, storeId: number): StoreRecord['ro
   if (state === 'STATE_LEADER' || state === 'STATE_TRANSFERRING') return 'leader'
   if (state === 'STATE_FOLLOWER') return peerOn(region, storeId)?.role === 'learner' ? 'learner' : 'follower'
   if (state === 'STATE_CANDIDATE') return 'candidate'
+  if (state === 'STATE_SHUTDOWN') return 'stopped'
   return state === 'STATE_ERROR' ? 'failed' : 'none'
 }

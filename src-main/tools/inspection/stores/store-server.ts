@@ -29,6 +29,7 @@ export async function readStoreServer(source: StoreSource): Promise<StoreServer>
     raftAddress: formatLocation(store.raftLocation),
     hasCoordinators,
     heartbeatAgeMs: hasCoordinators ? heartbeatAgeMs(store, maps.takenAtMs) : undefined,
+    folder: reader.folders?.folders.find(({ role, nodeId }) => role === 'store' && nodeId === store.id)?.path,
     ...outcome,
   }
 }
@@ -44,7 +45,7 @@ async function askServer(source: StoreSource): Promise<ServerAnswer> {
   const metrics = report?.storeMetrics?.metrics?.storeOwnMetrics
   return {
     recordCount: ids.length,
-    leaderCount,
+    leaderCount: source.reader.folders ? undefined : leaderCount,
     version: tag ? (parseVersionTag(tag) ?? tag) : undefined,
     disk: capacityOf(metrics?.systemTotalCapacity, metrics?.systemFreeCapacity),
     memory: capacityOf(metrics?.systemTotalMemory, metrics?.systemAvailableMemory),

@@ -31,7 +31,7 @@ export function storeSource(
   storeId: number,
   { signal, timeoutMs = CALL_TIMEOUT_MS }: OperationOptions = {},
 ): StoreSource {
-  const hasCoordinators = error === undefined && maps.outage === undefined
+  const hasCoordinators = error === undefined && maps.outage === undefined && reader.folders?.hasCoordinator !== false
   const store = maps.stores.find(({ id }) => id === storeId)
   if (store !== undefined) return { reader, store, maps, hasCoordinators, options: { signal, timeoutMs } }
   const textId = hasCoordinators ? 'regionErrors.noStore' : 'storeView.notFound'

@@ -24,6 +24,7 @@ import { text } from '#locales/tools/text'
 import { StorageEngine } from '#proto/dingodb/common_pb'
 import { ReservedSchemaIds, TableDefinitionSchema } from '#proto/dingodb/meta_pb'
 import { tableLabel } from '../common/table-label'
+import { foldersOf } from '../folder-source'
 import type { TableNames, TableSource } from '../keys/key-view'
 import { listedTableIdOf, ownTableIdOf } from '../regions/region-map'
 
@@ -307,8 +308,9 @@ export function assertTableWritable(table: CatalogueTable): void {
  * Checks that a table's definition was read. Without it, neither its columns nor all its partitions are known.
  * @throws SandboxError CLIENT_NOT_FOUND
  */
-export function expectDefinition({ source, schema, name }: CatalogueTable): void {
-  if (source !== 'regions') return
+export function expectDefinition(client: ClusterClient, { source, schema, name }: CatalogueTable): void {
+  // A store's folder never gets the definition, and its pairs are better than nothing.
+  if (source !== 'regions' || foldersOf(client) !== undefined) return
   throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noDefinition', { schema, table: name }), {
     advice: text('advice.soon'),
   })

@@ -1,5 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { foldersOf } from '../folder-source'
 import { lacksKeys, readRegionMap } from '../regions/region-map'
 import { tablesOfRegions, type TableList } from './catalogue'
 import { readSqlCatalogue, type VersionedSqlCatalogue } from './sql-catalogue'
@@ -53,5 +54,9 @@ export async function readUnlistedTables(
   // The caller reports that tables may be missing.
   const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })
   const entries = regions.map(({ entry }) => entry).filter((entry) => !lacksKeys(entry))
-  return tablesOfRegions(entries, (tableId) => tableIds.has(tableId), client.outage === undefined)
+  return tablesOfRegions(
+    entries,
+    (tableId) => tableIds.has(tableId),
+    (client.outage ?? foldersOf(client)) === undefined,
+  )
 }

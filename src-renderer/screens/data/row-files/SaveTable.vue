@@ -9,6 +9,7 @@ import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import { formatCount } from '#renderer/ui/format'
@@ -30,6 +31,7 @@ const emit = defineEmits<{ close: [] }>()
 
 const { t, locale } = useI18n()
 const client = useApiClient()
+const session = useSessionStore()
 const expiryNote = useExpiryNote()
 const keyLineStore = useKeyLineStore()
 const format = ref<RowFileFormat>('csv')
@@ -153,7 +155,7 @@ function cancel(): void {
     <template #status>
       <RowProgressBar v-if="isRunning" :progress :rows="rowsReadText" />
       <p v-else-if="error" class="alarm" role="status">{{ t('data.files.failedAfter', { rows: rowsReadText }) }}</p>
-      <p v-else class="quiet">{{ t('data.files.saveAllHint') }}</p>
+      <p v-else class="quiet">{{ t(session.folders ? 'openFolders.exportHint' : 'data.files.saveAllHint') }}</p>
     </template>
     <template #details>
       <ErrorCard v-if="error" :error :retry="save" />

@@ -5,5 +5,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 export function useExpiryNote(): (canExpire: boolean) => readonly string[] {
   const { t } = useI18n()
   const overview = useOverviewStore()
-  return (canExpire) => (canExpire && overview.overview?.hasOwnNodes === false ? [t('data.files.unknownExpiry')] : [])
+  // The folders of DingoDB have the expiry that its reads leave out.
+  const lacksExpiry = () => overview.overview?.hasOwnNodes === false && overview.overview.folders === undefined
+  return (canExpire) => (canExpire && lacksExpiry() ? [t('data.files.unknownExpiry')] : [])
 }

@@ -51,7 +51,9 @@ const { data: locks, ...locksQuery } = useApiQuery('inspection.locks', {
   input: () => ({ ...(tableId !== undefined && { tableId }), limit: MAX_LOCKS }),
   // Do not poll DingoDB stores: they do not know who waits and can be far away, so the user decides when to ask them.
   pollMs: (shown) =>
-    session.view?.capabilities.inspect === true ? Math.max(POLL_INTERVAL_MS, shown?.pauseMs ?? 0) : undefined,
+    session.view?.capabilities.inspect === true && !session.folders
+      ? Math.max(POLL_INTERVAL_MS, shown?.pauseMs ?? 0)
+      : undefined,
 })
 const { isLoading } = locksQuery
 const endError = shallowRef<SerializedSandboxError>()

@@ -9,6 +9,7 @@ import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { findCommand } from '#renderer/services/commands/command-registry'
 import { runCommand } from '#renderer/services/commands/run-command'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import { formatList } from '#renderer/ui/format'
@@ -97,9 +98,10 @@ const noMatchText = computed(() => {
   if (keyColumn.value === undefined) return t('data.noMatchText')
   return t(matchesPrefix.value ? 'data.noStartText' : 'data.noValueText', { column: keyColumn.value.name })
 })
+const session = useSessionStore()
 
-/** The table to export from, or undefined if the format of its rows is unknown. */
-const fileTable = computed(() => (node?.rowFormat === 'unknown' ? undefined : node))
+/** The table to export from, or undefined if the format of its rows is unknown. Folders then give its pairs. */
+const fileTable = computed(() => (node?.rowFormat === 'unknown' && !session.folders ? undefined : node))
 const importRows = () => regions.detail.value && emit('importRows', regions.detail.value)
 const { fileMenu, selectionMenu } = useRowFiles({
   table: () => fileTable.value,

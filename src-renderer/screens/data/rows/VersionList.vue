@@ -26,7 +26,7 @@ const { keyView, table } = defineProps<{
 
 const { t, locale } = useI18n()
 const session = useSessionStore()
-const isLocalCluster = computed(() => session.remote === undefined)
+const isHarmless = computed(() => session.remote === undefined || session.folders !== undefined)
 const {
   data: keyVersions,
   error,
@@ -34,9 +34,9 @@ const {
   load: read,
 } = useApiQuery('inspection.keyVersions', {
   input: () => ({ key: rawKey(keyView.bytes) }),
-  isEnabled: () => isLocalCluster.value,
+  isEnabled: () => isHarmless.value,
   // `keyView` is a new object after each read of the row, which may show another client's write.
-  reloadOn: () => isLocalCluster.value && keyView,
+  reloadOn: () => isHarmless.value && keyView,
 })
 const rowFormat = computed(() => table && rowFormatOf(table.columns, new TimeZone(table.timeZone)))
 const timeText = (atMs: number) => formatDateTime(atMs, locale.value)
@@ -83,9 +83,9 @@ const versions = computed(() =>
   <section>
     <h3 class="heavy">{{ t('data.versions.title') }}</h3>
     <ErrorCard v-if="error" :error>
-      <ActionButton v-if="isLocalCluster" :disabled="isLoading" @click="read">{{ t('action.retry') }}</ActionButton>
+      <ActionButton v-if="isHarmless" :disabled="isLoading" @click="read">{{ t('action.retry') }}</ActionButton>
     </ErrorCard>
-    <template v-if="!keyVersions && !isLocalCluster">
+    <template v-if="!keyVersions && !isHarmless">
       <p>{{ t('data.versions.hint') }}</p>
       <ActionButton :disabled="isLoading" @click="read">{{ t('data.versions.show') }}</ActionButton>
     </template>

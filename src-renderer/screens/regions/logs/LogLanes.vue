@@ -306,7 +306,8 @@ watch(
   color: var(--color-stale);
 }
 
-.cell.pending {
+.cell.pending,
+.cell.undecided {
   border: 1.5px dashed var(--color-line-strong);
   background: none;
 }

@@ -6,7 +6,7 @@ export interface ReplicaWithLog {
   readonly storeId: number
   /** The store's name, such as `S1`. */
   readonly name: string
-  readonly role: 'leader' | 'candidate' | 'follower' | 'learner'
+  readonly role: 'leader' | 'candidate' | 'follower' | 'learner' | 'stopped'
   readonly term: number
   readonly firstIndex: number
   readonly lastIndex: number
@@ -19,12 +19,13 @@ export interface ReplicaWithLog {
 /**
  * The state of a log entry on one replica.
  * - `pending`: not committed yet.
+ * - `undecided`: in the folder of a stopped store, which does not say whether it was committed.
  * - `replaced`: never committed, and the leader has another entry or none in its place.
  * - `missing`: not in this log yet.
  * - `snapshot`: compacted, because a snapshot contains its change.
  * - `unknown`: not loaded.
  */
-export type EntryState = 'committed' | 'pending' | 'replaced' | 'missing' | 'snapshot' | 'unknown'
+export type EntryState = 'committed' | 'pending' | 'undecided' | 'replaced' | 'missing' | 'snapshot' | 'unknown'
 
 export interface SelectedEntry {
   readonly storeId: number
@@ -79,10 +80,11 @@ export function compareLogs(replicas: readonly ReplicaWithLog[], entryAt: FindEn
     if (index < replica.firstIndex) return 'snapshot'
     if (index > replica.lastIndex) return 'missing'
     if (index <= replica.committedIndex) return 'committed'
-    if (reference === undefined || reference === replica) return 'pending'
+    const notCommitted = replica.role === 'stopped' ? 'undecided' : 'pending'
+    if (reference === undefined || reference === replica) return notCommitted
     const entry = entryAt(replica.storeId, index)
     if (entry === undefined) return 'unknown'
-    if (leader === undefined && index > committedIndex) return 'pending'
+    if (leader === undefined && index > committedIndex) return notCommitted
     if (index > reference.lastIndex) return entry.term < reference.term ? 'replaced' : 'pending'
     const referenceEntry = entryAt(reference.storeId, index)
     if (referenceEntry === undefined) return 'unknown'

@@ -73,7 +73,7 @@ export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
       return {
         storeId,
         name: overview.storeName(storeId),
-        role: role === 'learner' ? role : roleOf(raftStatus),
+        role: session.folders ? 'stopped' : role === 'learner' ? role : roleOf(raftStatus),
         term: raftStatus?.term ?? 0,
         firstIndex,
         lastIndex,

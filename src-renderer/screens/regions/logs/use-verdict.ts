@@ -21,7 +21,11 @@ export function useVerdict(region: RegionLogs): ComputedRef<string> {
   }
 
   return computed(() => {
-    const { replicas, leader, replacedIndexesOf, matchingIndexOf } = region.comparison.value
+    const { replicas, leader, committedIndex, replacedIndexesOf, matchingIndexOf } = region.comparison.value
+    if (replicas.some(({ role }) => role === 'stopped'))
+      return t(`regions.verdict.${committedIndex === 0 ? 'noCommit' : 'stopped'}`, {
+        index: formatCount(committedIndex, locale.value),
+      })
     if (leader === undefined) return describeMissingLeader()
     for (const replica of replicas) {
       const count = replacedIndexesOf(replica).length

@@ -102,7 +102,7 @@ const canMove = computed(() => {
       </div>
     </details>
     <RowCheck
-      v-if="detail.replicas.length > 1 && !isGone"
+      v-if="detail.replicas.length > 1 && !isGone && !session.folders"
       :key="`${detail.row.regionId} ${detail.replicas.length}`"
       :region-id="detail.row.regionId"
       :known="knownDifference"
@@ -131,7 +131,7 @@ const canMove = computed(() => {
           :label="t('regions.fields.copy')"
           :done-label="t('action.copied')"
         />
-        <span class="at-end small quiet numbers">{{
+        <span v-if="!session.folders" class="at-end small quiet numbers">{{
           isSizeOld ? t('regions.fields.outdated', { figures: sizeText }) : sizeText
         }}</span>
       </footer>

@@ -39,6 +39,7 @@ export function useMetadataFormatters(): MetadataFormatters {
 export function useRegionMetadata(detail: () => RegionDetail) {
   const { t } = useI18n()
   const overview = useOverviewStore()
+  const session = useSessionStore()
   const formatters = useMetadataFormatters()
   const heartbeatAge = useHeartbeatAge()
   const metadata = computed(() => compareRegionMetadata(detail(), formatters))
@@ -57,7 +58,7 @@ export function useRegionMetadata(detail: () => RegionDetail) {
     if (shared === undefined) return undefined
     const { stores, leaderStoreId } = metadata.value
     if (field === 'leader' && leaderStoreId !== undefined) return { text: '', storeIds: [leaderStoreId] }
-    if (field === 'peers' && stores.every(({ role }) => role === 'voter')) {
+    if (field === 'peers' && !session.folders && stores.every(({ role }) => role === 'voter')) {
       const text = stores.length > 1 ? t('regions.fields.allVote') : ''
       return { text, storeIds: stores.map(({ storeId }) => storeId) }
     }
@@ -79,6 +80,7 @@ export function useRegionMetadata(detail: () => RegionDetail) {
       coordinator: cellOf(row, row.coordinator, coordinator),
       stores: row.stores.map((cell, index) => cellOf(row, cell, replicas[index]?.fields)),
     }))
+    if (session.folders) return comparedRows
     return [
       ...comparedRows,
       { label: t('regions.fields.lastReport'), stores: replicas.map(({ storeId }) => lastReportOf(storeId)) },

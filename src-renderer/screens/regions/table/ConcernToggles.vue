@@ -20,7 +20,9 @@ const offeredConcerns = computed(() =>
   regionConcerns.filter(
     (each) =>
       chosen.includes(each) ||
-      (counts === undefined ? !isIndexConcern(each) && each !== 'engine-failed' : counts[each] > 0),
+      (counts === undefined
+        ? !isIndexConcern(each) && each !== 'engine-failed' && each !== 'rows-missing'
+        : counts[each] > 0),
   ),
 )
 

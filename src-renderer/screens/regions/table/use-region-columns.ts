@@ -7,6 +7,7 @@ import { useRegionNames } from '#renderer/parts/regions/use-region-names'
 import { useIndexMessages } from '#renderer/services/messages/index-messages'
 import { useReportedStats } from '#renderer/services/reported-stats'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatDateTime } from '#renderer/ui/format'
 import type { GridColumn } from '#renderer/ui/grid/data-grid'
 import type { RegionRow } from '#tools/inspection/regions/region-row'
@@ -27,6 +28,7 @@ const nameOf = (line: RegionLine) => (line.kind === 'region' ? line.row.name : '
 export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<ReadonlyArray<GridColumn<RegionLine>>> {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
+  const session = useSessionStore()
   const comparison = useComparisonStore()
   const problemsOf = useRowProblems()
   const reportedStats = useReportedStats()
@@ -78,6 +80,8 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
         id: column.id,
         title: (isBasic.value ? undefined : column.fieldName) ?? t(`regions.column.${column.id}`),
         hint: t(`regions.hint.${column.id}`),
+        ...(column.id === 'leader' &&
+          session.folders && { title: t('openFolders.source'), hint: t('openFolders.sourceHint') }),
         width: widthOf(column),
         ...(column.grow === true ? { grow: true } : {}),
         align: column.kind === 'count' || column.kind === 'bytes' ? 'end' : 'start',

@@ -1,7 +1,9 @@
 import { expect } from 'vitest'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
 
-type Run = (command: string) => Promise<{ readonly status: number; readonly stdout: string; readonly stderr: string }>
+type Run = (
+  command: string,
+) => Promise<{ readonly status: number | null; readonly stdout: string; readonly stderr: string }>
 type Step = DoctorFinding['steps'][number]
 
 /** Runs `doctor --json`, and returns its findings. */

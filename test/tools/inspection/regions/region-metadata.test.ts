@@ -23,7 +23,7 @@ const fields: ReplicaFields = {
   tableId: 5,
   partitionId: 6,
 }
-const raft = { state: 'STATE_FOLLOWER', term: 2, savedIndex: 9, appliedIndex: 9, followers: [] }
+const raft = { state: 'STATE_FOLLOWER', term: 2, firstIndex: 1, savedIndex: 9, appliedIndex: 9, followers: [] }
 
 interface Changes {
   readonly third?: Partial<Report>

@@ -145,6 +145,7 @@ describe('selectRegions', () => {
     const { rows, concerns } = await pageOf(maps)
     expect(rows.map((row) => row.concerns)).toEqual([[], ['no-leader'], [], ['replication-lag'], ['other-epoch']])
     expect(concerns).toEqual({
+      'rows-missing': 0,
       'no-leader': 1,
       degraded: 0,
       'replication-lag': 1,

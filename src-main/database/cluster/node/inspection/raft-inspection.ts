@@ -23,10 +23,11 @@ import {
   type ReadRaftLogResponseSchema,
 } from '#proto/sandbox/inspection_pb'
 
-const MAX_PAGE_ENTRIES = 500
+/** The most entries in a page of a log. */
+export const MAX_PAGE_ENTRIES = 500
 const MAX_PAGE_BYTES = 4 * 1024 * 1024
 /** The length to which the data of each entry in a page is truncated. */
-const MAX_SHOWN_BYTES = 64 * 1024
+export const MAX_SHOWN_BYTES = 64 * 1024
 const MAX_ENTRY_BYTES = 16 * 1024 * 1024
 const MAX_RECORD_BYTES = 64 * 1024
 

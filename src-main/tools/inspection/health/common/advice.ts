@@ -347,6 +347,7 @@ const rules: Readonly<Record<ProblemKind, Rule>> = {
   'other-state': investigate,
   'extra-replica': investigate,
   'engine-failed': investigate,
+  'rows-missing': investigate,
   'versions-differ': investigate,
   'store-not-read': investigate,
   'store-not-compared': investigate,

@@ -58,6 +58,7 @@ interface OverviewEvidence {
   readonly concerns: Readonly<Record<RegionConcern, number>>
   readonly leaderless: { readonly regionId: number } | undefined
   readonly hasOwnNodes?: boolean
+  readonly folders?: readonly object[] | undefined
   readonly regionsLeftOut?: number | undefined
   readonly coverage: CoverageOf<OverviewCheck>
 }
@@ -154,6 +155,8 @@ type FindingKind = FoundProblem['kind']
 /** The findings that only say that evidence is missing. They make a verdict incomplete. */
 const missingEvidenceKinds: ReadonlySet<FindingKind> = new Set([
   'stores-alone',
+  'only-folders',
+  'rows-not-in-folders',
   'store-not-read',
   'store-not-compared',
   'leaders-unconfirmed',
@@ -227,7 +230,7 @@ export const storesWithFault = (
     .flatMap(({ storeId }) => storeId ?? [])
 
 /** The findings with which no check is complete. */
-const NO_COORDINATORS: readonly FindingKind[] = ['no-coordinator', 'coordinator-outage', 'stores-alone']
+const NO_COORDINATORS: readonly FindingKind[] = ['no-coordinator', 'coordinator-outage', 'stores-alone', 'only-folders']
 const SILENT_STORES = ['store-offline', 'store-stopped', 'store-not-reached', 'other-node'] as const
 const SILENT_NODES = [...SILENT_STORES, 'coordinator-offline', 'coordinator-not-reached'] as const
 
@@ -253,6 +256,7 @@ const checkByKind: Partial<Record<FindingKind, CheckName>> = {
   'job-stuck': 'jobs',
   'switched-off': 'switches',
   'disk-full': 'disks',
+  'files-damaged': 'disks',
   'no-leader': 'regions',
   hole: 'tables',
   'under-replicated': 'tables',
@@ -278,6 +282,8 @@ function findProblems(evidence: Evidence): FoundProblem[] {
     const outage = outageOf(error)
     return outage === undefined ? clusterProblem('no-coordinator', 'error', 1) : [conditionToProblem(outage)]
   }
+  // Stopped nodes have no leaders, heartbeats or locks that could be late.
+  if (evidence.overview.folders !== undefined) return evidence.overview.conditions.map(conditionToProblem)
   const problems = [
     ...findConditionProblems(evidence),
     ...findCoordinatorProblems(evidence),

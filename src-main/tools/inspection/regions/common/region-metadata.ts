@@ -40,6 +40,7 @@ export interface ComparedRegion {
   }
   readonly coordinator: ReplicaFields
   readonly isFromStores?: boolean
+  readonly isFromFolders?: boolean
   readonly replicas: readonly ReplicaReport[]
 }
 
@@ -53,6 +54,7 @@ interface ReplicaReport {
   readonly error: SerializedSandboxError | undefined
   readonly index?: IndexSummary | undefined
   readonly raft: RaftReport | undefined
+  readonly votedFor?: number | undefined
 }
 
 type ReportedRange = Pick<ReplicaReport, 'keys' | 'hasNoKeys'>
@@ -60,6 +62,7 @@ type ReportedRange = Pick<ReplicaReport, 'keys' | 'hasNoKeys'>
 interface RaftReport {
   readonly state: string
   readonly term: number
+  readonly firstIndex: number
   readonly savedIndex: number
   readonly appliedIndex: number
   readonly followers: ReadonlyArray<{ readonly storeId: number | undefined; readonly isReached: boolean }>
@@ -124,7 +127,16 @@ export interface MetadataCell {
 }
 
 type DefinitionField = 'keys' | 'epoch' | 'peers' | 'engine' | 'name' | 'table'
-export type MetadataField = DefinitionField | 'leader' | 'term' | 'log' | 'index'
+export type MetadataField =
+  | DefinitionField
+  | 'leader'
+  | 'term'
+  | 'log'
+  | 'index'
+  | 'source'
+  | 'vote'
+  | 'entries'
+  | 'applied'
 
 /** The number of missing log entries from which a follower is lagging, as in DingoDB's QueryRegionPeers. */
 export const LAG_THRESHOLD_ENTRIES = 1_000
@@ -175,8 +187,11 @@ function answerOf(replica: ReplicaReport): MetadataStore['answer'] {
 }
 
 /** Returns the leader with the highest term. A partitioned leader still claims to lead, in an older term. */
-function leaderOf({ row }: ComparedRegion, answered: readonly ReportedReplica[]): ReportedReplica | undefined {
-  if (row.leaderStoreId === undefined) return undefined
+function leaderOf(
+  { row, isFromFolders }: ComparedRegion,
+  answered: readonly ReportedReplica[],
+): ReportedReplica | undefined {
+  if (row.leaderStoreId === undefined || isFromFolders === true) return undefined
   const claiming = answered.filter(({ raft }) => raft?.state === 'STATE_LEADER')
   const term = maxOf(claiming.map(({ raft }) => raft?.term ?? 0))
   return (
@@ -270,6 +285,38 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
       return raft && { value: `${raft.savedIndex} · ${raft.appliedIndex}`, differs }
     }),
   ]
+  /** Builds a row that marks the values below the highest. */
+  const progressRow = (
+    field: MetadataField,
+    numberOf: (raft: RaftReport) => number,
+    format = (raft: RaftReport): TextValue => String(numberOf(raft)),
+  ) => {
+    const highest = maxOf(replicas.flatMap(({ raft }) => (raft ? numberOf(raft) : [])))
+    return rowOf(field, undefined, ({ raft }) => raft && { value: format(raft), differs: numberOf(raft) < highest })
+  }
+  const plainCell = (value: TextValue): MetadataCell => ({ value, differs: false })
+  const storedRaftRows = () => [
+    progressRow('term', ({ term }) => term),
+    rowOf(
+      'vote',
+      undefined,
+      ({ raft, votedFor }) =>
+        raft && plainCell(votedFor === undefined ? text('regionMetadata.noLeader') : names.store(votedFor)),
+    ),
+    progressRow(
+      'entries',
+      ({ savedIndex }) => savedIndex,
+      ({ firstIndex: first, savedIndex: last }) =>
+        text(first > last ? 'regionMetadata.noEntries' : 'regionMetadata.entries', {
+          first: String(first),
+          last: String(last),
+        }),
+    ),
+    rowOf('applied', undefined, ({ raft }) => raft && plainCell(String(raft.appliedIndex))),
+  ]
+  const sourceRow = rowOf('source', undefined, ({ storeId }) =>
+    plainCell(text(storeId === row.leaderStoreId ? 'regionMetadata.isSource' : 'regionMetadata.isNoSource')),
+  )
   const indexRow = rowOf(
     'index',
     undefined,
@@ -281,7 +328,8 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
   ]
   return [
     ...definitionRows,
-    ...(row.hasRaft ? raftRows : []),
+    ...(row.hasRaft ? (reports.isFromFolders === true ? storedRaftRows() : raftRows) : []),
+    ...(reports.isFromFolders === true ? [sourceRow] : []),
     indexRow,
     ...identityRows.filter(({ shared }) => shared === undefined),
   ].filter((each) => each.coordinator !== undefined || each.stores.some((cell) => cell !== undefined))
@@ -372,7 +420,26 @@ function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): Metada
     reason: text('regionMetadata.reason.agree'),
     concernedStoreIds: [],
   }
+  if (reports.isFromFolders === true) return missingVerdict ?? mismatchVerdict ?? verdictOnFolders(comparison, rows)
   return missingVerdict ?? findMissingLeader(comparison, silentVerdict) ?? mismatchVerdict ?? silentVerdict ?? agreement
+}
+
+/** Judges folders whose records agree. Their logs can still differ, because the stores have stopped at different moments. */
+function verdictOnFolders(comparison: Comparison, rows: readonly MetadataRow[]): MetadataVerdict {
+  const { replicas } = comparison.reports
+  const reason = text('folders.limits')
+  if (replicas.length === 0)
+    return disagreement(text('regionMetadata.headline.noFolder'), text('folders.absent.advice'))
+  const entries = rows.find(({ field }) => field === 'entries')?.stores ?? []
+  const headline = text(`regionMetadata.headline.${replicas.length === 1 ? 'oneFolder' : 'foldersAgree'}`)
+  return (
+    verdictForStores(
+      replicas.filter((_, replicaIndex) => entries[replicaIndex]?.differs),
+      comparison,
+      (namedStores) => text('regionMetadata.headline.shorterLog', namedStores),
+      () => text('folders.shorterLog'),
+    ) ?? { agrees: true, headline, reason, concernedStoreIds: [] }
+  )
 }
 
 function findMissingLeader({ reports }: Comparison, silent: MetadataVerdict | undefined): MetadataVerdict | undefined {

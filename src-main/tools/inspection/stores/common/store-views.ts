@@ -15,6 +15,8 @@ export interface StoreServer {
   readonly hasCoordinators: boolean
   /** The age of the last heartbeat. It is undefined before the first one, and without coordinators. */
   readonly heartbeatAgeMs: number | undefined
+  /** The path of the store's folder, if the answer comes from there. */
+  readonly folder?: string | undefined
   readonly answer?: ServerAnswer
   readonly error?: SerializedSandboxError
 }
@@ -32,7 +34,8 @@ export interface ServerAnswer extends RecordCounts {
 /** The numbers of a store's records of regions. */
 export interface RecordCounts {
   readonly recordCount: number
-  readonly leaderCount: number
+  /** The number of regions that the store leads, or undefined for the folder of a stopped one. */
+  readonly leaderCount: number | undefined
   /** The number of records that the coordinators lack, or undefined if that is unknown. */
   readonly unlistedCount?: number | undefined
 }
@@ -57,7 +60,7 @@ export function serverFields(
   locale: string,
   formatAge: (ageMs: number) => string,
 ): readonly ServerField[] {
-  const { storeId, serverAddress, raftAddress, hasCoordinators, heartbeatAgeMs, answer } = server
+  const { storeId, serverAddress, raftAddress, hasCoordinators, heartbeatAgeMs, answer, folder } = server
   const { version, disk, memory, peakMemoryBytes, readOnlyReason } = answer ?? {}
   const unknown = text('storeView.unknown')
   const size = (bytes: number) => formatBytes(bytes, locale)
@@ -68,18 +71,25 @@ export function serverFields(
     return { value, usedShare: 1 - freeBytes / totalBytes }
   }
   const noHeartbeat = text(hasCoordinators ? 'storeView.noHeartbeat' : 'storeView.needsCoordinators')
-  return [
+  const identity = [
     { label: text('storeView.field.id'), value: String(storeId) },
     { label: text('storeView.field.address'), value: serverAddress || unknown, isAddress: true },
     { label: text('storeView.field.raftAddress'), value: raftAddress || unknown, isAddress: true },
+  ]
+  const heartbeat = {
+    label: text('storeView.field.heartbeat'),
+    value: heartbeatAgeMs === undefined ? noHeartbeat : formatAge(heartbeatAgeMs),
+  }
+  if (folder !== undefined)
+    return [...identity, { label: text('storeView.field.folder'), value: folder, isAddress: true }]
+  if (answer === undefined) return heartbeatAgeMs === undefined ? identity : [...identity, heartbeat]
+  return [
+    ...identity,
     { label: text('storeView.field.version'), value: version ?? unknown },
     { label: text('storeView.field.disk'), ...usage(disk) },
     { label: text('storeView.field.memory'), ...usage(memory) },
     { label: text('storeView.field.peakMemory'), value: peakMemoryBytes ? size(peakMemoryBytes) : unknown },
-    {
-      label: text('storeView.field.heartbeat'),
-      value: heartbeatAgeMs === undefined ? noHeartbeat : formatAge(heartbeatAgeMs),
-    },
+    heartbeat,
     ...(readOnlyReason === undefined
       ? []
       : [{ label: text('storeView.field.readOnly'), value: readOnlyReason, isAlarm: true }]),
@@ -93,6 +103,8 @@ export function describeRecords(
   locale: string,
 ): Text {
   if (count === 0) return text('storeView.noRecords', { store })
+  if (leaderCount === undefined)
+    return text('storeView.recordsInFolder', { store, number: formatCount(count, locale), count })
   return text('storeView.records', {
     store,
     number: formatCount(count, locale),
@@ -113,5 +125,3 @@ export const describeCommands = (count: number, store: string, locale: string): 
   count === 0
     ? text('storeView.noCommands', { store })
     : text('storeView.commands', { store, number: formatCount(count, locale), count })
-
-/** Adds the parameter that selects singular or plural. The message shows the formatted `number` instead. */

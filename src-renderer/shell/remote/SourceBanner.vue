@@ -2,15 +2,18 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { namesCoordinators } from '#database/client/common/coordinator-outage'
+import { useFolders } from '#renderer/services/folders'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatExactAge } from '#renderer/ui/format'
 
-/** A banner shown while a remote cluster's coordinators are missing. The screens show its stores, or their last data. */
+/** Says what the screens lack: the coordinators of a remote cluster, or all that folders cannot know. */
 const { t, locale } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
+const folders = useFolders()
 const reason = computed(() => {
   const error = session.remote?.error
   return error && describeError(t, error).why
@@ -28,6 +31,10 @@ const age = computed(() => formatExactAge(overview.ageMs, locale.value))
     <strong>{{ t('conditions.storesAlone.title') }}</strong> {{ t('conditions.storesAlone.unknown') }}
     <template v-if="outage && !namesCoordinators(outage)">{{ t('conditions.storesAlone.connect') }}</template>
   </p>
+  <div v-else-if="session.folders" class="banner row gap-4 spread rigid">
+    <p class="small" role="status">{{ t('folders.limits') }}</p>
+    <ActionButton class="rigid" @click="folders.close">{{ t('openFolders.close') }}</ActionButton>
+  </div>
 </template>
 
 <style scoped>

@@ -7,7 +7,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 
 /** A field for the path of a folder on the server's machine. */
-defineProps<{ error: string | undefined }>()
+defineProps<{ label: string; hint: string | undefined; error?: string | undefined; required?: boolean }>()
 const directory = defineModel<string>({ required: true })
 
 const { t } = useI18n()
@@ -29,14 +29,7 @@ async function choose(): Promise<void> {
 
 <template>
   <div class="folder flex gap-2">
-    <TextField
-      v-model="directory"
-      mono
-      required
-      :label="t('newCluster.chosenFolder')"
-      :error="error ?? dialogError"
-      :hint="t('newCluster.chosenFolderHint')"
-    />
+    <TextField v-model="directory" mono :required :label :error="error ?? dialogError" :hint />
     <ActionButton v-if="hasDialog" @click="choose">{{ t('newCluster.chooseFolder') }}</ActionButton>
   </div>
 </template>

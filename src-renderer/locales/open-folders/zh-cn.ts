@@ -1,0 +1,31 @@
+import type { Texts } from '#locales/text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  command: '打开文件夹……',
+  title: '打开文件夹',
+  lead: '读取已停止或无法启动的节点的 Region、日志和行。不会改动任何文件。',
+  first: '文件夹',
+  firstHint: 'Store、Coordinator 或整个工作区的完整路径。',
+  further: '文件夹 {number}',
+  furtherHint: '可选。Coordinator 提供表的列，其他 Store 提供它的副本。',
+  confirm: '打开',
+  opening: '正在打开……',
+  close: '关闭文件夹',
+  ofStore: '打开它的文件夹',
+  ofWorkspace: '打开它的文件夹',
+  ofWorkspaceHint: '无需启动集群，即可找出损坏的文件并保存行数据。',
+  node: '节点',
+  coordinator: 'Coordinator',
+  gives: '从这里读取',
+  givesRows: '{count} 个 Region 的记录，以及其中 {used} 个的行',
+  givesTables: '表、列和任务',
+  inFolder: '在文件夹中',
+  source: '行来自',
+  sourceHint: '这些行来自哪个 Store 的文件夹',
+  lacksRows: '这里缺少一些行。',
+  showMissing: '查看缺少哪些及原因',
+  exportHint: '将保存所有可读的行，然后说明可能缺少哪些行。',
+  changedAt: '最后修改于 {at}',
+  count: '已打开 {count} 个文件夹',
+}
