@@ -9,12 +9,13 @@ const COMMAND_OR_OPTION = new RegExp(
   [
     `["“](?<quoted>${PROGRAM_PATTERN} [^"”\\n]+)["”]`,
     `(?<=^|: |：)(?<rest>${PROGRAM_PATTERN} .+)$`,
+    '(?<=\\n {4}).+',
     '(?<![\\w-])(?<option>--[a-z][\\w-]+)',
   ].join('|'),
   'g',
 )
 
-/** Splits a text into prose, options and commands. A command is quoted, runs from a colon to the end, or is the whole text. */
+/** Splits a text into prose, options and commands. A command is quoted, runs from a colon to the end, or is the whole text or an indented line. */
 export function commandPieces(text: string): readonly CommandPiece[] {
   const pieces: CommandPiece[] = []
   let previousEnd = 0

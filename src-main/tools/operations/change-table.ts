@@ -1,12 +1,15 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterClient, OperationOptions, VectorTableDescription } from '#database/client/cluster-client'
 import { DEFAULT_REPLICAS } from '#database/client/regions/region-client'
 import type { DeletionOptions } from '#database/client/regions/region-deletions'
+import { formatLocation } from '#database/client/regions/region-route'
 import { type RegionProgress, creationTimeoutMs, tableWait, regionIdIn } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
 import { type TableDescription, DEFAULT_SCHEMA } from '#database/model/rows/table-description'
 import { text } from '#locales/tools/text'
 import { RegionState } from '#proto/dingodb/common_pb'
+import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { type CatalogueTable, definedVectorTable, assertTableWritable } from '../inspection/tables/catalogue'
 import { readRangesOfTable } from '../inspection/tables/tables'
 import { shortName } from './find-table'
@@ -130,12 +133,13 @@ async function awaitRegions(client: ClusterClient, table: CreatedTable, options:
  * each region have deleted it.
  *
  * @throws SandboxError INVALID_ARGUMENT as {@link assertTableWritable}. `run` throws as `TableClient.drop`, and
- * CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time.
+ * CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time. Without `force`, it throws INVALID_ARGUMENT and drops
+ * nothing if half of the stores of a region have left.
  */
 export function planDrop(
   cluster: OperatedCluster,
   table: CatalogueTable,
-): TableChangePlan<TableRunOptions & Pick<DeletionOptions, 'onProgress'>, void> {
+): TableChangePlan<TableRunOptions & Pick<DeletionOptions, 'onProgress' | 'force'>, void> {
   assertTableWritable(table)
   const client = cluster.client()
   const writer = writerOf(cluster)
@@ -144,6 +148,7 @@ export function planDrop(
       const { signal } = options
       // After the drop, the coordinators no longer list the regions for the table.
       const regions = wait ? await readRangesOfTable(client, table, { signal }) : undefined
+      if (regions !== undefined && options.force !== true) await expectMajorities(client, table, regions, signal)
       await (table.vectors
         ? writer.vectors.drop(table.vectors, { signal, traceId })
         : writer.tables.drop(table, { signal, traceId }))
@@ -152,4 +157,24 @@ export function planDrop(
       cluster.invalidateTables?.()
     },
   }
+}
+
+/** Refuses a drop that could never end, and would delete the last copy of rows that their user may still want. */
+async function expectMajorities(
+  client: ClusterClient,
+  table: CatalogueTable,
+  regions: readonly RangeDistribution[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const gone = (await client.inspection.stores({ signal }))
+    .filter(({ inState, state }) => inState === 'STORE_OUT' && state !== 'STORE_NORMAL')
+    .map(({ serverLocation }) => formatLocation(serverLocation))
+  const lost = regions.find(({ voters }) => {
+    const goneCount = voters.filter((location) => gone.includes(formatLocation(location))).length
+    return goneCount > 0 && 2 * goneCount >= voters.length
+  })
+  if (lost === undefined) return
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.majorityLeft', { region: String(regionIdIn(lost)) }), {
+    advice: text('tableErrors.dropByForce', { name: shellQuote(shortName(table)) }),
+  })
 }

@@ -34,7 +34,7 @@ export async function createRegion(
 export async function dropRegion(
   cluster: OperatedCluster,
   regionId: number,
-  { force = false, wait = true, ...options }: DeletionOptions & { readonly force?: boolean; readonly wait?: boolean },
+  { force = false, wait = true, ...options }: DeletionOptions & { readonly wait?: boolean },
 ): Promise<void> {
   const { signal } = options
   const client = cluster.client()
@@ -45,7 +45,7 @@ export async function dropRegion(
     if (!force) expectNoOwner(await cluster.catalogue(), region)
     await client.regions.drop(regionId, { signal })
   }
-  if (wait) await client.regions.awaitDeletion('region', [regionId], options)
+  if (wait) await client.regions.awaitDeletion('region', [regionId], { ...options, force })
 }
 
 /** Checks that a region is known to belong to no table, index or SQL layer. */

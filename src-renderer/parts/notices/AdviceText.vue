@@ -30,7 +30,7 @@ const copiedCommand = ref<string>()
       />
     </span>
     <code v-else-if="piece.kind === 'option'" class="nowrap small">{{ piece.text }}</code>
-    <template v-else>{{ piece.text }}</template>
+    <span v-else class="words">{{ piece.text }}</span>
   </template>
 </template>
 
@@ -44,6 +44,10 @@ const copiedCommand = ref<string>()
   color: var(--color-text);
   font-weight: 400;
   text-align: start;
+}
+
+.words {
+  white-space: pre-line;
 }
 
 /* Breaks only if it is longer than a whole line. */

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { RealClock, SeededRandom } from '#base/env'
 import { RealDisk } from '#base/env/real'
 import { realFolderAccess } from '#base/env/real/real-folder-access'
+import { tokenizeLine } from '#base/strings/shell-words'
 import { connectToCluster } from '#database/client/connect'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import { MvccReader } from '#database/engine/mvcc/mvcc-reader'
@@ -11,6 +12,7 @@ import { TransactionReader } from '#database/engine/transactions/transaction-rea
 import { MAX_TS } from '#database/engine/transactions/transaction-records'
 import type { KeyRange } from '#database/model/key-range'
 import { COLUMN_FAMILIES } from '#database/raw-engines/column-family'
+import { findingsOf } from '#test/app/cli/doctor/follow-advice'
 import { runProgram } from '#test/app/cli/program'
 import { launchCluster, startCluster } from '#test/support/cluster-process'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
@@ -180,5 +182,23 @@ describe('a workspace', () => {
     await writeFile(`${directory}/ws/workspace.json`, 'damaged')
     await expect(launchCluster(args).ready).rejects.toThrow(/dingo-sandbox doctor --folder/)
     expect((await run('table export people --folder ws')).stdout).toBe(live[0]!.stdout)
+  })
+
+  it('keeps its rows if two of three stores are removed, by the commands that doctor gives', async () => {
+    const { run, runWords, directory } = await workspace()
+    await run('table create shop --column name:VARCHAR --column id:BIGINT --column price:DECIMAL(8,2) --key id,name')
+    await run('table import shop -', 'name,id,price\n1,1,2.50\n2,1,\n')
+    const rows = (await run('table export shop')).stdout
+    for (const store of ['S2', 'S3']) await run(`store remove ${store} --force`)
+    const advice = async () => (await findingsOf(run)).find(({ problem }) => problem === 'no-leader')?.advice
+    await expect.poll(advice, { timeout: 120_000 }).toContain('cannot recover by itself')
+    for (const line of (await advice())!.match(/(?<=\n {4}).+/g)!) {
+      const [program, ...words] = tokenizeLine(line).words
+      if (program === 'cp') await cp(words[1]!, `${directory}/${words[2]}`, { recursive: true })
+      else expect(await runWords(words), line).toMatchObject({ status: words[1] === 'export' ? 6 : 0 })
+    }
+    expect((await run('table export shop_saved')).stdout).toBe(rows)
+    expect((await run('table show shop_saved')).stdout).toMatch(/name +VARCHAR +key 2.*BIGINT +key 1.*DECIMAL\(8,2\)/s)
+    expect((await run('region list')).stdout).not.toMatch(/_shop_part/)
   })
 })

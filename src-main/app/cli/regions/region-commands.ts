@@ -177,6 +177,7 @@ dingo-sandbox region create mine w0000001 w0000002`,
 const dropCommand: Command = {
   details: `"table drop" also drops the regions of the table. To drop one of them alone, add --force.
 An empty region that a cancelled or failed split has left behind needs no --force while all its stores answer.
+With --force, the command does not wait for stores that are down or were removed.
 
 ${deletionDetails}`,
   options: [

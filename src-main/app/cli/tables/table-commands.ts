@@ -191,15 +191,23 @@ const showCommand: Command = {
 const dropCommand: Command = {
   details: `${nameDetails}
 
-${deletionDetails}`,
-  options: [schemaOption, noDeletionWaitOption, ...writingOptions],
+${deletionDetails}
+If half of the stores of a region were removed, the drop needs --force. "doctor" says how to save the rows first.`,
+  options: [
+    schemaOption,
+    { name: 'force', help: 'do not wait for stores that are down or were removed' },
+    noDeletionWaitOption,
+    ...writingOptions,
+  ],
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     return withClient(context, options, 'writes', async (client, { cluster }) => {
       const table = await findTableToDrop(cluster, name, options.text('schema'))
       const plan = planDrop(cluster, table)
       const dropTarget = { name: `table ${printableLine(shortName(table))}`, json: { table: shortName(table) } }
-      return dropAndReport(client, options, context, dropTarget, (waitOptions) => plan.run(waitOptions))
+      return dropAndReport(client, options, context, dropTarget, (waitOptions) =>
+        plan.run({ ...waitOptions, force: options.flag('force') }),
+      )
     })
   },
 }

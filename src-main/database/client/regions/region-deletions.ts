@@ -4,8 +4,12 @@ import { Semaphore } from '#base/queues'
 import { commandsOf, type Job } from '#database/model/job'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf } from '#database/model/region'
+import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
+import { StoreState } from '#proto/dingodb/common_pb'
+import { CoordinatorService, RegionCmdStatus } from '#proto/dingodb/coordinator_pb'
+import { Errno } from '#proto/dingodb/error_pb'
 import { PollBackOff } from '../calls/back-off'
 import { describeLastError, type Deadline, type OperationOptions } from '../calls/deadline'
 import { DEFAULT_TIMEOUT_MS, type ClientCore } from '../client-core'
@@ -40,6 +44,8 @@ export interface DeletionOptions extends OperationOptions {
   readonly onProgress?: ((progress: DeletionProgress) => void) | undefined
   /** Receives the error when the coordinators do not respond. The wait continues. */
   readonly onObstacle?: ((obstacle: SandboxError) => void) | undefined
+  /** Whether a store that is down counts as finished. If it returns, the coordinators have its replica deleted. */
+  readonly force?: boolean | undefined
 }
 
 /** The default time limit for a drop that waits for the stores. */
@@ -58,7 +64,7 @@ export async function awaitDeletion(
   subject: 'table' | 'region',
   regionIds: readonly number[],
   deadline: Deadline,
-  { onProgress, onObstacle }: DeletionOptions,
+  { onProgress, onObstacle, force = false }: DeletionOptions,
 ): Promise<void> {
   const backOff = new PollBackOff(deadline, text('requestErrors.waitingForDeletion'))
   let remainingIds = regionIds
@@ -67,6 +73,7 @@ export async function awaitDeletion(
   try {
     while (remainingIds.length > 0) {
       try {
+        if (force) await skipAbsentStores(core, remainingIds, deadline)
         const progress = await readProgress(core, remainingIds, deadline)
         remainingIds = progress.left.map(({ entry }) => entry.id)
         count = progress.count
@@ -86,7 +93,7 @@ export async function awaitDeletion(
     const progress = count === undefined ? text('regionErrors.deletionUnknown') : deletionCountText(count)
     const message = [text(`regionErrors.beingDeleted.${subject}`, { progress }), ...describeLastError(obstacle)]
     throw new SandboxError(isCancelled ? 'CANCELLED' : 'CLIENT_OUTCOME_UNKNOWN', message, {
-      advice: text('advice.startStoresToDelete'),
+      advice: text('advice.startStoresToDelete', { region: String(remainingIds[0]) }),
       details: { timeoutMs: deadline.timeoutMs, isUnderWay: true },
       cause: thrown,
     })
@@ -100,6 +107,30 @@ export const deletionCountText = ({ finishedStoreIds, storeIds, needed }: Deleti
     stores: text('regionErrors.stores', { count: storeIds.length }),
     needed: text('regionErrors.storesNeeded', { count: needed }),
   })
+
+/** Marks the deletions of some regions as done on all stores that are down. */
+async function skipAbsentStores(core: ClientCore, regionIds: readonly number[], deadline: Deadline): Promise<void> {
+  const { getStoreMap, updateRegionCmdStatus } = CoordinatorService.method
+  const { storemap } = await core.callCoordinator(getStoreMap, { epoch: 0n }, deadline)
+  const absentIds = (storemap?.stores ?? []).flatMap(({ id, state }) =>
+    state === StoreState.STORE_NORMAL ? [] : Number(id),
+  )
+  for (const job of await readJobs(core, 0, deadline))
+    for (const { id, type, status, regionId, storeId } of commandsOf(job)) {
+      if (
+        type !== 'CMD_DELETE' ||
+        status === 'STATUS_DONE' ||
+        !regionIds.includes(regionId) ||
+        !absentIds.includes(storeId)
+      )
+        continue
+      const request = { jobId: BigInt(job.id), regionCmdId: BigInt(id), status: RegionCmdStatus.STATUS_DONE }
+      await core.sendChange(updateRegionCmdStatus, request, deadline).catch((thrown: unknown) => {
+        // The job has ended meanwhile.
+        if (errnoOf(thrown) !== Errno.EREGION_CMD_NOT_FOUND) throw thrown
+      })
+    }
+}
 
 async function readProgress(
   core: ClientCore,

@@ -47,7 +47,8 @@ export const en = {
   startOrOtherStore: 'Start it, or choose another store.',
   laterKey: 'Split it at a later key.',
   createAgain: 'Fix this, then drop the table or region and create it again.',
-  startStoresToDelete: 'The deletion continues, and nodes that are down finish when they return.',
+  startStoresToDelete:
+    'The deletion continues, and nodes that are down finish when they return. If they never will, run "dingo-sandbox region drop {region} --force".',
   deleteRows: 'Delete its rows instead.',
   completeKey: 'Enter the complete key with namespace byte and partition id.',
 

@@ -46,7 +46,8 @@ export const zhCN: Texts<typeof en> = {
   startOrOtherStore: '请启动它，或选择其他 Store。',
   laterKey: '请选择更靠后的 key。',
   createAgain: '请解决此问题，然后删除该表或 Region，再重新创建。',
-  startStoresToDelete: '删除仍会继续，停机的节点恢复后会完成删除。',
+  startStoresToDelete:
+    '删除仍会继续，停机的节点恢复后会完成删除。如果它们不会再恢复，请运行“dingo-sandbox region drop {region} --force”。',
   deleteRows: '请改为删除它的行。',
   completeKey: '请输入包含命名空间字节和分区 ID 的完整 key。',
 

@@ -42,6 +42,8 @@ export const en = {
     empty:
       'The replica on {stores} lacks its data, which only a leader can send. | The replicas on {stores} lack their data, which only a leader can send.',
     left: 'The data of {stores} is lost after a removal. Only a store that was merely drained can run again.',
+    rescue:
+      'The region cannot recover by itself. If a node was started with the wrong folder, start it with its own. Otherwise stop writing to {table}, and save its rows:\n  1. Copy the folders that are left, while their nodes are stopped.{copy}\n  2. Export from the copies. The command says which rows may be missing.{export}\n  3. Import the rows under a new name.{import}\n  4. Check the new table, and only then drop the old one.{drop}',
     stopped: 'The region has stopped on {stores}. Look for the cause in the log, and then restart {stores}.',
   },
 } as const

@@ -38,6 +38,8 @@ export const zhCN: Texts<typeof en> = {
     tooFew: 'Region {region} 的 {count} 个副本中只有 {voting} 个可以投票，而选出 leader 需要过半数。',
     empty: '{stores} 上的副本缺少数据，而只有 leader 才能发送这些数据。',
     left: '{stores} 被移除后，其数据即已丢失。只有仅被排空的 Store 才能再次运行。',
+    rescue:
+      '该 Region 无法自行恢复。如果某个节点是用错误的文件夹启动的，请改用它自己的文件夹。否则请停止向 {table} 写入，并保存它的行：\n  1. 停止节点，复制剩下的文件夹。{copy}\n  2. 从副本导出。命令会说明可能缺少哪些行。{export}\n  3. 用新名称导入这些行。{import}\n  4. 检查新表，确认无误后再删除旧表。{drop}',
     stopped: '该 Region 在 {stores} 上已停止。请在日志中查找原因，然后重启 {stores}。',
   },
 }

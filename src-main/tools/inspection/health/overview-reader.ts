@@ -9,6 +9,7 @@ import { explainOutage } from './explain-outage'
 import { checkNodes, buildOverview, type ClusterOverview } from './overview'
 import { readConditions, UNREAD_CONDITIONS } from './read-conditions'
 import { readLeaderlessRegion } from './read-voters'
+import { readRescueCommands } from './rescue-commands'
 
 /** The timeout for a local cluster's conditions. The overview waits as long for the nodes, so these calls do not delay it. */
 const LOCAL_TIMEOUT_MS = 800
@@ -84,6 +85,7 @@ export class OverviewReader {
       error: error?.serialize(),
     })
     if (folders) return { overview: { ...overview, folders: folders.folders }, known }
-    return { overview, known }
+    const rescue = leaderless && hasOwnNodes && !isSaved && (await readRescueCommands(client, known, overview, signal))
+    return { overview: rescue ? { ...overview, leaderless: { ...leaderless, rescue } } : overview, known }
   }
 }

@@ -6,7 +6,7 @@ import { enumName } from '#database/rpc/messages/enums'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ClusterFacts } from '../regions/region-facts'
-import { voterStateOf, type Voter, type VoterState } from './common/voters'
+import { voterStateOf, type RescueCommands, type Voter, type VoterState } from './common/voters'
 import { ignoreCallFailure } from './failure-coverage'
 
 const TIMEOUT_MS = 800
@@ -18,6 +18,8 @@ export const COORDINATOR_GROUP_ID = 0
 export interface LeaderlessRegion {
   readonly regionId: number
   readonly voters: readonly Voter[]
+  /** The way out, if the region is one of this program, and the data of its majority is lost. */
+  readonly rescue?: RescueCommands | undefined
 }
 
 /**

@@ -42,12 +42,14 @@ async function clusterWithRow(coordinatorCount = 1) {
 }
 
 describe('the advice of doctor for our own cluster', () => {
-  it('says that no command helps if two of three stores have lost their folders', async () => {
+  it('says how to save the rows if two of three stores have lost their folders', async () => {
     const { run, wipe } = await clusterWithRow()
     await wipe(S2, S3)
     for (const command of ['doctor', 'status']) {
       const { stdout } = await run(command)
-      expect(stdout).toMatch(/only 1 can vote.*S2 and S3 lack their data.*no command repairs this/s)
+      expect(stdout).toMatch(
+        /only 1 can vote.*S2 and S3 lack their data.*cannot recover by itself.*store-1.*--folder.*--force/s,
+      )
       expect(stdout).not.toMatch(/enough to elect|dingodb_cli|region move/)
     }
     expect((await findingsOf(run)).flatMap(({ steps }) => steps)).toEqual([
@@ -97,6 +99,34 @@ describe('the advice of doctor for our own cluster', () => {
     expect((await findingsOf(run)).flatMap(({ steps }) => steps)).toEqual([
       { action: 'restore-backup', nodes: [S2, S3] },
     ])
+  })
+
+  it('drops a table whose majority was removed only by force', async () => {
+    const { run, pass } = await clusterWithRow()
+    for (const store of ['S2', 'S3']) await run(`store remove ${store} --force`)
+    await pass()
+    expect(await run('table drop t')).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('table drop t --force') as string,
+    })
+    expect((await run('table list')).stdout).toMatch(/\bt\b/)
+    expect(await run('table drop t --force')).toMatchObject({ status: 0 })
+    await pass()
+    expect(await findingsOf(run)).toEqual([])
+  })
+
+  it('ends a drop by force that waits for stores, which delete their replicas if they return', async () => {
+    const { cluster, host, regionId, run, pass } = await clusterWithRow()
+    for (const store of [S2, S3]) await cluster.run(host.killNode(store))
+    expect(await run('table drop t')).toMatchObject({
+      status: 4,
+      stderr: expect.stringContaining(`region drop ${regionId} --force`) as string,
+    })
+    expect(await run(`region drop ${regionId} --force`)).toMatchObject({ status: 0 })
+    for (const store of [S2, S3]) await cluster.run(host.startNode(store))
+    await pass(120_000)
+    expect((await run('store show S2')).stdout).not.toMatch(new RegExp(`${regionId} .*NORMAL +1-1`))
+    expect(await findingsOf(run)).toEqual([])
   })
 
   it('adds a store and then a replica to a region that has too few', async () => {

@@ -16,7 +16,7 @@ import type { ProblemKind } from '#locales/tools/problems'
 import { text } from '#locales/tools/text'
 import { showsUnrecordedChange, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import { storesWithFault } from './verdict'
-import type { Voter, VoterState } from './voters'
+import type { RescueCommands, Voter, VoterState } from './voters'
 
 /** The advice for one place that has a problem. */
 export interface Advice {
@@ -36,6 +36,7 @@ export interface ProblemPlace {
   readonly keyHex?: string | undefined
   /** The voters of the region, if it has no leader and they were asked. */
   readonly voters?: readonly Voter[] | undefined
+  readonly rescue?: RescueCommands | undefined
 }
 
 /** The facts about a cluster on which advice depends. */
@@ -263,7 +264,15 @@ const addReplica: Rule = (place, context) => {
     : say(text('repairs.noFreeStore'))
 }
 
-const electLeader: Rule = ({ regionId, voters }, context) => {
+function describeRescue({ table, ...steps }: RescueCommands): Text {
+  const lines = Object.entries(steps).map(([step, commands]) => [
+    step,
+    commands.map((each) => `\n    ${each}`).join(''),
+  ])
+  return text('repairs.election.rescue', { table, ...Object.fromEntries(lines) })
+}
+
+const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   if (voters === undefined) return NO_STEPS
   const idsOf = (...states: readonly VoterState[]) =>
     voters.flatMap(({ storeId, state }) => (states.includes(state) ? storeId : [])).sort((left, right) => left - right)
@@ -295,7 +304,7 @@ const electLeader: Rule = ({ regionId, voters }, context) => {
   if (!canRecover)
     return (
       explainAbsence(emptyIds, { regionId }, context) ?? {
-        sentences: [...sentences, text('conditions.lostMajority')],
+        sentences: [...sentences, rescue ? describeRescue(rescue) : text('conditions.lostMajority')],
         steps: stepsFor('restore-backup', lostIds),
       }
     )

@@ -14,6 +14,12 @@ export interface Voter {
   readonly state: VoterState
 }
 
+/** The command lines that save the rows of a table which has lost a majority, in the order of their steps. */
+export interface RescueCommands extends Readonly<Record<'copy' | 'export' | 'import' | 'drop', readonly string[]>> {
+  /** The name of the table. */
+  readonly table: string
+}
+
 const VOTING_STATES: readonly string[] = ['STATE_LEADER', 'STATE_TRANSFERRING', 'STATE_CANDIDATE', 'STATE_FOLLOWER']
 
 /** Judges a replica that exists by its `RaftNodeState`, which is undefined if it has no Raft node. */
