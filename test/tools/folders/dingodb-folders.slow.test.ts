@@ -276,6 +276,7 @@ describe('damaged folders of DingoDB', () => {
     const path = 'store-killed/data/raft/log/000004.log'
     const log = Buffer.from(fixtures.get(path)!)
     const run = commandsOn('store-killed', new Map(fixtures).set(path, log.fill('x', log.length >> 1)))
+    expect((await run('region show 80001')).stdout).toContain('The log of 30703 is missing or damaged')
     expect(jsonLines((await run('region show 80001 --json')).stdout)).toMatchObject([
       { replicas: [{ savedIndex: null }] },
     ])

@@ -28,6 +28,7 @@ export const en = {
     oneFolder: 'One open folder has a replica',
     foldersAgree: 'The records in the folders agree',
     noFolder: 'No open folder has a replica',
+    noLog: 'The log of {stores} is missing or damaged | The logs of {stores} are missing or damaged',
     shorterLog: 'The log of {stores} ends earlier | The logs of {stores} end earlier',
     agree:
       'The coordinators and the store agree on the metadata | The coordinators and all {count} stores agree on the metadata',

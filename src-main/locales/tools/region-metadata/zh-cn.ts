@@ -30,6 +30,7 @@ export const zhCN: Texts<typeof en> = {
     oneFolder: '一个已打开的文件夹中有副本',
     foldersAgree: '各文件夹中的记录一致',
     noFolder: '已打开的文件夹中都没有副本',
+    noLog: '{stores} 的日志缺失或已损坏',
     shorterLog: '{stores} 的日志结束得更早',
     agree: 'Coordinator 与 {count} 个 Store 的元数据一致',
     missing: '{stores} 没有副本',

@@ -434,6 +434,12 @@ function verdictOnFolders(comparison: Comparison, rows: readonly MetadataRow[]):
   const headline = text(`regionMetadata.headline.${replicas.length === 1 ? 'oneFolder' : 'foldersAgree'}`)
   return (
     verdictForStores(
+      replicas.filter(({ raft }) => raft === undefined && comparison.reports.row.hasRaft),
+      comparison,
+      (namedStores) => text('regionMetadata.headline.noLog', namedStores),
+      () => text('folders.runDoctor'),
+    ) ??
+    verdictForStores(
       replicas.filter((_, replicaIndex) => entries[replicaIndex]?.differs),
       comparison,
       (namedStores) => text('regionMetadata.headline.shorterLog', namedStores),
