@@ -78,27 +78,27 @@ export const byNewest = (left: FolderReplica, right: FolderReplica): number =>
   (right.lastIndex ?? 0) - (left.lastIndex ?? 0) ||
   left.store.id - right.store.id
 
+/** Gives a part those of its keys that no other one has. `parts` stays in the order of keys. */
+export function addPart(parts: KeyPart[], part: KeyPart): void {
+  let rest = [part.range]
+  let position = lowerBound(parts, ({ range }) => compareBytes(range.end, part.range.start) <= 0)
+  for (let taken = parts[position]; taken && rangesOverlap(taken.range, part.range); taken = parts[++position]) {
+    const { range: takenRange } = taken
+    rest = [...rest.slice(0, -1), ...rest.slice(-1).flatMap((range) => subtractRange(range, takenRange))]
+  }
+  for (const range of rest.filter((each) => !isEmptyRange(each))) {
+    const before = lowerBound(parts, (other) => compareBytes(other.range.start, range.start) < 0)
+    parts.splice(before, 0, { ...part, range })
+  }
+}
+
 /**
  * Divides all known keys into parts, in their order.
  * @param listedRegions the regions of the coordinator's folder, if there is one
  */
-export function chooseReplicas(
-  replicas: readonly FolderReplica[],
-  listedRegions: readonly Region[],
-): readonly KeyPart[] {
+export function chooseReplicas(replicas: readonly FolderReplica[], listedRegions: readonly Region[]): KeyPart[] {
   const parts: KeyPart[] = []
-  const add = (part: KeyPart) => {
-    let rest = [part.range]
-    let position = lowerBound(parts, ({ range }) => compareBytes(range.end, part.range.start) <= 0)
-    for (let taken = parts[position]; taken && rangesOverlap(taken.range, part.range); taken = parts[++position]) {
-      const { range: takenRange } = taken
-      rest = [...rest.slice(0, -1), ...rest.slice(-1).flatMap((range) => subtractRange(range, takenRange))]
-    }
-    for (const range of rest.filter((each) => !isEmptyRange(each))) {
-      const before = lowerBound(parts, (other) => compareBytes(other.range.start, range.start) < 0)
-      parts.splice(before, 0, { ...part, range })
-    }
-  }
+  const add = (part: KeyPart) => addPart(parts, part)
   const candidates = replicas.filter(hasKeys).sort(byNewest)
   const readable = candidates.filter((replica) => whyUnreadable(replica) === undefined)
   // An older replica of the same region comes last. It can still have keys that a split has given to another region.

@@ -11,7 +11,7 @@ import {
   type MessageShape,
 } from '@bufbuild/protobuf'
 import { keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
-import { groupBy, pushAll } from '#base/collections'
+import { getOrInsert, groupBy, pushAll } from '#base/collections'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { addressOf } from '#database/client/regions/region-route'
@@ -39,7 +39,14 @@ import { NodeService } from '#proto/dingodb/node_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { FIRST_SPARE_ID } from '../inspection/folder-source'
-import { appliedIndexOf, byNewest, hasKeys, type FolderReplica, type StoreFolder } from './choose-replicas'
+import {
+  appliedIndexOf,
+  byNewest,
+  hasKeys,
+  type FolderReplica,
+  type KeyPart,
+  type StoreFolder,
+} from './choose-replicas'
 import type { FolderCluster } from './folder-cluster'
 import { readRows, storedPairs } from './stored-rows'
 
@@ -72,10 +79,12 @@ export function folderAnswers(cluster: FolderCluster, clock: Pick<Clock, 'wallTi
   const versionInfo = { gitTagName: cluster.nodeFolders[0]?.own === undefined ? '' : VERSION_TAG }
   add(CoordinatorService.method.hello, () => ({ versionInfo }))
   add(StoreService.method.hello, () => ({ versionInfo }))
-  addMaps(add, cluster, stores)
+  /** The part of each route, by the id of the route. */
+  const routedParts = new Map<number, KeyPart>()
+  addMaps(add, cluster, stores, routedParts)
   addTables(add, cluster)
   addStores(add, cluster, stores)
-  addRows(add, cluster, clock)
+  addRows(add, cluster, clock, routedParts)
   return answers
 }
 
@@ -100,7 +109,7 @@ function storeMapOf({ stores, replicas, metadata }: FolderCluster): readonly Sto
   return [...found.values()]
 }
 
-function addMaps(add: Add, cluster: FolderCluster, stores: readonly Store[]): void {
+function addMaps(add: Add, cluster: FolderCluster, stores: readonly Store[], routedParts: Map<number, KeyPart>): void {
   const { method } = CoordinatorService
   const { metadata } = cluster
   const sourceOf = (range: KeyRange) => cluster.partsIn(range).find(({ replica }) => replica !== undefined)?.replica
@@ -120,18 +129,19 @@ function addMaps(add: Add, cluster: FolderCluster, stores: readonly Store[]): vo
       const leaderStoreId = BigInt(sourceOf(keyRangeOf(definition?.range))?.store.id ?? 0)
       return { id, definition, regionType, state, createTimestamp, leaderStoreId }
     })
-  const routedIds = new Set<number>()
-  const routes = new Map(
-    cluster.parts.map((part, position) => {
-      const { id = 0, epoch = { confVersion: 1, version: 1 } } = part.region ?? {}
-      const regionId = BigInt(id === 0 || routedIds.has(id) ? FIRST_SPARE_ID + position : id)
-      routedIds.add(id)
-      const leader = stores.find((store) => Number(store.id) === part.replica?.store.id)?.serverLocation ?? ANY_LOCATION
-      const voters = part.replica?.record.definition?.peers.flatMap(({ serverLocation }) => serverLocation ?? []) ?? []
-      const route = { range: wireRangeOf(part.range), regionEpoch: epochMessage(epoch), leader, voters }
-      return [part, { regionId, ...route, status: { state: RegionState.REGION_NORMAL } }]
-    }),
-  )
+  const routeIds = new Map<KeyPart, number>()
+  const routeOf = (part: KeyPart) => {
+    const { id = 0, epoch = { confVersion: 1, version: 1 } } = part.region ?? {}
+    const spareId = id === 0 || routedParts.has(id) ? FIRST_SPARE_ID + routedParts.size : id
+    const regionId = getOrInsert(routeIds, part, () => spareId)
+    routedParts.set(regionId, part)
+    const leader = stores.find((store) => Number(store.id) === part.replica?.store.id)?.serverLocation ?? ANY_LOCATION
+    const voters = part.replica?.record.definition?.peers.flatMap(({ serverLocation }) => serverLocation ?? []) ?? []
+    const route = { range: wireRangeOf(part.range), regionEpoch: epochMessage(epoch), leader, voters }
+    return { regionId: BigInt(regionId), ...route, status: { state: RegionState.REGION_NORMAL } }
+  }
+  // The first piece of a region gets its id.
+  cluster.parts.forEach(routeOf)
   const distributionOf = (ownerId: bigint | undefined) => ({
     rangeDistribution: regions.flatMap(({ id, definition, state, regionType, leaderStoreId }) => {
       if (definition === undefined || (definition.indexId || definition.tableId) !== ownerId) return []
@@ -172,7 +182,7 @@ function addMaps(add: Add, cluster: FolderCluster, stores: readonly Store[]): vo
     regions: cluster
       .partsIn({ start: key, end: rangeEnd.length === 0 ? keyAfter(key) : rangeEnd })
       .slice(0, Number(limit) || undefined)
-      .flatMap((part) => routes.get(part) ?? []),
+      .map(routeOf),
   }))
   add(MetaService.method.getTableRange, ({ tableId }) => ({ tableRange: distributionOf(tableId?.entityId) }))
   add(MetaService.method.getIndexRange, ({ indexId }) => ({ indexRange: distributionOf(indexId?.entityId) }))
@@ -322,7 +332,12 @@ function addStores(add: Add, cluster: FolderCluster, stores: readonly Store[]): 
   })
 }
 
-function addRows(add: Add, cluster: FolderCluster, clock: Pick<Clock, 'wallTimeMs'>): void {
+function addRows(
+  add: Add,
+  cluster: FolderCluster,
+  clock: Pick<Clock, 'wallTimeMs'>,
+  routedParts: ReadonlyMap<number, KeyPart>,
+): void {
   const { method } = StoreService
   const hasCommitted = cluster.hasCommitted.bind(cluster)
   const readPage = async (range: KeyRange, limit: number, keysOnly = false) => {
@@ -416,9 +431,7 @@ function addRows(add: Add, cluster: FolderCluster, clock: Pick<Clock, 'wallTimeM
 
   // A vector of this program is an ordinary row. Its requests name the region, and not its key.
   const vectorsIn = (regionId = 0n) => {
-    const id = Number(regionId)
-    const { region, range } =
-      cluster.parts[id - FIRST_SPARE_ID] ?? cluster.parts.find((part) => part.region?.id === id) ?? {}
+    const { region, range } = routedParts.get(Number(regionId)) ?? {}
     const shape = region?.vectorIndex ?? { type: 'flat' as const, dimension: 0 }
     const keyOf = (vectorId: bigint) =>
       vectorKey(range?.start[0] ?? 0, partitionIdOf(range?.start ?? noBytes) ?? 0, vectorId)

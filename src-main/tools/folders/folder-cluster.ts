@@ -20,6 +20,7 @@ import { Op, type LockInfo } from '#proto/dingodb/store_pb'
 import { EntryKind } from '#proto/sandbox/inspection_pb'
 import type { FolderDamage, FolderSource, FolderView, MissingRows } from '../inspection/folder-source'
 import {
+  addPart,
   appliedIndexOf,
   chooseReplicas,
   hasKeys,
@@ -49,7 +50,7 @@ export class FolderCluster implements FolderSource {
   /** The replicas in all folders, without those of tables that the coordinator has dropped. */
   readonly replicas: FolderReplica[] = []
   /** The source of each known key, in the order of keys. */
-  parts: readonly KeyPart[] = []
+  parts: KeyPart[] = []
   isVerified = false
   readonly metLocks: LockInfo[] = []
   readonly #damage = new Map<string, Promise<FolderDamage>>()
@@ -128,6 +129,10 @@ export class FolderCluster implements FolderSource {
 
   get tornFiles(): readonly Text[] {
     return [...this.#torn.values()]
+  }
+
+  addTableRanges(ranges: readonly KeyRange[]): void {
+    for (const range of ranges) addPart(this.parts, { range, region: undefined, reason: text('folders.why.absent') })
   }
 
   /** Returns the parts that overlap a range. */

@@ -19,6 +19,7 @@ import { readRegionMap } from './regions/region-map'
 import { storeIdLookup } from './regions/replica-raft'
 import {
   buildCatalogue,
+  rangesOfTables,
   isSqlVectorRegion,
   listedSchemaOf,
   readListedIndexes,
@@ -496,11 +497,13 @@ export class ClusterReader {
     const unlistedTables = isFromStores
       ? await readUnlistedTables(client, [coordinatorTables, sql.list], this.#timeoutMs)
       : vectorIndexesOfRegions(regions, coordinatorTables)
-    return buildCatalogue([coordinatorTables, sql.list, unlistedTables], timeZone, {
+    const catalogue = buildCatalogue([coordinatorTables, sql.list, unlistedTables], timeZone, {
       unreadableEntries: sql.versionedCatalogue?.catalogue.unreadableEntries ?? 0,
       sqlError: sql.error,
       indexError: coordinatorTables.indexError,
     })
+    foldersOf(client)?.addTableRanges(rangesOfTables(catalogue.tables.filter(({ source }) => source !== 'regions')))
+    return catalogue
   }
 
   /** Lists the coordinators' tables. From the stores alone, it returns those that were listed last, if any. */

@@ -55,6 +55,8 @@ export interface FolderSource {
   readonly isVerified: boolean
   /** Checks all files. `onProgress` gets the share that is done, from 0 to 1. @throws SandboxError CANCELLED */
   verify(signal?: AbortSignal, onProgress?: (share: number) => void): Promise<void>
+  /** Adds the ranges that the definitions of tables have. Those that no folder has then count as absent. */
+  addTableRanges(ranges: readonly KeyRange[]): void
   /** Returns the stores from whose folders the rows of some ranges come. */
   storesOf(ranges: readonly KeyRange[]): readonly number[]
   /** Returns the locks in a range whose transactions may or may not have committed. */

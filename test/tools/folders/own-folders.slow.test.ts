@@ -10,13 +10,15 @@ import { MvccReader } from '#database/engine/mvcc/mvcc-reader'
 import { MvccStore } from '#database/engine/mvcc/mvcc-store'
 import { TransactionReader } from '#database/engine/transactions/transaction-reader'
 import { MAX_TS } from '#database/engine/transactions/transaction-records'
-import type { KeyRange } from '#database/model/key-range'
+import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { COLUMN_FAMILIES } from '#database/raw-engines/column-family'
 import { findingsOf } from '#test/app/cli/doctor/follow-advice'
 import { runProgram } from '#test/app/cli/program'
+import { bytesOf, defaultDirectory, readLines, readTables } from '#test/sql-layer/recorded-tables'
 import { launchCluster, startCluster } from '#test/support/cluster-process'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { upTo } from '#test/support/turns'
+import { recordedCatalogue } from '#test/tools/inspection/support/sql-cluster'
 import { foldersOf } from '#tools/inspection/folder-source'
 import { expectNoSilentDamage, filesIn, hex, open, rowsOf, stateOf } from './support'
 
@@ -182,6 +184,43 @@ describe('a workspace', () => {
     await writeFile(`${directory}/ws/workspace.json`, 'damaged')
     await expect(launchCluster(args).ready).rejects.toThrow(/dingo-sandbox doctor --folder/)
     expect((await run('table export people --folder ws')).stdout).toBe(live[0]!.stdout)
+  })
+
+  it("has the tables of the SQL layer, with the columns from a store's own catalogue", async () => {
+    const { run, cluster, restart } = await workspace('--stores', '1')
+    const client = connectToCluster(
+      { clock: new RealClock(), random: new SeededRandom(1) },
+      { coordinators: cluster().ready.coordinators },
+    )
+    const { partitions } = readTables(defaultDirectory).find(({ name }) => name === 'MEMBERS')!.partitioning
+    const recordedRows = readLines(defaultDirectory, 'rows.tsv').filter(([table]) => table === 'SHOP.MEMBERS')
+    const pairs = [
+      ...recordedCatalogue,
+      ...recordedRows.map(([, key, value]) => ({ key: bytesOf(key), value: bytesOf(value) })),
+    ]
+    const ranges = [{ startKey: '740000000000000000', endKey: '740000000000000001' }, ...partitions]
+    for (const [index, { startKey, endKey }] of ranges.entries()) {
+      const range = { start: bytesOf(startKey), end: bytesOf(endKey) }
+      await client.regions.create({ name: index === 0 ? 'meta' : `part${index}`, range, replicas: 1 })
+      await client.transactions.run(async (transaction) => {
+        for (const { key, value } of pairs) if (rangeContains(range, key)) await transaction.put(key, value)
+      })
+    }
+    await client.close()
+    const { stdout } = await run('table export SHOP.MEMBERS --format json')
+    expect(stdout.trim().split('\n')).toHaveLength(recordedRows.length)
+    await cluster().stop()
+    for (const folder of ['ws', 'ws/store-1'])
+      expect(await run(`table export SHOP.MEMBERS --format json --folder ${folder}`)).toMatchObject({
+        status: 6,
+        stdout,
+      })
+
+    await restart()
+    await run('region drop 1004 --force')
+    await cluster().stop()
+    const { status, stderr } = await run('table export SHOP.MEMBERS --folder ws/store-1')
+    expect([status, stderr]).toEqual([6, expect.stringMatching(/FOLDER_ROWS_MISSING.*No open folder has these keys/s)])
   })
 
   it('keeps its rows if two of three stores are removed, by the commands that doctor gives', async () => {
