@@ -134,26 +134,30 @@ async function awaitRegions(client: ClusterClient, table: CreatedTable, options:
  *
  * @throws SandboxError INVALID_ARGUMENT as {@link assertTableWritable}. `run` throws as `TableClient.drop`, and
  * CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time. Without `force`, it throws INVALID_ARGUMENT and drops
- * nothing if half of the stores of a region have left.
+ * nothing if half of the stores of a region have left. It checks that if it waits, or if `isOwnCluster` is set.
  */
 export function planDrop(
   cluster: OperatedCluster,
   table: CatalogueTable,
-): TableChangePlan<TableRunOptions & Pick<DeletionOptions, 'onProgress' | 'force'>, void> {
+): TableChangePlan<
+  TableRunOptions & Pick<DeletionOptions, 'onProgress' | 'force'> & { readonly isOwnCluster?: boolean },
+  void
+> {
   assertTableWritable(table)
   const client = cluster.client()
   const writer = writerOf(cluster)
   return {
-    async run({ wait = true, traceId, ...options } = {}) {
+    async run({ wait = true, isOwnCluster = wait, traceId, ...options } = {}) {
       const { signal } = options
       // After the drop, the coordinators no longer list the regions for the table.
-      const regions = wait ? await readRangesOfTable(client, table, { signal }) : undefined
+      const regions = isOwnCluster ? await readRangesOfTable(client, table, { signal }) : undefined
       if (regions !== undefined && options.force !== true) await expectMajorities(client, table, regions, signal)
       await (table.vectors
         ? writer.vectors.drop(table.vectors, { signal, traceId })
         : writer.tables.drop(table, { signal, traceId }))
       cluster.invalidateTables?.()
-      await client.regions.awaitDeletion('table', regions?.map(regionIdIn) ?? [], options) // @stage client.result:DropTable
+      const awaitedIds = wait ? (regions?.map(regionIdIn) ?? []) : []
+      await client.regions.awaitDeletion('table', awaitedIds, options) // @stage client.result:DropTable
       cluster.invalidateTables?.()
     },
   }

@@ -21,13 +21,16 @@ export async function dropAndReport(
   options: ParsedOptions,
   context: CommandContext,
   target: { readonly name: string; readonly json: object },
-  drop: (waitOptions: Omit<DeletionOptions, 'onObstacle'> & { readonly wait: boolean }) => Promise<void>,
+  drop: (
+    waitOptions: Omit<DeletionOptions, 'onObstacle'> & { readonly wait: boolean; readonly isOwnCluster: boolean },
+  ) => Promise<void>,
 ): Promise<number> {
   const { signal, output } = context
   const isOwnCluster = isSandboxVersion(await client.inspection.versionTag({ signal }))
   const wait = isOwnCluster && !options.flag('no-wait')
   await drop({
     wait,
+    isOwnCluster,
     signal,
     timeoutMs: readTimeoutMs(options) ?? DELETION_TIMEOUT_MS,
     onProgress: ({ left, count }) => {

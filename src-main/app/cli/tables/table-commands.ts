@@ -201,6 +201,8 @@ If half of the stores of a region were removed, the drop needs --force. "doctor"
   ],
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
+    // The lost stores are skipped during the wait.
+    options.refuseTogether('force', ['no-wait'])
     return withClient(context, options, 'writes', async (client, { cluster }) => {
       const table = await findTableToDrop(cluster, name, options.text('schema'))
       const plan = planDrop(cluster, table)

@@ -109,6 +109,8 @@ describe('the advice of doctor for our own cluster', () => {
       status: 2,
       stderr: expect.stringContaining('table drop t --force') as string,
     })
+    for (const options of ['--no-wait', '--no-wait --force'])
+      expect((await run(`table drop t ${options}`)).status).toBe(2)
     expect((await run('table list')).stdout).toMatch(/\bt\b/)
     expect(await run('table drop t --force')).toMatchObject({ status: 0 })
     await pass()
