@@ -127,7 +127,7 @@ async function runWithClient<Result>(
     const paths = options.texts('folder')
     const opening = savedFile === undefined ? undefined : openSavedFile(context, savedFile)
     const folderNotes = paths.length === 0 ? undefined : await import('./cluster/folder-notes')
-    folderNotes?.expectOutputElsewhere(options)
+    await folderNotes?.expectOutputElsewhere(options)
     const savedCluster = await (folderNotes ? unlessInterrupted(context.openFolders(paths), context.signal) : opening)
     const client = savedCluster?.client ?? (await context.connect(connection))
     const waitNotice = context.clock.setTimer(WAIT_NOTICE_AFTER_MS, () => {

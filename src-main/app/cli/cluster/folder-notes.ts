@@ -1,4 +1,5 @@
-import { isAbsolute, relative, sep } from 'node:path'
+import { dirname, isAbsolute, relative, sep } from 'node:path'
+import { resolveRealPath } from '#base/env/real/real-path'
 import { printableLine } from '#base/strings/visible-text'
 import { english, text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -9,14 +10,15 @@ import { usageError, type ParsedOptions } from '../options'
 import { checkedClients } from '../rows/read-check'
 
 /** @throws SandboxError INVALID_ARGUMENT if `--output` is in a folder of `--folder` */
-export function expectOutputElsewhere(options: ParsedOptions): void {
+export async function expectOutputElsewhere(options: ParsedOptions): Promise<void> {
   const path = options.text('output') ?? '-'
-  const folder = options.texts('folder').find((each) => {
-    const way = relative(each, path)
-    return path !== '-' && !isAbsolute(way) && way.split(sep)[0] !== '..'
-  })
-  if (folder !== undefined)
-    throw usageError(text('commandErrors.outputInFolder', { path, folder }), text('commandErrors.outputElsewhere'))
+  if (path === '-') return
+  const target = (await resolveRealPath(path)) ?? (await resolveRealPath(dirname(path))) ?? path
+  for (const folder of options.texts('folder')) {
+    const way = relative((await resolveRealPath(folder)) ?? folder, target)
+    if (!isAbsolute(way) && way.split(sep)[0] !== '..')
+      throw usageError(text('commandErrors.outputInFolder', { path, folder }), text('commandErrors.outputElsewhere'))
+  }
 }
 
 /**
