@@ -52,6 +52,7 @@ export class FolderCluster implements FolderSource {
   /** The source of each known key, in the order of keys. */
   parts: KeyPart[] = []
   isVerified = false
+  readonly pathsWithoutLogs = new Set<string>()
   readonly metLocks: LockInfo[] = []
   readonly #damage = new Map<string, Promise<FolderDamage>>()
   readonly #foundDamage: FolderDamage[] = []
@@ -246,6 +247,7 @@ export class FolderCluster implements FolderSource {
     for (const folder of this.isVerified ? [] : this.nodeFolders) {
       for (const damage of await folder.database.verify(onRead))
         for (const each of folder.inFamilies(damage)) await this.#record(folder, each)
+      if (!(await folder.logs.arePresent())) this.pathsWithoutLogs.add(folder.path)
       const ids = this.#replicasIn(folder).map(({ region }) => region.id)
       for (const { kind, reason, affects } of await folder.logs.verify(() => onRead(0))) {
         if (kind === 'torn') this.#torn.set(english(reason), reason)

@@ -39,6 +39,8 @@ export interface LogDamage extends Pick<FileDamage, 'reason' | 'kind'> {
 export interface StoredLogs {
   /** Returns the log of a region, or undefined if the folder has none, or damage hides it. */
   logOf(region: { readonly id: number; readonly name: string }): Promise<StoredLog | undefined>
+  /** Whether the folder has Raft's files at all. */
+  arePresent(): Promise<boolean>
   /** Checks all files. `onRead` gets each number of bytes, and can throw to stop. */
   verify(onRead: (bytes: number) => void): Promise<readonly LogDamage[]>
 }
@@ -78,6 +80,10 @@ export class OwnLogs implements StoredLogs {
         }
       },
     }
+  }
+
+  arePresent(): Promise<boolean> {
+    return Promise.resolve(this.#directory !== undefined)
   }
 
   async verify(): Promise<readonly LogDamage[]> {
@@ -157,6 +163,10 @@ export class DingoLogs implements StoredLogs {
       if (damageOf(thrown) === undefined) throw thrown
       return undefined
     }
+  }
+
+  async arePresent(): Promise<boolean> {
+    return (await this.#open('log')) !== undefined && (await this.#open('meta')) !== undefined
   }
 
   async verify(onRead: (bytes: number) => void): Promise<readonly LogDamage[]> {

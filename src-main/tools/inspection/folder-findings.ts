@@ -85,7 +85,7 @@ export async function checkFolderRead(source: FolderSource, ranges: readonly Key
 
 /** Returns the findings about folders, as far as their files have been read. */
 export function folderConditions(source: FolderSource, names: Catalogue): readonly FolderCondition[] {
-  const { damage, absentRows, isVerified, tornFiles, hasCoordinator } = source
+  const { damage, absentRows, isVerified, tornFiles, hasCoordinator, pathsWithoutLogs } = source
   const regionIds = [...new Set(damage.flatMap((each) => each.regionIds))].sort((left, right) => left - right)
   const paths = new Set(damage.map(({ reason }) => reason.parameters['path'] ?? reason.id))
   const tablesOf = (missing: readonly MissingRows[]) => [
@@ -122,10 +122,17 @@ export function folderConditions(source: FolderSource, names: Catalogue): readon
   }
   const limits: FolderCondition = {
     kind: 'only-folders',
-    title: text(!isVerified ? 'folders.notVerified' : damage.length > 0 ? 'folders.onlyFolders' : 'folders.noDamage'),
+    title: text(
+      !isVerified
+        ? 'folders.notVerified'
+        : damage.length + pathsWithoutLogs.size > 0
+          ? 'folders.onlyFolders'
+          : 'folders.noDamage',
+    ),
     effect: text('folders.limits'),
     advice: text(hasCoordinator ? 'folders.preferCluster' : 'folders.addCoordinator'),
     lines: [
+      ...Array.from(pathsWithoutLogs, (path) => text('folders.noLogs', { path })),
       ...(hasCoordinator ? [] : [text('folders.otherPartitions')]),
       ...tornFiles.map((reason) => text('folders.torn', { reason })),
     ],

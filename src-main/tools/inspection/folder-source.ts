@@ -51,6 +51,8 @@ export interface FolderSource {
   readonly metLocks: readonly LockInfo[]
   /** The files that end inside a write, as after a crash. */
   readonly tornFiles: readonly Text[]
+  /** The folders in which {@link verify} has found no Raft files. DingoDB can keep them elsewhere. */
+  readonly pathsWithoutLogs: ReadonlySet<string>
   /** Whether {@link verify} has ended. */
   readonly isVerified: boolean
   /** Checks all files. `onProgress` gets the share that is done, from 0 to 1. @throws SandboxError CANCELLED */

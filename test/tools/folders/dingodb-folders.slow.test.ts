@@ -1,7 +1,7 @@
 // The folders are those of a real DingoDB, and expected.json has what its cluster answered before each node ended.
 
 import { createHash } from 'node:crypto'
-import { readFile, rm } from 'node:fs/promises'
+import { readFile, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -228,6 +228,9 @@ describe('folders of DingoDB', () => {
     ] as const)
       expect(await runProgram([...command.split(' '), ...folders], '', 'pipe', directory)).toMatchObject({ status })
     expect(await stateOf(directory)).toEqual(before)
+    await symlink(join(directory, 'store-killed'), join(directory, 'link'), 'junction')
+    const throughLink = ['table', 'export', 'ORDERS', '--output', 'link/rows.csv', ...folders]
+    expect((await runProgram(throughLink, '', 'pipe', directory)).stderr).toContain('would be in the folder')
   })
 })
 
@@ -270,6 +273,12 @@ describe('damaged folders of DingoDB', () => {
     const files = new Map(fixtures)
     files.delete('store-killed/data/db/rocksdb/000004.log')
     expect((await commandsOn('store-killed', files)('doctor')).stdout).toMatch(/\.log.*Writes to any key may be lost/)
+  })
+
+  it('are not called undamaged if their Raft logs are not there', async () => {
+    const files = new Map([...fixtures].filter(([path]) => !path.includes('/raft/')))
+    const { stdout } = await commandsOn('store-stopped', files)('doctor')
+    expect(stdout).toMatch(/^(?!.*No file is damaged).*store-stopped has no Raft log/s)
   })
 
   it('show no end of a Raft log whose newest writes are damaged', async () => {

@@ -23,6 +23,7 @@ export const en = {
   needsCluster: 'This needs a running cluster.',
   noFolderOfStore: 'The folder of this store is not open.',
   noLog: 'The folder has no Raft log of region {region} that can be read.',
+  noLogs: '{path} has no Raft log or no saved votes, so these were not checked.',
   runDoctor: 'The overview and "doctor" name any damaged files.',
   rowMissing: 'The folders cannot say whether this key has a row. {reason}',
   otherStore: 'Open the folder of another store that has its region.',

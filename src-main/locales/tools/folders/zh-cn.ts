@@ -25,6 +25,7 @@ export const zhCN: Texts<typeof en> = {
   needsCluster: '这需要正在运行的集群。',
   noFolderOfStore: '这个 Store 的文件夹没有打开。',
   noLog: '文件夹中没有 Region {region} 的可读 Raft 日志。',
+  noLogs: '{path} 中没有 Raft 日志或保存的投票，因此未检查它们。',
   runDoctor: '概览和“doctor”会列出损坏的文件。',
   rowMissing: '无法根据文件夹判断这个 key 是否有数据行。{reason}',
   otherStore: '请打开另一个拥有该 Region 的 Store 的文件夹。',
