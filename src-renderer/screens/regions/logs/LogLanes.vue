@@ -15,15 +15,20 @@ const { region, selected } = defineProps<{ region: RegionLogs; selected: Selecte
 const emit = defineEmits<{ select: [entry: SelectedEntry]; open: [] }>()
 
 const NAME_COLUMN_PX = 118
+/** The additional width for the ids of DingoDB's stores, which are longer than `S1`. */
+const LONG_NAME_PX = 40
 
 const { t, locale } = useI18n()
+const nameColumnPx = computed(
+  () => NAME_COLUMN_PX + (region.comparison.value.replicas.some(({ name }) => name.length > 3) ? LONG_NAME_PX : 0),
+)
 const id = useId()
 const entryMessages = useEntryMessages()
 const { roleOf, noteOf } = useLogCaptions(region)
 const { width } = useElementSize(useTemplateRef<HTMLElement>('lanes'))
 const { fullRange, columnCount, visibleRange, maxStartIndex, moveTo, reveal, onWheel } = useLogView(
   region,
-  () => width.value - NAME_COLUMN_PX,
+  () => width.value - nameColumnPx.value,
 )
 const visibleIndexes = computed(() =>
   Array.from(
@@ -133,7 +138,7 @@ watch(
       :aria-colcount="fullRange.last - fullRange.first + 2"
       :aria-rowcount="lanes.length"
       :aria-activedescendant="activeCellId"
-      :style="{ '--columns': columnCount, '--committed': committedColumns }"
+      :style="{ '--name-width': `${nameColumnPx}px`, '--columns': columnCount, '--committed': committedColumns }"
       @keydown="onKey"
       @wheel="onWheel"
     >
@@ -219,7 +224,7 @@ watch(
 
 .line {
   display: grid;
-  grid-template-columns: 118px repeat(var(--columns), minmax(0, 1fr));
+  grid-template-columns: var(--name-width) repeat(var(--columns), minmax(0, 1fr));
   gap: 8px;
 }
 
@@ -339,7 +344,7 @@ watch(
   position: absolute;
   top: 50px;
   bottom: -4px;
-  left: calc(121px + (100% - 118px) * var(--committed) / var(--columns));
+  left: calc(var(--name-width) + 3px + (100% - var(--name-width)) * var(--committed) / var(--columns));
   width: 2px;
   border-radius: 1px;
   background: var(--color-line-strong);
