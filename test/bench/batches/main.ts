@@ -26,9 +26,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { RawRocksEngine } from '#database/raw-engines/rocks/raw-rocks-engine'
 import { IsolationLevel, Op, StoreService } from '#proto/dingodb/store_pb'
-import { keyOf } from '../cluster/dialect'
-import { cpuMs, startDingo, targetOf } from '../cluster/dingo'
-import type { LoadPlace } from '../cluster/load'
+import { cpuMs, startDingo, targetOf, type RegionTarget } from '../cluster/dingo'
 
 const BATCH_ROWS = 1_000
 const IN_FLIGHT = 4
@@ -125,7 +123,8 @@ function feeder(prefix: Uint8Array, isRandom: boolean, write: Write): (rows: num
       written += 1
       // An odd factor gives each number another one.
       const number = isRandom ? Math.imul(written, 0x9e3779b1) >>> 0 : written
-      return { key: keyOf(prefix, number), value: bytes.subarray(row * VALUE_BYTES, (row + 1) * VALUE_BYTES) }
+      const key = Buffer.concat([prefix, Buffer.from(String(number).padStart(16, '0'))])
+      return { key, value: bytes.subarray(row * VALUE_BYTES, (row + 1) * VALUE_BYTES) }
     })
   }
   return async (rows) => {
@@ -161,14 +160,9 @@ class BenchRegion {
   readonly #cluster: ClusterClient
   readonly #leader: Client
 
-  private constructor(cluster: ClusterClient, prefix: Uint8Array, { address, target }: LoadPlace) {
-    const { regionId = '0', confVersion = '0', version = '0' } = target
+  private constructor(cluster: ClusterClient, { address, regionId, epoch, prefix }: RegionTarget) {
     this.prefix = prefix
-    this.context = {
-      regionId: BigInt(regionId),
-      regionEpoch: { confVersion: BigInt(confVersion), version: BigInt(version) },
-      isolationLevel: IsolationLevel.SnapshotIsolation,
-    }
+    this.context = { regionId, regionEpoch: epoch, isolationLevel: IsolationLevel.SnapshotIsolation }
     this.#cluster = cluster
     this.#leader = new Client(address, credentials.createInsecure())
   }
@@ -176,7 +170,7 @@ class BenchRegion {
   static async create(cluster: ClusterClient, prefix: Buffer): Promise<BenchRegion> {
     const range = { start: prefix, end: Buffer.concat([prefix, Buffer.of(0xff)]) }
     const regionId = await cluster.regions.create({ name: prefix.toString(), range, replicas: REPLICAS })
-    return new BenchRegion(cluster, prefix, await targetOf(cluster, regionId))
+    return new BenchRegion(cluster, await targetOf(cluster, regionId))
   }
 
   async timestamp(): Promise<bigint> {

@@ -3,7 +3,6 @@ import { realEnv } from '#base/env/real'
 import { addressOf, type ClusterClient } from '#database/client/cluster-client'
 import { connectToCluster } from '#database/client/connect'
 import { startCluster, type ClusterProcess } from '#test/support/cluster-process'
-import type { LoadPlace } from './load'
 
 export interface DingoCluster {
   readonly process: ClusterProcess
@@ -11,7 +10,15 @@ export interface DingoCluster {
   stop(): Promise<void>
 }
 
-const PREFIX = Buffer.from('wbenchkey')
+/** What a request to a region needs. */
+export interface RegionTarget {
+  /** The leader's `host:port`. */
+  readonly address: string
+  readonly regionId: bigint
+  readonly epoch: { readonly confVersion: bigint; readonly version: bigint }
+  /** The start of the region's range. */
+  readonly prefix: Uint8Array
+}
 
 /** @param more options of `dingo-sandbox cluster` */
 export async function startDingo(
@@ -32,35 +39,20 @@ export async function startDingo(
   }
 }
 
-/** Creates a region with three replicas per number. */
-export async function createRegions(client: ClusterClient, numbers: readonly number[]): Promise<number[]> {
-  const bound = (number: number) => Buffer.concat([PREFIX, Buffer.of(number)])
-  return Promise.all(
-    numbers.map((number) =>
-      client.regions.create({
-        name: `bench-${number}`,
-        range: { start: bound(number), end: bound(number + 1) },
-        replicas: 3,
-      }),
-    ),
-  )
+/** Creates a region with three replicas. */
+export async function createRegion(client: ClusterClient): Promise<RegionTarget> {
+  const range = { start: Buffer.from('wbenchkey0'), end: Buffer.from('wbenchkey1') }
+  return targetOf(client, await client.regions.create({ name: 'bench', range, replicas: 3 }))
 }
 
 /** Waits for the heartbeat that reports the leader. */
-export async function targetOf(client: ClusterClient, regionId: number): Promise<LoadPlace> {
+export async function targetOf(client: ClusterClient, regionId: number): Promise<RegionTarget> {
   const { entry, status } = await client.regions.waitUntilReady(regionId)
   const leader = entry.peers.find(({ storeId }) => storeId === status.lastLeaderId)
   const address = addressOf(leader?.serverLocation)
   if (address === undefined) throw new Error(`Region ${regionId} has a leader without an address.`)
-  return {
-    address,
-    target: {
-      regionId: String(regionId),
-      confVersion: String(entry.epoch.confVersion),
-      version: String(entry.epoch.version),
-      prefix: Buffer.from(entry.range.start).toString('hex'),
-    },
-  }
+  const epoch = { confVersion: BigInt(entry.epoch.confVersion), version: BigInt(entry.epoch.version) }
+  return { address, regionId: BigInt(regionId), epoch, prefix: entry.range.start }
 }
 
 /** Includes child processes. */

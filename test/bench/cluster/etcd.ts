@@ -7,25 +7,22 @@ import { credentials, makeGenericClientConstructor } from '@grpc/grpc-js'
 /** Three processes on this machine. */
 export interface EtcdCluster {
   readonly version: string
-  /** `host:port`. */
-  readonly leader: string
+  readonly pids: readonly number[]
+  /** Waits for an election, and returns the leader's `host:port`. */
+  findLeader(): Promise<string>
   stop(): Promise<void>
 }
 
 const CLIENT_PORTS = [32379, 32479, 32579] as const
+/** The default of 2 GiB is too small for the rows and their updates. */
+const QUOTA_BYTES = 8 * 1024 ** 3
 
-/** Undefined if etcd is not installed. */
-export async function findEtcd(): Promise<string | undefined> {
-  try {
-    const { stdout } = await promisify(execFile)('etcd', ['--version'])
-    return /etcd Version: (\S+)/.exec(stdout)?.[1]
-  } catch {
-    return undefined // Not installed: the comparison is left out, and the report says so.
-  }
-}
-
-/** Uses default settings. */
-export async function startEtcd(directory: string, version: string): Promise<EtcdCluster> {
+/** Starts the `etcd` on the PATH with its default settings, except for the quota. */
+export async function startEtcd(directory: string): Promise<EtcdCluster> {
+  const { stdout } = await promisify(execFile)('etcd', ['--version']).catch((cause: unknown) => {
+    throw new Error('This benchmark needs `etcd` on the PATH. Install it, and try again.', { cause })
+  })
+  const version = /etcd Version: (\S+)/.exec(stdout)?.[1] ?? ''
   const peerUrl = (port: number) => `http://127.0.0.1:${port + 1}`
   const initial = CLIENT_PORTS.map((port, index) => `m${index}=${peerUrl(port)}`).join(',')
   const members = CLIENT_PORTS.map((port, index) => {
@@ -34,15 +31,11 @@ export async function startEtcd(directory: string, version: string): Promise<Etc
     args.push('--listen-client-urls', url, '--advertise-client-urls', url)
     args.push('--listen-peer-urls', peerUrl(port), '--initial-advertise-peer-urls', peerUrl(port))
     args.push('--initial-cluster', initial, '--initial-cluster-state', 'new', '--logger', 'zap', '--log-level', 'error')
+    args.push('--quota-backend-bytes', String(QUOTA_BYTES))
     return spawn('etcd', args, { stdio: 'ignore' })
   })
   const stop = () => Promise.all(members.map(end)).then(() => undefined)
-  try {
-    return { version, leader: await findLeader(), stop }
-  } catch (error) {
-    await stop()
-    throw error
-  }
+  return { version, pids: members.map(({ pid }) => pid ?? 0), findLeader, stop }
 }
 
 function end(member: ChildProcess): Promise<void> {

@@ -1,205 +1,168 @@
 // Usage: npm run bench -- cluster [options]
-// Compares a cluster of this program with one of etcd. Both get a million keys first.
+// Runs YCSB's workloads A, B and C on a cluster of this program, on one of etcd, and on a gRPC handler that does nothing.
+// It checks every answer. It needs Linux, `etcd` on the PATH, 15 GB of disk space and about a quarter of an hour.
 //
+//   --rows N          the number of rows, each of 1,000 bytes (default: 1000000)
+//   --workloads ABC   the workloads to run (default: ABC)
 //   --rounds N        repetitions of each measurement (default: 3)
 //   --measure-ms MS   duration of each (default: 3000)
-//   --idle-ms MS      how long to watch the idle cluster; 0 skips that part, which takes five minutes (default: 30000)
-//   --isolation KIND  where nodes run: inline, worker or process (default: worker)
 //   --threads N       worker threads that the nodes share
-//   --leaders N       1: all load on one region; 3: a third on each store (default: 1)
-//   --sockets         also measure a cluster whose Raft messages use sockets, as those of etcd do
-//   --beside DIR      also measure the program that is built in this folder, such as an earlier commit
+//   --beside DIR      also measure the program that is built in this folder; can be repeated
 //   --transactions    measure transactions instead; takes no other option
 //   --start [DIR...]  measure the start of a new cluster instead, beside the programs that are built in these folders
-//   --json            print JSON instead of text
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { bareDisk, rawEngine } from './baselines'
-import { compare, type Subject } from './compare'
-import { coreShare, createRegions, residentMiB, startDingo, targetOf, type DingoCluster } from './dingo'
-import { startEmptyServer } from './empty-server'
-import { findEtcd, startEtcd, type EtcdCluster } from './etcd'
-import { hasLightLoad, lightLoad } from './light-load'
-import type { LoadOrder, LoadPlace } from './load'
-import { LoadProgram } from './load-program'
-import { EMPTY_HANDLER, OTHER_BUILD, show, type Report } from './report'
+import { coreShare, cpuMs, createRegion, startDingo } from './dingo'
+import { serveEmptyHandler, startEmptyServer } from './empty-server'
+import { startEtcd } from './etcd'
+import { LightClient } from './light-client'
+import { dingoServer, etcdServer } from './servers'
 import { starts } from './start'
 import { transactions } from './transactions'
+import { DISTRIBUTIONS, READ_SHARES, YcsbTable, type Workload } from './ycsb'
 
-// Compares a cluster of 3 + 3 nodes over gRPC with a three-member etcd, an empty gRPC handler, the raw engine and the
-// bare disk, in turns.
+const IN_FLIGHT = [1, 64]
+const EMPTY_HANDLER = 'empty handler'
+/** Node compiles the servers' code during this time. */
+const FIRST_WARM_UP_MS = 5_000
+const WARM_UP_MS = 500
+/** The share of a core below which a server counts as idle. */
+const IDLE_PERCENT = 15
+const MAX_SETTLE_MS = 120_000
 
-const UNDER_WAY = [1, 64, 512] as const
-const VALUE_BYTES = 256
-/** Far more than fit into the caches of a store. */
-const KEY_COUNT = 1_000_000
-const FILLS_IN_FLIGHT = 24
-const REGION_COUNT = 30
-/** Key, message and header. */
-const RECORD_BYTES = VALUE_BYTES + 160
-const WARM_UP_MS = 700
-/** Servers compile their code during this time. */
-const SERVER_WARM_UP_MS = 3_000
-const SETTLE_MS = 60_000
-/** V8 needs this long to compile rarely used code in six threads. */
-const STEADY_AFTER_MS = 240_000
+interface Subject {
+  readonly name: string
+  readonly table: YcsbTable
+  readonly pids: readonly number[]
+}
+
+type Result = Readonly<Record<'perSecond' | 'p50Ms' | 'p99Ms' | 'serverUs' | 'clientPercent', number>>
 
 export async function main(args: readonly string[]): Promise<number> {
-  if (args[0] === 'load') {
-    await LoadProgram.serve()
-    return 0
-  }
-  if (args[0] === 'empty-server') return startEmptyServer.serve()
+  if (args[0] === 'empty-server') return serveEmptyHandler()
   if (args[0] === '--transactions') return transactions()
   if (args[0] === '--start') return starts(args.slice(1))
   const { values } = parseArgs({
     args: [...args],
     options: {
+      rows: { type: 'string', default: '1000000' },
+      workloads: { type: 'string', default: 'ABC' },
       rounds: { type: 'string', default: '3' },
       'measure-ms': { type: 'string', default: '3000' },
-      'idle-ms': { type: 'string', default: '30000' },
-      isolation: { type: 'string', default: 'worker' },
       threads: { type: 'string' },
-      leaders: { type: 'string', default: '1' },
-      sockets: { type: 'boolean', default: false },
-      beside: { type: 'string' },
-      json: { type: 'boolean', default: false },
+      beside: { type: 'string', multiple: true, default: [] },
     },
   })
   const directory = await mkdtemp(join(tmpdir(), 'bench-cluster-'))
+  const cleanups: Array<() => unknown> = [() => rm(directory, { recursive: true, force: true })]
+  const subjects: Subject[] = []
+  const rowCount = Number(values.rows)
+  const connect = async (address: string) => {
+    const client = await LightClient.connect(address)
+    cleanups.push(() => client.close())
+    return client
+  }
+  const add = async (subject: Subject) => {
+    const beganMs = performance.now()
+    await subject.table.load()
+    console.log(`${subject.name}: loaded in ${((performance.now() - beganMs) / 1000).toFixed(0)} s`)
+    await subject.table.run({ name: 'A', distribution: 'uniform', inFlight: 64 }, FIRST_WARM_UP_MS)
+    subjects.push(subject)
+  }
   try {
-    const report = await measure(directory, {
-      rounds: Number(values.rounds),
-      measureMs: Number(values['measure-ms']),
-      idleMs: Number(values['idle-ms']),
-      leaders: Number(values.leaders),
-      withSockets: values.sockets,
-      otherProgram: values.beside,
-      args: ['--isolation', values.isolation, ...(values.threads === undefined ? [] : ['--threads', values.threads])],
-    })
-    if (values.json) console.log(JSON.stringify(report, null, 2))
-    else show(report)
+    const etcd = await startEtcd(join(directory, 'etcd'))
+    cleanups.push(() => etcd.stop())
+    const clusterArgs = ['--base-port', '0', ...(values.threads === undefined ? [] : ['--threads', values.threads])]
+    for (const [position, folder] of [undefined, ...values.beside].entries()) {
+      const cluster = await startDingo(join(directory, `cluster-${position}`), clusterArgs, folder)
+      cleanups.push(() => cluster.stop())
+      const region = await createRegion(cluster.client)
+      const table = new YcsbTable(dingoServer(await connect(region.address), region), rowCount, true)
+      await add({ name: folder ?? 'sandbox', table, pids: [cluster.process.pid] })
+    }
+    const etcdTable = new YcsbTable(etcdServer(await connect(await etcd.findLeader())), rowCount, true)
+    await add({ name: `etcd ${etcd.version}`, table: etcdTable, pids: etcd.pids })
+    const empty = await startEmptyServer()
+    cleanups.push(() => empty.stop())
+    const emptyTable = new YcsbTable(dingoServer(await connect(empty.region.address), empty.region), rowCount, false)
+    await add({ name: EMPTY_HANDLER, table: emptyTable, pids: [empty.pid] })
+
+    // The workloads that only read come first, so that each finds about the same rows.
+    const names = (Object.keys(READ_SHARES) as Array<Workload['name']>).filter((name) =>
+      values.workloads.includes(name),
+    )
+    for (const name of names.toReversed()) {
+      for (const distribution of DISTRIBUTIONS) {
+        for (const inFlight of IN_FLIGHT) {
+          await compare(subjects, { name, distribution, inFlight }, Number(values.rounds), Number(values['measure-ms']))
+        }
+      }
+    }
     return 0
   } finally {
-    await rm(directory, { recursive: true, force: true })
+    for (const cleanup of cleanups.toReversed()) await cleanup()
   }
 }
 
-interface Options {
-  readonly rounds: number
-  readonly measureMs: number
-  readonly idleMs: number
-  /** Stores with load, each as leader of one region. */
-  readonly leaders: number
-  readonly withSockets: boolean
-  /** The folder of another build. */
-  readonly otherProgram: string | undefined
-  /** Of `dingo-sandbox cluster`. */
-  readonly args: readonly string[]
+/** Measures the servers in turns, so that other programs affect them all, and prints the medians of the rounds. */
+async function compare(subjects: readonly Subject[], workload: Workload, rounds: number, measureMs: number) {
+  const runs = subjects.map((subject) => ({ subject, results: new Array<Result>() }))
+  for (let round = 0; round < rounds; round += 1) {
+    for (const { subject, results } of runs) {
+      await untilIdle(subjects)
+      results.push(await measure(subject, workload, measureMs))
+    }
+  }
+  const ours = runs[0]?.results ?? []
+  const lines = runs.map(({ subject, results }) => {
+    const medianOf = (name: keyof Result) => quantile(results.map((result) => result[name]))
+    const ratios = results.map(({ perSecond }, round) => (ours[round]?.perSecond ?? NaN) / perSecond)
+    const [least, median, most] = [0, 0.5, 1].map((share) => quantile(ratios, share).toFixed(2))
+    const columns = {
+      'calls/s': Math.round(medianOf('perSecond')),
+      'sandbox / this': `${median} (${least} to ${most})`,
+      'p50 ms': Number(medianOf('p50Ms').toFixed(2)),
+      'p99 ms': Number(medianOf('p99Ms').toFixed(2)),
+      'server CPU µs/call': Math.round(medianOf('serverUs')),
+      'client CPU %': Math.round(medianOf('clientPercent')),
+    }
+    return [subject.name, columns] as const
+  })
+  console.log(`Workload ${workload.name}, ${workload.distribution} keys, ${workload.inFlight} in flight`)
+  console.table(Object.fromEntries(lines))
 }
 
-async function measure(directory: string, options: Options): Promise<Report> {
-  const { rounds, measureMs, args } = options
-  let dingo = await startDingo(join(directory, 'dingo'), args)
-  let etcd: EtcdCluster | undefined
-  const otherClusters: DingoCluster[] = []
-  const empty = await startEmptyServer.start()
-  const program = LoadProgram.start()
-  try {
-    const regionNumbers = Array.from({ length: REGION_COUNT }, (_, number) => number)
-    const regionIds = await createRegions(dingo.client, regionNumbers)
-    const footprint = options.idleMs === 0 ? undefined : await measureFootprint(dingo, options.idleMs)
-    await dingo.stop()
-    dingo = await startDingo(join(directory, 'dingo'), args)
-    const reopenedMs = dingo.process.readyMs
-
-    const version = await findEtcd()
-    if (version !== undefined) {
-      await mkdir(join(directory, 'etcd'))
-      etcd = await startEtcd(join(directory, 'etcd'), version)
-    }
-    const regions = await ledByDifferentStores(dingo, regionIds, options.leaders)
-    const subjects = subjectsOf(regions, etcd, empty.address)
-    const addCluster = async (name: string, more: readonly string[], programFolder?: string) => {
-      const cluster = await startDingo(join(directory, name), [...args, '--base-port', '0', ...more], programFolder)
-      otherClusters.push(cluster)
-      const itsRegionIds = await createRegions(cluster.client, regionNumbers)
-      const places = await ledByDifferentStores(cluster, itsRegionIds, options.leaders)
-      subjects.push({ name, order: { dialect: 'dingo', places } })
-    }
-    // Streams skip the socket only if the host is an IP address.
-    if (options.withSockets) await addCluster('sandbox with sockets', ['--host', 'localhost'])
-    if (options.otherProgram !== undefined) await addCluster(OTHER_BUILD, [], options.otherProgram)
-    const common = { warmUpMs: WARM_UP_MS, measureMs, keyCount: KEY_COUNT, valueBytes: VALUE_BYTES }
-    const measure = (order: LoadOrder) => program.run(order)
-    for (const { name, order } of subjects.filter((subject) => subject.name !== EMPTY_HANDLER)) {
-      const { firstError } = await measure({ ...common, ...order, operation: 'fill', underWay: FILLS_IN_FLIGHT })
-      if (firstError !== undefined) throw new Error(`The keys could not be written to ${name}: ${firstError}`)
-    }
-    const warmUp = { ...common, warmUpMs: 0, measureMs: SERVER_WARM_UP_MS }
-    await compare(subjects, { rounds: 1, underWay: [64], common: warmUp }, measure)
-    const course = { rounds, underWay: UNDER_WAY, common }
-    const measurements = await compare(subjects, course, measure)
-    const lightMeasurements = (await hasLightLoad())
-      ? await compare(subjects, course, (order) => lightLoad(directory, order))
-      : undefined
-    const baselines = []
-    for (const underWay of UNDER_WAY) {
-      const bareDiskPuts = await bareDisk(directory, underWay, RECORD_BYTES, measureMs)
-      const raw = await rawEngine(directory, underWay, { keyCount: KEY_COUNT, valueBytes: VALUE_BYTES, measureMs })
-      baselines.push({ underWay, bareDiskPuts, rawPuts: raw.put, rawGets: raw.get })
-    }
-    return {
-      etcdVersion: version,
-      footprint: footprint && { ...footprint, reopenedMs },
-      measurements,
-      lightMeasurements,
-      baselines,
-    }
-  } finally {
-    program.stop()
-    await etcd?.stop()
-    for (const cluster of otherClusters) await cluster.stop()
-    empty.stop()
-    await dingo.stop()
+async function measure({ table, pids }: Subject, workload: Workload, measureMs: number): Promise<Result> {
+  const serverMs = async () => (await Promise.all(pids.map(cpuMs))).reduce((sum, ms) => sum + ms)
+  await table.run(workload, WARM_UP_MS)
+  const serverBeforeMs = await serverMs()
+  const clientBefore = process.cpuUsage()
+  const beganMs = performance.now()
+  const latenciesMs = await table.run(workload, measureMs)
+  const tookMs = performance.now() - beganMs
+  const { user, system } = process.cpuUsage(clientBefore)
+  return {
+    perSecond: (latenciesMs.length * 1000) / tookMs,
+    serverUs: (((await serverMs()) - serverBeforeMs) * 1000) / latenciesMs.length,
+    clientPercent: (user + system) / 10 / tookMs,
+    p50Ms: quantile(latenciesMs),
+    p99Ms: quantile(latenciesMs, 0.99),
   }
 }
 
-async function measureFootprint(dingo: DingoCluster, idleMs: number) {
-  const { pid, readyMs } = dingo.process
-  await sleep(SETTLE_MS)
-  const earlyIdlePercent = await coreShare(pid, idleMs)
-  await sleep(Math.max(0, STEADY_AFTER_MS - SETTLE_MS - idleMs))
-  const idlePercent = await coreShare(pid, idleMs)
-  return { readyMs, residentMiB: await residentMiB(pid), earlyIdlePercent, idlePercent, regionCount: REGION_COUNT }
+/** Waits for compactions and other background work, which would slow down the next server. */
+async function untilIdle(subjects: readonly Subject[]): Promise<void> {
+  for (const deadlineMs = performance.now() + MAX_SETTLE_MS; performance.now() < deadlineMs; await sleep(200)) {
+    const shares = await Promise.all(subjects.flatMap(({ pids }) => pids.map((pid) => coreShare(pid, 300))))
+    if (shares.every((percent) => percent < IDLE_PERCENT)) return
+  }
+  console.log('A server is still busy, so the next figures may be too low.')
 }
 
-async function ledByDifferentStores(
-  { client }: DingoCluster,
-  regionIds: readonly number[],
-  leaders: number,
-): Promise<readonly LoadPlace[]> {
-  const byStore = new Map<string, LoadPlace>()
-  for (const regionId of regionIds) {
-    const place = await targetOf(client, regionId)
-    if (!byStore.has(place.address)) byStore.set(place.address, place)
-    if (byStore.size === leaders) return [...byStore.values()]
-  }
-  throw new Error(`Only ${byStore.size} stores lead regions, not ${leaders}.`)
-}
-
-/** All servers get equally many connections. */
-function subjectsOf(regions: readonly LoadPlace[], etcd: EtcdCluster | undefined, emptyAddress: string): Subject[] {
-  const subjects: Subject[] = [{ name: 'sandbox', order: { dialect: 'dingo', places: regions } }]
-  const everywhere = (place: LoadPlace) => regions.map(() => place)
-  if (etcd !== undefined) {
-    const places = everywhere({ address: etcd.leader, target: {} })
-    subjects.push({ name: 'etcd', order: { dialect: 'etcd', places } })
-  }
-  const places = everywhere({ address: emptyAddress, target: { anyValue: 'yes' } })
-  subjects.push({ name: EMPTY_HANDLER, order: { dialect: 'dingo', places } })
-  return subjects
+function quantile(values: readonly number[], share = 0.5): number {
+  const sorted = Float64Array.from(values).sort()
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? NaN
 }
