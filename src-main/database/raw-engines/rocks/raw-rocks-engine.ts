@@ -8,7 +8,8 @@ import { loadBinding } from '../load-binding'
 import { familiesNotOpened, fromRocksOpenError } from '../native-errors'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
 import { LargeValueIndex } from './large-value-index'
-import { RocksDriver, type RocksSnapshot } from './rocks-driver'
+import { RocksDriver } from './rocks-driver'
+import type { RocksSnapshot } from './rocks-snapshot'
 
 export interface RawRocksEngineOptions extends RawEngineOptions {
   /** The disk for the directory and file sizes; RocksDB itself always uses the machine's disk. */

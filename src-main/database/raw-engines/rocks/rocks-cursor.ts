@@ -1,4 +1,3 @@
-import type RocksDB from 'rocksdb-native'
 import type { RocksEntry, RocksRange } from 'rocksdb-native'
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import { systemColumnFamily } from '../column-family'
@@ -6,6 +5,7 @@ import { plainBytes, type CursorRequest, type RawCursor } from '../core/raw-driv
 import { fromRocksError } from '../native-errors'
 import { keyOfRecord, recordRange } from './large-value-index'
 import { NativeIterator } from './rocks-internals'
+import type { RocksSnapshot } from './rocks-snapshot'
 
 /** The size of the first page after the start or a seek. */
 const FIRST_PAGE_ENTRIES = 16
@@ -20,7 +20,7 @@ const TARGET_PAGE_BYTES = 256 * 1024
  * next large value, or before it if it is skipped.
  */
 export class RocksCursor implements RawCursor {
-  readonly #session: RocksDB
+  readonly #snapshot: RocksSnapshot
   readonly #request: CursorRequest<unknown>
   readonly #largeKeys: LargeValueKeys | undefined
   readonly #directory: string
@@ -32,16 +32,16 @@ export class RocksCursor implements RawCursor {
   #pageEntries = FIRST_PAGE_ENTRIES
   #remainingEntries: number
 
-  /** Creates a cursor that owns `session`. With `hasLargeValues`, it consults the records of `LargeValueIndex`. */
-  constructor(session: RocksDB, request: CursorRequest<unknown>, hasLargeValues: boolean, directory: string) {
-    this.#session = session
+  /** Creates a cursor that releases `snapshot` when it closes. With `hasLargeValues`, it consults the records of `LargeValueIndex`. */
+  constructor(snapshot: RocksSnapshot, request: CursorRequest<unknown>, hasLargeValues: boolean, directory: string) {
+    this.#snapshot = snapshot
     this.#request = request
     this.#directory = directory
     this.#remainingEntries = request.limit
     const { columnFamily, start, end, reverse, limit, keysOnly, skipLargeValues } = request
     this.#position = reverse ? { lt: end ?? null } : { gte: start ?? null }
     if (hasLargeValues && !keysOnly && (limit > 1 || skipLargeValues))
-      this.#largeKeys = new LargeValueKeys(session, columnFamily, reverse)
+      this.#largeKeys = new LargeValueKeys(snapshot, columnFamily, reverse)
   }
 
   async readPage(): Promise<readonly KeyValue[]> {
@@ -73,7 +73,7 @@ export class RocksCursor implements RawCursor {
 
   async close(): Promise<void> {
     await this.#closeAllIterators()
-    await this.#session.close()
+    await this.#snapshot.release()
   }
 
   /** Converts a native page, counts it against the limit, and adapts the next page's length to its size. */
@@ -90,16 +90,17 @@ export class RocksCursor implements RawCursor {
   }
 
   async #openDataIterator(): Promise<NativeIterator> {
-    const { start, end, reverse, keysOnly, skipLargeValues } = this.#request
-    const range = reverse ? { gte: start ?? null, ...this.#position } : { lt: end ?? null, ...this.#position }
-    this.#largeKey = await this.#largeKeys?.next(range)
-    const large = this.#largeKey
-    const maxEntries = Math.min(MAX_PAGE_ENTRIES, this.#remainingEntries)
-    let bounds: RocksRange = range
+    const { columnFamily, start, end, reverse, keysOnly, skipLargeValues } = this.#request
+    // Each bound is named, because spreading objects of changing shapes costs a tenth of a seek's time.
+    const { gt = null, gte = start ?? null, lt = end ?? null, lte = null } = this.#position
+    let range: RocksRange = { gt, gte: gt ? null : gte, lt: lte ? null : lt, lte }
+    const large = this.#largeKeys && (await this.#largeKeys.next(range))
+    this.#largeKey = large
     if (large !== undefined && skipLargeValues)
-      bounds = { ...this.#position, ...(reverse ? { gt: large } : { lt: large }) }
-    else if (large !== undefined) bounds = { ...this.#position, ...(reverse ? { gte: large } : { lte: large }) }
-    return new NativeIterator(this.#session, bounds, { reverse, values: !keysOnly, maxEntries })
+      range = { ...this.#position, ...(reverse ? { gt: large } : { lt: large }) }
+    else if (large !== undefined) range = { ...this.#position, ...(reverse ? { gte: large } : { lte: large }) }
+    const maxEntries = Math.min(MAX_PAGE_ENTRIES, this.#remainingEntries)
+    return new NativeIterator(this.#snapshot.session(columnFamily), range, { reverse, values: !keysOnly, maxEntries })
   }
 
   async #closeAllIterators(): Promise<void> {
@@ -119,22 +120,21 @@ export class RocksCursor implements RawCursor {
 class LargeValueKeys {
   readonly #family: string
   readonly #reverse: boolean
-  readonly #cursorSession: RocksDB
-  #session: RocksDB | undefined
+  readonly #snapshot: RocksSnapshot
   #recordIterator: NativeIterator | undefined
   #page: Uint8Array[] = []
 
-  constructor(cursorSession: RocksDB, family: string, reverse: boolean) {
-    this.#cursorSession = cursorSession
+  constructor(snapshot: RocksSnapshot, family: string, reverse: boolean) {
+    this.#snapshot = snapshot
     this.#family = family
     this.#reverse = reverse
   }
 
   async next(range: RocksRange): Promise<Uint8Array | undefined> {
     if (this.#page.length === 0) {
-      this.#session ??= this.#cursorSession.session({ columnFamily: systemColumnFamily, snapshot: true })
+      const session = this.#snapshot.session(systemColumnFamily)
       const options = { reverse: this.#reverse, values: false, maxEntries: FIRST_PAGE_ENTRIES }
-      this.#recordIterator ??= new NativeIterator(this.#session, recordRange(this.#family, range), options)
+      this.#recordIterator ??= new NativeIterator(session, recordRange(this.#family, range), options)
       const records = await this.#recordIterator.read(FIRST_PAGE_ENTRIES)
       this.#page = records.map(({ key }) => keyOfRecord(this.#family, key))
     }
@@ -143,11 +143,8 @@ class LargeValueKeys {
 
   async close(): Promise<void> {
     const records = this.#recordIterator
-    const session = this.#session
     this.#recordIterator = undefined
-    this.#session = undefined
     this.#page = []
     await records?.close()
-    await session?.close()
   }
 }

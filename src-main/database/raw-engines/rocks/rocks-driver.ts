@@ -19,13 +19,8 @@ import { locateKey } from './locate-key'
 import { RocksCursor } from './rocks-cursor'
 import { familyProperties, inspectRocks, nativeProperties } from './rocks-inspection'
 import { switchColumnFamily } from './rocks-internals'
-import { RowCache } from './row-cache'
+import { RocksSnapshot } from './rocks-snapshot'
 import { syncWalFiles } from './sync-wal-files'
-
-/** The capacity of the row cache, enough for about 6,000 average rows. */
-const ROW_CACHE_BYTES = 4 * 1024 * 1024
-/** The largest batch read that uses the cache. More keys would evict the others, and share one trip to the thread pool anyway. */
-const MAX_CACHED_KEYS = 256
 
 /** The size of the WAL at which all column families are flushed, just before a single family would flush by itself. */
 const MAX_WAL_BYTES = 14 * 1024 * 1024
@@ -36,12 +31,6 @@ const ENTRY_OVERHEAD_BYTES = 32
 const beforeAllKeys = new Uint8Array([0])
 const afterAllKeys = new Uint8Array(rawEngineLimits.maxKeyBytes + 1).fill(0xff)
 
-/** A RocksDB snapshot, with a session for each column family that has been read from it. */
-export interface RocksSnapshot {
-  readonly root: RocksDB
-  readonly sessions: Map<string, RocksDB>
-}
-
 /** The driver for RocksDB. Reads and writes run in libuv's thread pool; snapshots and properties block the caller's thread. */
 export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly columnFamilies: readonly string[]
@@ -51,7 +40,6 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly #sessions: ReadonlyMap<string, RocksDB>
   /** The session for writes. Its column family changes with each operation of a batch, so nothing else uses it. */
   readonly #writeSession: RocksDB
-  readonly #rowCache = new RowCache(ROW_CACHE_BYTES)
   readonly #largeValues: LargeValueIndex
   /** Combines the concurrent writes of regions, because a trip to the thread pool costs far more than a small batch. */
   readonly #writeQueue = new BatchingQueue<readonly RawWriteOperation[]>((batches) =>
@@ -62,6 +50,9 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   /** Combines concurrent flushes: hundreds of regions compact their logs at once, and each flush creates new files. */
   readonly #flushQueue = new BatchingQueue<undefined>(() => this.#flushAllFamilies())
   readonly #writeBufferBytes: number
+  /** The last snapshot, as long as no write has begun since. Later readers share it, which saves a tenth of a seek's time. */
+  #currentSnapshot: RocksSnapshot | undefined
+  #isWriting = false
   #backgroundErrorCount = 0
   #walBytes = 0
   #walFlush: Promise<void> | undefined
@@ -86,12 +77,9 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   }
 
   async get(columnFamily: string, key: Uint8Array, at: RocksSnapshot | undefined): Promise<Uint8Array | undefined> {
-    const cachedValue = at === undefined ? this.#rowCache.find(columnFamily, key) : undefined
-    if (cachedValue !== undefined) return cachedValue
-    const readToken = at === undefined ? this.#rowCache.beginRead() : undefined
     try {
       const value = await this.#sessionFor(columnFamily, at).get(key)
-      return value === null ? undefined : this.#cacheValue(readToken, columnFamily, key, value)
+      return value === null ? undefined : plainBytes(value)
     } catch (thrown) {
       throw fromRocksError(thrown, 'readKey', this.directory)
     }
@@ -102,17 +90,11 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     keys: readonly Uint8Array[],
     snapshot: RocksSnapshot | undefined,
   ): Promise<ReadonlyArray<Uint8Array | undefined>> {
-    const usesCache = snapshot === undefined && keys.length <= MAX_CACHED_KEYS
-    const cachedValues = usesCache ? this.#findAllCached(columnFamily, keys) : undefined
-    if (cachedValues !== undefined) return cachedValues
-    const readToken = usesCache ? this.#rowCache.beginRead() : undefined
     const batch = this.#sessionFor(columnFamily, snapshot).read({ capacity: keys.length, autoDestroy: true })
     const pendingValues = keys.map((key) => batch.get(key))
     batch.tryFlush()
     try {
-      return (await Promise.all(pendingValues)).map((value, position) =>
-        value === null ? undefined : this.#cacheValue(readToken, columnFamily, keys[position] as Uint8Array, value),
-      )
+      return (await Promise.all(pendingValues)).map((value) => (value === null ? undefined : plainBytes(value)))
     } catch (thrown) {
       await Promise.allSettled(pendingValues)
       throw fromRocksError(thrown, 'readKeys', this.directory)
@@ -120,18 +102,20 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   }
 
   openCursor(request: CursorRequest<RocksSnapshot>): RawCursor {
-    const parentSession = request.snapshot?.root ?? this.#root
-    const session = parentSession.session({ columnFamily: request.columnFamily, snapshot: true })
-    return new RocksCursor(session, request, this.#largeValues.has(request.columnFamily), this.directory)
+    const snapshot = request.snapshot?.retain() ?? this.createSnapshot()
+    return new RocksCursor(snapshot, request, this.#largeValues.has(request.columnFamily), this.directory)
   }
 
   createSnapshot(): RocksSnapshot {
-    return { root: this.#root.session({ snapshot: true }), sessions: new Map() }
+    if (this.#currentSnapshot?.isOpen === true) return this.#currentSnapshot.retain()
+    const snapshot = new RocksSnapshot(this.#root)
+    // A write in flight becomes visible at an unknown moment, after which this snapshot would be too old for others.
+    if (!this.#isWriting) this.#currentSnapshot = snapshot
+    return snapshot
   }
 
-  async releaseSnapshot(snapshot: RocksSnapshot): Promise<void> {
-    for (const session of snapshot.sessions.values()) await session.close()
-    await snapshot.root.close()
+  releaseSnapshot(snapshot: RocksSnapshot): Promise<void> {
+    return snapshot.release()
   }
 
   /**
@@ -141,7 +125,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   write(operations: readonly RawWriteOperation[]): Promise<void> {
     const indexUpdates = this.#largeValues.updatesFor(operations)
     const allOperations = indexUpdates.length === 0 ? operations : [...operations, ...indexUpdates]
-    return this.#rowCache.trackWrite(operations, () => this.#writeQueue.add(allOperations))
+    return this.#writeQueue.add(allOperations)
   }
 
   async #writeCombinedBatch(operations: readonly RawWriteOperation[]): Promise<void> {
@@ -158,11 +142,15 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
       else batch.tryDeleteRange(operation.range.start ?? beforeAllKeys, operation.range.end ?? afterAllKeys)
       this.#walBytes += bytesOf(operation)
     }
+    this.#currentSnapshot = undefined
+    this.#isWriting = true
     try {
       // This is RocksDB's Write of the batch to the WAL and the memtable, not a flush of the memtable.
       await batch.flush() // @stage driver.write:rocksdb
     } catch (thrown) {
       throw fromRocksError(thrown, 'writeBatch', this.directory)
+    } finally {
+      this.#isWriting = false
     }
     if (this.#walBytes > MAX_WAL_BYTES) this.#limitWalSize()
   }
@@ -270,29 +258,9 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     }
   }
 
-  /** Returns the cached values if all keys are cached. A mix of cached rows and a later read could come from different states. */
-  #findAllCached(columnFamily: string, keys: readonly Uint8Array[]): ReadonlyArray<Uint8Array | undefined> | undefined {
-    const cachedValues: Uint8Array[] = []
-    for (const key of keys) {
-      const cachedValue = this.#rowCache.find(columnFamily, key)
-      if (cachedValue === undefined) return undefined
-      cachedValues.push(cachedValue)
-    }
-    return cachedValues
-  }
-
-  #cacheValue(readToken: number | undefined, columnFamily: string, key: Uint8Array, value: Uint8Array): Uint8Array {
-    const bytes = plainBytes(value)
-    if (readToken !== undefined) this.#rowCache.endRead(readToken, columnFamily, key, bytes)
-    return bytes
-  }
-
   #sessionFor(columnFamily: string, snapshot: RocksSnapshot | undefined): RocksDB {
-    const existingSession = (snapshot?.sessions ?? this.#sessions).get(columnFamily)
-    if (existingSession !== undefined) return existingSession
-    assert(snapshot !== undefined, 'RocksDB has a session for each column family', { columnFamily })
-    const session = snapshot.root.session({ columnFamily, snapshot: true })
-    snapshot.sessions.set(columnFamily, session)
+    const session = snapshot?.session(columnFamily) ?? this.#sessions.get(columnFamily)
+    assert(session !== undefined, 'RocksDB has a session for each column family', { columnFamily })
     return session
   }
 }

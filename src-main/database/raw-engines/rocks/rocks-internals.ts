@@ -44,7 +44,10 @@ export class NativeIterator {
     options: { readonly reverse: boolean; readonly values: boolean; readonly maxEntries: number },
   ) {
     const { reverse, values, maxEntries } = options
-    this.#iterator = session.iterator(range, { reverse, values, capacity: maxEntries }) as PrivateIterator
+    const { gt = null, gte = null, lt = null, lte = null } = range
+    // The binding merges its two arguments. With a single object of a fixed shape, that is a fast copy.
+    const settings = { gt, gte, lt, lte, reverse, values, capacity: maxEntries }
+    this.#iterator = session.iterator(settings) as PrivateIterator
     this.#iterator.push = (entry) => {
       if (entry === null) this.#hasEnded = true
       else this.#page.push(entry)

@@ -80,7 +80,7 @@ declare module 'rocksdb-native' {
     read(options?: BatchOptions): ReadBatch
     write(options?: BatchOptions): WriteBatch
     /** Returns a streamx Readable. Do not change the memory of the bounds while it exists. */
-    iterator(range: RocksRange, options?: RocksIteratorOptions): AsyncIterable<RocksEntry>
+    iterator(range: RocksRange & RocksIteratorOptions, options?: RocksIteratorOptions): AsyncIterable<RocksEntry>
     /** Flushes only the session's column family. */
     flush(): Promise<void>
     compact(): Promise<void>
