@@ -34,7 +34,7 @@ const inPage = {
   execArgv: 'localStorage' in globalThis ? ['--no-experimental-webstorage'] : [],
 }
 
-/** Those of the window take longest, and at the end a processor would have nothing else to do. */
+/** The window's tests are the slowest, so they start first. Otherwise one processor would be idle at the end. */
 class WindowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isOfWindow = ({ moduleId }: TestSpecification) => Number(moduleId.includes('/test/window/'))
