@@ -68,13 +68,13 @@ it(
     await expect.poll(() => page.locator('.row-list').evaluate(overflowOf)).toBe(0)
 
     await importByKeyboard(page)
-    await page.locator('[role=grid]:focus').waitFor()
+    await page.locator('.key-catcher:focus').waitFor()
     // Like a fast typist, this never waits for a cell to be saved.
     await press(page, 'ArrowRight', 'Enter', ...'Ann', 'Tab', ...'7.25', 'Enter')
     await press(page, 'ArrowDown', 'ArrowLeft', ...'Ben', 'Enter')
     await page.getByRole('row', { name: /Ben.*9\.99.*NULL/ }).waitFor()
     await page.getByRole('row', { name: /Ann.*7\.25/ }).waitFor()
-    await page.locator('[role=grid]:focus').waitFor()
+    await page.locator('.key-catcher:focus').waitFor()
 
     expect(await widthOf('Ann')).toBeLessThan(90)
     expect(await cell(':00.123').evaluate(overflowOf)).toBe(0)
@@ -84,6 +84,24 @@ it(
     await expect
       .poll(() => program.app.evaluate(({ clipboard }) => clipboard.readText()))
       .toMatch(/^Ann\t7.25\r?\nBen\t9.99$/)
+
+    await cell('Ann').click()
+    await program.app.evaluate(({ clipboard }) => clipboard.writeText('Al\t7.25\r\nBo\t9.99\r\n'))
+    await press(page, 'ControlOrMeta+v')
+    await page.getByRole('row', { name: /Bo 9\.99/ }).waitFor()
+    await press(page, 'ControlOrMeta+z')
+    await page.getByText('Restored 2 rows.').waitFor()
+
+    await cell('Ben').click()
+    await page.getByRole('heading', { name: 'id = 2' }).waitFor()
+    const inputMethod = await page.context().newCDPSession(page)
+    // On macOS, the first key of a composition has its letter, which is also the shortcut for a new row.
+    await inputMethod.send('Input.dispatchKeyEvent', { type: 'rawKeyDown', key: 'n', windowsVirtualKeyCode: 229 })
+    await inputMethod.send('Input.imeSetComposition', { text: 'ni', selectionStart: 2, selectionEnd: 2 })
+    await inputMethod.send('Input.insertText', { text: '倪' })
+    await page.locator('.cell-editor textarea:focus').waitFor()
+    await press(page, 'Enter')
+    await page.getByRole('row', { name: /^2 倪 9\.99/ }).waitFor()
 
     // The slow disk makes the keys after Tab arrive while the first cell is saved.
     await apiOfPage(page).nodes.slowDisk.mutate({ nodeId: 20_001, delayMs: 300 })

@@ -161,15 +161,23 @@ export const useRowStore = defineStore('row', () => {
     return { value, row }
   }
 
+  /** Returns the value of a listed row. It reads the row if the list has shortened the value. */
+  const wholeValueOf = async (pair: PairView): Promise<StoredValue> =>
+    isFullyLoaded(pair) ? { value: pair.value, row: pair.row } : readStoredValue(rawKey(pair.key.bytes))
+
   /** Reads a row after a change. It ignores a failure, because the change itself has succeeded. */
   const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : rowQuery.loadOther(key))
 
-  /** Undoes a write, unless the row has changed since. */
-  async function revert(key: Uint8Array, written: Uint8Array, before: Uint8Array): Promise<'restored' | 'changed'> {
-    const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected: written, value: before })
+  /** Writes a row without selecting it, and resolves to false if it no longer has the expected value. */
+  async function replace(key: Uint8Array, expected: Uint8Array, value: Uint8Array): Promise<boolean> {
+    const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected, value })
     await reread(key)
-    return isSet ? 'restored' : 'changed'
+    return isSet
   }
+
+  /** Undoes a write, unless the row has changed since. */
+  const revert = async (key: Uint8Array, written: Uint8Array, before: Uint8Array): Promise<'restored' | 'changed'> =>
+    (await replace(key, written, before)) ? 'restored' : 'changed'
 
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
   async function remove(key: Uint8Array) {
@@ -198,7 +206,9 @@ export const useRowStore = defineStore('row', () => {
     show,
     loadFullValue,
     readStoredValue,
+    wholeValueOf,
     write,
+    replace,
     revert,
     remove,
     clear,

@@ -85,7 +85,7 @@ const selection = useRowSelection(dataRoute)
 const isAdding = ref(false)
 const isEditing = ref(false)
 const isDrawerOpen = ref(false)
-const { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo } =
+const { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo, overwrite } =
   useRowRemoval({
     table,
     selection,
@@ -185,6 +185,11 @@ async function edit(): Promise<void> {
   isAdding.value = false
   isEditing.value = true
   isDrawerOpen.value = true
+}
+
+function endEdit(): void {
+  isEditing.value = false
+  rowsView.value?.focus()
 }
 
 function close(): void {
@@ -316,6 +321,7 @@ provideDataCommands({
           :is-empty
           :why-read-only="canWrite ? whyReadOnly : t('data.readOnly')"
           :is-form-open="isAdding || isEditing"
+          :overwrite-rows="overwrite"
           @edited="addUndo"
           @select="selectRows"
           @open="isDrawerOpen = true"
@@ -371,7 +377,7 @@ provideDataCommands({
           :regions
           :region-id="regionOfKey"
           :can-write="canChangeRow"
-          @update:editing="$event ? edit() : (isEditing = false)"
+          @update:editing="$event ? edit() : endEdit()"
           @remove="row.selectedRow && remove([row.selectedRow.key])"
           @close="close"
         />

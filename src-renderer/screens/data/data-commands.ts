@@ -57,7 +57,6 @@ export function provideDataCommands(actions: DataActions): void {
         title: () =>
           t('data.delete', { count: formatCount(selectedCount(), locale.value) }, Math.max(1, selectedCount())),
         group: 'edit',
-        keys: ['Delete'],
         unavailable: refusalOfRows,
         run: actions.remove,
       },

@@ -11,7 +11,7 @@ interface Chord {
 export type PressedKey = Pick<
   KeyboardEvent,
   'key' | 'code' | 'ctrlKey' | 'metaKey' | 'altKey' | 'shiftKey' | 'isComposing'
->
+> & { readonly keyCode?: number }
 
 /** The `KeyboardEvent.key` values, in lower case, of keys that bindings name differently. */
 const EVENT_KEY_NAMES: Readonly<Record<string, string>> = {
@@ -38,6 +38,13 @@ function parseBinding(binding: KeyBinding): Chord {
     shift: parts.includes('Shift'),
   }
 }
+
+/** The code of a key that belongs to an input method. Safari ends the composition before it reports the last one. */
+const IME_KEY_CODE = 229
+
+/** Whether an input method handles a key press, including the first key of a composition. */
+export const belongsToInputMethod = (event: PressedKey): boolean =>
+  event.isComposing || event.key === 'Process' || event.keyCode === IME_KEY_CODE
 
 /** Whether a key press matches a shortcut, including its modifiers. */
 export function matchesBinding(event: PressedKey, binding: KeyBinding, onMac: boolean): boolean {

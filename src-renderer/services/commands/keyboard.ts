@@ -1,12 +1,14 @@
 import { useEventListener } from '@vueuse/core'
 import type { PageCommand } from './command'
 import { allCommands } from './command-registry'
-import { isSingleKey, matchesBinding, type PressedKey } from './key-binding'
+import { belongsToInputMethod, isSingleKey, matchesBinding, type PressedKey } from './key-binding'
 import { inBrowser, onMac } from './platform'
 import { runCommand } from './run-command'
 
 /** The shortcuts that text fields keep for themselves: undo and, on macOS, moving by word. */
 const EDITING_KEYS = onMac ? ['Mod+Z', 'Alt+Left', 'Alt+Right'] : ['Mod+Z']
+
+const TEXT_FIELDS = 'input:not([type=radio],[type=checkbox]),textarea:not([data-shortcuts]),select,[data-typing]'
 
 /** Returns the shortcuts of a command, which can differ in a browser. */
 export function keyBindingsOf(command: PageCommand): NonNullable<PageCommand['keys']> {
@@ -19,10 +21,10 @@ export function commandOfKey(
   commands: readonly PageCommand[],
 ): PageCommand | undefined {
   // Ignore keys during IME composition and inside dialogs.
-  if (event.isComposing || event.key === 'Process') return undefined
+  if (belongsToInputMethod(event)) return undefined
   const target = event.target instanceof Element ? event.target : undefined
   if (target?.closest('[role=dialog],[role=alertdialog],[role=menu]')) return undefined
-  const isTyping = target?.closest('input:not([type=radio],[type=checkbox]),textarea,select,[data-typing]') !== null
+  const isTyping = target?.closest(TEXT_FIELDS) !== null
   for (const command of commands) {
     for (const binding of keyBindingsOf(command)) {
       if (target !== undefined && isTyping && (isSingleKey(binding) || EDITING_KEYS.includes(binding))) continue

@@ -6,7 +6,7 @@ import { columnTypeOf } from '#database/model/rows/row-columns'
 import { withTypedText } from '#renderer/parts/tables/cell-input'
 import { keyName } from '#renderer/parts/tables/key-ranges'
 import { useRowStore } from '#renderer/parts/tables/row-store'
-import { formatBinding, matchesBinding } from '#renderer/services/commands/key-binding'
+import { belongsToInputMethod, formatBinding, matchesBinding } from '#renderer/services/commands/key-binding'
 import { onMac } from '#renderer/services/commands/platform'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
@@ -28,8 +28,6 @@ const emit = defineEmits<{ save: [step: number]; cancel: [] }>()
 
 const MIN_FIELD_PX = 120
 const NULL_KEY = 'Mod+Shift+L'
-/** The code of a key that belongs to an input method. Safari ends the composition before it reports the last one. */
-const IME_KEY_CODE = 229
 
 const { t } = useI18n()
 const id = useId()
@@ -73,7 +71,7 @@ function change(newText: string, wantsNull: boolean): void {
 const toggleNull = () => change('', !cell.input.isNull)
 
 function onKey(event: KeyboardEvent): void {
-  if (event.isComposing || event.keyCode === IME_KEY_CODE) return event.stopPropagation()
+  if (belongsToInputMethod(event)) return event.stopPropagation()
   // After a conflict, only the button overwrites, because a fast typist may not have seen the note.
   const maySave = cell.conflict === undefined
   if (event.key === 'Escape') emit('cancel')

@@ -37,9 +37,13 @@ export function useCellCursor(options: CursorOptions) {
     last: Math.max(anchorPlace.value, activePlace.value),
   }))
 
+  /** Whether whole rows are selected. One cell never counts as a row, even in a table with a single column. */
+  const hasWholeRows = ref(false)
+
   function moveToColumn(place: number, isExtending = false): void {
     activePlace.value = clamp(place, 0, lastPlace())
     if (!isExtending) anchorPlace.value = activePlace.value
+    hasWholeRows.value = Math.abs(activePlace.value - anchorPlace.value) === Math.max(1, lastPlace())
   }
 
   function moveTo(index: number, place: number, isExtending = false): void {
@@ -53,6 +57,7 @@ export function useCellCursor(options: CursorOptions) {
   function selectAllColumns(): void {
     activePlace.value = 0
     anchorPlace.value = lastPlace()
+    hasWholeRows.value = true
   }
 
   function selectAll(): void {
@@ -147,6 +152,7 @@ export function useCellCursor(options: CursorOptions) {
     activeIndex,
     activePlace,
     selectedPlaces,
+    hasWholeRows,
     moveToColumn,
     moveByKey,
     rowAfter,

@@ -10,13 +10,7 @@ import {
   withTypedText,
   type CellInput,
 } from '#renderer/parts/tables/cell-input'
-import {
-  hasOnlyReadableCells,
-  isFullyLoaded,
-  rawKey,
-  useRowStore,
-  type StoredValue,
-} from '#renderer/parts/tables/row-store'
+import { hasOnlyReadableCells, rawKey, useRowStore, type StoredValue } from '#renderer/parts/tables/row-store'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
@@ -24,7 +18,7 @@ import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import type { RowChange } from '../rows/delete-rows'
+import type { RowChange } from '../rows/row-changes'
 import { useLossNotice } from '../rows/use-loss-notice'
 import { conflictOf, type WriteConflict } from '../rows/write-conflict'
 import { formOfValue, MAX_EDITED_BYTES, parseValue, type ValueFormat } from '../values/value-input'
@@ -38,7 +32,7 @@ export interface EditedCell {
   readonly definition: RowColumn | undefined
   readonly format: ValueFormat
   readonly input: CellInput
-  /** Whether the edit began with a typed character, which has replaced the value. */
+  /** Whether the edit began with typed text, which has replaced the value. */
   readonly isTyped: boolean
   /** The whole row as the user last saw it. The other columns are kept from it. */
   readonly base: StoredValue
@@ -78,7 +72,7 @@ export function useCellEdit(
 
   /**
    * Opens the editor, or says why not. A value that is too long or has no single column opens the row's form.
-   * @param typed the character that replaces the value
+   * @param typed the text that replaces the value
    */
   async function begin(pair: PairView, column: PlacedColumn, typed?: string): Promise<void> {
     if (isBusy.value || cell.value !== undefined) return
@@ -86,9 +80,7 @@ export function useCellEdit(
     if (reason !== undefined) return refuse(reason)
     isBusy.value = true
     await runAction(t('data.grid.edit'), async () => {
-      const base = isFullyLoaded(pair)
-        ? { value: pair.value, row: pair.row }
-        : await rowStore.readStoredValue(rawKey(pair.key.bytes))
+      const base = await rowStore.wholeValueOf(pair)
       if (base.value === undefined) return refuse(t('data.noSuchKey'))
       // The user may have opened a form while the value was loading.
       if (whyReadOnly(pair) !== undefined) return
@@ -146,7 +138,7 @@ export function useCellEdit(
     if (present === undefined) {
       const before = base.value
       if (before !== undefined) onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before) })
-      if (definition !== undefined) reportLosses([definition], [valueOfInput(input, definition)])
+      if (definition !== undefined) reportLosses([definition], [[valueOfInput(input, definition)]])
       return undefined
     }
     return {
@@ -180,5 +172,5 @@ export function useCellEdit(
     return cell.value === undefined || (cell.value.conflict === undefined && (await save()))
   }
 
-  return { cell, isBusy, isChanged, begin, update, save, finish, close, settled }
+  return { cell, isBusy, isChanged, whyReadOnly, begin, update, save, finish, close, settled }
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { bytesToHex } from '#base/bytes/hex'
@@ -160,10 +160,18 @@ const unsavedInput = useUnsavedInput(() => [
 ])
 const cancel = () => unsavedInput.leave(() => emit('cancel'))
 
+const focusField = (selector: string) => form.value?.querySelector<HTMLElement>(selector)?.focus()
+const FIRST_FIELD = ':is(input, textarea, select):not([disabled], [data-format])'
 onMounted(async () => {
-  form.value?.querySelector<HTMLElement>(':is(input, textarea, select):not([disabled], [data-format])')?.focus()
-  if (row !== undefined) await loadRow(row)
+  if (row === undefined || columns === undefined) focusField(FIRST_FIELD)
+  if (row === undefined) return
+  await loadRow(row)
+  // The fields of columns appear only now.
+  await nextTick()
+  if (columns !== undefined) focusField(FIRST_FIELD)
 })
+// In a wide table, the refused column can be far from the buttons.
+watch(columnError, (refusal) => refusal && focusField('[aria-invalid]'), { flush: 'post' })
 
 async function loadRow(opened: ShownRow): Promise<void> {
   // Load even a value that is too large to edit, because saving compares with it.
@@ -255,7 +263,7 @@ const save = () =>
     const writeOptions = { value: bytes, expected: seen.value?.value, ...expiryOptions() }
     const { key: writtenKey, present } = await rowStore.write(input, writeOptions)
     if (present !== undefined) return showConflict(present, bytes)
-    reportLosses(columns ?? [], cellValues())
+    reportLosses(columns ?? [], [cellValues()])
     emit('saved', bytesToHex(writtenKey.bytes))
   })
 
@@ -295,16 +303,18 @@ const watchWrite = () =>
       <BytesField v-if="row === undefined" v-model="key" :label="t('data.form.key')" :error="keyError" required />
       <ValueField v-model="valueForm" :error="valueError" :hint="valueHint" />
     </template>
-    <WriteConflictNote v-if="conflict" :conflict />
-    <ErrorCard v-if="error" :error />
     <p v-if="isExpiryUnknown" class="quiet">{{ t('data.form.expiryUnknown') }}</p>
-    <div class="flex gap-2 wrap">
-      <ActionButton primary :disabled="isSaving" type="submit">{{ submitLabel }}</ActionButton>
-      <ActionButton v-if="conflict?.kind === 'changed'" @click="useStoredValue">{{
-        t('data.form.conflict.takePresent')
-      }}</ActionButton>
-      <ActionButton quiet @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
-    </div>
+    <footer class="stack gap-3 one-column">
+      <WriteConflictNote v-if="conflict" :conflict />
+      <ErrorCard v-if="error" :error />
+      <div class="flex gap-2 wrap">
+        <ActionButton primary :disabled="isSaving" type="submit">{{ submitLabel }}</ActionButton>
+        <ActionButton v-if="conflict?.kind === 'changed'" @click="useStoredValue">{{
+          t('data.form.conflict.takePresent')
+        }}</ActionButton>
+        <ActionButton quiet @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
+      </div>
+    </footer>
     <details v-if="!isTransactional || session.remote === undefined">
       <summary class="quiet py-1">{{ t('data.form.options') }}</summary>
       <div class="options stack gap-3 pt-2">
@@ -336,6 +346,19 @@ const watchWrite = () =>
 form,
 .options {
   align-content: start;
+}
+
+/* The buttons stay in view in a long form. They cover the bottom padding of the right column. */
+footer {
+  position: sticky;
+  bottom: -20px;
+  margin-block: calc(-1 * var(--space-2));
+  padding-block: var(--space-2);
+  background: var(--color-surface);
+}
+
+form :deep(.control) {
+  scroll-margin-bottom: 80px;
 }
 
 .options > :last-child {

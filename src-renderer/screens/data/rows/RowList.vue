@@ -1,11 +1,12 @@
 <script setup lang="ts">
-import { useElementSize } from '@vueuse/core'
+import { clamp, useElementSize, useMediaQuery } from '@vueuse/core'
 import { computed, nextTick, useId, useTemplateRef, watch } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { provideCommands } from '#renderer/services/commands/command-registry'
+import { belongsToInputMethod } from '#renderer/services/commands/key-binding'
 import { onMac } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
@@ -17,10 +18,12 @@ import type { RowTable } from '#tools/inspection/keys/row-view'
 import CellEditor from '../grid/CellEditor.vue'
 import ColumnHeadings from '../grid/ColumnHeadings.vue'
 import { useListColumns } from '../grid/grid-columns'
+import KeyCatcher from '../grid/KeyCatcher.vue'
 import RowCells from '../grid/RowCells.vue'
 import { useCellCopy } from '../grid/use-cell-copy'
 import { useCellCursor } from '../grid/use-cell-cursor'
 import type { CellEdit } from '../grid/use-cell-edit'
+import { parseCellBlock, type CellFill } from '../grid/use-cell-fill'
 import { useColumnLayout } from '../grid/use-column-layout'
 import { useColumnView } from '../grid/use-column-view'
 import { useTypeAhead } from '../grid/use-type-ahead'
@@ -30,7 +33,7 @@ import { toListLines } from './row-lines'
 import type { RowSelection } from './use-row-selection'
 
 /** The grid of rows, grouped by region. It draws only the cells in view, and scrolling loads more rows. */
-const { regions, table, tableName, selection, edit, isFiltered, wholeKeys } = defineProps<{
+const { regions, table, tableName, selection, edit, fill, isFiltered, wholeKeys } = defineProps<{
   regions: TableRegions
   /** The table whose columns are shown, or undefined to show keys and values. */
   table?: RowTable | undefined
@@ -38,6 +41,7 @@ const { regions, table, tableName, selection, edit, isFiltered, wholeKeys } = de
   tableName: string
   selection: RowSelection
   edit: CellEdit
+  fill: CellFill
   isFiltered: boolean
   /** Whether keys are shown in full, with their table. */
   wholeKeys: boolean
@@ -48,8 +52,10 @@ const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
 const RESIZE_STEPS_PX: Readonly<Record<string, number>> = { ArrowRight: 24, ArrowLeft: -24 }
 const { t } = useClusterI18n()
 const activeId = useId()
+const gridId = useId()
 const rowsStore = useRowsStore()
 const scroller = useTemplateRef<HTMLElement>('scroller')
+const catcher = useTemplateRef<InstanceType<typeof KeyCatcher>>('catcher')
 const lines = computed(() => toListLines(rowsStore.regions, isFiltered))
 const marked = computed(() => selection.marked.value)
 const headingsPx = computed(() => (table === undefined ? 28 : 44))
@@ -126,6 +132,20 @@ pauseWhenHidden(
 const bottomSpacePx = computed(() => (rowsStore.regions.some(({ next }) => next !== undefined) ? heightPx.value : 0))
 
 const focus = () => scroller.value?.focus()
+/** A focused field would open the keyboard of a touch screen. */
+const isTouchScreen = useMediaQuery('(pointer: coarse)')
+let isTabbingOut = false
+
+function passFocusToCatcher(): void {
+  if (!isTabbingOut && !isTouchScreen.value) (catcher.value?.$el as HTMLElement).focus({ preventScroll: true })
+}
+
+/** Lets Tab start from the grid. Otherwise Shift+Tab would reach the grid, which passes the focus back. */
+function tabOut(): void {
+  isTabbingOut = true
+  focus()
+  isTabbingOut = false
+}
 
 function reveal(index: number): void {
   if (index >= 0) scrollTo(index)
@@ -164,11 +184,22 @@ function cancelEdit(): void {
   focus()
 }
 
+const topPxOf = (index: number) => lines.value.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
+
+/** The catcher covers the active cell, so that an input method shows its candidates there. */
+const catcherStyle = computed(() => {
+  const { leftPx = 0, widthPx: columnPx = 0 } = placedColumns.value[activePlace.value] ?? {}
+  const topPx = headingsPx.value + topPxOf(Math.max(0, activeIndex.value)) - offsetPx.value
+  const left = clamp(leftPx - scrollLeftPx.value, 0, Math.max(0, widthPx.value - columnPx))
+  const top = clamp(topPx, 0, heightPx.value - HEIGHTS_PX.row)
+  return { left: `${left}px`, top: `${top}px`, minWidth: `${Math.min(columnPx, widthPx.value)}px` }
+})
+
 /** The distance of the edited row from the top of the list. A deleted row keeps its last one. */
 const editedTopPx = computed<number>((lastPx = 0) => {
   const id = edit.cell.value && bytesToHex(edit.cell.value.pair.key.bytes)
   const index = lines.value.findIndex((line) => line.id === id)
-  return index < 0 ? lastPx : lines.value.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
+  return index < 0 ? lastPx : topPxOf(index)
 })
 
 const copyCells = useCellCopy(() => wholeKeys)
@@ -186,12 +217,36 @@ provideCommands([
   },
 ])
 
+/** Deletes the selected rows, or clears the selected cells. */
+async function deleteSelection(): Promise<void> {
+  if (cursor.hasWholeRows.value) await runCommand('data.delete')
+  else if (selection.rows.value.length > 0) await fill.clear(selection.rows.value, selectedColumns())
+}
+
+/** Pastes one value into every selected cell, or a block of values from the first selected cell on. */
+async function paste({ clipboardData }: ClipboardEvent): Promise<void> {
+  const copied = clipboardData?.getData('text/plain')
+  await edit.settled()
+  const first = lines.value.findIndex(({ id }) => marked.value.has(id))
+  if (!copied || first < 0) return
+  const block = parseCellBlock(copied)
+  if (block.flat().length === 1) {
+    const texts = selectedColumns().map(() => block[0]?.[0] ?? '')
+    const filled = selection.rows.value.map(() => texts)
+    return fill.paste(selection.rows.value, selectedColumns(), filled)
+  }
+  // Rows that are not read yet must not be skipped, or the values would land in the wrong rows.
+  const gap = lines.value.findIndex(({ kind }, index) => kind === 'rest' && index > first)
+  const below = lines.value.slice(first, gap < 0 ? undefined : gap).flatMap((line) => ('row' in line ? [line.row] : []))
+  await fill.paste(below, columns.value.slice(selectedPlaces.value.first, lastPlace() + 1), block)
+}
+
 /** Whether a key types a character, also with AltGr or Option. Space and `?` remain shortcuts. */
 const isCharacter = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent) =>
   /^[^ ?]$/u.test(key) && !metaKey && (onMac ? !ctrlKey : ctrlKey === altKey)
 
 function onKey(event: KeyboardEvent): void {
-  if (event.target !== scroller.value) return
+  if (belongsToInputMethod(event)) return
   const { key } = event
   const reachedIndex = event.altKey ? undefined : cursor.moveByKey(event)
   const column = placedColumns.value[activePlace.value]
@@ -206,6 +261,7 @@ function onKey(event: KeyboardEvent): void {
     else if (key === 'c') void runCommand('data.copyCells')
     else return
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
+  else if (key === 'Delete' || key === 'Backspace') void deleteSelection()
   else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
   else if (key === ' ') emit('open')
   else return
@@ -229,6 +285,7 @@ defineExpose({
 <template>
   <div ref="frame" class="column relative grow-down">
     <div
+      :id="gridId"
       ref="scroller"
       class="row-list scroll relative grow-down"
       :style="{ '--view-width': `${widthPx}px` }"
@@ -239,7 +296,9 @@ defineExpose({
       :aria-colcount="columns.length"
       aria-multiselectable="true"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
-      @keydown="onKey"
+      @focus="passFocusToCatcher"
+      @keydown.self="onKey"
+      @paste.prevent="paste"
     >
       <ColumnHeadings
         :columns="drawnColumns"
@@ -296,6 +355,16 @@ defineExpose({
         </div>
       </div>
     </div>
+    <KeyCatcher
+      ref="catcher"
+      :style="catcherStyle"
+      :aria-label="t('data.listLabel')"
+      :aria-controls="gridId"
+      :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
+      @keydown="$event.key === 'Tab' && !$event.isComposing ? tabOut() : onKey($event)"
+      @paste.prevent="paste"
+      @typed="editCell(activeIndex, activePlace, $event)"
+    />
     <CellEditor
       v-if="edit.cell.value"
       :edit
@@ -318,18 +387,13 @@ defineExpose({
   contain: strict;
 }
 
-.row-list:focus-visible {
-  /* The rows would cover a ring inside the list. */
-  outline-offset: 0;
+/* The active cell shows the focus, if there is one. The rows would cover a ring inside the list. */
+.row-list:not([aria-activedescendant]):has(+ :focus) {
+  outline: 2px solid var(--color-accent);
   border-radius: var(--radius-small);
 }
 
-/* The active cell shows the focus. */
-.row-list[aria-activedescendant]:focus-visible {
-  outline: none;
-}
-
-.row-list:focus :deep(.cell[id]) {
+.row-list:is(:focus, :has(+ :focus)) :deep(.cell[id]) {
   outline: 2px solid var(--color-accent);
   outline-offset: -2px;
 }

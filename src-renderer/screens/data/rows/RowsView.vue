@@ -8,6 +8,8 @@ import RangeBar from '#renderer/parts/tables/RangeBar.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { findCommand } from '#renderer/services/commands/command-registry'
+import { formatBinding } from '#renderer/services/commands/key-binding'
+import { onMac } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -20,32 +22,35 @@ import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
 import { useCellEdit } from '../grid/use-cell-edit'
+import { useCellFill } from '../grid/use-cell-fill'
 import { useRowFiles } from '../row-files/use-row-files'
-import type { RowChange } from './delete-rows'
 import type { MarkedRows } from './marked-rows'
+import type { OverwriteRows, RowChange } from './row-changes'
 import RowList from './RowList.vue'
 import type { RowListFilter } from './use-row-list'
 import type { RowSelection } from './use-row-selection'
 
 /** The rows view of a table: the bar of its regions, a filter, and the list of rows. */
-const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen } = defineProps<{
-  list: RowListFilter
-  regions: TableRegions
-  /** The open table, or undefined for the list of all keys. */
-  node?: TableNode | undefined
-  /** The table's column definitions, or undefined for a key-value table. */
-  table?: RowTable | undefined
-  selection: RowSelection
-  selectedRegionId: number | undefined
-  /** Whether keys are shown in full with their table, and the filter takes hex. */
-  wholeKeys: boolean
-  /** Whether all rows are read, and there are none. */
-  isEmpty: boolean
-  /** The reason why the rows cannot be changed, if there is one. */
-  whyReadOnly: string | undefined
-  /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
-  isFormOpen: boolean
-}>()
+const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, overwriteRows } =
+  defineProps<{
+    list: RowListFilter
+    regions: TableRegions
+    /** The open table, or undefined for the list of all keys. */
+    node?: TableNode | undefined
+    /** The table's column definitions, or undefined for a key-value table. */
+    table?: RowTable | undefined
+    selection: RowSelection
+    selectedRegionId: number | undefined
+    /** Whether keys are shown in full with their table, and the filter takes hex. */
+    wholeKeys: boolean
+    /** Whether all rows are read, and there are none. */
+    isEmpty: boolean
+    /** The reason why the rows cannot be changed, if there is one. */
+    whyReadOnly: string | undefined
+    /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
+    isFormOpen: boolean
+    overwriteRows: OverwriteRows
+  }>()
 const emit = defineEmits<{
   select: [rows: MarkedRows]
   open: []
@@ -68,6 +73,7 @@ const edit = useCellEdit(
   },
   (change) => emit('edited', change),
 )
+const fill = useCellFill(() => table, edit, overwriteRows)
 // By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
 watch(selection.marked, () => edit.isBusy.value || edit.close())
 /** An open editor keeps the list, even if another client has deleted its last row. */
@@ -120,7 +126,7 @@ function commandMenuItems(id: string, appearance: Pick<MenuItem, 'danger' | 'sep
     {
       id,
       label: command.title(),
-      keys: command.keys?.[0],
+      keys: command.keys?.[0] && formatBinding(command.keys[0], onMac),
       disabledReason: command.unavailable?.(),
       run,
       ...appearance,
@@ -204,6 +210,7 @@ defineExpose({
           :table-name
           :selection
           :edit
+          :fill
           :regions
           :table
           :is-filtered

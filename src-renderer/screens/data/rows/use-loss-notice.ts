@@ -8,10 +8,11 @@ import { LossyValueReporter } from '#tools/inspection/row-files/common/lossy-val
 /** Returns a function that shows a notice if a saved row has other values than were typed, such as rounded numbers. */
 export function useLossNotice() {
   const { t } = useI18n()
-  return (columns: readonly RowColumn[], typedValues: ReadonlyArray<RowValue | undefined>): void => {
+  return (columns: readonly RowColumn[], typedRows: ReadonlyArray<ReadonlyArray<RowValue | undefined>>): void => {
     const notes: string[] = []
     const reporter = new LossyValueReporter((note) => notes.push(translateText(t, note)))
-    reporter.checkRow({ columns, types: columns.map(columnTypeOf) }, typedValues)
+    const types = columns.map(columnTypeOf)
+    for (const values of typedRows) reporter.checkRow({ columns, types }, values)
     if (notes.length === 0) return
     const text = notes.reduce((first, second) => t('sentences', { first, second }))
     notice.value = { kind: 'reason', isProblem: true, title: t('data.form.savedWithChanges'), text }

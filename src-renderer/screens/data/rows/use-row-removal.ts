@@ -4,7 +4,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { formatCount } from '#renderer/ui/format'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { TableChoice } from '../data-route'
-import { useDeleteRows } from './delete-rows'
+import { useRowChanges } from './row-changes'
 import type { RowSelection } from './use-row-selection'
 
 interface RowRemovalOptions {
@@ -20,7 +20,7 @@ interface RowRemovalOptions {
 export function useRowRemoval({ table, selection, isAdding, close }: RowRemovalOptions) {
   const { locale } = useI18n()
   const toMarkedRows = (keys: readonly KeyView[]) => new Set(keys.map(({ bytes }) => bytesToHex(bytes)))
-  const deletions = useDeleteRows((restoredKeys) => {
+  const changes = useRowChanges((restoredKeys) => {
     // The user may have opened another table meanwhile.
     const keysInOpenTable = restoredKeys.filter((key) => table.value === 'all' || table.value === key.tableId)
     if (keysInOpenTable.length > 0) void selection.select(toMarkedRows(keysInOpenTable))
@@ -33,7 +33,7 @@ export function useRowRemoval({ table, selection, isAdding, close }: RowRemovalO
   async function remove(keys: readonly KeyView[]): Promise<void> {
     selection.dropSeveral()
     const tableBefore = table.value
-    const remainingKeys = await deletions.remove(keys)
+    const remainingKeys = await changes.remove(keys)
     // The user may have selected other rows meanwhile.
     const requestedKeys = toMarkedRows(keys)
     const isSameSelection = [...selection.marked.value].every((hex) => requestedKeys.has(hex))
@@ -48,6 +48,5 @@ export function useRowRemoval({ table, selection, isAdding, close }: RowRemovalO
     else await remove(keysToDelete.value)
   }
 
-  const { canUndo, undo, addUndo } = deletions
-  return { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo }
+  return { ...changes, keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected }
 }

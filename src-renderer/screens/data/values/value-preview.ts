@@ -12,16 +12,14 @@ export function previewOfValue(value: Uint8Array): string {
   const head = truncateUtf8(value, PREVIEW_BYTES)
   const text = decodeText(head)
   const shownBytes = text === undefined ? head.subarray(0, PREVIEW_HEX_BYTES) : head
-  const preview = text === undefined ? textOfBytes(shownBytes) : onOneLine(text)
+  const preview = text === undefined ? textOfBytes(shownBytes) : visibleText(text)
   return shownBytes.length < value.length ? `${preview}…` : preview
 }
-
-const onOneLine = (text: string) => visibleText(text.replace(/[ \t\r\n]+/g, ' '))
 
 /** Formats the beginning of a cell on one line. */
 export function previewOfCell(cell: Cell): string {
   const text = cellText(cell)
-  return text.length > PREVIEW_BYTES ? `${onOneLine(text.slice(0, PREVIEW_BYTES))}…` : onOneLine(text)
+  return text.length > PREVIEW_BYTES ? `${visibleText(text.slice(0, PREVIEW_BYTES))}…` : visibleText(text)
 }
 
 /** Formats a preview of a row's columns, or of the value of a pair without columns. */

@@ -226,6 +226,79 @@ describe('editing a cell', () => {
   })
 })
 
+async function paste(text: string): Promise<void> {
+  const event = Object.assign(new Event('paste'), { clipboardData: { getData: () => text } })
+  document.activeElement?.dispatchEvent(event)
+  await flushPromises()
+}
+
+describe('Delete', () => {
+  it('clears the selected cell, which can be undone', async () => {
+    await open()
+    await press('Delete')
+    expect(stored()).toEqual([1n, null, 2])
+    await runCommand('data.undo')
+    expect(stored()).toEqual([1n, 'lamp', 2])
+  })
+
+  it('deletes a row only if all its columns are selected', async () => {
+    await open()
+    await press('ArrowLeft')
+    await press('Delete')
+    expect([stored()?.[0], notice.value]).toMatchObject([1n, { text: expect.stringContaining('NULL') as unknown }])
+    await press(' ', { shiftKey: true })
+    await press('Delete')
+    expect(stored()).toBeUndefined()
+  })
+})
+
+describe('pasting', () => {
+  let desk: Uint8Array
+  const both = () => [stored(), keyspace.at(desk)?.row?.cells].map((cells) => cells?.slice(1)).flat()
+  beforeEach(async () => {
+    desk = keyspace.addRow(1, 2n, 'desk', 3)
+    await open()
+  })
+
+  it('writes a block from the selected cell on, and undoes it as one change', async () => {
+    await paste('"a\n""b"""\t5\r\nc\t\r\n')
+    expect(both()).toEqual(['a\n"b"', 5, 'c', null])
+    expect(focusedCell()?.textContent).toBe('a\\n"b"')
+    await runCommand('data.undo')
+    expect(both()).toEqual(['lamp', 2, 'desk', 3])
+  })
+
+  it('writes one value into all selected cells', async () => {
+    await press('ArrowDown', { shiftKey: true })
+    await paste('"big" one')
+    expect(both()).toEqual(['"big" one', 2, '"big" one', 3])
+  })
+
+  it('writes nothing if a value is invalid, or the block does not fit', async () => {
+    for (const text of ['a\t1\nb\theavy', 'a\nb\nc', 'a\t1\t2']) {
+      notice.value = undefined
+      await paste(text)
+      expect([both(), notice.value === undefined], text).toEqual([['lamp', 2, 'desk', 3], false])
+    }
+  })
+
+  it('keeps a row that another client has changed, and says so', async () => {
+    keyspace.addRow(1, 2n, 'theirs', 3)
+    await paste('a\nb')
+    expect(both()).toEqual(['a', 2, 'theirs', 3])
+    expect(notice.value).toMatchObject({ title: 'Changed 1 of 2 rows.', error: { code: 'CLIENT_CONFLICT' } })
+  })
+})
+
+it('moves the focus into the form of a row, and back to the cell', async () => {
+  await open()
+  await runCommand('data.edit')
+  await flushPromises()
+  expect(document.activeElement).toHaveProperty('value', 'lamp')
+  await press('Escape')
+  expect(focusedCell()?.textContent).toBe('lamp')
+})
+
 it('copies the selected cells with the quotes that a spreadsheet needs', async () => {
   const copied = copiedTexts()
   for (const [at, item] of ['a\tb', 'a\n"b"', '"a"', '{"a":1}'].entries())

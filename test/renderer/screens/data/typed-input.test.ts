@@ -124,7 +124,7 @@ describe('kind of a value', () => {
   })
 
   it('shows a preview of a value in one line', () => {
-    expect(previewOfValue(utf8('a\n  b'))).toBe('a b')
+    expect(previewOfValue(utf8('a\n  b'))).toBe('a\\n  b')
     expect(previewOfValue(Uint8Array.of(0, 255))).toBe('\\x00ff')
   })
 })

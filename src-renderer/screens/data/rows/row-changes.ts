@@ -1,11 +1,13 @@
 import { computed, shallowReactive, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '#base/bytes/hex'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import { keyName } from '#renderer/parts/tables/key-ranges'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { text } from '#renderer/locales/text'
+import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
 import { useRowStore } from '#renderer/parts/tables/row-store'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import { keyInSentence } from '#renderer/ui/values/key-parts'
@@ -22,26 +24,43 @@ export interface RowChange {
   readonly losesExpiry?: boolean
 }
 
+interface RowOverwrite {
+  readonly key: KeyView
+  readonly encode: () => Promise<{ readonly before: Uint8Array; readonly value: Uint8Array }>
+}
+
+/** Gives rows new values, as one change that can be undone, and resolves to whether all were written. */
+export type OverwriteRows = (rows: readonly RowOverwrite[]) => Promise<boolean>
+
+const NOTICE_NAMES = {
+  deleted: { failed: 'notDeleted', partly: 'partlyDeleted', expiry: 'undoLosesExpiry' },
+  changed: { failed: 'notChanged', partly: 'partlyChanged', expiry: 'changeLosesExpiry' },
+} as const
+
 /**
- * Returns functions that delete rows and undo changes, the latest first. Notices report the results, and `select`
+ * Returns functions that delete or overwrite rows and undo changes, the latest first. Notices report the results, and `select`
  * receives the restored rows.
  */
-export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
+export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
   const { t, locale } = useI18n()
   const rowStore = useRowStore()
   const session = useSessionStore()
+  const overview = useOverviewStore()
   const changes = shallowReactive<Array<readonly RowChange[]>>([])
   watch(
     () => session.generation,
     () => changes.splice(0),
   )
-  /** The keys that are being deleted, in hex. Deleting a row twice would hide its value from the undo. */
+  /** The keys that are being changed, in hex. Deleting a row twice would hide its value from the undo. */
   const keysInFlight = new Set<string>()
-  /** The latest deletion while it is in flight. It resolves with the rows that it has deleted. */
-  const deletionInFlight = shallowRef<Promise<readonly RowChange[]>>()
+  /** The latest change while it is in flight. It resolves with the rows that it has changed. */
+  const changeInFlight = shallowRef<Promise<readonly RowChange[]>>()
 
   /** Returns the title of a notice, which names a single row and counts several. */
-  function noticeTitle(name: 'deleted' | 'notDeleted' | 'restored' | 'notRestored', keys: readonly KeyView[]): string {
+  function noticeTitle(
+    name: 'deleted' | 'notDeleted' | 'changed' | 'notChanged' | 'restored' | 'notRestored',
+    keys: readonly KeyView[],
+  ): string {
     const [firstKey] = keys
     const key = firstKey && keyInSentence({ ...firstKey, text: keyName(firstKey) })
     return t(`data.${name}.${keys.length === 1 ? 'one' : 'several'}`, {
@@ -68,41 +87,63 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
   }
 
   /**
-   * Deletes rows, and stops at the first error.
-   * @returns the rows that remain, or undefined if one is already being deleted or the cluster has closed
+   * Changes rows, and stops at the first error.
+   * @returns the rows that remain, or undefined if one is already being changed or the cluster has closed
    */
-  async function remove(keys: readonly KeyView[]): Promise<readonly KeyView[] | undefined> {
+  async function changeRows(
+    kind: keyof typeof NOTICE_NAMES,
+    keys: readonly KeyView[],
+    changeRow: (key: KeyView) => Promise<Omit<RowChange, 'key'>>,
+  ): Promise<readonly KeyView[] | undefined> {
+    const names = NOTICE_NAMES[kind]
     const hexKeys = keys.map(({ bytes }) => bytesToHex(bytes))
     if (hexKeys.some((hex) => keysInFlight.has(hex))) return undefined
     for (const hex of hexKeys) keysInFlight.add(hex)
-    const deletedRows: RowChange[] = []
+    const changedRows: RowChange[] = []
     const remainingKeys = new Set(keys)
     let error: SerializedSandboxError | undefined
-    const removeOne = async (key: KeyView) => {
+    const changeOne = async (key: KeyView) => {
       try {
-        deletedRows.push({ key, ...(await rowStore.remove(key.bytes)) })
+        changedRows.push({ key, ...(await changeRow(key)) })
         remainingKeys.delete(key)
       } catch (thrown) {
         error ??= toApiError(thrown)
       }
     }
-    const work = runInBatches(keys, removeOne, () => error === undefined)
-    const thisDeletion = work.then(() => deletedRows)
-    deletionInFlight.value = thisDeletion
+    const work = runInBatches(keys, changeOne, () => error === undefined)
+    const thisChange = work.then(() => changedRows)
+    changeInFlight.value = thisChange
     const batchOutcome = await work
-    if (deletionInFlight.value === thisDeletion) deletionInFlight.value = undefined
+    if (changeInFlight.value === thisChange) changeInFlight.value = undefined
     for (const hex of hexKeys) keysInFlight.delete(hex)
     if (batchOutcome === 'closed') return undefined
-    if (error !== undefined && deletedRows.length === 0) {
-      notice.value = { kind: 'error', title: noticeTitle('notDeleted', keys), error }
+    if (error !== undefined && changedRows.length === 0) {
+      notice.value = { kind: 'error', title: noticeTitle(names.failed, keys), error }
       return keys
     }
-    changes.push(deletedRows)
-    const counts = { count: formatCount(deletedRows.length, locale.value), all: formatCount(keys.length, locale.value) }
-    const title = error === undefined ? noticeTitle('deleted', keys) : t('data.partlyDeleted', counts)
-    const text = deletedRows.some(({ losesExpiry }) => losesExpiry) ? t('data.undoLosesExpiry') : undefined
-    notice.value = { kind: 'undo', title, text, error, undo: () => void undo(deletedRows) }
+    changes.push(changedRows)
+    const counts = { count: formatCount(changedRows.length, locale.value), all: formatCount(keys.length, locale.value) }
+    const title = error === undefined ? noticeTitle(kind, keys) : t(`data.${names.partly}`, counts)
+    const note = changedRows.some(({ losesExpiry }) => losesExpiry) ? t(`data.${names.expiry}`) : undefined
+    notice.value = { kind: 'undo', title, text: note, error, undo: () => void undo(changedRows) }
     return [...remainingKeys]
+  }
+
+  const overwrite: OverwriteRows = async (rows) => {
+    // All rows are encoded before the first write, so that an invalid value changes nothing.
+    const writes = new Map<KeyView, Awaited<ReturnType<RowOverwrite['encode']>>>()
+    const encodeOne = async ({ key, encode }: RowOverwrite) => void writes.set(key, await encode())
+    let encoding: Promise<unknown> | undefined
+    const keys = rows.map(({ key }) => key)
+    const remainingKeys = await changeRows('changed', keys, async (key) => {
+      const outcome = await (encoding ??= runInBatches(rows, encodeOne, () => true))
+      const write = outcome === 'closed' ? undefined : writes.get(key)
+      if (write === undefined || !(await rowStore.replace(key.bytes, write.before, write.value)))
+        throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: keyName(key) }))
+      const losesExpiry = overview.overview?.hasOwnNodes === false && !isTransactionalKeyView(key)
+      return { putBack: () => rowStore.revert(key.bytes, write.value, write.before), losesExpiry }
+    })
+    return remainingKeys?.length === 0
   }
 
   /** Restores the rows of a change. After an error, the next undo retries the remaining ones. */
@@ -151,13 +192,14 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
     if (restoredKeys.length > 0) select(restoredKeys)
   }
 
-  /** Undoes the latest change. If a deletion is still in flight, waits for it first. */
-  const undoLatest = async () => undo((await deletionInFlight.value) ?? changes.at(-1))
+  /** Undoes the latest change. If a change is still in flight, waits for it first. */
+  const undoLatest = async () => undo((await changeInFlight.value) ?? changes.at(-1))
 
   return {
-    remove,
+    remove: (keys: readonly KeyView[]) => changeRows('deleted', keys, ({ bytes }) => rowStore.remove(bytes)),
+    overwrite,
     addUndo: (change: RowChange) => void changes.push([change]),
     undo: undoLatest,
-    canUndo: computed(() => changes.length > 0 || deletionInFlight.value !== undefined),
+    canUndo: computed(() => changes.length > 0 || changeInFlight.value !== undefined),
   }
 }

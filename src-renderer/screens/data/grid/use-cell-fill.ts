@@ -1,0 +1,98 @@
+import Papa from 'papaparse'
+import { useI18n } from 'vue-i18n'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { bytesOfEscapedText } from '#base/strings/visible-text'
+import { text } from '#renderer/locales/text'
+import { valueOfInput } from '#renderer/parts/tables/cell-input'
+import { lineBreaksOf, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
+import { hasOnlyReadableCells, useRowStore } from '#renderer/parts/tables/row-store'
+import { useApiClient } from '#renderer/services/connection/api-client'
+import { notice } from '#renderer/services/notice'
+import type { PairView } from '#tools/inspection/keys/pair-page'
+import type { RowTable } from '#tools/inspection/keys/row-view'
+import type { OverwriteRows } from '../rows/row-changes'
+import { useLossNotice } from '../rows/use-loss-notice'
+import type { ListColumn } from './grid-columns'
+import type { CellEdit } from './use-cell-edit'
+
+/** The texts of a rectangle of cells, row by row. */
+export type CellBlock = ReadonlyArray<readonly string[]>
+
+/** Parses the text that a spreadsheet copies. Quotes that no spreadsheet would write stay in the text. */
+export function parseCellBlock(copied: string): CellBlock {
+  const source = copied.replace(/\r?\n$/, '')
+  const { data, errors } = Papa.parse<string[]>(source, { delimiter: '\t' })
+  return errors.length === 0 && data.length > 0 ? data : source.split(/\r?\n/).map((line) => line.split('\t'))
+}
+
+export type CellFill = ReturnType<typeof useCellFill>
+
+/** Returns functions that paste into cells or clear them. Each row is saved with its own compare-and-set. */
+export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, overwriteRows: OverwriteRows) {
+  const { t } = useI18n()
+  const client = useApiClient()
+  const rowStore = useRowStore()
+  const reportLosses = useLossNotice()
+  const refuse = (title: string, reason: string) => void (notice.value = { kind: 'reason', title, text: reason })
+  const definitionOf = ({ source }: ListColumn) => (typeof source === 'number' ? table()?.columns[source] : undefined)
+
+  /** Converts the texts for one row. The columns that keep their values are undefined. */
+  const cellsOf = (columns: readonly ListColumn[], texts: readonly string[]) =>
+    (table()?.columns ?? []).map((column, index) => {
+      const typed = texts[columns.findIndex(({ source }) => source === index)]
+      if (typed === undefined) return undefined
+      const input = { text: normalizeLineBreaks(typed), breaks: lineBreaksOf(typed), isNull: column.nullable }
+      return valueOfInput(input, column)
+    })
+
+  async function encode(pair: PairView, cells: ReturnType<typeof cellsOf>, typed = '') {
+    const key = pair.key.bytes
+    const { value: before } = await rowStore.wholeValueOf(pair)
+    if (before === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
+    if (pair.row === undefined) {
+      // A copy has this form for a value that is not text.
+      const bytes = typed.startsWith('\\x') ? bytesOfEscapedText(typed) : undefined
+      return { before, value: bytes ?? new TextEncoder().encode(typed) }
+    }
+    const request = { tableId: pair.row.tableId, cells, replaced: { key, value: before } }
+    return { before, value: (await client.keyspace.encodeRow.query(request)).value }
+  }
+
+  async function write(title: string, pairs: readonly PairView[], columns: readonly ListColumn[], block: CellBlock) {
+    const needsForm = ({ row }: PairView) => (table() === undefined ? row !== undefined : !hasOnlyReadableCells(row))
+    if (pairs.some(needsForm)) return refuse(title, t('data.grid.needsForm'))
+    const cells = block.map((texts) => cellsOf(columns, texts))
+    const definitions = table()?.columns ?? []
+    edit.isBusy.value = true
+    const isComplete = await overwriteRows(
+      pairs.map((pair, at) => ({ key: pair.key, encode: () => encode(pair, cells[at] ?? [], block[at]?.[0]) })),
+    )
+    edit.isBusy.value = false
+    if (isComplete) reportLosses(definitions, cells)
+  }
+
+  const whyReadOnly = (pairs: readonly PairView[]) => pairs.map(edit.whyReadOnly).find(Boolean)
+
+  /** Writes a block into the first of these rows and columns, or says why not. */
+  async function paste(pairs: readonly PairView[], columns: readonly ListColumn[], block: CellBlock): Promise<void> {
+    const title = t('data.grid.paste')
+    const width = block.reduce((most, texts) => Math.max(most, texts.length), 0)
+    const targets = pairs.slice(0, block.length)
+    const reason = whyReadOnly(targets) ?? (columns[0]?.isKey ? t('data.grid.keyIsFixed') : undefined)
+    if (reason !== undefined) refuse(title, reason)
+    else if (block.length > pairs.length || width > columns.length) refuse(title, t('data.grid.doesNotFit'))
+    else await write(title, targets, columns, block)
+  }
+
+  /** Sets cells to NULL, or says why not. */
+  async function clear(pairs: readonly PairView[], columns: readonly ListColumn[]): Promise<void> {
+    const title = t('data.grid.clear')
+    const required = columns.find((column) => column.isKey || definitionOf(column)?.nullable !== true)
+    const reason = whyReadOnly(pairs) ?? (required && t('data.grid.notNull', { column: required.name }))
+    const block = pairs.map(() => columns.map(() => ''))
+    if (reason === undefined) await write(title, pairs, columns, block)
+    else refuse(title, reason)
+  }
+
+  return { paste, clear }
+}
