@@ -130,6 +130,7 @@ export const en = {
     keyIsFixed: 'The key identifies the row, so it cannot be changed. Add a row with the new key, and delete this one.',
     field: '{column} of the row {key}',
     keys: 'Enter saves, Esc cancels.',
+    notSaved: 'The cell was not saved. Data still has your text, and says why.',
     saving: 'Saving …',
     hex: 'This value is not plain text, so you edit it in hex.',
   },

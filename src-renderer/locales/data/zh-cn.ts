@@ -130,6 +130,7 @@ export const zhCN: Texts<typeof en> = {
     keyIsFixed: 'key 用于标识这一行，因此不能修改。请用新的 key 添加一行，再删除这一行。',
     field: '行 {key} 的 {column}',
     keys: 'Enter 保存，Esc 取消。',
+    notSaved: '单元格未能保存。“数据”页面保留了你输入的内容，并说明了原因。',
     saving: '正在保存……',
     hex: '该值不是纯文本，因此以十六进制编辑。',
   },

@@ -106,13 +106,19 @@ export const unsavedInputOfDialog = (): UnsavedInput | undefined => inject(dialo
 /** The query parameters that can change without closing a form. */
 const IGNORED_PARAMS = new Set(['inspect', 'region'])
 
-const addressOf = ({ path, query }: Pick<RouteLocationNormalized, 'path' | 'query'>) =>
+type Address = Pick<RouteLocationNormalized, 'path' | 'query'>
+
+const addressOf = ({ path, query }: Address) =>
   JSON.stringify([
     path,
     Object.entries(query).filter(([name, value]) => value !== undefined && !IGNORED_PARAMS.has(name)),
   ])
 
 const screenOf = (path: string) => path.split('/')[1]
+
+/** Whether a navigation changes what a screen shows. Going to another screen does not, because screens stay in memory. */
+export const changesScreen = (screen: Address, to: Address): boolean =>
+  screenOf(to.path) === screenOf(screen.path) && addressOf(to) !== addressOf(screen)
 
 /**
  * Guards a form's input: the user must confirm before navigating, switching clusters or closing the window discards it.
@@ -128,9 +134,7 @@ export function useUnsavedInput(getInput: () => unknown, open?: Readonly<Ref<boo
     isInView: true,
     isChanged: () => open?.value !== false && isChanged(),
     markSaved,
-    isLostAt: (to) =>
-      // Going to another screen loses only dialogs, because screens stay in memory.
-      screenOf(to.path) === screenOf(route.path) ? addressOf(to) !== addressOf(route) : open !== undefined,
+    isLostAt: (to) => changesScreen(route, to) || (open !== undefined && screenOf(to.path) !== screenOf(route.path)),
   }
   forms.add(form)
   onScopeDispose(() => forms.delete(form))

@@ -1,7 +1,7 @@
 import { until } from '@vueuse/core'
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
+import { useRoute, useRouter } from 'vue-router'
 import type { RowColumn } from '#database/model/rows/row-columns'
 import {
   inputOfCell,
@@ -16,6 +16,8 @@ import { toApiError, useApiClient } from '#renderer/services/connection/api-clie
 import { useHostNowMs } from '#renderer/services/host-age'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
+import { changesScreen } from '#renderer/ui/fields/unsaved-input'
+import { useInView } from '#renderer/ui/in-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { RowChange } from '../rows/row-changes'
@@ -58,6 +60,8 @@ export function useCellEdit(
   const rowStore = useRowStore()
   const reportLosses = useLossNotice()
   const nowMs = useHostNowMs()
+  const route = useRoute()
+  const isInView = useInView()
   const cell = shallowRef<EditedCell>()
   /** Whether a cell is being loaded or saved. */
   const isBusy = ref(false)
@@ -68,7 +72,7 @@ export function useCellEdit(
   const refuse = (text: string) => void (notice.value = { kind: 'reason', title: t('data.grid.edit'), text })
 
   // A click elsewhere saves and navigates. If saving fails, the guard of unsaved input must still find the text.
-  onScopeDispose(useRouter().beforeEach(() => (isBusy.value ? settled() : undefined)))
+  onScopeDispose(useRouter().beforeEach((to) => (isBusy.value && changesScreen(route, to) ? settled() : undefined)))
 
   /**
    * Opens the editor, or says why not. A value that is too long or has no single column opens the row's form.
@@ -163,6 +167,8 @@ export function useCellEdit(
       return false
     } finally {
       isBusy.value = false
+      if (cell.value !== undefined && !isInView.value)
+        notice.value = { kind: 'reason', isProblem: true, title: t('data.grid.edit'), text: t('data.grid.notSaved') }
     }
   }
 

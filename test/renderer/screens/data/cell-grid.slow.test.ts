@@ -140,6 +140,15 @@ describe('editing a cell', () => {
     expect(['a', 'F2', 'F5', 'F10'].filter(passes)).toEqual(['F5', 'F10'])
   })
 
+  it('lets the user go to another screen while it waits for a paused request', async () => {
+    await open()
+    api.answers.set('keyspace.compareAndSet', () => new Promise(() => undefined))
+    await type('desk')
+    await press('Enter')
+    await api.router.push('/live')
+    expect(api.router.currentRoute.value.path).toBe('/live')
+  })
+
   it('keeps NULL and the empty text apart', async () => {
     await open()
     await type('')
