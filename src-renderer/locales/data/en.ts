@@ -313,7 +313,7 @@ export const en = {
     longText: 'The value is too long to edit here. It stays as it is, unless you type a new one.',
     setNull: '{column} is null',
     save: 'Save',
-    savedWithChanges: 'Saved, but not exactly as typed',
+    notAsTyped: 'Not written exactly as typed',
     valueAs: 'Enter value as',
     format: { text: 'Text', hex: 'Hex', file: 'File' },
     readingFile: 'Reading the file …',

@@ -307,7 +307,7 @@ export const zhCN: Texts<typeof en> = {
     longText: '该值太长，无法在此编辑。不输入新内容则保持不变。',
     setNull: '{column} 为 null',
     save: '保存',
-    savedWithChanges: '已保存，但与输入不完全相同',
+    notAsTyped: '写入的值与输入不完全相同',
     valueAs: '值的输入方式',
     format: { text: '文本', hex: '十六进制', file: '文件' },
     readingFile: '正在读取文件……',

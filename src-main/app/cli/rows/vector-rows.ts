@@ -6,6 +6,7 @@ import { vectorRangesOf } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'
 import type { VectorRow } from '#database/model/vector-row'
 import { english, text } from '#locales/app/text'
+import { LossyValueReporter } from '#tools/inspection/row-files/common/lossy-value-reporter'
 import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import {
   parseVectorRow,
@@ -59,7 +60,8 @@ export async function writeVector(
     })
     throw usageError(text('commandErrors.needsVectorRow', { table: shortName(table) }), example)
   }
-  const row = parseVectorRow(table.index, json)
+  const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
+  const row = parseVectorRow(table.index, json, undefined, lossReporter)
   await putVector(cluster, table, row, { signal: context.signal })
   if (options.flag('json')) await context.output.write(jsonLine({ id: row.id, written: true }))
   return exitStatus.ok

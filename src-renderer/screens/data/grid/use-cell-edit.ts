@@ -11,6 +11,7 @@ import {
   type CellInput,
 } from '#renderer/parts/tables/cell-input'
 import { hasOnlyReadableCells, rawKey, useRowStore, type StoredValue } from '#renderer/parts/tables/row-store'
+import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
@@ -21,7 +22,6 @@ import { useInView } from '#renderer/ui/in-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { RowChange } from '../rows/row-changes'
-import { useLossNotice } from '../rows/use-loss-notice'
 import { conflictOf, type WriteConflict } from '../rows/write-conflict'
 import { formOfValue, MAX_EDITED_BYTES, parseValue, type ValueFormat } from '../values/value-input'
 import type { PlacedColumn } from './use-column-layout'
@@ -58,7 +58,7 @@ export function useCellEdit(
   const { t } = useI18n()
   const client = useApiClient()
   const rowStore = useRowStore()
-  const reportLosses = useLossNotice()
+  const { reportRowLosses } = useLossNotice()
   const nowMs = useHostNowMs()
   const route = useRoute()
   const isInView = useInView()
@@ -142,7 +142,7 @@ export function useCellEdit(
     if (present === undefined) {
       const before = base.value
       if (before !== undefined) onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before) })
-      if (definition !== undefined) reportLosses([definition], [[valueOfInput(input, definition)]])
+      if (definition !== undefined) reportRowLosses([definition], [[valueOfInput(input, definition)]])
       return undefined
     }
     return {

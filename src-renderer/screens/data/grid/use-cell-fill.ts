@@ -6,12 +6,12 @@ import { text } from '#renderer/locales/text'
 import { valueOfInput } from '#renderer/parts/tables/cell-input'
 import { lineBreaksOf, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
 import { hasOnlyReadableCells, useRowStore } from '#renderer/parts/tables/row-store'
+import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { OverwriteRows } from '../rows/row-changes'
-import { useLossNotice } from '../rows/use-loss-notice'
 import type { ListColumn } from './grid-columns'
 import type { CellEdit } from './use-cell-edit'
 
@@ -32,7 +32,7 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
   const { t } = useI18n()
   const client = useApiClient()
   const rowStore = useRowStore()
-  const reportLosses = useLossNotice()
+  const { reportRowLosses } = useLossNotice()
   const refuse = (title: string, reason: string) => void (notice.value = { kind: 'reason', title, text: reason })
   const definitionOf = ({ source }: ListColumn) => (typeof source === 'number' ? table()?.columns[source] : undefined)
 
@@ -68,7 +68,7 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
       pairs.map((pair, at) => ({ key: pair.key, encode: () => encode(pair, cells[at] ?? [], block[at]?.[0]) })),
     )
     edit.isBusy.value = false
-    if (isComplete) reportLosses(definitions, cells)
+    if (isComplete) reportRowLosses(definitions, cells)
   }
 
   const whyReadOnly = (pairs: readonly PairView[]) => pairs.map(edit.whyReadOnly).find(Boolean)

@@ -19,6 +19,7 @@ import ColumnFields from '#renderer/parts/tables/ColumnFields.vue'
 import { parseKey } from '#renderer/parts/tables/key-text'
 import { isFullyLoaded, rawKey, useRowStore, type StoredValue, type ShownRow } from '#renderer/parts/tables/row-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
+import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { describeError } from '#renderer/services/messages/describe-error'
@@ -35,7 +36,6 @@ import type { KeyInput, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import { formOfValue, EMPTY_VALUE_FORM, MAX_EDITED_BYTES, parseValue, type ValueForm } from '../values/value-input'
 import { decodeValueText, parseJson } from '../values/value-kind'
 import ValueField from '../values/ValueField.vue'
-import { useLossNotice } from './use-loss-notice'
 import { conflictOf, type WriteConflict } from './write-conflict'
 import WriteConflictNote from './WriteConflictNote.vue'
 
@@ -64,7 +64,7 @@ const rowStore = useRowStore()
 const rowsStore = useRowsStore()
 const session = useSessionStore()
 const stepRequests = useStepRequests()
-const reportLosses = useLossNotice()
+const { reportRowLosses } = useLossNotice()
 const nowMs = useHostNowMs()
 const form = useTemplateRef<HTMLFormElement>('form')
 const key = shallowRef<BytesInput>({ form: tableId === undefined ? 'hex' : 'text', text: '' })
@@ -263,7 +263,7 @@ const save = () =>
     const writeOptions = { value: bytes, expected: seen.value?.value, ...expiryOptions() }
     const { key: writtenKey, present } = await rowStore.write(input, writeOptions)
     if (present !== undefined) return showConflict(present, bytes)
-    reportLosses(columns ?? [], [cellValues()])
+    reportRowLosses(columns ?? [], [cellValues()])
     emit('saved', bytesToHex(writtenKey.bytes))
   })
 
@@ -274,6 +274,7 @@ const watchWrite = () =>
       showConflict(await rowStore.readStoredValue(input), bytes)
       return
     }
+    reportRowLosses(columns ?? [], [cellValues()])
     emit('cancel')
     await router.push({ name: 'live', query: { trace } })
   })

@@ -6,6 +6,7 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
+import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -14,7 +15,11 @@ import TextField from '#renderer/ui/fields/TextField.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { formatDateTime } from '#renderer/ui/format'
 import { parsePastedVector, parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import { parseScalarCells, scalarCellsJson } from '#tools/inspection/row-files/common/vector-json'
+import {
+  parseScalarCells,
+  reportLossyScalarCells,
+  scalarCellsJson,
+} from '#tools/inspection/row-files/common/vector-json'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -31,6 +36,7 @@ const router = useRouter()
 const session = useSessionStore()
 const vectorRows = useVectorRowsStore()
 const messages = useVectorMessages()
+const { reportLosses } = useLossNotice()
 const originalRow = row
 const isNew = originalRow === undefined
 const nameKey = nameKeyOf((row ?? vectorRows.rows?.[0])?.scalars) ?? 'name'
@@ -68,6 +74,10 @@ async function submit(write: (newRow: VectorRow) => Promise<void>): Promise<void
   error.value = undefined
   try {
     await write({ ...originalRow, id: rowId, values: numbers, scalars })
+    reportLosses((reporter) => {
+      parsePastedVector(table, form.numbers, reporter)
+      reportLossyScalarCells(table.index, originalRow ?? {}, form.others, reporter)
+    })
   } catch (thrown) {
     error.value = toApiError(thrown)
   } finally {

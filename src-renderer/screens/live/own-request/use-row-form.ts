@@ -6,6 +6,7 @@ import { useStepRequests } from '#renderer/parts/requests/step-request'
 import { newCellInput, valueOfInput, type CellInput, type ColumnError } from '#renderer/parts/tables/cell-input'
 import { parseKey } from '#renderer/parts/tables/key-text'
 import { rawKey } from '#renderer/parts/tables/row-store'
+import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useApiQuery } from '#renderer/services/connection/queries'
 import { describeError } from '#renderer/services/messages/describe-error'
@@ -22,6 +23,7 @@ export function useRowForm(table: () => RegionTable | undefined, kind: () => 'wr
   const { t, locale } = useI18n()
   const { keyspace } = useApiClient()
   const stepping = useStepRequests()
+  const { reportRowLosses } = useLossNotice()
   const key = shallowRef<BytesInput>(NO_INPUT)
   const value = shallowRef<BytesInput>(NO_INPUT)
   const inputsByColumn = shallowRef<ReadonlyMap<string, CellInput>>(new Map())
@@ -105,8 +107,12 @@ export function useRowForm(table: () => RegionTable | undefined, kind: () => 'wr
       return () => (requestKind === 'read' ? stepping.get(bytes) : stepping.remove(bytes))
     }
     if (tableId !== undefined && allColumns !== undefined) {
-      const row = await keyspace.encodeRow.query({ tableId, cells: valuesOf(allColumns) })
-      return () => stepping.put(rawKey(row.key.bytes), row.value)
+      const values = valuesOf(allColumns)
+      const row = await keyspace.encodeRow.query({ tableId, cells: values })
+      return () => {
+        reportRowLosses(allColumns, [values])
+        return stepping.put(rawKey(row.key.bytes), row.value)
+      }
     }
     const bytes = valueProblem.value === undefined ? bytesOfInput(value.value) : undefined
     return bytes && (() => stepping.put(input, bytes))

@@ -199,6 +199,17 @@ describe('editing a cell', () => {
     expect(notice.value).toMatchObject({ text: expect.stringContaining('0.123456789 becomes') as unknown })
   })
 
+  it('says that a number is rounded in a write that the user steps through', async () => {
+    api.answers.set('tracing.run', () => ({ traceId: 'a1' }))
+    await open()
+    await runCommand('data.edit')
+    await flushPromises()
+    await screen.get('.column-field input:not([disabled])').setValue('0.987654321')
+    await screen.get('aside form details button').trigger('click')
+    await flushPromises()
+    expect(notice.value).toMatchObject({ text: expect.stringContaining('0.987654321 becomes') as unknown })
+  })
+
   it('overwrites another client only on request, and keeps its other columns', async () => {
     await open()
     await type('mine')

@@ -115,6 +115,15 @@ describe('the rows of a vector table', () => {
     expect(push).toHaveBeenCalledWith({ name: 'live', query: { trace: 'a1' } })
   })
 
+  it('are saved with a note if a number is rounded or a null is left out', async () => {
+    await open('/data/1?add')
+    const [numbers, others] = screen.findAll('form textarea')
+    await numbers?.setValue('1 2 16777217')
+    await others?.setValue('{"year": null}')
+    await submit()
+    expect(notice.value).toMatchObject({ text: expect.stringMatching(/becomes 16777216.*year/) as unknown })
+  })
+
   it('are restored after a deletion', async () => {
     const tableData = { tableKey: Uint8Array.of(1), tableValue: Uint8Array.of(2) }
     const kept = { tableData, scalarTypes: { name: 'DATETIME' }, expiresAtMs: 5 }

@@ -64,6 +64,7 @@ export function parseVectorValues(
 export function parsePastedVector(
   table: Parameters<typeof checkVectorRowValues>[0],
   input: string,
+  lossReporter?: LossyValueReporter,
 ): VectorRow['values'] {
   const strippedInput = input
     .replace(/\b(?:array|tensor|np\.\w+)[([]|dtype=[\w.]+|::[a-z]\w*(?:\(\d+\))?/gi, ' ')
@@ -72,7 +73,7 @@ export function parsePastedVector(
   if (tokens.includes('...')) throw invalidArgument(text('vectorTables.shortened'))
   const wrong = tokens.find((token) => !PRINTED_NUMBER.test(token))
   if (wrong !== undefined) throw invalidArgument(text('vectorTables.notANumber', { word: truncateForQuote(wrong) }))
-  const values = vectorValuesOf(table.index, tokens.map(Number))
+  const values = vectorValuesOf(table.index, tokens.map(Number), lossReporter)
   checkVectorRowValues(table, values)
   return values
 }

@@ -69,7 +69,7 @@ export function parseVectorRow(
 
 function reportLossyScalars(
   index: VectorIndexDefinition,
-  { scalarTypes }: VectorRow,
+  { scalarTypes }: Pick<VectorRow, 'scalarTypes'>,
   members: Readonly<Record<string, unknown>>,
   lossReporter: LossyValueReporter,
 ): void {
@@ -109,6 +109,17 @@ export function parseScalarCells(source: string): ScalarCells {
   if (!isRecord(json)) throw invalidArgument(text('vectorTables.notScalars'))
   checkNoDuplicateNames(source)
   return cellsOfJson(json)
+}
+
+/** Reports the values in the input of {@link parseScalarCells} that a row cannot keep as they are. */
+export function reportLossyScalarCells(
+  index: VectorIndexDefinition,
+  row: Pick<VectorRow, 'scalarTypes'>,
+  source: string,
+  lossReporter: LossyValueReporter,
+): void {
+  const json = tryParseJson(source)
+  if (isRecord(json)) reportLossyScalars(index, row, json, lossReporter)
 }
 
 function cellsOfJson(members: Readonly<Record<string, unknown>>): ScalarCells {
