@@ -155,9 +155,8 @@ export const en = {
 
   files: {
     menu: 'Export and import rows',
-    selected: 'Copy or save selected rows',
+    selected: 'Copy selected rows',
     copy: 'Copy row as {format} | Copy {count} rows as {format}',
-    save: 'Save row as {format} | Save {count} rows as {format}',
     format: { csv: 'CSV', tsv: 'TSV', json: 'JSON lines' },
     formatLabel: 'Format',
     saveAll: 'Save all rows …',
@@ -169,7 +168,7 @@ export const en = {
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',
     tooLarge:
       'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "dingo-sandbox table export TABLE --output FILE".',
-    escaped: 'Control characters were copied as escapes. To keep them, copy the rows as JSON, or save them.',
+    escaped: 'Control characters were copied as escapes. To keep them, copy the rows as JSON, or save all rows.',
     unknownExpiry: 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.',
     damaged:
       '{count} row has values that cannot be decoded. The file contains their bytes. | {count} rows have values that cannot be decoded. The file contains their bytes.',

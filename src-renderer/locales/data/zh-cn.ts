@@ -155,9 +155,8 @@ export const zhCN: Texts<typeof en> = {
 
   files: {
     menu: '导出和导入行',
-    selected: '复制或保存所选行',
+    selected: '复制所选行',
     copy: '将 {count} 行复制为 {format}',
-    save: '将 {count} 行保存为 {format}',
     format: { csv: 'CSV', tsv: 'TSV（制表符分隔）', json: 'JSON Lines' },
     formatLabel: '格式',
     saveAll: '保存所有行……',
@@ -168,7 +167,7 @@ export const zhCN: Texts<typeof en> = {
     skipped: '已跳过 {count} 个不是行的键值对。',
     tooLarge:
       '该表太大，无法在此完整保存：文件只包含前 {count} 行。要保存全部行，请运行“dingo-sandbox table export TABLE --output FILE”。',
-    escaped: '控制字符已复制为转义序列。如需保留，请复制为 JSON 或保存到文件。',
+    escaped: '控制字符已复制为转义序列。如需保留，请复制为 JSON 或保存所有行。',
     unknownExpiry: 'DingoDB 不返回行的存活时间。即使原来的行会过期，复制出的行也不会过期。',
     damaged: '{count} 行含有无法解码的值，文件中保存的是这些值的字节。',
     import: '导入行……',

@@ -6,14 +6,12 @@ import type { PageCommand } from '#renderer/services/commands/command'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useCopyLoaded } from '#renderer/services/copy-loaded'
-import { notice } from '#renderer/services/notice'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
-import { saveFile } from '#renderer/ui/save-file'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import { rowFileFormats, type RowFileFormat } from '#tools/inspection/row-files/common/file-table'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
-import { fileTableOfNode, rowFileName, rowFileMimeTypes, useRowSerializer } from './row-serializer'
+import { fileTableOfNode, useRowSerializer } from './row-serializer'
 import { useExpiryNote } from './use-expiry-note'
 
 interface RowFileSource {
@@ -46,38 +44,22 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     const node = table()
     return node === undefined ? Promise.resolve('') : serializeRows(rows(), format, fileTableOfNode(node, columns()))
   }
-  const commandOf = (action: 'copy' | 'save', format: RowFileFormat, run: (title: string) => Promise<void>) => {
+  const copyCommands = rowFileFormats.map((format): PageCommand => {
     const title = () => {
       const count = Math.max(1, rows().length)
-      return t(`data.files.${action}`, { count, format: t(`data.files.format.${format}`) }, count)
+      return t('data.files.copy', { count, format: t(`data.files.format.${format}`) }, count)
     }
-    return {
-      id: `data.${action}.${format}`,
-      title,
-      group: 'file',
-      unavailable: () => (rows().length === 0 ? t('data.selectFirst') : undefined),
-      run: () => run(title()),
-    } satisfies PageCommand
-  }
-  const copyCommands = rowFileFormats.map((format) =>
-    commandOf('copy', format, (title) => {
+    function run(): Promise<void> {
       const note = expiryNotes()
       return copyLoaded(
-        title,
+        title(),
         () => serializeSelection(format),
         (copied) => (format === 'json' || printableText(copied) === copied ? note : [...note, t('data.files.escaped')]),
       )
-    }),
-  )
-  const saveCommands = rowFileFormats.map((format) =>
-    commandOf('save', format, async (title) => {
-      // Take the name now, because the user may open another table while long values load.
-      const name = rowFileName(table()?.name ?? '', format)
-      const [text] = expiryNotes()
-      saveFile(name, await serializeSelection(format), rowFileMimeTypes[format])
-      if (text !== undefined) notice.value = { kind: 'reason', isProblem: true, title, text }
-    }),
-  )
+    }
+    const unavailable = () => (rows().length === 0 ? t('data.selectFirst') : undefined)
+    return { id: `data.copy.${format}`, title, group: 'file', unavailable, run }
+  })
   const saveAllCommand: PageCommand = {
     id: 'data.saveAll',
     title: () => t('data.files.saveAll'),
@@ -90,7 +72,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     group: 'file',
     run: importRows,
   }
-  provideCommands([...copyCommands, ...saveCommands, saveAllCommand], () => table() !== undefined)
+  provideCommands([...copyCommands, saveAllCommand], () => table() !== undefined)
   provideCommands([importCommand], () => table() !== undefined && canWrite())
 
   const itemsOf = (commands: readonly PageCommand[]): readonly MenuItem[] =>
@@ -107,9 +89,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     disabledReason: t('data.selectFirst'),
     run: () => undefined,
   })
-  const selectionMenu = computed(() =>
-    rows().length === 0 ? [selectFirstItem()] : [...itemsOf(copyCommands), ...itemsOf(saveCommands)],
-  )
+  const selectionMenu = computed(() => (rows().length === 0 ? [selectFirstItem()] : itemsOf(copyCommands)))
   const fileMenu = computed(() => [
     ...selectionMenu.value,
     ...itemsOf(canWrite() ? [saveAllCommand, importCommand] : [saveAllCommand]),

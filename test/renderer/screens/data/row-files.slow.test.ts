@@ -219,14 +219,6 @@ describe('rows as files', () => {
     expect(copied[1]).toBe('{"id":"2","item":"","seen":null}\n')
   })
 
-  it('saves them in a file with the name of the table', async () => {
-    await press('a', { ctrlKey: true })
-    await run('data.save.csv')
-    const file = saved.get('t1.csv')
-    expect(file?.type).toBe('text/csv;charset=utf-8')
-    expect(await file?.text()).toBe('id,item,seen\r\n1,,\r\n2,"",\r\n3,,2024-08-15 00:00:00+00:00\r\n4,,\r\n')
-  })
-
   it('reads long values completely, also of a table without columns', async () => {
     screen.unmount()
     await open('/data/2')
@@ -243,11 +235,8 @@ describe('rows as files', () => {
     keyspace.add({ ...pair(200, 'bob', 'a bell\u0007'), expiresAtMs: 4e12 })
     await open('/data/2')
     await click(2)
-    await run('data.save.csv')
-    expect(await saved.get('t2.csv')?.text()).toBe(
-      'key,value,_dingo_expires_at\r\nbob,a bell\u0007,2096-10-02T07:06:40Z\r\n',
-    )
     await run('data.copy.csv')
+    expect(copied).toEqual(['key,value,_dingo_expires_at\r\nbob,a bell\\u0007,2096-10-02T07:06:40Z\r\n'])
     expect(notice.value).toMatchObject({ text: expect.stringMatching(/Control characters/) as string })
   })
 
@@ -276,6 +265,7 @@ describe('all rows of a table', () => {
     isBroken = false
     await pressIn('Try again')
     expect(await saved.get('t1.csv')?.text()).toBe('head of csv\nrest\n')
+    expect(saved.get('t1.csv')?.type).toBe('text/csv;charset=utf-8')
     expect(dialog()).toBeNull()
   })
 
