@@ -87,7 +87,6 @@ export const en = {
   job: {
     create: 'Creating {table}',
     drop: 'Deleting {table}',
-    seeHow: { create: 'See how {table} was created', drop: 'See how {table} was deleted' },
     stopWaiting: 'Stop waiting',
     state: {
       running: 'running',

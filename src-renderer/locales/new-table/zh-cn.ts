@@ -89,7 +89,6 @@ export const zhCN: Texts<typeof en> = {
   job: {
     create: '创建 {table}',
     drop: '删除 {table}',
-    seeHow: { create: '查看 {table} 的创建过程', drop: '查看 {table} 的删除过程' },
     stopWaiting: '不再等待',
     state: {
       running: '进行中',

@@ -20,8 +20,6 @@ const { selected, counted } = defineProps<{
   counted: RowCount | undefined
 }>()
 
-const MAX_FINISHED_JOBS = 2
-
 const { t, locale } = useI18n()
 const tables = useTablesStore()
 const keyLineStore = useKeyLineStore()
@@ -50,10 +48,6 @@ const items = computed(() =>
   }),
 )
 const runningJobs = computed(() => jobs.jobs.filter(({ state }) => state === 'running'))
-/** The latest finished jobs whose steps the Live screen can show. */
-const finishedJobs = computed(() =>
-  jobs.jobs.filter(({ state, traceId }) => state === 'done' && traceId !== undefined).slice(0, MAX_FINISHED_JOBS),
-)
 const focusableTableId = computed(() =>
   selected === 'all' ? 'all' : (items.value.find(isSelected) ?? items.value[0])?.tableId,
 )
@@ -91,13 +85,6 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
       :tabindex="focusableTableId === 'all' || items.length === 0 ? 0 : -1"
       :title="t('data.allKeysHint')"
       >{{ t('data.allKeys') }}</RouterLink
-    >
-    <RouterLink
-      v-for="job in finishedJobs"
-      :key="job.jobId"
-      :to="{ path: '/live', query: { trace: job.traceId } }"
-      class="example small medium"
-      >{{ t(`newTable.job.seeHow.${job.kind}`, { table: job.table }) }}</RouterLink
     >
   </nav>
 </template>
@@ -151,15 +138,6 @@ h2:first-child {
 
 .job {
   padding: var(--space-1) 10px;
-}
-
-.example {
-  flex: none;
-  height: auto;
-  overflow-wrap: anywhere;
-  white-space: normal;
-  padding: 7px 10px;
-  color: var(--color-accent);
 }
 
 .all {

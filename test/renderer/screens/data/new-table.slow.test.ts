@@ -90,10 +90,9 @@ describe('new key-value table', () => {
     const boundaries = ['g', 'm'].map((key) => new TextEncoder().encode(key))
     expect(called('tables.create')).toEqual([{ ...usual, partitions: { boundaries } }])
     expect(screen.get('.main').text()).toContain('0 of 3 regions are ready')
-    useTableJobsStore(api.pinia).receive(job({ state: 'done', ready: 3, traceId: 'abc' }))
+    useTableJobsStore(api.pinia).receive(job({ state: 'done', ready: 3 }))
     await flushPromises()
     expect(path()).toBe('/data/7')
-    expect(screen.get('nav a[href$="/live?trace=abc"]').text()).toBe('See how orders was created')
   })
 
   it('can be for transactions', async () => {
