@@ -56,9 +56,8 @@ it(
     expect(schemas.flatMap(({ tables }) => tables.map(({ name }) => name))).not.toContain('MY_TOWNS')
 
     await create.click()
-    await dialog.getByRole('status').getByText('3 rows written').waitFor()
-    await see('Import rows into MY_TOWNS')
-    await dialog.getByRole('button', { name: 'Close' }).last().click()
+    await page.getByRole('status', { name: 'Import rows into MY_TOWNS' }).getByText('3 rows written').waitFor()
+    await dialog.waitFor({ state: 'detached' })
     await page.getByRole('row', { name: /Zürich.*08001.*2012-01-31.*408/ }).waitFor()
     await page.getByRole('row', { name: /Bern.*NULL/ }).waitFor()
     expect(complaints).toEqual([])

@@ -30,7 +30,6 @@ async function importTable(page: Page, columnCount: number): Promise<string> {
     .setInputFiles({ name: `wide${columnCount}.csv`, mimeType: 'text/csv', buffer })
   await page.getByText('Create table and import').click()
   await page.locator('[role=status]').getByText('1,000 rows written').waitFor()
-  await page.keyboard.press('Escape')
   return new URL(page.url()).hash.slice(1)
 }
 

@@ -96,11 +96,18 @@ const shownError = computed(() =>
     : error.value,
 )
 
+const plainResult = computed(() => {
+  const hasRemarks = unfinishedImport.value !== undefined || progress.value.refusedCount > 0 || notes.value.length > 0
+  return state.value === 'done' && !hasRemarks ? writtenRowsText.value : undefined
+})
+
 // Report the first rows early, or the table would look empty during an import in the background.
 watch(
   () => isRunning.value && progress.value.accepted > 0,
   (hasRows) => hasRows && emit('written'),
 )
+
+watch(state, (now) => now === 'done' && emit('written'), { flush: 'sync' })
 
 let isDisposed = false
 onScopeDispose(() => (isDisposed = true))
@@ -115,14 +122,13 @@ if (approved !== undefined) {
 
 async function startImport(fromLine: number): Promise<void> {
   await write({ replaces: replacesExistingRows.value, replacesWithShortRows: replacesWithShortRows.value }, fromLine)
-  if (!isDisposed) emit('written')
-  else if (stoppedMessage.value !== undefined)
+  if (isDisposed && stoppedMessage.value !== undefined)
     notice.value = { kind: 'reason', isProblem: true, title: title.value, text: stoppedMessage.value }
 }
 </script>
 
 <template>
-  <TransferDialog :title :is-running wide @cancel="stop" @close="emit('close')">
+  <TransferDialog :title :is-running :plain-result wide @cancel="stop" @close="emit('close')">
     <template v-if="!isRunning && state !== 'done'" #form>
       <FileFields v-model:file="file" v-model:dialect="dialect" />
       <div class="choices flex wrap spread gap-3 items-start">

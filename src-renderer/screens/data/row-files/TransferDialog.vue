@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { notice } from '#renderer/services/notice'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { askBeforeClosingPage } from '#renderer/ui/fields/unsaved-input'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
@@ -9,12 +10,26 @@ import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
  * The dialog of an import or export. If the user closes it while the work runs, a card takes its place, and stays until the user
  * has seen the result. Both show the slot `status`.
  */
-const { isRunning } = defineProps<{ title: string; isRunning: boolean; wide?: boolean }>()
+const { title, isRunning, plainResult } = defineProps<{
+  title: string
+  isRunning: boolean
+  wide?: boolean
+  /** The result, if one sentence says all of it. The dialog then closes, and a notice shows the sentence. */
+  plainResult?: string | undefined
+}>()
 const emit = defineEmits<{ cancel: []; close: [] }>()
 
 const { t } = useI18n()
 const isOpen = ref(true)
 watch(isOpen, (isNowOpen) => !isNowOpen && !isRunning && emit('close'))
+watch(
+  () => plainResult,
+  (text) => {
+    if (text === undefined || !isOpen.value) return
+    notice.value = { kind: 'reason', title, text }
+    emit('close')
+  },
+)
 // Closing the window would end the work.
 askBeforeClosingPage(() => isRunning)
 </script>

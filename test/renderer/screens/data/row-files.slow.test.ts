@@ -455,10 +455,11 @@ describe('importing rows', () => {
     expect(dialog()?.textContent).not.toContain('holds text')
   })
 
-  it('sends a long file in batches', async () => {
+  it('sends a long file in batches, and closes its dialog if there is nothing to note', async () => {
     await choose('rows.jsonl', Array.from({ length: 5_050 }, (_, id) => `{"id": ${id}}\n`).join(''))
     await pressIn('Import')
-    await expect.poll(() => dialog()?.textContent).toContain('5,050 rows written')
+    await expect.poll(dialog).toBeNull()
+    expect(notice.value).toMatchObject({ text: '5,050 rows written' })
     expect(
       imports()
         .slice(1)
@@ -492,7 +493,7 @@ describe('importing rows', () => {
       .toContain('The import was cancelled. Every row up to line 5000 is written')
     expect(imports()).toHaveLength(6)
     await pressIn('Continue from line 5001')
-    await expect.poll(() => dialog()?.querySelector('[role=status]')?.textContent).toBe('7,050 rows written')
+    await expect.poll(() => notice.value).toMatchObject({ text: '7,050 rows written' })
     expect(sentLines()).toEqual(Array.from({ length: 7_050 }, (_, index) => index + 1))
   })
 
