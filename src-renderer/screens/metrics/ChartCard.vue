@@ -12,7 +12,7 @@ import TimeChart from './TimeChart.vue'
 const { chart } = defineProps<{
   chart: MetricChart
   hasLabels: boolean
-  /** The figure that the table shows. It replaces the latest value, so that the two agree. */
+  /** The figure for the whole period. It replaces the latest value, so that it agrees with the headline. */
   summary?: { readonly value: string; readonly note: string } | undefined
 }>()
 

@@ -23,7 +23,7 @@ import { useShortfall } from './use-shortfall'
 /** The card "What did that cost?": compares writes, errors and latency before, during and after a fault. */
 const { stores, minutes } = defineProps<{ stores: readonly ChartedStore[]; minutes: WindowMinutes }>()
 
-/** The number of calls below which no chart is shown. Filling the example table takes fewer. */
+/** The number of reads below which no chart is shown. Looking at a few rows takes fewer. */
 const MIN_CALLS = 60
 const ROWS = ['writes', 'errors', 'slowest'] as const
 
@@ -36,7 +36,7 @@ const session = useSessionStore()
 const { runningStoreIds, killItem, slowDiskItem, repair } = useStoreFaults()
 
 const isEmpty = computed(() => {
-  if (writeLoad.value !== 'off') return false
+  if (writeLoad.value !== 'off' || samples.value.some((sample) => totalsOf(sample).writesPerSecond)) return false
   const calls = samples.value.map((sample) => ((totalsOf(sample).callsPerSecond ?? 0) * sample.intervalMs) / 1000)
   return calls.reduce((total, callCount) => total + callCount, 0) < MIN_CALLS
 })
@@ -47,6 +47,7 @@ const clearSelection = createEscapeHandler(
 const charts = computed(() => clusterCharts(samples.value, stores))
 const periodMetrics = computed(() => metricsOfPeriod(samples.value, measuredPeriod.value))
 const disturbingChange = computed(() => changeDuringErrors(samples.value, events.value, measuredPeriod.value))
+/** The values for screen readers, which cannot read the charts. */
 const phases = computed(() => {
   const { value } = cost
   if (value === undefined)
@@ -58,8 +59,9 @@ const phases = computed(() => {
   }))
 })
 function summaryOf(chartId: string) {
-  const phase = phases.value.at(-1)
-  if (phase === undefined || cursorAtMs.value !== undefined) return undefined
+  const [phase] = phases.value
+  // An average over the time before and after a fault would describe neither.
+  if (phase === undefined || cost.value !== undefined || cursorAtMs.value !== undefined) return undefined
   if (chartId === 'writes') return { value: phase.writes, note: t('metrics.onAverage') }
   return chartId === 'response' ? { value: phase.slowest, note: t('metrics.median') } : undefined
 }
@@ -100,20 +102,22 @@ const periodText = computed(() => {
       </div>
       <WriteLoadMenu />
     </header>
-    <table class="phases numbers full-width">
-      <thead>
-        <tr class="small quiet">
-          <td />
-          <th v-for="{ id, title } in phases" :key="id" scope="col" :class="id">{{ title }}</th>
-        </tr>
-      </thead>
-      <tbody>
-        <tr v-for="row in ROWS" :key="row">
-          <th scope="row" class="small quiet">{{ t(`metrics.phaseRow.${row}`) }}</th>
-          <td v-for="phase in phases" :key="phase.id" :class="phase.id">{{ phase[row] }}</td>
-        </tr>
-      </tbody>
-    </table>
+    <div class="unseen">
+      <table class="phases">
+        <thead>
+          <tr>
+            <td />
+            <th v-for="{ id, title } in phases" :key="id" scope="col">{{ title }}</th>
+          </tr>
+        </thead>
+        <tbody>
+          <tr v-for="row in ROWS" :key="row">
+            <th scope="row">{{ t(`metrics.phaseRow.${row}`) }}</th>
+            <td v-for="phase in phases" :key="phase.id">{{ phase[row] }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
     <p class="shortfall small quiet">{{ shortfall ?? (cost?.leaderless ? t('metrics.onlyAnswers') : '') }}</p>
     <div class="charts stack gap-4 relative">
       <TimeCursor />
@@ -155,41 +159,6 @@ header {
   line-height: 18px;
 }
 
-.phases {
-  margin-top: var(--space-3);
-  table-layout: fixed;
-}
-
-th,
-td {
-  padding: 1px var(--space-3);
-  font-weight: 400;
-  line-height: 20px;
-  text-align: start;
-}
-
-tbody tr {
-  border-top: 1px solid var(--color-line);
-}
-
-tbody td {
-  font-weight: 600;
-}
-
-tbody th {
-  padding-left: 0;
-}
-
-thead td {
-  width: 24%;
-}
-
-/* The same colour as this period has in the charts. */
-.leaderless {
-  background: color-mix(in srgb, var(--color-done-by-person) 9%, transparent);
-  color: var(--color-done-by-person);
-}
-
 .charts {
   flex: 1;
   grid-template-columns: repeat(2, minmax(0, 1fr));
@@ -202,19 +171,7 @@ thead td {
   outline-offset: 3px;
 }
 
-@media (min-height: 800px) {
-  th,
-  td {
-    padding-block: 5px;
-  }
-}
-
 @media (max-width: 799px) {
-  th,
-  td {
-    padding-inline: var(--space-1);
-  }
-
   .charts {
     grid-template-columns: minmax(0, 1fr);
   }

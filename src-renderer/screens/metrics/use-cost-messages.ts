@@ -3,7 +3,7 @@ import type { HistoryEvent } from '#app/session/cluster-history'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
-import { formatCount, formatDurationMs } from '#renderer/ui/format'
+import { formatCount, formatDurationMs, formatMeasurement } from '#renderer/ui/format'
 import type { FaultCost, DisturbingChange, PeriodMetrics, Phase } from './fault-cost'
 
 /** The factor by which latency must grow before the headline mentions it. */
@@ -17,6 +17,8 @@ export function useCostMessages() {
   const { runningMs } = useTracingStore()
   const nameOf = (nodeId: number | undefined) => nodeLabel(nodeId ?? 0, overview.overview) ?? ''
   const countText = (value: number) => formatCount(Math.round(value), locale.value)
+  /** Keeps the decimals of a low rate, because a few single writes must not become 0. */
+  const rateText = (rate: number) => (rate < 1 ? formatMeasurement(rate, locale.value) : countText(rate))
 
   function timeText(ms: number): string {
     if (ms >= 59_950) return formatDurationMs(ms, locale.value)
@@ -45,7 +47,7 @@ export function useCostMessages() {
   function headline(cost: FaultCost | undefined, periodMetrics: PeriodMetrics, during?: DisturbingChange): string {
     if (cost === undefined) {
       const errors = Math.round(periodMetrics.errors ?? 0)
-      const parameters = { writes: countText(periodMetrics.writesPerSecond ?? 0), errors: countText(errors) }
+      const parameters = { writes: rateText(periodMetrics.writesPerSecond ?? 0), errors: countText(errors) }
       if (errors === 0) return t('metrics.steady', parameters)
       const formatMetrics = t('metrics.steadyErrors', parameters, errors)
       return during === undefined ? formatMetrics : t(`metrics.during.${during}`, { figures: formatMetrics })
@@ -89,7 +91,7 @@ export function useCostMessages() {
   }
 
   const formatMetrics = ({ writesPerSecond, errors, slowestMs }: PeriodMetrics) => ({
-    writes: writesPerSecond === undefined ? '–' : countText(writesPerSecond),
+    writes: writesPerSecond === undefined ? '–' : rateText(writesPerSecond),
     errors: errors === undefined ? '–' : countText(errors),
     slowest: slowestMs === undefined ? '–' : formatDurationMs(slowestMs, locale.value),
   })

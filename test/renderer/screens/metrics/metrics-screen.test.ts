@@ -85,6 +85,12 @@ describe('metrics screen', () => {
     expect(door.calls.at(-1)).toEqual({ procedure: 'writeLoad.start', input: { tableId: 7, rate: 'steady' } })
   })
 
+  it('shows a few single writes, and keeps its table only for screen readers', async () => {
+    const screen = await open('/metrics', 3, 0.25)
+    expect(screen.get('h2').text()).toBe('0.25 writes per second, no errors')
+    expect(screen.get('.unseen table').text()).toContain('0.25')
+  })
+
   it('counts only from the start of the write load, and says what the time means', async () => {
     const screen = await open('/metrics', 10, 0)
     const startedAtMs = START_MS + 18_000
