@@ -21,7 +21,6 @@ const differOnWebsite = [
   'learn',
   'regions-log',
   'stores',
-  'stores-regions',
   'stores-commands',
   'stores-files',
   'metrics',

@@ -279,7 +279,6 @@ export const en = {
     label: 'States',
     ofCoordinators: 'State in the coordinators',
     ofStores: 'State on each store',
-    unknown: 'State unknown',
     next: 'can become {states}',
   },
   record: {

@@ -273,7 +273,6 @@ export const zhCN: Texts<typeof en> = {
     label: '状态',
     ofCoordinators: 'Coordinator 中的状态',
     ofStores: 'Store 的状态',
-    unknown: '状态未知',
     next: '可变为 {states}',
   },
   record: {

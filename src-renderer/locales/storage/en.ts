@@ -94,6 +94,7 @@ export const en = {
   firstKey: 'First key',
   lastKey: 'Last key',
   sequences: 'Writes',
+  unknownTable: 'deleted or unknown table',
   range: '{from} to {to}',
   onDiskAs: 'Name on disk',
 

@@ -93,6 +93,7 @@ export const zhCN: Texts<typeof en> = {
   firstKey: '第一个 key',
   lastKey: '最后一个 key',
   sequences: '写入序号',
+  unknownTable: '已删除或未知的表',
   range: '{from} 至 {to}',
   onDiskAs: '磁盘上的文件名',
 

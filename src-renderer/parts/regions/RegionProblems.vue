@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { RegionProblem } from '#locales/tools/problems'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { voterStateOf, type Voter } from '#tools/inspection/health/common/voters'
 import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
@@ -12,7 +13,11 @@ import { useProblemMessages, type ProblemLocation } from '../problems/problem-me
 import { regionProblems } from './region-problems'
 
 /** Lists the problems of a region, each with its effect and advice. */
-const { detail } = defineProps<{ detail: RegionDetail }>()
+const { detail } = defineProps<{
+  detail: RegionDetail
+  /** The problem that a headline names already. It gets no label. */
+  announced?: RegionProblem | undefined
+}>()
 
 const { t } = useI18n()
 const comparison = useComparisonStore()
@@ -36,8 +41,10 @@ function locationOf([storeId]: Iterable<number>): ProblemLocation {
 <template>
   <ul v-if="problems.size > 0" class="stack gap-2" :aria-label="t('regions.filters.concerns')">
     <li v-for="[kind, storeIds] in problems" :key="kind">
-      <strong class="alarm">{{ t(`problem.${kind}.label`) }}</strong>
-      <StoreBadge v-for="storeId in storeIds" :key="storeId" :store-id />
+      <template v-if="kind !== announced">
+        <strong class="alarm">{{ t(`problem.${kind}.label`) }}</strong>
+        <StoreBadge v-for="storeId in storeIds" :key="storeId" :store-id />
+      </template>
       <p><AdviceText :text="describeProblem(kind, 1, locationOf(storeIds)).text" /></p>
     </li>
   </ul>

@@ -35,9 +35,10 @@ const haveAllResponded = computed(() => replicas.every(({ fields }) => fields !=
           <th v-for="replica in replicas" :key="replica.storeId" scope="col">
             <span class="node row wrap">
               <EntityChip :entity="{ kind: 'store', storeId: replica.storeId }" />
-              <small v-if="replica.fields === undefined" class="small alarm">{{
-                t(isReplicaMissing(replica) ? 'problem.missing-replica.label' : 'regions.replica.silent')
+              <small v-if="isReplicaMissing(replica)" class="small alarm">{{
+                t('problem.missing-replica.label')
               }}</small>
+              <span v-else-if="replica.fields === undefined" class="unseen">{{ t('regions.replica.silent') }}</span>
               <Crown
                 v-else-if="replica.storeId === leaderStoreId"
                 class="quiet"

@@ -70,9 +70,10 @@ watch(
         :to="regionTabAddress(region.regionId, tab)"
         :class="{ selected: region.regionId === selectedId }"
         :aria-current="region.regionId === selectedId ? 'page' : undefined"
-        :title="`R${region.regionId}`"
+        :title="keysOf(region)"
         :tabindex="region.regionId === selectedId ? 0 : -1"
       >
+        <small class="id rigid quiet numbers">{{ region.regionId }}</small>
         <span class="keys clipped ellipsis">{{ keysOf(region) }}</span>
         <small v-if="overview.differingRowIn(region.regionId)" class="alarm">{{ t('overview.rowsDiffer') }}</small>
         <small v-else-if="shownConcernOf(region)" class="quiet" :class="shownConcernOf(region)">{{
@@ -89,7 +90,7 @@ nav {
   grid-template-columns: minmax(0, 1fr);
   gap: 2px;
   align-content: start;
-  width: 204px;
+  width: 220px;
   margin-top: 6px;
   padding: 0 0 20px 15px;
   scroll-padding-top: 64px;

@@ -2,15 +2,18 @@
 // Lists the replicas whose stores do not respond, each with its error and advice.
 
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
-import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { ReplicaView } from '#tools/inspection/regions/region-detail'
 
-defineProps<{ replicas: ReadonlyArray<Pick<ReplicaView, 'storeId' | 'error'>> }>()
+defineProps<{
+  replicas: ReadonlyArray<Pick<ReplicaView, 'storeId' | 'error'>>
+  /** Whether a headline says already that these stores do not answer. */
+  isAnnounced?: boolean
+}>()
 
 const { t } = useI18n()
 const session = useSessionStore()
@@ -21,17 +24,14 @@ const adviceFor = (storeId: number) => {
   const isRunning = session.remote !== undefined && overview.storesById.get(storeId)?.state === 'STORE_NORMAL'
   return describeProblem(isRunning ? 'store-not-reached' : 'store-offline', 1, { storeId }).advice
 }
-/** Returns only the heading of an error. The tooltip has the details. */
-const errorHeadingOf = (error: SerializedSandboxError) => describeError(t, error).what
 </script>
 
 <template>
   <ul v-if="replicas.length > 0" class="silent">
     <li v-for="{ storeId, error } in replicas" :key="storeId" class="row gap-2 wrap">
       <EntityChip :entity="{ kind: 'store', storeId }" />
-      <span>{{ t('regions.replica.silent') }}</span>
-      <span v-if="error" :title="errorMessageOf(t, error)">{{ errorHeadingOf(error) }}</span>
-      <code v-if="error" class="small">{{ error.code }}</code>
+      <span v-if="!isAnnounced">{{ t('regions.replica.silent') }}</span>
+      <code v-if="error" class="small" :title="errorMessageOf(t, error)">{{ error.code }}</code>
       <p v-if="session.labEvent === undefined">{{ adviceFor(storeId) }}</p>
     </li>
   </ul>

@@ -4,6 +4,7 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { formatEpoch } from '#database/model/epoch'
+import { partitionIdOf } from '#database/model/keys/store-key'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import type { EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
@@ -18,11 +19,12 @@ import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 import { describeRecords, describeUnlisted } from '#tools/inspection/stores/common/store-views'
 import type { StoreRecord } from '#tools/inspection/stores/store-records'
 import IdFilter from './IdFilter.vue'
+import ServerFacts from './ServerFacts.vue'
 import { useIdFilter } from './store-tabs'
 import TabHeading from './TabHeading.vue'
 import { useStoreRead } from './use-store-read'
 
-/** The tab Regions: a store's own records. It reads only the page in view and its two neighbours. */
+/** The tab Regions: a store's facts and its own records. It reads only the page in view and its two neighbours. */
 const { node } = defineProps<{ node: EngineNode }>()
 
 const PAGE_ROWS = 100
@@ -40,6 +42,7 @@ const onlyUnlisted = computed({
 const filterKey = computed(() => `${text.value} ${onlyUnlisted.value}`)
 const offset = ref(0)
 watch(filterKey, () => (offset.value = 0), { flush: 'sync' })
+const server = useStoreRead('inspection.storeServer', () => ({ storeId: node.nodeId }))
 const { view, error, load } = useStoreRead('inspection.storeRecords', () => ({
   storeId: node.nodeId,
   text: text.value,
@@ -47,6 +50,7 @@ const { view, error, load } = useStoreRead('inspection.storeRecords', () => ({
   offset: offset.value,
   limit: 3 * PAGE_ROWS,
 }))
+const refresh = async () => void (await Promise.all([load(), server.load()]))
 const rowAt = (index: number) => view.value?.records[index - view.value.offset]
 
 function follow({ from }: GridRange): void {
@@ -54,6 +58,9 @@ function follow({ from }: GridRange): void {
 }
 
 function rangeText({ tableName, range, keys, bounds }: StoreRecord): string {
+  // Without the table's definition, as after a drop, the stored bounds would only be partition ids.
+  const partitionId = range && keys === undefined ? partitionIdOf(range.start) : undefined
+  if (partitionId !== undefined) return tableName ?? t('stores.unknownTable', { partition: partitionId })
   const part = range === undefined ? t('storeView.noKeys') : keys ? keysText(keys, 'short') : bounds.join(' – ')
   return tableName === undefined ? part : t('regions.title', { table: tableName, keys: part })
 }
@@ -89,17 +96,23 @@ function open({ regionId, listing }: StoreRecord): void {
   <div class="column gap-3 full-height">
     <TabHeading
       :node
-      subject="StoreRegionMeta"
       :headline="view && describeRecords(view, node.label, locale)"
       :taken-at-ms="view?.takenAtMs"
       :error
-      :refresh="load"
+      :refresh
     />
+    <ServerFacts v-if="server.view.value" :server="server.view.value" />
     <template v-if="view && view.recordCount > 0">
-      <p v-if="!error" class="quiet">{{ translateText(t, describeUnlisted(view, locale)) }}</p>
+      <p v-if="!error && view.unlistedCount !== 0" class="quiet">
+        {{ translateText(t, describeUnlisted(view, locale)) }}
+      </p>
       <div class="row wrap gap-4" role="search">
         <IdFilter v-model="text" :label="t('stores.findRegion')" />
-        <CheckField v-if="view.unlistedCount !== undefined" v-model="onlyUnlisted" :label="t('stores.onlyUnlisted')" />
+        <CheckField
+          v-if="view.unlistedCount || onlyUnlisted"
+          v-model="onlyUnlisted"
+          :label="t('stores.onlyUnlisted')"
+        />
       </div>
       <EmptyState v-if="view.matchCount === 0" :title="t('stores.noMatch')" text="">
         <ActionButton @click="changeQuery({ text: undefined, only: undefined })">{{

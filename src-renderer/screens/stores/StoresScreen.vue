@@ -21,13 +21,12 @@ import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import CommandsTab from './CommandsTab.vue'
 import FilesTab from './files/FilesTab.vue'
 import RecordsTab from './RecordsTab.vue'
-import ServerTab from './ServerTab.vue'
 import { sameViewOn, storeTabOf, storeTabs, type StoreTab } from './store-tabs'
 import StoreList from './StoreList.vue'
 
 /**
- * The Stores screen. `/stores?store=20001` shows a store as a server, and `&view=regions`, `commands` or `files` the
- * other tabs. A coordinator has only Files.
+ * The Stores screen. `/stores?store=20001` shows a store and its regions, and `&view=commands` or `files` the other
+ * tabs. A coordinator has only Files.
  */
 const { t } = useI18n()
 const route = useRoute()
@@ -55,7 +54,7 @@ const tabs = computed(() =>
     .map((value) => ({ value, label: t(`stores.tab.${value}`) })),
 )
 const tab = computed<StoreTab>({
-  get: () => (tabs.value.find(({ value }) => value === storeTabOf(route.query)) ?? tabs.value[0])?.value ?? 'server',
+  get: () => (tabs.value.find(({ value }) => value === storeTabOf(route.query)) ?? tabs.value[0])?.value ?? 'regions',
   // The inspector would cover the right column of the next tab.
   set: (view) => void changeQuery({ view, inspect: undefined }),
 })
@@ -105,7 +104,6 @@ watch(
           </ActionButton>
         </EmptyState>
         <FilesTab v-else-if="tab === 'files'" v-model:drawer="isDrawerOpen" :node :aside />
-        <ServerTab v-else-if="tab === 'server'" :key="`server ${node.nodeId}`" :node />
         <RecordsTab v-else-if="tab === 'regions'" :key="`regions ${node.nodeId}`" :node />
         <CommandsTab v-else :key="`commands ${node.nodeId}`" :node :aside @select="isDrawerOpen = true" />
       </div>

@@ -16,8 +16,8 @@ import LoadingNote from '#renderer/ui/LoadingNote.vue'
 /** The top of a tab: one sentence about the store and its age, or the reason why the store could not be read. */
 const { takenAtMs, node } = defineProps<{
   node: EngineNode
-  /** The part of the store that the tab shows. */
-  subject: string
+  /** The part of the store that the tab shows, if it is not the whole store. */
+  subject?: string
   headline: Text | undefined
   takenAtMs: number | undefined
   error: SerializedSandboxError | undefined
@@ -35,7 +35,7 @@ const updated = useUpdatedAgo(() => takenAtMs)
 <template>
   <header>
     <div class="row wrap gap-3">
-      <p class="quiet">{{ t(`stores.node.${node.role}`, { name: node.label }) }} · {{ subject }}</p>
+      <p class="quiet">{{ t(`stores.node.${node.role}`, { name: node.label }) }}{{ subject && ` · ${subject}` }}</p>
       <template v-if="takenAtMs !== undefined">
         <span class="small quiet at-end numbers">{{ updated }}</span>
         <button v-if="!session.neverChanges" class="text-button small" type="button" @click="refresh">
@@ -54,7 +54,7 @@ const updated = useUpdatedAgo(() => takenAtMs)
     </ActionButton>
     <ActionButton
       v-if="directory && folders.areReadable"
-      @click="folders.offer(directory, `/stores?store=${node.nodeId}&view=regions`)"
+      @click="folders.offer(directory, `/stores?store=${node.nodeId}`)"
     >
       {{ t('openFolders.ofStore') }}
     </ActionButton>

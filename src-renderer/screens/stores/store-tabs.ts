@@ -3,12 +3,12 @@ import { useRoute, type LocationQuery, type RouteLocationRaw } from 'vue-router'
 import { useQueryChange } from '#renderer/services/change-query'
 
 /** The tabs of the Stores screen, in the order shown. */
-export const storeTabs = ['server', 'regions', 'commands', 'files'] as const
+export const storeTabs = ['regions', 'commands', 'files'] as const
 export type StoreTab = (typeof storeTabs)[number]
 
 /** Returns the tab that an address asks for. The properties of the raw engine are a view of Files. */
 export const storeTabOf = ({ view }: LocationQuery): StoreTab =>
-  view === 'properties' ? 'files' : (storeTabs.find((tab) => tab === view) ?? 'server')
+  view === 'properties' ? 'files' : (storeTabs.find((tab) => tab === view) ?? 'regions')
 
 /** Returns the address of the same view on another node. It keeps the searches, so that stores can be compared. */
 export const sameViewOn = (store: number | undefined, query: LocationQuery): RouteLocationRaw => ({

@@ -12,6 +12,7 @@ export function someFile(name: string, level: number, from: string, to: string, 
     largestKey: bytesOf(to),
     smallestText: from,
     largestText: to,
+    endNames: [from, to],
     smallestSequence: '1',
     largestSequence: '9',
   }

@@ -44,8 +44,7 @@ export const screens: readonly ShownScreen[] = [
     address: ({ regionId }: PeopleTable) => `/regions/${regionId}?view=${view}`,
     ready: 'h2',
   })),
-  { name: 'stores', address: '/stores', ready: 'dd' },
-  { name: 'stores-regions', address: '/stores?view=regions', ready: rows },
+  { name: 'stores', address: '/stores', ready: rows },
   { name: 'stores-commands', address: '/stores?view=commands', ready: 'text=/Create a replica|创建副本/' },
   {
     name: 'stores-files',

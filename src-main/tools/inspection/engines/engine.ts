@@ -1,10 +1,11 @@
 import { noBytes } from '#base/bytes/bytes'
 import { bytesOfEscapedText } from '#base/strings/visible-text'
+import { partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { timestampWallMs } from '#database/model/keys/timestamp'
 import type { ColumnFamily, GetEngineResponse, KeyPlace as Place, TableFile } from '#proto/sandbox/inspection_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
-import { decodeStoredKey, keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
+import { decodeStoredKey, keyViewOf, plainFormOf, type KeyView, type TableNames } from '../keys/key-view'
 import { type KeyInput, possibleKeysOf } from '../keys/keyspace'
 import { storeKeysOf, typedRowKeys } from '../keys/typed-key'
 import { findRegionOfKey } from '../regions/region-of-key'
@@ -76,6 +77,8 @@ export interface TableFileView {
   /** The readable form of `smallestKey`, as `largestText` is of `largestKey`. */
   readonly smallestText: string
   readonly largestText: string
+  /** The names of both ends, such as `people/ada`. An end is undefined if it is in a partition of no known table. */
+  readonly endNames: readonly [first: string | undefined, last: string | undefined]
   /** The file's lowest sequence number. Sequence numbers are decimal strings, because they can exceed 2^53. */
   readonly smallestSequence: string
   readonly largestSequence: string
@@ -219,9 +222,24 @@ function fileView({ name, level, smallestKey, largestKey, ...file }: TableFile, 
     largestKey,
     smallestText: decodeStoredKey(smallestKey, names).text,
     largestText: decodeStoredKey(largestKey, names).text,
+    endNames: [nameOfEnd(smallestKey, 0, names), nameOfEnd(largestKey, -1, names)],
     smallestSequence: String(file.smallestSequence),
     largestSequence: String(file.largestSequence),
   }
+}
+
+/**
+ * Names an end of a file, without its timestamp. A deleted range can end at a bare partition id, which gets the name of its table.
+ * @param offset -1 for the last key, because the id that ends a range is that of the next partition
+ */
+function nameOfEnd(storedKey: Uint8Array, offset: 0 | -1, names: TableNames): string | undefined {
+  const key = plainFormOf(storedKey)
+  const partitionId = partitionIdOf(key)
+  if (partitionId === undefined) return keyViewOf(key, names).text
+  const isBare = key.length === USER_KEY_OFFSET
+  const id = partitionId + (isBare ? offset : 0)
+  const table = names.tableOfPartition(id) ?? names.vectorTableOfPartition?.(id)
+  return table && (isBare ? table.name : keyViewOf(key, names).text)
 }
 
 function placeView(place: Place, names: TableNames): KeyPlace {

@@ -67,6 +67,13 @@ const silent = computed(() => detail.replicas.filter((each) => each.fields === u
 const hasAdvice = computed(
   () => silent.value.length > 0 || regionProblems(detail, comparison.comparison?.differences ?? []).size > 0,
 )
+/** Whether the headline names the silent stores. The advice then does not announce them again. */
+const namesSilentStores = computed(() => !isOutdated && metadata.value.headline.id === 'regionMetadata.headline.silent')
+/** The silent replicas for which the region's problems have no advice yet. */
+const otherSilent = computed(() => {
+  const advised = regionProblems(detail, [], overview.downStoreIds).get('degraded')
+  return silent.value.filter(({ storeId }) => advised?.has(storeId) !== true)
+})
 const canWatch = computed(
   () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && !session.neverChanges,
 )
@@ -97,8 +104,8 @@ const canMove = computed(() => {
     <details v-if="hasAdvice && !isGone" class="advice" open>
       <summary class="heavy">{{ t('regions.advice') }}</summary>
       <div class="stack gap-2 mt-2">
-        <RegionProblems class="problems" :detail />
-        <SilentReplicas :replicas="silent" />
+        <RegionProblems class="problems" :detail :announced="namesSilentStores ? 'degraded' : undefined" />
+        <SilentReplicas :replicas="otherSilent" :is-announced="namesSilentStores" />
       </div>
     </details>
     <RowCheck

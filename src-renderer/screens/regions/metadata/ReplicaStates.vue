@@ -16,7 +16,7 @@ const diagram = computed(() => {
   const pastStates = detail.replicas.flatMap(({ earlierStates = [] }) => earlierStates)
   return stateDiagram([...currentStates, ...pastStates], detail.row.hasRaft)
 })
-const storesIn = (name: string | undefined) => metadata.stores.filter(({ state }) => state === name)
+const storesIn = (name: string) => metadata.stores.filter(({ state }) => state === name)
 
 function describeNextStates(state: string): string | undefined {
   const isDrawn = (stateName: string) => diagram.value.states.some(({ name }) => name === stateName)
@@ -55,10 +55,6 @@ function describeNextStates(state: string): string | undefined {
         <component :is="isTwoWay ? MoveHorizontal : MoveRight" :size="18" :stroke-width="1.6" />
       </li>
     </ul>
-    <footer v-if="storesIn(undefined).length > 0" class="row gap-2 wrap">
-      <span class="quiet">{{ t('regions.states.unknown') }}</span>
-      <EntityChip v-for="{ storeId } in storesIn(undefined)" :key="storeId" :entity="{ kind: 'store', storeId }" />
-    </footer>
   </section>
 </template>
 

@@ -45,10 +45,10 @@ function searchMarkSideOf({ left, width }: FileBlock): 'left' | 'right' | undefi
   return relativePosition < 0 || relativePosition > 1 ? undefined : relativePosition < 0.4 ? 'left' : 'right'
 }
 const nameOf = (file: TableFileView) => t('storage.file', { number: numberOfFile(file) })
-/** Strips a key's timestamp, which would leave no room for the last key. The tooltip keeps it. */
-const withoutVersion = (key: string) => key.replace(/ @ \d+$/, '')
-const keysOf = (file: TableFileView) =>
-  t('storage.range', { from: withoutVersion(file.smallestText), to: withoutVersion(file.largestText) })
+function keysOf({ endNames }: TableFileView): string {
+  const [from, to] = endNames.map((name) => name ?? t('storage.unknownTable'))
+  return from === to ? (from ?? '') : t('storage.range', { from, to })
+}
 const describe = (file: TableFileView) =>
   t('storage.fileLabel', {
     file: nameOf(file),

@@ -44,6 +44,11 @@ describe('commands for vector tables', () => {
     expect(await run('get 7 --table points')).toEqual({ status: 3, stdout: '', stderr: 'There is no vector 7.' })
   })
 
+  it('say that put has rounded a number', async () => {
+    expect((await run('put {"id":8,"vector":[16777217,0]} --table points')).stderr).toContain('becomes 16777216')
+    await printed('delete 8 --table points')
+  })
+
   it('scan and count between ids', async () => {
     expect(await printed('scan 2 13 --table points')).toBe(
       'id\tvector\tscalars\n2\t[2,0]\t{"tag":"b"}\n4\t[4,0]\t{"tag":"a"}\n',

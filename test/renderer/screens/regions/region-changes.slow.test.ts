@@ -129,8 +129,12 @@ it('keeps showing the region when its new first part comes before it', async () 
     someOverview([someTile(80_001, { keys }), someTile(80_004, { keys: { from: '', to: 'm' } })]),
   )
   await flushPromises()
-  expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['All regions2', 'before mS1', 'from mS1'])
-  expect(screen.get('nav [aria-current]').text()).toBe('from mS1')
+  expect(screen.findAll('nav a').map((link) => link.text())).toEqual([
+    'All regions2',
+    '80004before mS1',
+    '80001from mS1',
+  ])
+  expect(screen.get('nav [aria-current]').text()).toBe('80001from mS1')
 })
 
 it('merges a region with a neighbour, and then shows that neighbour', async () => {

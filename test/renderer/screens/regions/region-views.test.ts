@@ -89,6 +89,16 @@ describe('the tabs of a region', () => {
     expect(screen.get('.silent').text()).toMatch(/Not answering.*RPC_UNAVAILABLE/s)
   })
 
+  it.each([[[]], [['degraded']]] as const)('announces a dead store once (problems: %j)', async (concerns) => {
+    detail = someDetail({}, [someFields(), someFields(), undefined])
+    detail = { ...detail, row: { ...detail.row, concerns, storeIds: [20001, 20002, 20003] } }
+    const screen = await open()
+    for (const unseen of screen.findAll('.unseen')) unseen.element.remove()
+    const announcements = /not answer|replica down|cannot be|unknown/gi
+    expect(screen.get('.metadata').text().match(announcements)).toEqual(['not answer'])
+    expect(screen.get('.advice').text()).toMatch(/Start|Check/)
+  })
+
   it('shows a value once if all nodes share it, but not for a store that does not answer', async () => {
     const cellsOfEngine = async () => {
       const rows = (await open()).findAll('tbody tr')
@@ -206,7 +216,6 @@ describe('the tabs of a region', () => {
       expect.stringMatching(/^NORMAL.*20001.*20002$/),
     ])
     expect(states.get('li').attributes('title')).toBe('can become NORMAL')
-    expect(states.get('footer').text()).toMatch(/^State unknown.*20003/)
   })
 
   it('says that a merged replica has no keys', async () => {

@@ -95,10 +95,14 @@ describe('regions screen', () => {
     expect(api.router.currentRoute.value.fullPath).toBe('/live?region=80001')
   })
 
-  it('says that all replicas are up to date, and lists regions by their keys', async () => {
+  it('says that all replicas are up to date, and lists regions by id and keys', async () => {
     const screen = await open()
     expect(headline(screen)).toBe('The logs of all replicas are up to date')
-    expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['All regions2', 'before gS1', 'from gS2'])
+    expect(screen.findAll('nav a').map((link) => link.text())).toEqual([
+      'All regions2',
+      '80001before gS1',
+      '80002from gS2',
+    ])
   })
 
   it('moves through the entries with the arrow keys, Home and End', async () => {

@@ -69,6 +69,14 @@ describe('the tab Files of Stores', () => {
     expect(asked().at(-1)).toEqual({ nodeId: 20002 })
   })
 
+  it('names a file of a deleted table in words', async () => {
+    const file = { ...someFile('000012.sst', 0, 'r/1012', 'r/1013'), endNames: [undefined, undefined] as const }
+    api.answers.set('inspection.engine', () => someEngine([someFamily('default', [file])], 20001))
+    const text = (await open('/stores?view=files')).text()
+    expect(text).toContain('deleted or unknown table')
+    expect(text).not.toContain('r/1012')
+  })
+
   it('reads the names under the picture again with the engine', async () => {
     const screen = await open('/stores?view=files')
     const lines = () => api.calls.filter(({ procedure }) => procedure === 'keyspace.line').length

@@ -9,6 +9,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { keyBytes } from '#test/renderer/support/key-views'
 import { someSample } from '#test/renderer/support/metrics-samples'
 import { remoteSession } from '#test/renderer/support/remote-session'
 
@@ -36,8 +37,23 @@ async function open(address: string, session = remoteSession()) {
 }
 const inputsOf = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
 
+const noRecords = { takenAtMs, recordCount: 0, leaderCount: 0, matchCount: 0, offset: 0, records: [] }
+
+it('Stores opens on the regions, and names their tables instead of stored bounds', async () => {
+  const range = { start: keyBytes(1012, ''), end: keyBytes(1013, '') }
+  const record = { range, bounds: ['r/1012', 'r/1013'], state: 'DELETED', earlierStates: [], role: 'none' }
+  const records = ['orders', undefined].map((tableName, regionId) => {
+    return { ...record, regionId, tableName, epoch: { confVersion: 1, version: 1 }, listing: 'absent' }
+  })
+  api.answers.set('inspection.storeRecords', () => ({ ...noRecords, recordCount: 2, matchCount: 2, records }))
+  const text = (await open('/stores')).get('[role=grid]').text()
+  expect(text).toMatch(/orders.*Unknown table, partition 1012/s)
+  expect(text).not.toContain('r/1012')
+})
+
 it('Stores has no Files for DingoDB, and says what is unknown without coordinators', async () => {
   api.answers.set('inspection.storeServer', () => ({ ...server, answer: { recordCount: 1_200, leaderCount: 1 } }))
+  api.answers.set('inspection.storeRecords', () => ({ ...noRecords, recordCount: 1_200, leaderCount: 1 }))
   const screen = await open('/stores?view=files')
   expect(screen.get('h2').text()).toBe('S1 has records of 1,200 regions, and leads 1.')
   expect(screen.get('dl').text()).toContain('unknown without the coordinators')

@@ -402,15 +402,14 @@ function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): Metada
     (namedStores) => text('regionMetadata.headline.missing', namedStores),
     ({ storeId }) => text('regionMetadata.reason.missing', { store: names.store(storeId) }),
   )
-  const othersAgreeReason = comparison.answered.length > 0 ? [text('regionMetadata.reason.othersAgree')] : []
   const silentVerdict = verdictForStores(
     replicas.filter((replica) => answerOf(replica) === 'silent'),
     comparison,
     (namedStores) => text('regionMetadata.headline.silent', namedStores),
-    ({ storeId }) => [
-      text('regionMetadata.reason.silent', { store: names.store(storeId) }),
-      ...(mismatchVerdict === undefined ? othersAgreeReason : [mismatchVerdict.reason]),
-    ],
+    ({ storeId }) =>
+      comparison.answered.length > 0
+        ? text('regionMetadata.reason.othersAgree')
+        : text('regionMetadata.reason.silent', { store: names.store(storeId) }),
   )
   const agreement = {
     agrees: true,

@@ -50,8 +50,6 @@ interface ServerField {
   readonly value: TextValue
   readonly isAddress?: boolean
   readonly isAlarm?: boolean
-  /** The used part of a capacity, from 0 to 1. */
-  readonly usedShare?: number
 }
 
 /** Lists the fields of a server in the order in which they are shown. */
@@ -64,12 +62,8 @@ export function serverFields(
   const { version, disk, memory, peakMemoryBytes, readOnlyReason } = answer ?? {}
   const unknown = text('storeView.unknown')
   const size = (bytes: number) => formatBytes(bytes, locale)
-  const usage = (capacity: Capacity | undefined) => {
-    if (capacity === undefined) return { value: unknown }
-    const { totalBytes, freeBytes } = capacity
-    const value = text('storeView.free', { free: size(freeBytes), total: size(totalBytes) })
-    return { value, usedShare: 1 - freeBytes / totalBytes }
-  }
+  const usage = (capacity: Capacity | undefined) =>
+    capacity ? text('storeView.free', { free: size(capacity.freeBytes), total: size(capacity.totalBytes) }) : unknown
   const noHeartbeat = text(hasCoordinators ? 'storeView.noHeartbeat' : 'storeView.needsCoordinators')
   const identity = [
     { label: text('storeView.field.id'), value: String(storeId) },
@@ -86,8 +80,8 @@ export function serverFields(
   return [
     ...identity,
     { label: text('storeView.field.version'), value: version ?? unknown },
-    { label: text('storeView.field.disk'), ...usage(disk) },
-    { label: text('storeView.field.memory'), ...usage(memory) },
+    { label: text('storeView.field.disk'), value: usage(disk) },
+    { label: text('storeView.field.memory'), value: usage(memory) },
     { label: text('storeView.field.peakMemory'), value: peakMemoryBytes ? size(peakMemoryBytes) : unknown },
     heartbeat,
     ...(readOnlyReason === undefined
