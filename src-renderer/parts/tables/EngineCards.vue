@@ -7,6 +7,8 @@ import { engineTitle } from '#database/tracing/common/request-engine'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ChoiceCards from '#renderer/ui/fields/ChoiceCards.vue'
+import { formatList } from '#renderer/ui/format'
+import { useEngineName } from '../nodes/engine-name'
 import { engineOfForm, type TableForm } from '../requests/table-draft-store'
 
 /** Lets the user choose the engine of a new table, and says what each engine keeps when a store fails. */
@@ -15,11 +17,17 @@ const form = defineModel<TableForm>({ required: true })
 
 const icons = { raft: Layers, rocks: HardDrive, memory: MemoryStick }
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const engine = computed({ get: () => engineOfForm(form.value), set: (newEngine) => (form.value.engine = newEngine) })
 const disabledReason = computed(() => (form.value.kind === 'vectors' ? t('newTable.engineHint.noVectors') : undefined))
+const engineName = useEngineName()
+const rawEngines = computed(() => {
+  const { nodes = [], engine: usual = '' } = session.view ?? {}
+  const ofStores = nodes.flatMap((node) => (node.role === 'store' ? (node.engine ?? usual) : []))
+  return [...new Set(ofStores.length > 0 ? ofStores : [usual])]
+})
 const builtInChoices = computed(() =>
   session.engines.map((value) => {
     const code = engineTitle(value)
@@ -29,8 +37,8 @@ const builtInChoices = computed(() =>
       const text = t(`newTable.engineHint.${mayFail === 0 ? 'raftWithoutSpare' : 'raft'}`, { count: mayFail }, mayFail)
       return { value, icon: icons[value], code, name, text }
     }
-    // A cluster without a disk has nothing from which RocksEngine could restore the rows.
-    const messageKey = value === 'rocks' && session.view?.engine === 'memory' ? 'rocksInMemory' : value
+    // A store without a disk has nothing from which RocksEngine could restore the rows.
+    const messageKey = value === 'rocks' && rawEngines.value.includes('memory') ? 'rocksInMemory' : value
     return {
       value,
       icon: icons[value],
@@ -62,4 +70,7 @@ const choices = computed(() => [...builtInChoices.value, ...addedChoices.value])
 
 <template>
   <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices hides-label />
+  <p v-if="rawEngines.length > 1" class="small quiet">
+    {{ t('newTable.engineHint.mixed', { engines: formatList(rawEngines.map(engineName), locale) }) }}
+  </p>
 </template>

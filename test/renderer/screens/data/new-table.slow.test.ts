@@ -217,9 +217,18 @@ describe('new SQL table', () => {
     await flushPromises()
     expect(engines()).toEqual([
       expect.stringContaining('Unavailable while one of its stores is down.'),
-      expect.stringContaining('lost when their store is killed'),
+      expect.stringContaining('lost when it is killed'),
     ])
     expect(button('Create step by step')).toBeUndefined()
+  })
+
+  it('does not promise a disk if one store keeps its data in memory', async () => {
+    await open('/data/new')
+    const nodes = [undefined, 'memory'].map((engine, at) => ({ nodeId: 20_001 + at, role: 'store', engine }) as never)
+    const session = useSessionStore(api.pinia)
+    session.receive({ ...closedSession, ...session.view, engine: 'rocksdb', nodes })
+    await flushPromises()
+    expect(screen.get('form').text()).toMatch(/lost when it is killed.*different raw engines: RocksDB and /s)
   })
 
   it('reports invalid split keys and replicas next to their fields, and opens More for that', async () => {
