@@ -106,7 +106,7 @@ const { drawnColumns, scrollLeftPx, totalWidthPx, revealActiveColumn } = useColu
 )
 // The details of a row take a part of the width when they open.
 watch(widthPx, (now, before) => now < before && marked.value.size === 1 && revealActiveColumn(), { flush: 'post' })
-useTypeAhead(useTemplateRef<HTMLElement>('frame'), edit)
+const inTurn = useTypeAhead(useTemplateRef<HTMLElement>('frame'), edit)
 
 const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMessages(() => regions)
 
@@ -224,9 +224,7 @@ async function deleteSelection(): Promise<void> {
 }
 
 /** Pastes one value into every selected cell, or a block of values from the first selected cell on. */
-async function paste({ clipboardData }: ClipboardEvent): Promise<void> {
-  const copied = clipboardData?.getData('text/plain')
-  await edit.settled()
+async function paste(copied: string | undefined): Promise<void> {
   const first = lines.value.findIndex(({ id }) => marked.value.has(id))
   if (!copied || first < 0) return
   const block = parseCellBlock(copied)
@@ -240,6 +238,13 @@ async function paste({ clipboardData }: ClipboardEvent): Promise<void> {
   const below = lines.value.slice(first, gap < 0 ? undefined : gap).flatMap((line) => ('row' in line ? [line.row] : []))
   await fill.paste(below, columns.value.slice(selectedPlaces.value.first, lastPlace() + 1), block)
 }
+
+function onPaste({ clipboardData }: ClipboardEvent): void {
+  const copied = clipboardData?.getData('text/plain')
+  inTurn(() => paste(copied))
+}
+
+const onTyped = (text: string) => inTurn(() => editCell(activeIndex.value, activePlace.value, text))
 
 /** Whether a key types a character, also with AltGr or Option. Space and `?` remain shortcuts. */
 const isCharacter = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent) =>
@@ -298,7 +303,7 @@ defineExpose({
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @focus="passFocusToCatcher"
       @keydown.self="onKey"
-      @paste.prevent="paste"
+      @paste.prevent="onPaste"
     >
       <ColumnHeadings
         :columns="drawnColumns"
@@ -362,8 +367,8 @@ defineExpose({
       :aria-controls="gridId"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @keydown="$event.key === 'Tab' && !$event.isComposing ? tabOut() : onKey($event)"
-      @paste.prevent="paste"
-      @typed="editCell(activeIndex, activePlace, $event)"
+      @paste.prevent="onPaste"
+      @typed="onTyped"
     />
     <CellEditor
       v-if="edit.cell.value"

@@ -294,6 +294,14 @@ describe('pasting', () => {
     expect(both()).toEqual(['"big" one', 2, '"big" one', 3])
   })
 
+  it('waits for the keys that were pressed before it during a save', async () => {
+    document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Delete' }))
+    const down = Object.defineProperty(new KeyboardEvent('keydown', { key: 'ArrowDown' }), 'isTrusted', { value: true })
+    document.activeElement?.dispatchEvent(down)
+    await paste('b')
+    await expect.poll(both).toEqual([null, 2, 'b', 3])
+  })
+
   it('writes nothing if a value is invalid, or the block does not fit', async () => {
     for (const text of ['a\t1\nb\theavy', 'a\nb\nc', 'a\t1\t2']) {
       notice.value = undefined
