@@ -318,6 +318,17 @@ describe('pasting', () => {
   })
 })
 
+it('pastes text or copied bytes into the value of a pair, which Delete does not clear', async () => {
+  keyspace.add(pair(200, 'ada', 'x'))
+  await open(2)
+  const value = () => [...(keyspace.at(keyBytes(200, 'ada'))?.value ?? [])]
+  await paste('ab')
+  await press('Delete')
+  expect(value()).toEqual([97, 98])
+  await paste('\\x00ff')
+  expect(value()).toEqual([0, 255])
+})
+
 it('moves the focus into the form of a row, and back to the cell', async () => {
   await open()
   await runCommand('data.edit')
