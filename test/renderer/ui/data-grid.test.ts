@@ -202,7 +202,7 @@ describe('data grid', () => {
   it('has a unique class name, because styles of its parent reach it', async () => {
     const wrapper = await grid()
     const [own] = wrapper.get('[role=grid]').classes()
-    const sources = import.meta.glob<string>('../../../src-renderer/**/*.{vue,css}', {
+    const sources: Record<string, string> = import.meta.glob('../../../src-renderer/**/*.{vue,css}', {
       query: '?raw',
       import: 'default',
       eager: true,

@@ -90,7 +90,7 @@ it('keeps text in a store while another cluster opens, but asks before the page 
 
 /** Forms that take longer than a moment to fill in again. */
 it('is used by every component with a form', () => {
-  const files = import.meta.glob<string>('../../../src-renderer/**/*.vue', {
+  const files: Record<string, string> = import.meta.glob('../../../src-renderer/**/*.vue', {
     query: '?raw',
     import: 'default',
     eager: true,
