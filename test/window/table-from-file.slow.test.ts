@@ -6,7 +6,7 @@ import { temporaryDirectory } from './support/temporary-directory'
 import { inChromium } from './support/window-hosts'
 
 const towns =
-  'country;town;zip;founded;height\nCH;Zürich;08001;2012/01/31;408\nCH;Bern;3000;1191/05/01;NA\nPE;Cusco;08000;1534/03/23;3399\n'
+  'Towns;of;the;world;2024\ncountry;town;zip;founded;height\nCH;Zürich;08001;2012/01/31;408\nCH;Bern;3000;1191/05/01;NA\nPE;Cusco;08000;1534/03/23;3399\n'
 
 it(
   'creates a table from a file, after the user has seen and changed its plan',
@@ -39,9 +39,12 @@ it(
     await dialog
       .locator('input[type=file]')
       .setInputFiles({ name: 'my towns.csv', mimeType: 'text/csv', buffer: Buffer.from(towns, 'latin1') })
-    await see('Line 2: This row is not UTF-8 text.')
+    await see('Line 3: This row is not UTF-8 text.')
     expect(await create.isDisabled()).toBe(true)
     await dialog.getByLabel('Encoding').selectOption('Windows-1252')
+    await dialog.getByLabel('Type of Towns').waitFor()
+    await dialog.getByRole('radiogroup').getByRole('cell', { name: 'founded' }).click()
+    await expect.poll(() => dialog.getByRole('radio', { name: 'Line 2' }).isChecked()).toBe(true)
     await see('would be INTEGER if NA meant NULL')
     await dialog.getByLabel('Word for NULL').fill('NA')
     await expect.poll(() => dialog.getByLabel('Type of height').inputValue(), { timeout: 30_000 }).toBe('INTEGER')

@@ -19,7 +19,7 @@ export const dialectOptions: readonly Option[] = [
   {
     name: 'skip',
     placeholder: 'LINES',
-    help: 'skip this many lines at the top of CSV, and no others (default: detect titles and comments)',
+    help: 'skip this many lines at the top of CSV (default: detect titles and comments)',
   },
   { name: 'no-header', help: 'the first line of CSV is data, not column names' },
   { name: 'no-quotes', help: 'quotes are ordinary characters, as in many TSV files' },
@@ -62,11 +62,18 @@ function readDelimiter(options: ParsedOptions): string | undefined {
   throw usageError(text('commandErrors.invalidDelimiter', { delimiter }))
 }
 
-/** Returns `--no-header` and `--no-quotes` if `--create` has detected them. A later import must pass them. */
-export const detectedDialectArguments = (dialect: Dialect | undefined, options: ParsedOptions): readonly string[] =>
-  Object.entries({ 'no-header': dialect?.hasHeader, 'no-quotes': dialect?.hasQuotes })
-    .filter(([name, isPresent]) => isPresent === false && !options.flag(name))
-    .map(([name]) => `--${name}`)
+/** Returns the options for what `--create` has detected, and a later import would not detect. */
+export function detectedDialectArguments(dialect: Dialect | undefined, options: ParsedOptions): readonly string[] {
+  if (dialect === undefined) return []
+  const { hasHeader, hasQuotes, skippedLines } = dialect
+  const detected = [
+    ...(hasHeader ? [] : [['no-header']]),
+    ...(hasQuotes ? [] : [['no-quotes']]),
+    // With --no-header, no titles are detected.
+    ...(hasHeader || skippedLines === 0 ? [] : [['skip', String(skippedLines)]]),
+  ]
+  return detected.flatMap(([name = '', ...values]) => (options.flag(name) ? [] : [`--${name}`, ...values]))
+}
 
 /** Adds a hint about `--encoding` to the error for bytes that are not text. Returns other errors unchanged. */
 export function withEncodingHint(error: SandboxError): SandboxError {

@@ -1,8 +1,7 @@
 <script setup lang="ts">
-import { computed, ref, useTemplateRef, watch } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ActionButton from '#renderer/ui/ActionButton.vue'
-import NumberField from '#renderer/ui/fields/NumberField.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import {
@@ -11,15 +10,22 @@ import {
   type Dialect,
   type DialectOverrides,
 } from '#tools/inspection/row-files/common/dialect'
+import FirstLines from './FirstLines.vue'
 
 /** Lets the user choose a file, and describe its format. */
-const { detected } = defineProps<{ detected?: Dialect | undefined }>()
+const { detected } = defineProps<{
+  detected?: Dialect | undefined
+  /** The columns of the table, if it exists. */
+  columnNames?: readonly string[]
+}>()
 const file = defineModel<File | undefined>('file', { required: true })
 const dialect = defineModel<DialectOverrides>('dialect', { required: true })
 
 const { t } = useI18n()
 const input = useTemplateRef<HTMLInputElement>('input')
 const isCsv = computed(() => ((detected ?? dialectFromFileName(file.value?.name ?? '')).format ?? 'csv') === 'csv')
+const hasHeader = computed(() => dialect.value.hasHeader ?? detected?.hasHeader ?? true)
+const fileDialect = computed(() => ({ ...dialectFromFileName(file.value?.name ?? ''), ...dialect.value }))
 const delimiterOptions = computed(() =>
   (['detect', 'comma', 'tab', 'semicolon', 'bar'] as const).map((name) => ({
     value: name === 'detect' ? '' : (DELIMITERS[name] as string),
@@ -45,10 +51,6 @@ const encodingOptions = [
 
 const updateDialect = (overrides: DialectOverrides) => (dialect.value = { ...dialect.value, ...overrides })
 
-const typedSkippedLines = ref<number>()
-const isSkipValid = computed(() => /^\d*$/.test(String(typedSkippedLines.value ?? '')))
-watch(typedSkippedLines, (skippedLines) => isSkipValid.value && updateDialect({ skippedLines }))
-
 /** Clears the file input. Otherwise, browsers ignore the same file when it is chosen again, such as after a correction. */
 function clearFileInput({ target }: Event): void {
   ;(target as HTMLInputElement).value = ''
@@ -57,10 +59,7 @@ function clearFileInput({ target }: Event): void {
 function selectFile(files: FileList | null | undefined): void {
   const [pickedFile] = files ?? []
   if (pickedFile === undefined) return
-  if (pickedFile.name !== file.value?.name) {
-    dialect.value = {}
-    typedSkippedLines.value = undefined
-  }
+  if (pickedFile.name !== file.value?.name) dialect.value = {}
   file.value = pickedFile
 }
 </script>
@@ -101,17 +100,10 @@ function selectFile(files: FileList | null | undefined): void {
         @update:model-value="updateDialect({ delimiter: $event || undefined })"
       />
       <SelectField
-        :model-value="(dialect.hasHeader ?? detected?.hasHeader ?? true) ? 'headings' : 'firstRow'"
+        :model-value="hasHeader ? 'headings' : 'firstRow'"
         :label="t('data.files.firstLine')"
         :options="firstLineOptions"
         @update:model-value="updateDialect({ hasHeader: $event === 'headings' })"
-      />
-      <NumberField
-        v-model="typedSkippedLines"
-        :label="t('data.files.skip')"
-        :placeholder="t('data.files.skipHint')"
-        :error="isSkipValid ? undefined : t('data.files.skipWrong')"
-        :min="0"
       />
     </template>
     <TextField
@@ -121,6 +113,14 @@ function selectFile(files: FileList | null | undefined): void {
       @update:model-value="updateDialect({ nullWords: $event === '' ? [] : [$event] })"
     />
   </div>
+  <FirstLines
+    v-if="file"
+    :file
+    :dialect="fileDialect"
+    :column-names
+    :has-header
+    @choose="updateDialect({ skippedLines: $event, hasHeader: true })"
+  />
 </template>
 
 <style scoped>

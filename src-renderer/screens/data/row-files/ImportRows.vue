@@ -72,6 +72,7 @@ const isRunning = computed(() => state.value === 'writing' || state.value === 's
 const columns = rows.columns.flatMap((column, index) =>
   isVisibleColumn(column) ? [{ index, label: column.name }] : [],
 )
+const columnNames = rows.columns.map((column) => column.name)
 const countText = (count: number) => formatCount(count, locale.value)
 const writtenRowsText = computed(() =>
   t('data.files.written', { count: countText(progress.value.accepted) }, progress.value.accepted),
@@ -130,7 +131,7 @@ async function startImport(fromLine: number): Promise<void> {
 <template>
   <TransferDialog :title :is-running :plain-result wide @cancel="stop" @close="emit('close')">
     <template v-if="!isRunning && state !== 'done'" #form>
-      <FileFields v-model:file="file" v-model:dialect="dialect" />
+      <FileFields v-model:file="file" v-model:dialect="dialect" :column-names />
       <div class="choices flex wrap spread gap-3 items-start">
         <div class="stack gap-2">
           <CheckField
@@ -163,25 +164,6 @@ async function startImport(fromLine: number): Promise<void> {
           :min="1"
         />
       </div>
-      <div v-if="preview.length > 0 && state === 'preview'" class="scroll" tabindex="0">
-        <table class="small">
-          <caption class="quiet">
-            {{ t('data.files.preview') }}
-          </caption>
-          <thead>
-            <tr>
-              <th v-for="{ index, label } in columns" :key="index" scope="col">{{ label }}</th>
-            </tr>
-          </thead>
-          <tbody>
-            <tr v-for="row in preview" :key="row.line">
-              <td v-for="{ index } in columns" :key="index" class="mono">
-                {{ previewOfCell(row.cells?.[index] ?? null) }}
-              </td>
-            </tr>
-          </tbody>
-        </table>
-      </div>
     </template>
     <template #status>
       <RowProgressBar v-if="state === 'writing'" :progress="measuredProgress" :rows="writtenRowsText" />
@@ -204,6 +186,25 @@ async function startImport(fromLine: number): Promise<void> {
       <RefusalList :refusals="progress.refused" />
       <FileNotes :notes />
       <ErrorCard v-if="shownError" :error="shownError" />
+      <div v-if="preview.length > 0 && state === 'preview'" class="scroll" tabindex="0">
+        <table class="small">
+          <caption class="quiet">
+            {{ t('data.files.preview') }}
+          </caption>
+          <thead>
+            <tr>
+              <th v-for="{ index, label } in columns" :key="index" scope="col">{{ label }}</th>
+            </tr>
+          </thead>
+          <tbody>
+            <tr v-for="row in preview" :key="row.line">
+              <td v-for="{ index } in columns" :key="index" class="mono">
+                {{ previewOfCell(row.cells?.[index] ?? null) }}
+              </td>
+            </tr>
+          </tbody>
+        </table>
+      </div>
     </template>
     <template #footer>
       <ActionButton @click="emit('close')">{{ t(state === 'done' ? 'action.close' : 'action.cancel') }}</ActionButton>

@@ -80,7 +80,7 @@ async function create(): Promise<void> {
       <FileFields v-model:file="file" v-model:dialect="dialect" :detected="plan?.dialect">
         <TextField v-model="name" :label="t('data.fromFile.name')" :error="nameProblem" required />
       </FileFields>
-      <div v-if="plan" class="columns scroll" :class="{ short: shownError || dryRun?.refused }">
+      <div v-if="plan">
         <table class="small full-width" :aria-label="t('data.fromFile.columns')">
           <thead>
             <tr>
@@ -125,12 +125,18 @@ async function create(): Promise<void> {
           </tbody>
         </table>
       </div>
-      <template v-if="dryRun">
-        <p v-if="dryRun.refused > 0" class="alarm">{{ rowsText('refused', dryRun.refused) }}</p>
-        <RefusalList :refusals="dryRun.refusals" />
-        <FileNotes :notes="dryRun.notes" />
-      </template>
-      <ErrorCard v-if="shownError" :error="shownError" />
+      <div
+        v-if="shownError || dryRun?.refused || dryRun?.notes.length"
+        class="findings stack gap-3 scroll pt-2"
+        tabindex="0"
+      >
+        <template v-if="dryRun">
+          <p v-if="dryRun.refused > 0" class="alarm">{{ rowsText('refused', dryRun.refused) }}</p>
+          <RefusalList :refusals="dryRun.refusals" />
+          <FileNotes :notes="dryRun.notes" />
+        </template>
+        <ErrorCard v-if="shownError" :error="shownError" />
+      </div>
     </fieldset>
     <template #footer>
       <p class="status grow" role="status">{{ statusText }}</p>
@@ -141,13 +147,14 @@ async function create(): Promise<void> {
 </template>
 
 <style scoped>
-.columns {
-  max-height: 44vh;
-}
-
-/* The reasons below it must be in view. */
-.columns.short {
+/* Errors and notes must stay in view below a long list of columns. */
+.findings {
+  position: sticky;
+  bottom: 0;
   max-height: 24vh;
+  border-top: 1px solid var(--color-line);
+  background: var(--color-raised);
+  box-shadow: 0 var(--space-4) var(--color-raised);
 }
 
 table {

@@ -12,11 +12,10 @@ function withFile(content: string) {
 describe('the shape of an imported file', () => {
   it.each([
     ['a comment', '# made by hand\n', 'Line 1 is'],
-    ['a comment with as many fields as a row', '#made,today\n', 'Line 1 is'],
+    ['a comment with as many fields as a row', '# made by hand, today\n', 'Line 1 is'],
     ['a comment with an open quote', '# a,"b\n#\n', 'The first 2 lines are'],
     ['more comments than a sample has', '# a; b; c\n'.repeat(80), 'The first 80 lines are'],
     ['a title', 'Sales\n\n', 'The first 2 lines are'],
-    ['a title with a comma', 'Sales, 2024\n', 'Line 1 is'],
     ['a title from a spreadsheet', 'Sales,\n,\n', 'The first 2 lines are'],
   ])('skips %s, and says so, for a new and an existing table', async (_name, above, note) => {
     const table = 'id,v\n1,a\n2,b\n'
@@ -32,7 +31,10 @@ describe('the shape of an imported file', () => {
     ['id,a,b\n1,x;y\n2,x;z\n', 'id,a,b\n1,x;y,\n2,x;z,\n', '2 rows have fewer fields'],
     ['id,a\n1,x,y\n2,x,z\n', 'id,a,column_3\n1,x,y\n2,x,z\n', 'line 2 has more fields'],
     ['1,x\n2,y,z\n', 'column_1,column_2,column_3\n1,x,\n2,y,z\n', 'fewer fields'],
-    ['name\nSmith, John\nDoe, Jane\n', 'name,column_2\nDoe," Jane"\nSmith," John"\n', 'line 2 has more fields'],
+    ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', 'id,a,b,c\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],
+    ['Sales, 2024\nid,a,b\nx,y,z\n', 'id,a,b\nx,y,z\n', 'Line 1 is'],
+    ['2,rows\n1,2,3,4\n5,6,7,8\n', 'column_1,column_2,column_3,column_4\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],
+    ['# shop\nname,v\n# of orders,2\nsum,3\n', 'name,v\n# of orders,2\nsum,3\n', 'Line 1 is'],
     ['ann,,\nbob,1,2\n', 'ann,column_2,column_3\nbob,1,2\n', 'column_2'],
     ['Towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 1 is'],
     ['From,bank\n\nland,1960,1961\nPeru,5,6\n', 'land,1960,1961\nPeru,5,6\n', 'The first 2 lines'],
@@ -77,6 +79,12 @@ describe('the shape of an imported file', () => {
     const { line, run } = withFile(file)
     await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', 'v:VARCHAR')
     expect(await run()).toMatchObject({ status: 1, stderr: expect.stringMatching(/^Line 202: .*3 values/) as unknown })
+  })
+
+  it('names the title of a file without a header in the options for a later import', async () => {
+    const { run } = withFile('Sales\n1,2\n3,4\n')
+    await run('--create')
+    expect((await run('--create')).stderr).toContain('--no-header --skip 1')
   })
 
   it('skips exactly the lines that --skip names', async () => {

@@ -398,7 +398,7 @@ describe('importing rows', () => {
 
   it('shows the first rows and what is wrong with them, before it writes any', async () => {
     await choose('rows.csv', 'ID,item\n7,\nx,lamp\n8,"",9\n')
-    const cells = [...(dialog()?.querySelectorAll('td') ?? [])].map((cell) => cell.textContent?.trim())
+    const cells = [...(dialog()?.querySelectorAll('td.mono') ?? [])].map((cell) => cell.textContent?.trim())
     expect(cells).toEqual(['7', 'NULL', 'NULL', 'x', 'lamp', 'NULL'])
     expect(dialog()?.textContent).toContain('2 rows at the beginning of the file cannot be written:')
     expect(dialog()?.textContent).toMatch(

@@ -50,7 +50,12 @@ export async function* csvRecords(
   for await (const { line, source, hasLineBreak } of fileLines(file, dialect, onNote)) {
     if (line <= dialect.skippedLines) continue
     // The first line of the table may begin with #.
-    if (unfinished === undefined && line > dialect.skippedLines + 1 && isComment(source, dialect)) {
+    const mayBeComment = dialect.minFieldsAfterHash > 0 && line > dialect.skippedLines + 1 && source.startsWith('#')
+    if (
+      unfinished === undefined &&
+      mayBeComment &&
+      isComment(source.split(dialect.delimiter), dialect.minFieldsAfterHash)
+    ) {
       comments.add(line)
       continue
     }

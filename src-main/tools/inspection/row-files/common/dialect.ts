@@ -5,7 +5,7 @@ import { text } from '#locales/tools/text'
 import { formatOfFile } from './file-table'
 import { decodeChunks, type PeekableFile } from './file-text'
 import { gunzipIfPacked } from './gunzip'
-import { inferShape, type CsvShape } from './infer-shape'
+import { inferShape, parseSample, type CsvShape } from './infer-shape'
 
 /** The format of a text file. */
 export interface Dialect extends CsvShape {
@@ -32,7 +32,7 @@ export const DELIMITERS = { tab: '\t', semicolon: ';', comma: ',', bar: '|' } as
 /** The magic numbers of gzip, ZIP, zstd, XLS, xz, Parquet, PNG, PDF and bzip2. */
 const BINARY_FORMATS = /^(?:1f8b|504b0304|28b52ffd|d0cf11e0|fd377a58|5041523115|89504e47|255044462d|425a683.31)/
 
-const SAMPLE_LINES = 50
+const SAMPLE_LINES = 100
 const MAX_SAMPLE_CHARACTERS = 256 * 1024
 
 /**
@@ -65,7 +65,7 @@ export async function detectDialect(
   if (isJson && !isArray && /^\s*(?:[[{]|\{.*[[{])\s*\n/.test(sample)) throw invalidFileError('notJsonRows')
   const newline = !isJson && /\r*\n|\r/.exec(sample.replace(/"[^"]*"/g, ''))?.[0] === '\r' ? '\r' : '\n'
   const { hasQuotes = true, hasHeader = true, nullWords = [] } = overrides
-  const shape = inferShape(isJson ? [] : sample.split(newline).map((line) => line.replace(/\r{1,2}$/, '')), {
+  const shape = inferShape(isJson ? [] : splitLines(sample, newline), {
     delimiters: overrides.delimiter === undefined ? Object.values(DELIMITERS) : [overrides.delimiter],
     hasQuotes,
     hasHeader,
@@ -76,6 +76,35 @@ export async function detectDialect(
   const format = isJson ? (isArray ? 'json-array' : 'json') : 'csv'
   return { format, encoding, newline, ...shape, minFieldsAfterHash, hasQuotes, hasHeader, nullWords }
 }
+
+/**
+ * Returns the first lines of a CSV file, and where its table begins. Returns undefined for JSON.
+ * @throws SandboxError the errors of {@link detectDialect}
+ */
+export async function readFirstLines(
+  file: PeekableFile,
+  overrides: DialectOverrides,
+  expectedColumns?: readonly string[],
+) {
+  const { format, encoding, newline, delimiter, hasQuotes, skippedLines } = await detectDialect(
+    file,
+    overrides,
+    expectedColumns,
+  )
+  if (format !== 'csv') return undefined
+  const lines = splitLines(await readSample(file, encoding, skippedLines), newline).slice(
+    0,
+    skippedLines + SAMPLE_LINES,
+  )
+  // Each line is parsed alone, because an open quote in a title would hide the header.
+  const rows = lines.flatMap((line, linesAbove) =>
+    parseSample([line], delimiter, hasQuotes).map(({ fields }) => ({ linesAbove, fields })),
+  )
+  return { rows, delimiter, skippedLines }
+}
+
+const splitLines = (sample: string, newline: string) =>
+  sample.split(newline).map((line) => line.replace(/\r{1,2}$/, ''))
 
 const invalidFileError = (reason: 'notText' | 'notJsonRows' | 'unmarkedUtf16') =>
   new SandboxError('INVALID_ARGUMENT', text(`rowFiles.${reason}`))
@@ -105,7 +134,7 @@ function normalizeEncoding(encoding: string): string {
 }
 
 /**
- * Reads the comments at the top of a file and 50 more lines. Chunk sizes do not matter, so a pipe gets the same dialect
+ * Reads the comments at the top of a file and 100 more lines. Chunk sizes do not matter, so a pipe gets the same dialect
  * as a file.
  */
 async function readSample(file: PeekableFile, encoding: string, skippedLines = 0): Promise<string> {

@@ -2,11 +2,11 @@ import { parseTree } from 'jsonc-parser'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames } from './column-names'
-import { csvRecords, fieldsWithNulls, isEmptyRecord } from './csv-records'
+import { csvRecords, fieldsWithNulls, isEmptyRecord, type CsvRecord } from './csv-records'
 import { detectDialect, type Dialect, type DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
 import { errorInLine, type PeekableFile } from './file-text'
-import { isFirstLineData } from './infer-header'
+import { beginsWithData } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
 import { TypeInference, valueAsText, type InferredType } from './infer-type'
 import { jsonRecords } from './json-records'
@@ -14,6 +14,7 @@ import { parseJsonObject } from './row-json'
 
 /** The maximum number of columns in a file. It leaves room for a row number within the limit of the API. */
 const MAX_COLUMNS = 511
+const HEADER_SAMPLE_ROWS = 50
 
 /** A column of a file, with a name that a table can have. */
 export interface InferredColumn extends InferredType {
@@ -110,6 +111,14 @@ export async function inferColumns(file: PeekableFile, overrides: DialectOverrid
     : scanJson(file, detectedDialect))
   if (inference.columns.length > 0) return inference.result
   throw inference.firstError ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.noRows'))
+}
+
+async function isFirstLineData(file: PeekableFile, dialect: Dialect): Promise<boolean> {
+  const sample: Array<CsvRecord['fields']> = []
+  for await (const record of csvRecords(file.peek(), dialect)) {
+    if (!isEmptyRecord(record) && sample.push(fieldsWithNulls(record, dialect)) === HEADER_SAMPLE_ROWS) break
+  }
+  return beginsWithData(sample)
 }
 
 /** Scans a CSV file after guessing whether it has a header. Retries a TSV file with errors without quoting. */

@@ -1,9 +1,4 @@
-import { csvRecords, fieldsWithNulls, isEmptyRecord, type CsvRecord } from './csv-records'
-import type { Dialect } from './dialect'
-import type { PeekableFile } from './file-text'
 import { looksLikeNumberOrDate, mayMeanNull } from './infer-type'
-
-const SAMPLE_ROWS = 50
 
 const isPresent = (field: string | null | undefined): field is string =>
   typeof field === 'string' && !mayMeanNull(field)
@@ -13,16 +8,11 @@ const isNumeric = (field: string) => isNumberOrDate(field) || /^[-+.\s]*\d[-+.,:
 const beginsWithYear = (field: string) => /^(?:1[5-9]|2[01])\d\d(?:$|-)/.test(field)
 
 /**
- * Guesses whether the first line of a CSV file is data. It is if it has a number or date above each column of such
+ * Guesses whether the first row of a table is data. It is if it has a number or date above each column of such
  * values, and these are not column numbers or years. When in doubt, it counts as data, because a row that is mistaken
  * for the header is lost.
  */
-export async function isFirstLineData(file: PeekableFile, dialect: Dialect): Promise<boolean> {
-  const sample: Array<CsvRecord['fields']> = []
-  for await (const record of csvRecords(file.peek(), dialect)) {
-    if (!isEmptyRecord(record) && sample.push(fieldsWithNulls(record, dialect)) === SAMPLE_ROWS) break
-  }
-  const [firstRow = [], ...rows] = sample
+export function beginsWithData([firstRow = [], ...rows]: ReadonlyArray<ReadonlyArray<string | null>>): boolean {
   if (rows.length === 0) return firstRow.filter(isPresent).some(isNumeric)
   const numeric = firstRow.flatMap((top, index) => {
     const below = rows.map((fields) => fields[index]).filter(isPresent)
