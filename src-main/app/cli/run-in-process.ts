@@ -3,23 +3,26 @@ import { createReadStream } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { onHangUp, escapeOutput, watchCode } from '#base/env/real'
+import { exitAtOnce, onHangUp, escapeOutput, watchCode } from '#base/env/real'
 import { markReplaced } from '#base/strings/input-text'
 import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { withReadableError } from '../files/file-errors'
-import { COMPLETE_COMMAND, exitStatus, type CommandContext, type Output } from './command'
+import { COMPLETE_COMMAND, type CommandContext, type Output } from './command'
 import { createSignalHandler } from './common/signal-handler'
+import { jsonOutput } from './output/json-output'
 import { ProcessOutput, readLines, readToEnd, startProgram, terminalKeys, watchNpm } from './process'
 import { programName } from './program-name'
 import { readChunks, regularFileSize } from './row-files/file-streams'
-import { run } from './run'
+import { asksForJson, run } from './run'
 
 const LAB_WORKER = join(__dirname, 'lab-worker.cjs')
 const PROGRAM_FOLDER = join(__dirname, '..', '..')
 const ENGINE_PROCESS = join(__dirname, 'engine-process.cjs')
+const SLOW_STOP_MS = 5_000
+const STILL_STOPPING = 'Still stopping; a disk may hang. Press Ctrl+C again, or send another SIGTERM, to quit at once.'
 
 /**
  * Runs a command with the real disk, network and terminal, and returns its exit status. Code that few commands need is
@@ -30,7 +33,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   const interruptController = new AbortController()
   // Each call in flight adds a listener, so turn off Node's warning about a leak.
   setMaxListeners(0, interruptController.signal)
-  const onSignal = createSignalHandler(hostEnv().clock, interruptController, () => process.exit(exitStatus.interrupted))
+  const onSignal = createSignalHandler(hostEnv().clock, interruptController, () => exitAtOnce('SIGINT'))
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   // The end of npm does not count as a signal: npm may end before this process handles the signal sent to their group.
   const processContext = { environment: process.env, clock: hostEnv().clock, parentId: () => process.ppid }
@@ -42,6 +45,11 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   const loadEngineRunner = async (signal: AbortSignal) =>
     (await import('#tools/workbench/process/engine-runner')).createEngineRunner(ENGINE_PROCESS, signal)
   const output = new ProcessOutput()
+  interruptController.signal.addEventListener('abort', () =>
+    hostEnv().clock.setTimer(SLOW_STOP_MS, () =>
+      (asksForJson(args) ? jsonOutput(output) : output).note(STILL_STOPPING),
+    ),
+  )
   const createContext = (signal: AbortSignal): CommandContext => ({
     environment: process.env,
     program: programName(process.env, PROGRAM_FOLDER, process.cwd()),
@@ -93,6 +101,8 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     },
   })
   const status = await run(args.map(markReplaced), createContext(interruptController.signal)).finally(stopWatching)
+  // `process.exit` waits for a disk that hangs, and runs no listeners meanwhile.
+  process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
   // Work that takes no signal would keep the process alive.
   if (interruptController.signal.aborted || args[0] === COMPLETE_COMMAND) process.exit(status)
   return status

@@ -33,7 +33,7 @@ export async function run(typedArgs: readonly string[], baseContext: CommandCont
 }
 
 /** Whether a line has `--json`, even if it cannot be parsed. After `--`, that is a key or a value. */
-const asksForJson = (args: readonly string[]): boolean =>
+export const asksForJson = (args: readonly string[]): boolean =>
   args.find((arg) => arg === '--' || arg === '--json') === '--json'
 
 function withWrappedOutput(args: readonly string[], context: CommandContext): CommandContext {

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { app, BrowserWindow, dialog, nativeTheme, session, shell } from 'electron'
-import { escapeOutput } from '#base/env/real'
+import { escapeOutput, exitAtOnce } from '#base/env/real'
 import { addToolFoldersToPath } from '#base/env/real/processes/tool-folders'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { printableText } from '#base/strings/visible-text'
@@ -284,7 +284,7 @@ function setUpGracefulQuit(sandboxPromise: Promise<Sandbox>): GracefulQuit {
       await closeWithDeadline(sandbox, sandbox.env.clock)
     },
     exit: () => app.quit(),
-    exitAtOnce: () => app.exit(1),
+    exitAtOnce: () => exitAtOnce('SIGKILL'),
     async report(error) {
       process.stderr.write(`${describeFatalError(error)}\n`)
       const sandbox = await sandboxPromise.catch(() => undefined)

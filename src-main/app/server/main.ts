@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { onHangUp, escapeOutput } from '#base/env/real'
+import { exitAtOnce, onHangUp, escapeOutput } from '#base/env/real'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isLoopback } from '#base/strings/host-port'
@@ -92,7 +92,7 @@ async function announceServer(
 /** Returns a signal that aborts at the first SIGINT or SIGTERM, or with the terminal. A second one exits at once. */
 function stopOnSignal(): AbortSignal {
   const stopController = new AbortController()
-  const onSignal = createSignalHandler(hostEnv().clock, stopController, () => process.exit(130))
+  const onSignal = createSignalHandler(hostEnv().clock, stopController, () => exitAtOnce('SIGINT'))
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   onHangUp(onSignal)
   return stopController.signal
@@ -105,6 +105,7 @@ function exitWithError(thrown: unknown): never {
     process.argv.includes('--json') ? JSON.stringify({ error: { code, message, details } }) : `${code}: ${message}`,
   )
   if (error.code === 'INTERNAL') console.error(thrown)
+  if (error.code === 'CLUSTER_NOT_STOPPED') exitAtOnce('SIGKILL')
   process.exit(error.code === 'INVALID_ARGUMENT' ? 2 : 1)
 }
 

@@ -1,7 +1,6 @@
 /** Errors of a node's start, RPCs, Raft log and transport. */
 export const en = {
   invalidTimeout: 'Invalid timeout: {timeoutMs}. Use 0 ms or more.',
-  processUsage: 'Usage: node-process.cjs --config FILE',
   onlyWorker: '{file} cannot be started as a program. It runs as a worker thread.',
   noLinkDirection: 'SetLink needs a link with a direction. Give LINK_DIRECTION_OUTGOING or LINK_DIRECTION_INCOMING.',
   negativeLinkDelay: 'SetLink does not accept delay_ms {delayMs}. Give 0 or more.',

@@ -3,7 +3,6 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   invalidTimeout: '超时时间无效：{timeoutMs}。请使用不小于 0 ms 的值。',
-  processUsage: '用法：node-process.cjs --config FILE',
   onlyWorker: '{file} 不能作为程序启动。它以工作线程的方式运行。',
   noLinkDirection: 'SetLink 需要带方向的链路。请给出 LINK_DIRECTION_OUTGOING 或 LINK_DIRECTION_INCOMING。',
   negativeLinkDelay: 'SetLink 不接受 delay_ms {delayMs}。请给出不小于 0 的值。',

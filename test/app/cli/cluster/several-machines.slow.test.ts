@@ -1,13 +1,16 @@
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { hostEnv } from '#database/cluster/host-env'
 import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { ControlService } from '#proto/sandbox/control_pb'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
 import { freePorts } from '#test/support/free-ports'
-import { runProgram, startProgram, type RunningProgram } from '../program'
+import { needsUnix } from '#test/support/left-out'
+import { BIN, runProgram, startProgram, type RunningProgram } from '../program'
 
 let root: string
 const running: RunningProgram[] = []
@@ -94,3 +97,22 @@ describe('nodes on several machines', () => {
     expect(await runProgram(['store', '--config', join(root, 'none.json'), '--json'])).toMatchObject({ status: 1 })
   })
 })
+
+it(
+  'says that a node is still stopping if its disk hangs, and ends at a second signal',
+  needsUnix('mkfifo'),
+  async () => {
+    const file = join(root, 'hanging.json')
+    execFileSync('mkfifo', [file])
+    const saysWhenListening = "process.on('newListener', (name) => name === 'SIGTERM' && setImmediate(console.log))"
+    const preload = ['--import', `data:text/javascript,${saysWhenListening}`]
+    // Opening a pipe that has no writer blocks a thread, as a hung disk does.
+    const child = spawn(process.execPath, [...preload, BIN, 'store', '--config', file])
+    onTestFinished(() => void child.kill('SIGKILL'))
+    await once(child.stdout, 'data')
+    child.kill('SIGTERM')
+    expect(String(await once(child.stderr, 'data'))).toMatch(/^Still stopping; a disk may hang/)
+    child.kill('SIGTERM')
+    expect(await once(child, 'exit')).toEqual([null, 'SIGINT'])
+  },
+)

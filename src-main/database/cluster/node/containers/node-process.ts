@@ -1,6 +1,5 @@
 import { dirname, resolve } from 'node:path'
 import type { Env } from '#base/env'
-import { onHangUp, escapeOutput } from '#base/env/real'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
 import { hostEnv } from '#database/cluster/host-env'
@@ -95,30 +94,6 @@ export function readyLine(config: NodeConfig): string {
   const { clusterId, nodeId, role, name, server, raft } = config
   const addresses = { serverAddress: formatHostPort(server), raftAddress: formatHostPort(raft) }
   return JSON.stringify({ event: 'ready', clusterId, nodeId, role, name, ...addresses, processId: process.pid })
-}
-
-/** Runs the node that `--config FILE` describes until SIGINT or SIGTERM, and then exits the process. */
-export async function runStandaloneProcess(args: readonly string[]): Promise<void> {
-  escapeOutput()
-  const printError = (error: SandboxError) => process.stderr.write(`${error.code}: ${error.message}\n`)
-  try {
-    const [option, file] = args
-    if (option !== '--config' || file === undefined || args.length !== 2) {
-      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.processUsage'))
-    }
-    const env = hostEnv()
-    const config = await readNodeConfigFile(env, file)
-    const node = await runNode(env, config, printError, printError)
-    const stop = () => void node.stop()
-    process.on('SIGINT', stop).on('SIGTERM', stop)
-    onHangUp(stop)
-    process.stdout.write(`${readyLine(config)}\n`)
-    await node.ended
-    process.exit(0)
-  } catch (thrown) {
-    printError(SandboxError.from(thrown))
-    process.exit(1)
-  }
 }
 
 /** Runs a node that the parent process controls over IPC. The process kills itself when the parent is gone. */

@@ -6,9 +6,6 @@ import type { TextValue } from '#locales/text'
 import type { NodeContainerListener, NodeContainer } from './node-container'
 import type { NodeCapabilities } from './node-handle'
 
-/** The option that puts a node process under its parent's control. The parent's process id follows it. */
-export const PARENT_PID_OPTION = '--mounted'
-
 /** The number of trailing characters of standard error that are kept, to be quoted if the process fails. */
 const MAX_STDERR_CHARACTERS = 2_000
 /** The length at which a line that a user's code prints is cut. */
@@ -30,7 +27,7 @@ export class ProcessContainer implements NodeContainer {
 
   launch({ onMessage, onEnd, userCode }: NodeContainerListener): Promise<void> | undefined {
     const { onLine, waitForDebugger } = userCode ?? {}
-    const child = fork(this.#entryPath, [PARENT_PID_OPTION, String(process.pid)], {
+    const child = fork(this.#entryPath, [String(process.pid)], {
       env: childEnvironment(),
       execArgv: waitForDebugger === undefined ? [] : ['--inspect=127.0.0.1:0'],
       serialization: 'advanced',
