@@ -282,12 +282,15 @@ export class KvClient {
     return { existed: response.keyStates[0] ?? false, timestamp: response.responseInfo?.sandbox ?? 0n }
   }
 
-  /** Deletes all keys in a range, one region after another. It fails at `required` keys without a region, and skips others. */
-  async deleteRange(range: KeyRange, options: OperationOptions & Pick<ScanOptions, 'required'> = {}): Promise<void> {
+  /**
+   * Deletes all keys in a range, one region after another.
+   * @throws SandboxError CLIENT_INCOMPLETE_READ at the first key that no region has
+   */
+  async deleteRange(range: KeyRange, options: OperationOptions = {}): Promise<void> {
     checkClientRange(range)
     const deadline = this.#core.deadline(options)
     for (let start = range.start; ;) {
-      const key = await this.#core.firstCoveredKey({ start, end: range.end }, deadline, options)
+      const key = await this.#core.firstCoveredKey({ start, end: range.end }, deadline, { required: [range] })
       if (key === undefined) return
       let endKey = range.end
       await this.#core.caller.call(

@@ -24,7 +24,7 @@ it.each(['--split-at m', '--partitions 1', '--vector 1'])('reports keys without 
   const { id, range } = (await cluster.run(cluster.client.regions.list()))[0]!.entry
   await run(`region drop ${id} --force`)
   expect(await verdictOf('status')).toMatchObject({ verdict: 'problems', findings: [{ problem: 'hole' }] })
-  await expect(cluster.run(cluster.client.kv.deleteRange(range, { required: [range] }))).rejects.toThrow('no region')
+  await expect(cluster.run(cluster.client.kv.deleteRange(range))).rejects.toThrow('no region')
 })
 
 it('warns that timestamps are ahead after a clock has jumped and returned', async () => {
