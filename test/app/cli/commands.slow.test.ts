@@ -795,3 +795,15 @@ describe('command status', () => {
     expect([status, stderr]).toEqual([1, expect.stringMatching(/^COORDINATOR_NOT_REACHED/)])
   })
 })
+
+it('asks for quotes if a comma in a prefix can mean one value or two', async () => {
+  const line = new CommandLine()
+  line.files.set('rows.csv', Buffer.from('a,b\nKing,Ada\n"King, Ada",London\n'))
+  await line.run('table', 'import', 'T', 'rows.csv', '--create', '--key', 'a,b')
+  const count = (prefix: string) => line.run('scan', '--table', 'T', '--count', '--prefix', prefix)
+  expect(await count('King, A')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('double quotes') as string,
+  })
+  for (const prefix of ['"King", "A"', '"King, A"']) expect((await count(prefix)).stdout, prefix).toBe('1\n')
+})

@@ -175,6 +175,13 @@ function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, outpu
     )
   const rowFormat = options.flag('hex') ? undefined : table?.rows
   if (prefixArgument !== undefined) {
+    const [firstColumn = 0, secondColumn] = rowFormat?.keyColumns ?? []
+    if (
+      secondColumn !== undefined &&
+      rowFormat?.types[firstColumn]?.kind === 'text' &&
+      /^(?!").*,/.test(prefixArgument)
+    )
+      throw usageError(text('commandErrors.ambiguousPrefix'), text('commandErrors.ambiguousPrefixAdvice'))
     const starts =
       table === undefined || rowFormat === undefined
         ? [parseBytesArgument('--prefix', prefixArgument, options, output)]

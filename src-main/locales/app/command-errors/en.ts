@@ -147,6 +147,8 @@ export const en = {
     'The result is incomplete, because region {regions} could not be read. {message} | The result is incomplete, because the regions {regions} could not be read. {message}',
   rowInTransactionAdvice: 'Write the row with "dingo-sandbox put", or give its bytes with --hex.',
   extraScanArgument: '"{surplus}" is one argument too many: the command takes START and END.',
+  ambiguousPrefix: 'The comma in --prefix can separate two values of the key, or belong to the first one.',
+  ambiguousPrefixAdvice: `Put each text in double quotes: '"King", "Ada"' or '"King, Ada"'.`,
   prefixWithRange: '--prefix cannot be combined with START and END.',
   unknownKeyType: 'The key type of {table} is unknown.',
   unknownKeyTypeAdvice: 'Give the range as bytes with --hex, or omit it.',

@@ -141,6 +141,8 @@ export const zhCN: Texts<typeof en> = {
   incomplete: '结果不完整，因为无法读取 Region {regions}。{message}',
   rowInTransactionAdvice: '请用 "dingo-sandbox put" 写入这一行，或用 --hex 给出它的字节。',
   extraScanArgument: '多了一个参数“{surplus}”：此命令接受 START 和 END。',
+  ambiguousPrefix: '--prefix 中的逗号既可能分隔键的两个值，也可能属于第一个值。',
+  ambiguousPrefixAdvice: `请给每个文本加上双引号：'"King", "Ada"' 或 '"King, Ada"'。`,
   prefixWithRange: '--prefix 不能与 START 和 END 同时使用。',
   unknownKeyType: '{table} 的 key 类型未知。',
   unknownKeyTypeAdvice: '请用 --hex 以字节形式给出范围，或省略范围。',
