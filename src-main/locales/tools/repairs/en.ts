@@ -25,6 +25,7 @@ export const en = {
   addReplica: 'Add a replica: "{command}".',
   addStore: 'No running store can take another replica. Add a store with "{command}", and check again.',
   noFreeStore: 'No running store can take another replica. Start another store, and check again.',
+  mayBeDown: 'It may have just stopped, or be out of reach from here. To find out, run: dingo-sandbox doctor',
   moreCommands: 'That is for the first region. "doctor --json" lists the commands for the others, too.',
   left: {
     empty: 'Store {store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',

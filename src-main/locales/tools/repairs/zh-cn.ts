@@ -25,6 +25,7 @@ export const zhCN: Texts<typeof en> = {
   addReplica: '请添加副本：“{command}”。',
   addStore: '运行中的 Store 都无法再接收副本。请用“{command}”添加一个 Store，然后重新检查。',
   noFreeStore: '运行中的 Store 都无法再接收副本。请再启动一个 Store，然后重新检查。',
+  mayBeDown: '它可能刚刚停止，也可能只是从本机无法访问。要查明原因，请运行：dingo-sandbox doctor',
   moreCommands: '以上针对第一个 Region。“doctor --json”还会列出其余 Region 的命令。',
   left: {
     empty: 'Store {store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',

@@ -87,18 +87,21 @@ function nameOf(store: StoreView, nodes: NodeNames): string {
 function storeFacts(problem: ProblemAbout<'stores'>, { overview, comparison, nodes }: ClusterEvidence): FindingFacts {
   const { kind, storeIds } = problem
   const stores = overview.stores.filter(({ storeId }) => storeIds.includes(storeId))
+  // Only a comparison waits for further heartbeats.
+  const mayBeDown = kind === 'store-not-reached' && comparison === undefined
   const describeState = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
     if (kind === 'disk-full') return `${Math.floor(100 * (1 - freeBytes / totalBytes))} % full`
     const unread = comparison?.unread.find((each) => each.storeId === storeId)
     if (kind === 'store-not-compared') return unread && nodes.messageOf(unread.error)
     if (overview.outage !== undefined) return 'heartbeats unknown'
     // The list of stores is older than the calls that timed out, so the age would seem too high.
-    if (kind === 'store-not-reached') return 'sends heartbeats'
+    if (kind === 'store-not-reached') return mayBeDown ? 'not yet reported as offline' : 'sends heartbeats'
     if (heartbeatAgeMs === undefined) return 'never sent a heartbeat'
     return `last heartbeat ${pluralize(Math.round(heartbeatAgeMs / 1_000), 'second')} ago`
   }
   const silence = kind === 'store-offline' && stores.length === 1 ? stores[0]?.silence : undefined
   const how = silence === undefined ? '' : ` (${english(text(`overview.silent.${silence}`, {}))})`
+  const timeoutAdvice = silence === 'timeout' ? english(text('overview.silent.timeoutAdvice', {})) : undefined
   return {
     named: stores.length > MAX_NAMED_NODES ? undefined : formatList(stores.map((store) => nameOf(store, nodes))) + how,
     details: stores.map(
@@ -106,7 +109,7 @@ function storeFacts(problem: ProblemAbout<'stores'>, { overview, comparison, nod
     ),
     storeIds,
     places: storeIds.map((storeId) => ({ storeId })),
-    usualAdvice: silence === 'timeout' ? english(text('overview.silent.timeoutAdvice', {})) : undefined,
+    usualAdvice: mayBeDown ? english(text('repairs.mayBeDown')) : timeoutAdvice,
   }
 }
 

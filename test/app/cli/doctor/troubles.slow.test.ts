@@ -120,6 +120,16 @@ describe('an operator who is called at night', () => {
     expect(stdout).not.toContain('not reached')
   })
 
+  it.each(['store-down', 'store-suspended'] as const)(
+    'is not advised a tunnel by status just after %s',
+    async (trouble) => {
+      const { run } = await commandsAfter(trouble)
+      const output = await run('status')
+      expect(output).toContain('It may have just stopped')
+      expect(output).not.toMatch(/tunnel|sends heartbeats/)
+    },
+  )
+
   it('learns which coordinator leads now', async () => {
     const { run } = await commandsAfter('leading-coordinator-down')
     expect(await run('doctor')).toContain('10.0.0.3:22003 leads now, and 2 of the 3 coordinators answer.')
