@@ -13,8 +13,10 @@ import { useKeyboard } from '../services/commands/keyboard'
 import { runCommand } from '../services/commands/run-command'
 import { useConnectionStore } from '../services/connection/connection-store'
 import { useSessionStore } from '../services/stores/session-store'
+import { useSystemStore } from '../services/stores/system-store'
 import { useTourStore } from '../services/stores/tour-store'
 import { afterPaint } from '../ui/after-paint'
+import { programCommandKey } from '../ui/command-pieces'
 import { clusterGenerationKey } from '../ui/overlays/closes-with-cluster'
 import NewClusterDialog from './clusters/NewClusterDialog.vue'
 import HelpSheet from './commands/HelpSheet.vue'
@@ -50,11 +52,13 @@ const route = useRoute()
 const connection = useConnectionStore()
 const layout = useLayoutStore()
 const session = useSessionStore()
+const system = useSystemStore()
 const tour = useTourStore()
 const isStale = computed(() => ['lost', 'stopped', 'denied'].includes(connection.state))
 const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
 provide(clusterGenerationKey, () => session.generation)
+provide(programCommandKey, () => system.info?.runtime.command)
 
 const isSearchOpen = ref(false)
 const isHelpOpen = ref(false)

@@ -1,3 +1,5 @@
+import { inject, type InjectionKey } from 'vue'
+
 /** A part of a sentence: prose, the name of an option, or a whole command. */
 export interface CommandPiece {
   readonly kind: 'words' | 'option' | 'command'
@@ -31,3 +33,12 @@ export function commandPieces(text: string): readonly CommandPiece[] {
 
 /** Splits a command where its line may break: at spaces, but not between an option and its value. */
 export const splitForWrapping = (command: string): readonly string[] => command.match(/--\S+ (?!-)\S+|\S+/g) ?? []
+
+/** Provides the command with which the user has started the program, such as `npx .`. */
+export const programCommandKey: InjectionKey<() => string | undefined> = Symbol('program command')
+
+/** Returns a function that makes a suggested command begin as the user has started the program. */
+export function useProgramCommand(): (command: string) => string {
+  const program = inject(programCommandKey, undefined)
+  return (command) => command.replace(/^dingo-sandbox(?= )/, (name) => program?.() ?? name)
+}

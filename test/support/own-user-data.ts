@@ -49,6 +49,8 @@ export async function setup(project: Pick<TestProject, 'provide'>): Promise<() =
   // With these, tests would write to the user's own cluster.
   delete process.env['DINGO_SANDBOX_WORKSPACE']
   delete process.env['DINGO_SANDBOX_COORDINATORS']
+  // Under `npx vitest`, the program would suggest commands with npx.
+  delete process.env['npm_command']
   // The program would otherwise test engines with other operations each time.
   process.env['DINGO_SANDBOX_FIRST_SEED'] = '1'
   project.provide('runDirectory', directory)

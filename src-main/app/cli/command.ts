@@ -14,10 +14,10 @@ import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remo
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import type { FileTree } from '#tools/workbench/recording/file-tree'
 import type { FileWriter } from '../files/file-writer'
+import { withProgramName, withProgramNameInJson } from '../session/common/program-name'
 import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import type { Option, ParsedOptions } from './options'
-import { withProgramName } from './program-name'
 
 export interface ConnectionOptions {
   /** The addresses of the coordinators, each as `host:port`. */
@@ -161,11 +161,12 @@ export async function printResult(
   json: unknown,
   formatText: (terminalWidth: number | undefined) => string,
 ): Promise<number> {
-  await context.output.write(
-    options.flag('json')
-      ? jsonLine(json)
-      : `${withProgramName(formatText(context.terminalColumns()), context.program)}\n`,
-  )
+  const { output, program } = context
+  // Other results can have the user's rows, which must stay as they are.
+  const hasAdvice = json instanceof Object && 'findings' in json
+  if (options.flag('json'))
+    await output.write(hasAdvice ? withProgramNameInJson(jsonLine(json), program) : jsonLine(json))
+  else await output.write(`${withProgramName(formatText(context.terminalColumns()), program)}\n`)
   return exitStatus.ok
 }
 

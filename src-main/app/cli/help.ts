@@ -1,12 +1,12 @@
 import { pathToFileURL } from 'node:url'
 import { program } from '#database/cluster/program'
 import { DOCUMENT_INDEX, type DocumentPath } from '../session/common/documents'
+import { withProgramName } from '../session/common/program-name'
 import type { Command, CommandContext } from './command'
 import { commands, commandGroups, pageOfCommand, type ListedCommand } from './command-list'
 import { helpColumns, helpParagraphs, optionsHelp, MAX_NAME_WIDTH, wrapHelp } from './common/help-layout'
 import { serverOptionsUsage, startOptionsUsage } from './common/start-options-usage'
 import type { Option } from './options'
-import { withProgramName } from './program-name'
 
 type Installation = Pick<CommandContext, 'program' | 'programFolder'>
 

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs'
 import Module from 'node:module'
 import { join } from 'node:path'
+import { programName } from '../session/common/program-name'
 import { helpOrVersion } from './help'
-import { programName } from './program-name'
 
 const STANDARD_OUTPUT = 1
 

@@ -10,11 +10,11 @@ import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { withReadableError } from '../files/file-errors'
+import { programName } from '../session/common/program-name'
 import { COMPLETE_COMMAND, type CommandContext, type Output } from './command'
 import { createSignalHandler } from './common/signal-handler'
 import { jsonOutput } from './output/json-output'
 import { ProcessOutput, readLines, readToEnd, startProgram, terminalKeys, watchNpm } from './process'
-import { programName } from './program-name'
 import { readChunks, regularFileSize } from './row-files/file-streams'
 import { asksForJson, run } from './run'
 
@@ -44,15 +44,16 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   onHangUp(onSignal, stopWatching)
   const loadEngineRunner = async (signal: AbortSignal) =>
     (await import('#tools/workbench/process/engine-runner')).createEngineRunner(ENGINE_PROCESS, signal)
+  const program = programName(process.env, PROGRAM_FOLDER, process.cwd())
   const output = new ProcessOutput()
   interruptController.signal.addEventListener('abort', () =>
     hostEnv().clock.setTimer(SLOW_STOP_MS, () =>
-      (asksForJson(args) ? jsonOutput(output) : output).note(STILL_STOPPING),
+      (asksForJson(args) ? jsonOutput(output, program) : output).note(STILL_STOPPING),
     ),
   )
   const createContext = (signal: AbortSignal): CommandContext => ({
     environment: process.env,
-    program: programName(process.env, PROGRAM_FOLDER, process.cwd()),
+    program,
     programFolder: PROGRAM_FOLDER,
     output,
     // A pseudo-terminal without a window has 0 columns.

@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/app/text'
 import { pageOfError } from '../session/common/error-pages'
+import { withProgramName } from '../session/common/program-name'
 import { COMPLETE_COMMAND, formatError, exitStatus, exitStatusOf, type Command, type CommandContext } from './command'
 import { commandFirst } from './command-first'
 import { matchCommand, commands, type ListedCommand } from './command-list'
@@ -11,7 +12,6 @@ import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { jsonOutput } from './output/json-output'
 import { withOutputFiles } from './output/output-files'
 import { wrappingOutput } from './output/wrap-lines'
-import { withProgramName } from './program-name'
 
 /** Runs a command line, prints any error to standard error, and returns the exit status. */
 export async function run(typedArgs: readonly string[], baseContext: CommandContext): Promise<number> {
@@ -37,7 +37,7 @@ export const asksForJson = (args: readonly string[]): boolean =>
   args.find((arg) => arg === '--' || arg === '--json') === '--json'
 
 function withWrappedOutput(args: readonly string[], context: CommandContext): CommandContext {
-  if (asksForJson(args)) return { ...context, output: jsonOutput(context.output) }
+  if (asksForJson(args)) return { ...context, output: jsonOutput(context.output, context.program) }
   const columns = context.terminalColumns()
   const output =
     columns === undefined || args[0] === COMPLETE_COMMAND

@@ -7,6 +7,7 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
 
   --headless       serve the screens and print their address, but open nothing
   --port <number>  the port for the browser, 0 for any free port
+  --json           like --headless, but print the address as JSON
   --print-runtime  print which Electron would be used, as JSON, and exit
   --help           print this and exit
 
@@ -32,7 +33,9 @@ export async function launch(args) {
   await ensurePackages()
   if (hasFlag('--print-runtime')) return printElectron()
   const isDevelopment = hasFlag('--dev')
-  const wantsWindow = !hasFlag('--headless') && hasElectron()
+  // Only the server prints JSON.
+  const isHeadless = hasFlag('--headless') || hasFlag('--json')
+  const wantsWindow = !isHeadless && hasElectron()
   // Electron downloads while the program is built. A failure is reported afterwards.
   const electronPromise = wantsWindow && hasDisplay() ? findElectron() : undefined
   electronPromise?.catch(() => undefined)
@@ -48,10 +51,9 @@ export async function launch(args) {
       console.error(`No window can be opened, so the screens are served to a browser. ${messageOf(error)}`)
     }
   }
-  if (!hasFlag('--headless') && !hasElectron())
-    console.error('Electron is not installed, so the screens are served to a browser.')
+  if (!isHeadless && !hasElectron()) console.error('Electron is not installed, so the screens are served to a browser.')
   if (isDevelopment) return developInBrowser(programArgs)
-  const opensBrowser = !hasFlag('--headless') && hasDisplay()
+  const opensBrowser = !isHeadless && hasDisplay()
   return runServer(opensBrowser ? ['--open', ...programArgs] : programArgs)
 }
 

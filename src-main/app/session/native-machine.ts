@@ -14,6 +14,7 @@ import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { serveFaults } from '#tools/faults/fault-service'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { createEngineRunner } from '#tools/workbench/process/engine-runner'
+import { programName } from './common/program-name'
 import type { Machine } from './machine'
 
 export interface NativeMachineOptions {
@@ -31,7 +32,7 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
   return {
     host,
     env,
-    runtime: describeRuntime(),
+    runtime: { ...describeRuntime(), command: programName(process.env, join(built, '..', '..'), process.cwd()) },
     processId: process.pid,
     rpc: grpcTransport,
     async openHost(options) {

@@ -26,6 +26,8 @@ export interface RuntimeDescription {
   readonly operatingSystem: string
   /** Node's `process.arch`: `x64`, `arm64`. */
   readonly architecture: string
+  /** The command with which the user has started the program, such as `npx .`. */
+  readonly command?: string
 }
 
 export function describeRuntime(): RuntimeDescription {

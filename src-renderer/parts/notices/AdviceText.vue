@@ -1,20 +1,22 @@
 <script setup lang="ts">
 import { Check, Copy } from '@lucide/vue'
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { commandPieces, splitForWrapping } from '#renderer/ui/command-pieces'
+import { commandPieces, splitForWrapping, useProgramCommand } from '#renderer/ui/command-pieces'
 import { copyText } from '#renderer/ui/copy-text'
 import IconButton from '#renderer/ui/IconButton.vue'
 
 /** Shows a text with its shell commands as code, each with a copy button. */
-defineProps<{ text: string }>()
+const { text } = defineProps<{ text: string }>()
 
 const { t } = useI18n()
 const copiedCommand = ref<string>()
+const withProgram = useProgramCommand()
+const pieces = computed(() => commandPieces(text).map((piece) => ({ ...piece, text: withProgram(piece.text) })))
 </script>
 
 <template>
-  <template v-for="(piece, pieceIndex) in commandPieces(text)" :key="pieceIndex">
+  <template v-for="(piece, pieceIndex) in pieces" :key="pieceIndex">
     <span v-if="piece.kind === 'command'" class="command inline-row gap-1 framed">
       <code class="shrinkable copyable small"
         ><template v-for="(word, wordIndex) in splitForWrapping(piece.text)" :key="wordIndex"

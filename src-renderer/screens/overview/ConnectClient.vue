@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { shellQuote } from '#base/strings/shell-words'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useProgramCommand } from '#renderer/ui/command-pieces'
 import CopyButton from '#renderer/ui/CopyButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 
@@ -15,6 +16,7 @@ const { addresses } = defineProps<{
 
 const { t } = useI18n()
 const session = useSessionStore()
+const withProgram = useProgramCommand()
 
 const clients = ['terminal', 'java', 'addresses'] as const
 const selectedClient = ref<(typeof clients)[number]>('terminal')
@@ -23,7 +25,7 @@ const options = computed(() => clients.map((value) => ({ value, label: t(`overvi
 const snippetParts = computed(() => {
   const addressList = addresses.join(',')
   const snippetByClient = {
-    terminal: `dingo-sandbox status --coordinators ${shellQuote(addressList)}`,
+    terminal: withProgram(`dingo-sandbox status --coordinators ${shellQuote(addressList)}`),
     java: `new MetaServiceClient("${addressList}")`,
     addresses: addressList,
   }

@@ -138,6 +138,7 @@ it('suggests commands as the user has started the program', async () => {
   line.program = 'npx .'
   const runLine = await withTable(line)
   expect((await runLine('txn --table T')).stderr).toContain(': npx . table create')
+  expect((await runLine('txn --table T --json')).stderr).toContain(': npx . table create')
   // These two need the installed command.
   for (const { path } of allCommands.filter(({ name }) => name !== 'mcp' && name !== 'completion'))
     expect.soft((await line.run(...path, '--help')).stdout).not.toMatch(/dingo-sandbox\s/)

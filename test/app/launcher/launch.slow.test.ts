@@ -35,6 +35,7 @@ describe('npm start', () => {
     const { stdout, stderr } = await project.start(['--headless', '--port', '8080'], electron(project, 'echo window'))
     expect(stdout).toBe('serve --port 8080\n')
     expect(stderr).not.toContain(BROWSER)
+    expect((await project.start(['--json'], electron(project, 'echo window'))).stdout).toBe('serve --json\n')
   })
 
   it('opens the screens in a browser if no Electron is installed, as in the npm package', async () => {

@@ -5,13 +5,14 @@ import { z } from 'zod'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import { program } from '#database/cluster/program'
+import { withProgramName } from '../../session/common/program-name'
 import { formatError, type CommandContext, type Output } from '../command'
 import { doctorTool } from './doctor-tool'
 import { engineTool } from './engine-tool'
 import { formatToolResult, formatClusterError, sanitizeLine } from './format-tool-result'
 import { labTool } from './lab-tool'
 import { LastHourPoller, lastHourTool } from './last-hour-tool'
-import { withTimeLimit, type McpSettings, type McpTool } from './mcp-tool'
+import { withTimeLimit, type McpSettings, type McpTool, type ToolResult } from './mcp-tool'
 import { compareReplicasTool, overviewTool, regionLogTool } from './region-tools'
 
 const CLUSTER_LIMIT_SECONDS = 120
@@ -115,6 +116,9 @@ class ToolRunner {
       note: (line) => printed.push(line),
       progress: (line) => reportProgress((activity = line ?? activity)),
     }
+    const contentOf = (result: ToolResult) => [
+      { type: 'text' as const, text: withProgramName(formatToolResult(source, result), this.#commandContext.program) },
+    ]
     try {
       const { lines, next } = await (source === 'cluster' ? this.#clusterCalls : this.#searches).run(() =>
         withTimeLimit(
@@ -127,7 +131,7 @@ class ToolRunner {
           },
         ),
       )
-      return { content: [{ type: 'text', text: formatToolResult(source, { lines: [...lines, ...printed], next }) }] }
+      return { content: contentOf({ lines: [...lines, ...printed], next }) }
     } catch (thrown) {
       const line = SandboxError.is(thrown, 'CANCELLED')
         ? `There was no result within the time limit of ${limitSeconds} s.`
@@ -139,7 +143,7 @@ class ToolRunner {
             'The user can start a cluster with "dingo-sandbox cluster", or name another one in the options of "dingo-sandbox mcp".',
           ]
         : []
-      return { isError: true, content: [{ type: 'text', text: formatToolResult(source, { lines: [line], next }) }] }
+      return { isError: true, content: contentOf({ lines: [line], next }) }
     } finally {
       heartbeat.cancel()
     }

@@ -1,10 +1,12 @@
+import { withProgramNameInJson } from '../../session/common/program-name'
 import type { Output } from '../command'
 
-/** Returns the output for `--json`: it prints a note in plain text as `{"note"}`. */
-export const jsonOutput = (output: Output): Output => ({
+/** Returns the output for `--json`: it prints a note in plain text as `{"note"}`, and no progress. */
+export const jsonOutput = (output: Output, program: string): Output => ({
   write: (data) => output.write(data),
-  note: (line) => output.note(isJsonObject(line) ? line : JSON.stringify({ note: line.trim() })),
-  progress: (line) => output.progress(line),
+  note: (line) =>
+    output.note(withProgramNameInJson(isJsonObject(line) ? line : JSON.stringify({ note: line.trim() }), program)),
+  progress: () => undefined,
 })
 
 function isJsonObject(line: string): boolean {

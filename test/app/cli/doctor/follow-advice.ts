@@ -26,7 +26,7 @@ export async function followAdvice(
     if (finding === undefined) break
     expect(finding.advice).toContain(finding.steps[0]?.command ?? '')
     for (const step of finding.steps) {
-      const [, command] = /^dingo-sandbox (.*)/.exec(step.command ?? '') ?? []
+      const [, command] = /^(?:dingo-sandbox|npx \.) (.*)/.exec(step.command ?? '') ?? []
       done.push(command ?? step.action)
       if (command === undefined) await perform(step)
       else {

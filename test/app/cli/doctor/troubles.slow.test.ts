@@ -130,6 +130,14 @@ describe('an operator who is called at night', () => {
     },
   )
 
+  it('gets commands from the assistant that begin as the user has started the program', async () => {
+    const { clock, line } = await commandsAfter('lock-of-three-hours')
+    line.program = 'npx .'
+    clock.setRepeatingTimer(50, () => undefined)
+    const { ask } = await connectAssistant(line)
+    expect(await clock.finish(ask('doctor'))).toContain('with "npx . doctor"')
+  })
+
   it('learns which coordinator leads now', async () => {
     const { run } = await commandsAfter('leading-coordinator-down')
     expect(await run('doctor')).toContain('10.0.0.3:22003 leads now, and 2 of the 3 coordinators answer.')

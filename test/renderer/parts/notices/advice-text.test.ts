@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
-import { commandPieces } from '#renderer/ui/command-pieces'
+import { commandPieces, programCommandKey } from '#renderer/ui/command-pieces'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { messages } from '#test/support/translator'
 
@@ -14,6 +14,15 @@ it.each([
   const advice = mount(AdviceText, { props: { text }, global: { plugins: [new FakeApi().plugin()] } })
   expect(advice.get('code').text()).toBe(command)
   expect(advice.get('button').attributes('aria-label')).toBe('Copy command')
+})
+
+it('begins a command as the user has started the program', () => {
+  const global = { plugins: [new FakeApi().plugin()], provide: { [programCommandKey]: () => 'npx .' } }
+  expect(
+    mount(AdviceText, { props: { text: 'Run: dingo-sandbox doctor' }, global })
+      .get('code')
+      .text(),
+  ).toBe('npx . doctor')
 })
 
 it('finds every command in the texts of both languages', () => {

@@ -1,6 +1,5 @@
-import { sep } from 'node:path'
 import { shellQuote } from '#base/strings/shell-words'
-import { name } from '../../../package.json'
+import { name } from '../../../../package.json'
 
 /**
  * Returns the command with which the user has started the program, for use in suggested commands. It is never
@@ -12,10 +11,14 @@ export function programName(
   workingDirectory: string,
 ): string {
   if (environment['npm_command'] !== 'exec') return 'dingo-sandbox'
-  if (programFolder.split(sep).includes('node_modules')) return `npx ${name}`
+  if (programFolder.split(/[\\/]/).includes('node_modules')) return `npx ${name}`
   return `npx ${programFolder === workingDirectory ? '.' : shellQuote(programFolder)}`
 }
 
 /** Puts the result of {@link programName} into the commands that a message suggests. */
 export const withProgramName = (message: string, program: string): string =>
   message.replace(/(^ *|["“]|: )dingo-sandbox(?= [a-z])/gm, (_, before: string) => before + program)
+
+/** Does the same as {@link withProgramName} in a line of JSON. */
+export const withProgramNameInJson = (line: string, program: string): string =>
+  withProgramName(line, JSON.stringify(program).slice(1, -1))

@@ -1,6 +1,6 @@
 import { normalize } from 'node:path'
 import { expect, it } from 'vitest'
-import { programName } from '#app/cli/program-name'
+import { programName } from '#app/session/common/program-name'
 
 it.each([
   ['dingo-sandbox', {}, '/home/ada/sandbox', '/home/ada/sandbox'],
