@@ -104,10 +104,13 @@ export async function waitForExit(child) {
  * @throws {UserError} if Electron cannot start on this machine
  */
 export function openWindow(electron, args) {
-  // Electron resolves the folder like a module, so it would load NAME.json or NAME.js beside the folder NAME.
+  return runElectron(electron, [electronEntry(), ...sandboxArgs(), ...args])
+}
+
+/** Electron resolves a folder like a module, so it would load NAME.json or NAME.js beside the folder NAME. */
+function electronEntry() {
   const isShadowed = ['.js', '.json', '.node'].some((extension) => existsSync(resolve(projectDir) + extension))
-  const entry = isShadowed ? join(projectDir, 'out/main/electron.cjs') : projectDir
-  return runElectron(electron, [entry, ...sandboxArgs(), ...args])
+  return isShadowed ? join(projectDir, 'out/main/electron.cjs') : projectDir
 }
 
 /**
@@ -120,7 +123,7 @@ export function openWindow(electron, args) {
 export function developInWindow(electron, args) {
   invalidateBuild()
   const builder = join(projectDir, 'node_modules/electron-vite/bin/electron-vite.js')
-  const env = { ELECTRON_EXEC_PATH: electron }
+  const env = { ELECTRON_EXEC_PATH: electron, ELECTRON_ENTRY: electronEntry() }
   return runElectron(process.execPath, [builder, 'dev', '--watch', '--', ...sandboxArgs(), ...args], env)
 }
 

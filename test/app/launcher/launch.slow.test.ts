@@ -28,6 +28,8 @@ describe('npm start', () => {
     onTestFinished(() => rmSync(`${project.directory}.json`))
     const { stdout } = await project.start([], electron(project, 'echo "$1"'))
     expect(stdout).toBe(`${project.directory}/out/main/electron.cjs\n`)
+    project.write('node_modules/electron-vite/bin/electron-vite.js', 'console.log(process.env.ELECTRON_ENTRY)')
+    expect((await project.start(['--dev'], electron(project, ''))).stdout).toBe(stdout)
   })
 
   it('only serves the screens on request', async () => {
