@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
 import { readdirSync, readFileSync, statSync, unlinkSync, utimes, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { hostname } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -17,7 +19,11 @@ const STALE_AFTER_MS = 30_000
  */
 export async function withLock(path, work) {
   const ownLockFile = `${path}.${randomUUID()}`
-  for (let hasWaited = false; !tryLock(path, ownLockFile); hasWaited = true) {
+  // A suspended process has no heartbeat, but keeps its port.
+  const listener = await listen(0)
+  const address = /** @type {import('node:net').AddressInfo | undefined} */ (listener?.address())
+  const holder = `${hostname()} ${process.pid} ${address?.port ?? 0}`
+  for (let hasWaited = false; !(await tryLock(path, ownLockFile, holder)); hasWaited = true) {
     if (!hasWaited) console.error('Waiting for another start of this program, which is doing the same work.')
     // The random delay keeps two processes that both backed off from colliding again.
     await setTimeout(50 + Math.random() * 100)
@@ -28,7 +34,20 @@ export async function withLock(path, work) {
   } finally {
     clearInterval(heartbeat)
     removeLockFile(ownLockFile)
+    listener?.close()
   }
+}
+
+/**
+ * Listens on a local port, or returns undefined if that fails.
+ * @param {number} port 0 for any free port
+ */
+function listen(port) {
+  const server = createServer((socket) => socket.destroy()).unref()
+  return once(server.listen(port, '127.0.0.1'), 'listening').then(
+    () => server,
+    () => undefined,
+  )
 }
 
 /**
@@ -37,11 +56,12 @@ export async function withLock(path, work) {
  * remove the next holder's instead.
  * @param {string} path
  * @param {string} ownLockFile the lock file of this process
+ * @param {string} holder its content
  */
-function tryLock(path, ownLockFile) {
-  if (hasOtherHolder(path, ownLockFile)) return false
-  writeFileSync(ownLockFile, `${hostname()} ${process.pid}`)
-  if (!hasOtherHolder(path, ownLockFile)) return true
+async function tryLock(path, ownLockFile, holder) {
+  if (await hasOtherHolder(path, ownLockFile)) return false
+  writeFileSync(ownLockFile, holder)
+  if (!(await hasOtherHolder(path, ownLockFile))) return true
   removeLockFile(ownLockFile)
   return false
 }
@@ -52,11 +72,11 @@ function tryLock(path, ownLockFile) {
  * @param {string} path
  * @param {string} ownLockFile
  */
-function hasOtherHolder(path, ownLockFile) {
+async function hasOtherHolder(path, ownLockFile) {
   for (const name of readdirSync(dirname(path))) {
     if (!name.startsWith(`${basename(path)}.`) || name === basename(ownLockFile)) continue
     const otherLockFile = join(dirname(path), name)
-    if (!isAbandoned(otherLockFile)) return true
+    if (!(await isAbandoned(otherLockFile))) return true
     removeLockFile(otherLockFile)
   }
   return false
@@ -75,15 +95,17 @@ function removeLockFile(path) {
 }
 
 /**
- * Whether the holder of a lock file has died: its heartbeat has stopped, or its process is gone. The process id shows
- * that at once, but only on this machine and until the id is reused.
+ * Whether the holder of a lock file has died: its process is gone, or its heartbeat has stopped and its port is free.
+ * The process id shows that at once, but only on this machine and until the id is reused.
  * @param {string} path
  */
-function isAbandoned(path) {
+async function isAbandoned(path) {
   try {
-    if (Date.now() - statSync(path).mtimeMs > STALE_AFTER_MS) return true
-    const [host, pid] = readFileSync(path, 'utf8').split(' ')
-    if (host === hostname()) process.kill(Number(pid), 0)
+    const [host, pid, port = 0] = readFileSync(path, 'utf8').split(' ')
+    const isStale = Date.now() - statSync(path).mtimeMs > STALE_AFTER_MS
+    if (host !== hostname()) return isStale
+    if (isStale && (Number(port) === 0 || (await listen(Number(port)))?.close() !== undefined)) return true
+    process.kill(Number(pid), 0)
     return false
   } catch (error) {
     return /** @type {NodeJS.ErrnoException} */ (error).code === 'ESRCH'

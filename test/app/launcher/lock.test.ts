@@ -43,6 +43,21 @@ describe('the lock between processes', () => {
     expect(print).not.toHaveBeenCalled()
   })
 
+  it('is not taken from a process that is suspended, and so does not renew it', async () => {
+    const path = lockPath()
+    const log: string[] = []
+    const { second } = await withLock(path, async () => {
+      const longAgo = new Date(Date.now() - 60_000)
+      utimesSync(join(dirname(path), readdirSync(dirname(path))[0]!), longAgo, longAgo)
+      const waiting = withLock(path, () => Promise.resolve(log.push('second')))
+      await expect.poll(() => print.mock.calls.length + log.length).toBe(1)
+      log.push('first')
+      return { second: waiting }
+    })
+    await second
+    expect(log).toEqual(['first', 'second'])
+  })
+
   it.each([
     ['of another machine', 'another-machine 1'],
     ['whose id was reused', `${hostname()} ${process.pid}`],
