@@ -9,6 +9,7 @@ it.each([
   'src-main/app/cli/dingo-sandbox.cjs',
   'src-main/app/launcher/require-node.cjs',
   'src-main/app/launcher/generate.mjs',
+  'src-main/app/launcher/prepare.mjs',
   'src-main/app/launcher/start.mjs',
   'src-main/app/launcher/website.mjs',
   'installer/dist.mjs',
