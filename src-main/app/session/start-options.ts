@@ -70,6 +70,9 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
   const other = Object.keys(startOptionTypes).find((name) => name !== 'no-cluster' && values[name] !== undefined)
   if (values['no-cluster'] === true && other !== undefined)
     throw usageError(text('commandErrors.notCombined', { option: 'no-cluster', other }))
+  // A file opens instead of a cluster, so the option would have no effect.
+  if (item && !isLink(item) && other !== undefined)
+    throw usageError(text('commandErrors.optionWithFile', { option: other, file: item }))
   const coordinators = integerOption('coordinators', 1, TOPOLOGY_LIMITS.coordinators)
   const stores = integerOption('stores', 1, TOPOLOGY_LIMITS.stores)
   const keepVersions = textOption('keep-versions')

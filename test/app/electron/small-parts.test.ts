@@ -20,13 +20,14 @@ import { needsUnix } from '#test/support/left-out'
 
 describe('parseWindowCommandLine', () => {
   it("finds the program's own options among those of Chromium", () => {
-    const args = ['--no-sandbox', '/project', '--workspace', '/w', '--user-data-dir=/u', '--lang=zh-CN']
+    const args = ['--no-sandbox', '--workspace', '/w', '--user-data-dir=/u', '--lang=zh-CN']
     expect(parseWindowCommandLine(args)).toMatchObject({ workspace: '/w', opensCluster: true })
     expect(parseWindowCommandLine(['--workspace=/w'])).toMatchObject({ workspace: '/w' })
     expect(parseWindowCommandLine(['--workspace'])).toMatchObject({ workspace: undefined })
     expect(parseWindowCommandLine(['--no-cluster'])).toMatchObject({ opensCluster: false })
     expect(parseWindowCommandLine(['--stores=1'])).toMatchObject({ topology: { stores: 1 } })
     expect(() => parseWindowCommandLine(['--no-cluster', '--stores=1'])).toThrow('cannot be combined with --stores')
+    expect(() => parseWindowCommandLine(['a.lab', '--stores=1'])).toThrow('--stores is an option of a cluster')
     expect(() => parseWindowCommandLine(['--workspace', '-'])).toThrow('needs a path')
   })
 })
@@ -35,7 +36,7 @@ describe('what the desktop opens', () => {
   const itemOf = (...args: readonly string[]) => parseWindowCommandLine(args).item
 
   it('is a path or, on Linux, a file: URL', () => {
-    expect(itemOf('--stores=1', '/home/a b/run.lab')).toBe('/home/a b/run.lab')
+    expect(itemOf('--no-sandbox', '/home/a b/run.lab')).toBe('/home/a b/run.lab')
     const path = resolve('/home/a b/运.lab')
     expect(itemOf(pathToFileURL(path).href)).toBe(path)
     const remote = 'file://other-machine/run.lab'

@@ -149,6 +149,7 @@ export const en = {
   extraScanArgument: '"{surplus}" is one argument too many: the command takes START and END.',
   ambiguousPrefix: 'The comma in --prefix can separate two values of the key, or belong to the first one.',
   ambiguousPrefixAdvice: `Put each text in double quotes: '"King", "Ada"' or '"King, Ada"'.`,
+  optionWithFile: '--{option} is an option of a cluster, but {file} opens instead of a cluster. Give only one of them.',
   prefixWithRange: '--prefix cannot be combined with START and END.',
   unknownKeyType: 'The key type of {table} is unknown.',
   unknownKeyTypeAdvice: 'Give the range as bytes with --hex, or omit it.',

@@ -143,6 +143,7 @@ export const zhCN: Texts<typeof en> = {
   extraScanArgument: '多了一个参数“{surplus}”：此命令接受 START 和 END。',
   ambiguousPrefix: '--prefix 中的逗号既可能分隔键的两个值，也可能属于第一个值。',
   ambiguousPrefixAdvice: `请给每个文本加上双引号：'"King", "Ada"' 或 '"King, Ada"'。`,
+  optionWithFile: '--{option} 是集群的选项，但打开 {file} 时不会打开集群。请只给出其中之一。',
   prefixWithRange: '--prefix 不能与 START 和 END 同时使用。',
   unknownKeyType: '{table} 的 key 类型未知。',
   unknownKeyTypeAdvice: '请用 --hex 以字节形式给出范围，或省略范围。',
