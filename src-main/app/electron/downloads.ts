@@ -5,11 +5,14 @@ import type { DownloadItem, Session } from 'electron'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
 import { openWriter, writeWhole } from '../files/file-writer'
+import { expectOutsideFolders } from '../files/outside-folders'
 import { isOwnBlob } from './security'
 
 interface SaveDialogs {
   /** Asks where to save a file with this name. Returns undefined if the user cancels. */
   choosePath(name: string): Promise<string | undefined>
+  /** Returns the folders of the stopped nodes that the window shows. */
+  readFolders(): readonly string[]
   showFailure(reason: string): void
 }
 
@@ -42,6 +45,7 @@ async function saveDownload(item: DownloadItem, dialogs: SaveDialogs): Promise<v
       dialogs.choosePath(item.getFilename()),
     ])
     if (path === undefined) return
+    await expectOutsideFolders(path, dialogs.readFolders())
     if (state !== 'completed')
       throw new SandboxError('DISK_IO', text('commandErrors.downloadFailed', { folder: tmpdir() }))
     await writeWhole(await openWriter(path), createReadStream(downloadPath))

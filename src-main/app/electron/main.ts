@@ -146,6 +146,7 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
   denyPermissions(session.defaultSession)
   saveOwnDownloads(session.defaultSession, {
     choosePath: (name) => chooseSavePath(mainWindow(), menuLanguage(sandbox), name),
+    readFolders: () => sandbox.session.view.remote?.folders ?? [],
     showFailure: (reason) => void showError(mainWindow(), menuLanguage(sandbox), 'fileNotSaved', reason),
   })
   serveAppScheme(session.defaultSession.protocol, api)

@@ -89,11 +89,12 @@ describe('isOwnBlob', () => {
 
 describe('saved files', needsUnix('file modes and links'), () => {
   it.each([
-    ['completed', 'secret', 0o600, 0],
-    ['interrupted', 'old', 0o640, 1],
+    ['completed', false, 'secret', 0o600, 0],
+    ['interrupted', false, 'old', 0o640, 1],
+    ['completed', true, 'old', 0o640, 1],
   ])(
-    'replaces the target of a link with a private file only after a whole download (%s)',
-    async (state, ...expected) => {
+    'replaces the target of a link with a private file only after a whole download (%s), outside of folders that are read (%s)',
+    async (state, isRead, ...expected) => {
       const directory = mkdtempSync(join(tmpdir(), 'saved-'))
       try {
         const path = join(directory, 'value.bin')
@@ -104,6 +105,7 @@ describe('saved files', needsUnix('file modes and links'), () => {
         const showFailure = vi.fn()
         saveOwnDownloads(session as unknown as Session, {
           choosePath: async () => join(directory, 'link'),
+          readFolders: () => (isRead ? [directory] : []),
           showFailure,
         })
         let downloadPath = ''

@@ -1,24 +1,17 @@
-import { dirname, isAbsolute, relative, sep } from 'node:path'
-import { resolveRealPath } from '#base/env/real/real-path'
 import { printableLine } from '#base/strings/visible-text'
 import { english, text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { describeMissingRows, lostWritesOf } from '#tools/inspection/folder-findings'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
+import { expectOutsideFolders } from '../../files/outside-folders'
 import { exitStatus, type Output } from '../command'
-import { usageError, type ParsedOptions } from '../options'
+import type { ParsedOptions } from '../options'
 import { checkedClients } from '../rows/read-check'
 
 /** @throws SandboxError INVALID_ARGUMENT if `--output` is in a folder of `--folder` */
 export async function expectOutputElsewhere(options: ParsedOptions): Promise<void> {
   const path = options.text('output') ?? '-'
-  if (path === '-') return
-  const target = (await resolveRealPath(path)) ?? (await resolveRealPath(dirname(path))) ?? path
-  for (const folder of options.texts('folder')) {
-    const way = relative((await resolveRealPath(folder)) ?? folder, target)
-    if (!isAbsolute(way) && way.split(sep)[0] !== '..')
-      throw usageError(text('commandErrors.outputInFolder', { path, folder }), text('commandErrors.outputElsewhere'))
-  }
+  if (path !== '-') await expectOutsideFolders(path, options.texts('folder'))
 }
 
 /**
