@@ -290,7 +290,7 @@ export interface EngineReader {
 
 /** The garbage collector of a region. It removes data that no read at or after a safe point needs. */
 export interface Collector {
-  /** The lowest safe point that may allow a removal, or undefined if there is no garbage until the next write. */
+  /** The lowest safe point that may allow a removal, or undefined if there is no garbage until the next write or expiry. */
   readonly removableAt: bigint | undefined
   /**
    * Removes the garbage up to a safe point, in batches.

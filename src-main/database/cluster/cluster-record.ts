@@ -80,7 +80,7 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
  * The format of everything in a workspace folder: this record, the Raft logs and snapshots, and the keys in the raw
  * engines. Raise it whenever one of them changes, or a log entry gets another effect. Other formats are refused.
  */
-export const WORKSPACE_VERSION = 7
+export const WORKSPACE_VERSION = 8
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
 

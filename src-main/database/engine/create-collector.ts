@@ -5,7 +5,8 @@ import { encodeRange } from './mvcc/version-codec'
 import { TransactionCollector, type TransactionalReplica } from './transactions/transaction-collector'
 import { isTransactional } from './transactions/transaction-records'
 
-type Replica = Pick<CollectedReplica, 'bounds' | 'write'> & Pick<TransactionalReplica, 'appliedIndex' | 'transactions'>
+type Replica = Pick<CollectedReplica, 'bounds' | 'wallTimeMs' | 'write'> &
+  Pick<TransactionalReplica, 'appliedIndex' | 'transactions'>
 
 /**
  * Creates the garbage collector for a raw or transactional region.

@@ -1,10 +1,12 @@
-import { minBigInt } from '#base/collections'
+import { maxBigInt, minBigInt } from '#base/collections'
 import type { Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { CoordinatorService, type GetGCSafePointResponse } from '#proto/dingodb/coordinator_pb'
+import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import { MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
 import { isTransactional } from '../engine/transactions/transaction-records'
-import { timestampAt } from '../model/keys/timestamp'
+import { timestampAt, timestampWallMs } from '../model/keys/timestamp'
 import { appliesCommands, type Replica } from '../model/replica'
+import { lastTimestampOf } from '../rpc/messages/timestamps'
 import { storageContext } from './storage'
 import type { StoreContext } from './store-node-options'
 
@@ -77,37 +79,48 @@ export class GarbageCollector {
     const { env, meta } = this.#context
     for (const id of this.#lastRemovalByRegion.keys())
       if (meta.find(id) === undefined) this.#lastRemovalByRegion.delete(id)
-    const maxSafePoint = timestampAt(env.clock.wallTimeMs() - MIN_SAFE_POINT_AGE_MS)
-    const maxSafePointOf = () => maxSafePoint
-    if (this.#regionsToCollect(maxSafePointOf).length === 0) return
-    const safePoints = await this.#fetchSafePoints()
+    const wallTimeMs = env.clock.wallTimeMs()
+    const wallLimit = timestampAt(wallTimeMs - MIN_SAFE_POINT_AGE_MS)
+    // Versions from the future show that timestamps are ahead of the wall clock, which then says nothing about their age.
+    const mayBeOld = (removableAt: bigint) => removableAt <= wallLimit || timestampWallMs(removableAt) > wallTimeMs
+    if (this.#regionsToCollect(mayBeOld).length === 0) return
+    const safePoints = await this.#fetchSafePoints(wallLimit)
     if (safePoints === undefined) return
-    const safePoint = minBigInt(safePoints.safePoint, maxSafePoint)
+    const { safePoint } = safePoints
     const txnSafePoint = minBigInt(safePoints.resolveLockSafePoint, safePoint)
     const safePointOf = ({ range }: Replica) => (isTransactional(range) ? txnSafePoint : safePoint)
+    const isDue = (removableAt: bigint, region: Replica) =>
+      safePointOf(region) > 0n && removableAt <= safePointOf(region)
     this.#stats = { ...this.#stats, safePoint }
-    for (const region of this.#regionsToCollect(safePointOf)) {
+    for (const region of this.#regionsToCollect(isDue)) {
       if (this.#stopController.signal.aborted) return
       await this.#collectRegion(region, safePointOf(region))
     }
   }
 
-  #regionsToCollect(safePointOf: (region: Replica) => bigint): readonly Replica[] {
+  #regionsToCollect(isDue: (removableAt: bigint, region: Replica) => boolean): readonly Replica[] {
     const { meta, storage } = this.#context
     return meta.list().filter((region) => {
       const removableAt = storage.collectorOf(region)?.removableAt
-      const safePoint = safePointOf(region)
-      return appliesCommands(region) && removableAt !== undefined && safePoint > 0n && removableAt <= safePoint
+      return appliesCommands(region) && removableAt !== undefined && isDue(removableAt, region)
     })
   }
 
-  /** Asks the coordinators for the safe points. Returns undefined if nothing should be removed now. */
-  async #fetchSafePoints(): Promise<Pick<GetGCSafePointResponse, 'safePoint' | 'resolveLockSafePoint'> | undefined> {
+  /**
+   * Asks the coordinators for the safe points. Returns undefined if nothing should be removed now.
+   * @param wallLimit the latest safe point that the wall clock allows. A later one is checked against a new timestamp.
+   */
+  async #fetchSafePoints(wallLimit: bigint): Promise<{ safePoint: bigint; resolveLockSafePoint: bigint } | undefined> {
+    const { coordinators } = this.#context
     try {
       const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopController.signal }
-      const { getGCSafePoint } = CoordinatorService.method
-      const response = await this.#context.coordinators.call(getGCSafePoint, {}, options)
-      return response.gcStop || response.safePoint === 0n ? undefined : response
+      const response = await coordinators.call(CoordinatorService.method.getGCSafePoint, {}, options)
+      if (response.gcStop || response.safePoint === 0n) return undefined
+      if (response.safePoint <= wallLimit) return response
+      const request = { opType: TsoOpType.OP_GEN_TSO, count: 1n }
+      const nowTs = lastTimestampOf(await coordinators.call(MetaService.method.tsoService, request, options))
+      const limit = maxBigInt(wallLimit, timestampAt(timestampWallMs(nowTs) - MIN_SAFE_POINT_AGE_MS))
+      return { safePoint: minBigInt(response.safePoint, limit), resolveLockSafePoint: response.resolveLockSafePoint }
     } catch {
       // No warning is needed, because the heartbeat already warns about unreachable coordinators.
       return undefined

@@ -289,6 +289,63 @@ describe('after the clock was an hour ahead', () => {
   })
 })
 
+describe('after the clock was a year ahead', () => {
+  const KEEP_MS = 60_000
+  const key = keyOf('ada')
+
+  async function startCluster(): Promise<Cluster> {
+    const cluster = await Cluster.start({ coordinators: 1, stores: 3 }, { keepVersionsMs: KEEP_MS })
+    await cluster.createRegion()
+    return cluster
+  }
+
+  const jump = (cluster: Cluster) => cluster.jumpAndReturn(365 * 24 * HOUR_MS)
+  const readAt = (cluster: Cluster, ts: bigint) => cluster.run(cluster.client.kv.get(key, { timestamp: ts }))
+
+  /** Overwrites a value, and returns a timestamp at which it is still visible. */
+  async function overwrite(cluster: Cluster): Promise<bigint> {
+    await cluster.run(cluster.client.kv.put(key, value))
+    const ts = await cluster.timestamp()
+    // The store drops the timestamps that it has reserved.
+    await cluster.pass(6_000)
+    await cluster.put('ada', 'later')
+    return ts
+  }
+
+  it('old versions are still removed', async () => {
+    const cluster = await startCluster()
+    await jump(cluster)
+    const ts = await overwrite(cluster)
+    await cluster.pass(KEEP_MS / 2)
+    expect(await readAt(cluster, ts)).toEqual(value)
+    await cluster.pass(KEEP_MS)
+    await expect(readAt(cluster, ts)).rejects.toThrow('old versions are removed')
+  })
+
+  it.each([0, 30_000])('a read from before the jump keeps its versions (ahead for %i ms)', async (aheadForMs) => {
+    const cluster = await startCluster()
+    const ts = await overwrite(cluster)
+    cluster.setClocksAhead(365 * 24 * HOUR_MS)
+    await cluster.timestamp()
+    await cluster.pass(aheadForMs)
+    cluster.setClocksAhead(0)
+    await cluster.pass(45_000 - aheadForMs)
+    expect(await readAt(cluster, ts)).toEqual(value)
+  })
+
+  it('a row lives until its TTL ends by the wall clock, although the safe point is past that', async () => {
+    const cluster = await startCluster()
+    const { kv } = cluster.client
+    await cluster.run(kv.put(keyOf('bob'), value, { ttlMs: HOUR_MS }))
+    await jump(cluster)
+    const ts = await overwrite(cluster)
+    await cluster.pass(2 * KEEP_MS)
+    await expect(readAt(cluster, ts)).rejects.toThrow('old versions are removed')
+    expect(await cluster.run(kv.putIfAbsent(keyOf('bob'), Uint8Array.of(2)))).toBe(false)
+    expect(await cluster.run(kv.get(keyOf('bob')))).toEqual(value)
+  })
+})
+
 it('lets the wall clock catch up with timestamps that are ahead', async () => {
   const cluster = await Cluster.start({ coordinators: 1, stores: 1 })
   await cluster.jumpAndReturn(10_000)

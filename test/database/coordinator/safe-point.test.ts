@@ -20,7 +20,7 @@ async function start(settings: Partial<CoordinatorSettings> = {}): Promise<void>
 const nowMs = () => cluster.simulation.clock.wallTimeMs()
 const safePoint = async () => (await cluster.call(getGCSafePoint, {})).safePoint
 
-it('follows ten minutes behind the clock, and never goes back when the next leader has a slow clock', async () => {
+it('follows ten minutes behind the clock, and keeps advancing when the next leader has a slow clock', async () => {
   await start()
   const first = await safePoint()
   expect(Math.round((nowMs() - timestampWallMs(first)) / 1000)).toBe(600)
@@ -31,7 +31,9 @@ it('follows ten minutes behind the clock, and never goes back when the next lead
   for (const { id } of cluster.members)
     if (id !== leader) cluster.simulation.node(String(id)).clock.setWallOffset(-3_600_000)
   cluster.kill(leader)
-  expect(await safePoint()).toBe(second)
+  expect(await safePoint()).toBeGreaterThanOrEqual(second)
+  await cluster.simulation.clock.advance(60_000)
+  expect(timestampWallMs(await safePoint()) - timestampWallMs(second)).toBeGreaterThan(50_000)
 })
 
 it('writes no log entries while there are no requests', async () => {

@@ -3,7 +3,8 @@ import { applyCommands } from '#database/engine/apply/apply-commands'
 import { PendingChanges } from '#database/engine/apply/pending-changes'
 import { decodeCommand, encodeCommand } from '#database/engine/command/command-codec'
 import { MvccStore } from '#database/engine/mvcc/mvcc-store'
-import type { CompareAndSetDatum, PutIfAbsentDatum } from '#database/engine/write-data'
+import { encodeVersionKey, keyAfterVersions } from '#database/engine/mvcc/version-codec'
+import type { CompareAndSetDatum, PutIfAbsentDatum, WriteDatum } from '#database/engine/write-data'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { testReplica } from './support/test-records'
 import { bytes, text } from './transactions/support/transactional-keys'
@@ -45,4 +46,30 @@ it.each([
   ['an atomic compare-and-set of an empty value', [putIfAbsent(['']), compareAndSet([''], ['1'], true)], '1'],
 ])('applies %s as DingoDB does', async (_what, log, value) => {
   expect(await valueAfter(log)).toBe(value)
+})
+
+it('misses an expired value after its removal, in every division into batches', async () => {
+  const version = encodeVersionKey(key, 1n)
+  const removals = [
+    { keys: [version], ranges: [] },
+    { keys: [], ranges: [{ start: version, end: keyAfterVersions(version) }] },
+  ]
+  for (const removal of removals) {
+    const log: readonly WriteDatum[] = [
+      { kind: 'put', entries: [{ key, value: bytes('old') }], expiresAtMs: 2_000 },
+      { kind: 'delete-versions', safePoint: 1n, ...removal },
+      // The clock of this leader is behind that of the one that removed the value.
+      { ...putIfAbsent(['new']), decidedAtMs: 1_000 },
+    ]
+    const commands = log.map((datum, at) =>
+      decodeCommand(encodeCommand({ regionId: 1, epoch, ts: BigInt(at + 1), datum })),
+    )
+    for (const cut of [0, 1, 2]) {
+      const store = new MvccStore(await RawMemEngine.open({ columnFamilies: ['default'] }))
+      const first = await applyCommands(commands.slice(0, cut), region, store, bounds)
+      await store.write(first.batch)
+      const { results } = await applyCommands(commands.slice(cut), region, store, first.bounds)
+      expect(results.at(-1), `after ${cut} commands`).toMatchObject({ keyStates: [true] })
+    }
+  }
 })

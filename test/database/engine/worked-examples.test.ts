@@ -34,6 +34,7 @@ async function openRegion() {
     rawEngine: store.rawEngine,
     range: () => encodeRange(region.range),
     bounds: () => bounds,
+    wallTimeMs: () => Infinity,
     write: (_context, datum) => apply(command(0n, datum)),
   })
   return {

@@ -42,15 +42,14 @@ export class Transaction {
   readonly #core: ClientCore
   readonly #resolver: LockResolver
   readonly #options: TransactionOptions
-  readonly #startedAtMs: number
   /** The buffered writes, by key in hex. */
   readonly #writes = new Map<string, Mutation>()
   readonly #locks: PessimisticLocks
   readonly #snapshot: TimestampReader
   /** The ranges that the transaction has read at its start timestamp. */
   readonly #readRanges: KeyRange[] = []
-  /** The time that the coordinators' clock has skipped since the transaction began. */
-  #skippedMs = 0
+  /** The coordinators' time when it was last read, and the monotonic time of that reading. */
+  #lastReading: { readonly clusterMs: number; readonly atMs: number }
   #heartbeatTimer: Timer | undefined
   #finished = Promise.resolve(true)
   #state: 'open' | 'committing' | 'committed' | 'rolled back' = 'open'
@@ -60,7 +59,7 @@ export class Transaction {
     this.#resolver = resolver
     this.startTs = startTs
     this.#options = options
-    this.#startedAtMs = core.clock.monotonicMs()
+    this.#lastReading = { clusterMs: Number(physicalMs(startTs)), atMs: core.clock.monotonicMs() }
     this.#locks = new PessimisticLocks(core, resolver, this)
     this.#snapshot = new TimestampReader(core, resolver, startTs, () => this.#beginOperation())
   }
@@ -136,6 +135,7 @@ export class Transaction {
   }
 
   async #acquireLock(key: Uint8Array, mustBeUnchanged: boolean): Promise<PessimisticLock> {
+    if (this.#isReadingStale) await this.#readClusterTime()
     const lock = await this.#locks.acquire(key, mustBeUnchanged, () => this.#beginOperation())
     if (this.#state !== 'open') {
       // The transaction has ended meanwhile. A commit in flight may rely on the lock.
@@ -195,6 +195,7 @@ export class Transaction {
   async #prepareCommit(writes: Map<string, Mutation>, deadline: Deadline): Promise<TwoPhaseCommitter | undefined> {
     const [firstWrite] = writes.values()
     if (firstWrite === undefined) return undefined
+    if (this.#isReadingStale) await this.#readClusterTime()
     const { primary } = this.#locks
     const locked = new Map(this.#locks.held)
     const { key } = primary ?? firstWrite
@@ -237,10 +238,17 @@ export class Transaction {
     return BigInt(this.#clusterNowMs + this.#lockLifeMs)
   }
 
-  /** An estimate of the coordinators' time, in ms since the epoch of timestamps. */
+  /**
+   * An estimate of the coordinators' time, in ms since the epoch of timestamps. It stops one lock life after the last reading.
+   * Their time may not advance while they are down, and the locks would then outlive a dead client by the length of the outage.
+   */
   get #clusterNowMs(): number {
-    const elapsedMs = Math.round(this.#core.clock.monotonicMs() - this.#startedAtMs)
-    return Number(physicalMs(this.startTs)) + elapsedMs + this.#skippedMs
+    const { clusterMs, atMs } = this.#lastReading
+    return clusterMs + Math.min(Math.round(this.#core.clock.monotonicMs() - atMs), this.#lockLifeMs)
+  }
+
+  get #isReadingStale(): boolean {
+    return this.#core.clock.monotonicMs() - this.#lastReading.atMs > this.#lockLifeMs
   }
 
   get #lockLifeMs(): number {
@@ -287,13 +295,21 @@ export class Transaction {
 
   /** Renews the lock at once if the coordinators' clock has jumped forward. Otherwise it would look expired from then on. */
   async #followClusterTime(primaryKey: Uint8Array, intervalMs: number): Promise<void> {
-    const ask = async () => newTimestamp(this.#core, this.#core.deadline({ timeoutMs: intervalMs }))
-    // Without an answer, the estimate stays as it is.
-    const nowTs = await ask().catch(() => 0n)
-    const jumpMs = Number(physicalMs(nowTs)) - this.#clusterNowMs
-    if (jumpMs < intervalMs) return
-    this.#skippedMs += jumpMs
-    await this.#sendHeartbeat(primaryKey, intervalMs)
+    if ((await this.#readClusterTime()) >= intervalMs) await this.#sendHeartbeat(primaryKey, intervalMs)
+  }
+
+  /** Corrects the estimate of the coordinators' time, and returns by how many ms it has grown. */
+  async #readClusterTime(): Promise<number> {
+    try {
+      const timeoutMs = this.#lockLifeMs / HEARTBEATS_PER_TTL
+      const clusterMs = Number(physicalMs(await newTimestamp(this.#core, this.#core.deadline({ timeoutMs }))))
+      const gainedMs = clusterMs - this.#clusterNowMs
+      this.#lastReading = { clusterMs, atMs: this.#core.clock.monotonicMs() }
+      return gainedMs
+    } catch {
+      // Without an answer, the estimate stays as it is.
+      return 0
+    }
   }
 
   async #sendHeartbeat(primaryLock: Uint8Array, timeoutMs: number): Promise<void> {

@@ -14,6 +14,8 @@ const RESERVE_MS = 3_000
 const MIN_RESERVE_MS = 100
 /** The speed of the oracle's time while it is ahead of the wall clock. It is below 1, so that the wall clock catches up. */
 const RATE_WHILE_AHEAD = 0.9
+/** The least gain on the monotonic clock that counts as a jump forward. */
+const MIN_JUMP_MS = 1_000
 
 /** The first of several consecutive timestamps. */
 export interface TimestampRun {
@@ -45,6 +47,10 @@ export class TimestampOracle {
   #lastCommitMs = 0
   /** The oracle's time when it was last read, and the monotonic time of that reading. */
   #lastReading = { nowMs: 0, atMs: 0 }
+  /** Whether a stored bound or the wall clock has set the time yet. */
+  #knowsTime = false
+  /** The recent jumps forward, each with its monotonic time. */
+  #jumps: Array<{ readonly atMs: number; readonly skippedMs: number }> = []
 
   constructor(leadership: Leadership, control: MetaControl, clock: Clock) {
     this.#leadership = leadership
@@ -91,6 +97,21 @@ export class TimestampOracle {
     return { next, bound: isCurrentTerm ? this.#bound : storedBound }
   }
 
+  /** Returns the oracle's time, in ms since {@link TIMESTAMP_EPOCH_MS}. Only a leader may call it. */
+  timeMs(): number {
+    return this.#nowMs()
+  }
+
+  /**
+   * Returns what {@link timeMs} was `ageMs` ago, or less. Time that a jump has skipped does not count, so a read that began before
+   * the jump is no older for it. Earlier jumps are forgotten, so `ageMs` must be the same in all calls.
+   */
+  pastTimeMs(ageMs: number): number {
+    const nowMs = this.#nowMs()
+    this.#jumps = this.#jumps.filter(({ atMs }) => atMs > this.#lastReading.atMs - ageMs)
+    return this.#jumps.reduce((pastMs, { skippedMs }) => pastMs - skippedMs, nowMs - ageMs)
+  }
+
   /** Keeps the leader's time after an entry is applied, to continue from there. A follower's own wall clock does not count. */
   followBound(): void {
     this.#nowMs(0)
@@ -98,16 +119,19 @@ export class TimestampOracle {
 
   /**
    * Returns the oracle's time, in ms since {@link TIMESTAMP_EPOCH_MS}. It is the wall time, unless that has been set back
-   * or an earlier leader's clock was ahead. It then keeps advancing from where it was, because locks expire by it.
+   * or an earlier leader's clock was ahead. It then keeps advancing from where it was, because locks and old versions
+   * expire by it.
    */
   #nowMs(wallTimeMs = this.#clock.wallTimeMs()): number {
     const atMs = this.#clock.monotonicMs()
-    const nowMs = Math.max(
-      wallTimeMs - TIMESTAMP_EPOCH_MS,
-      this.#lastReading.nowMs + RATE_WHILE_AHEAD * (atMs - this.#lastReading.atMs),
-      // Continuing at the bound itself would add a reserve with each election, and end living locks early.
-      (this.#control.state.get(timestampBounds, 0) ?? 0) - RESERVE_MS,
-    )
+    const elapsedMs = atMs - this.#lastReading.atMs
+    // Continuing at the bound itself would add a reserve with each election, and end living locks early.
+    const storedMs = (this.#control.state.get(timestampBounds, 0) ?? 0) - RESERVE_MS
+    const knownMs = Math.max(wallTimeMs - TIMESTAMP_EPOCH_MS, storedMs)
+    const nowMs = Math.max(knownMs, this.#lastReading.nowMs + RATE_WHILE_AHEAD * elapsedMs)
+    const skippedMs = Math.ceil(nowMs - this.#lastReading.nowMs - elapsedMs)
+    if (this.#knowsTime && skippedMs >= MIN_JUMP_MS) this.#jumps.push({ atMs, skippedMs })
+    this.#knowsTime ||= knownMs > 0
     this.#lastReading = { nowMs, atMs }
     return Math.floor(nowMs)
   }

@@ -218,11 +218,12 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       })
     },
 
-    updateGCSafePoint(request) {
+    async updateGCSafePoint(request) {
       requireKnown(UpdateGCSafePointRequest_GcFlagType, request.gcFlag, text('coordinatorRequests.nouns.gcFlag'))
-      const { control, context } = service()
+      const { control, oracle } = service()
+      await control.ready()
       // A safe point in the future would end long transactions, and the resolving of old locks, until that time.
-      const nowTs = timestampAt(context.wallTimeMs())
+      const nowTs = timestampAt(TIMESTAMP_EPOCH_MS + oracle.timeMs())
       return control.run((draft) => {
         raiseCounter(draft, IdEpochType.ID_GC_SAFE_POINT, minBigInt(request.safePoint, nowTs))
         // If the request omits this safe point, the coordinators resolve older locks first.
@@ -239,11 +240,12 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       })
     },
 
-    getGCSafePoint() {
-      const { control, context, settings, transactionSafePoint } = service()
+    async getGCSafePoint() {
+      const { control, oracle, settings, transactionSafePoint } = service()
+      await control.ready()
       const { keepVersionsMs } = settings
-      const nowMs = Math.floor(context.wallTimeMs()) - TIMESTAMP_EPOCH_MS
-      const next = keepVersionsMs === 0 ? 0n : timestampAt(TIMESTAMP_EPOCH_MS + nowMs - keepVersionsMs)
+      const nowMs = oracle.timeMs()
+      const next = keepVersionsMs === 0 ? 0n : timestampAt(TIMESTAMP_EPOCH_MS + oracle.pastTimeMs(keepVersionsMs))
       const shouldAdvance = (view: MetaView): boolean =>
         view.get(clusterFlags, 0)?.gcStop !== true && next > counterOf(view, IdEpochType.ID_GC_SAFE_POINT)
       const currentSafePoint = counterOf(control.state, IdEpochType.ID_GC_SAFE_POINT)

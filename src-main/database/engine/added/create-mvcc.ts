@@ -76,7 +76,7 @@ export function createMvcc(parts: MvccParts): Mvcc {
       }
     },
     newCollector: ({ range }, bounds, write) =>
-      new RegionCollector({ rawEngine, range: () => encodeRange(range), bounds, write }),
+      new RegionCollector({ rawEngine, range: () => encodeRange(range), bounds, wallTimeMs, write }),
     deleteRegion(region) {
       safePoints.delete(region.id)
       return deleteRegionData(store, region)

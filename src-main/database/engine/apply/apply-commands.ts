@@ -125,6 +125,8 @@ export async function applyCommands(
   const changesRegion = commands.some((command) => command?.change !== undefined)
   assert(!changesRegion, 'a split or merge is applied alone')
   const changes = await PendingChanges.open(store, region.range, keysReadBy(commands), bounds)
+  if (commands.some((command) => command?.requests.some(({ kind }) => kind === 'delete-versions')))
+    await changes.prepareRemovals(store)
   const hasTransactions = commands.some((command) => command?.transaction !== undefined)
   const keyStates = hasTransactions ? await loadKeyStates(commands, region, store, changes) : undefined
   let { maxAppliedTs } = bounds

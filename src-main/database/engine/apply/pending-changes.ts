@@ -1,6 +1,6 @@
+import { areSameBytes } from '#base/bytes/bytes'
 import { assert } from '#base/errors/assert'
-import type { KeyRange } from '#database/model/key-range'
-import { timestampWallMs } from '#database/model/keys/timestamp'
+import { rangeContains, type KeyRange } from '#database/model/key-range'
 import type { VersionBounds } from '#database/model/replica'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { CommandRequest } from '../command/command-codec'
@@ -13,6 +13,7 @@ import {
   isTombstoneOrExpiring,
   TIMESTAMP_BYTES,
   TOMBSTONE,
+  versionRange,
   versionTimestamp,
   visibleValue,
 } from '../mvcc/version-codec'
@@ -21,6 +22,8 @@ import {
 export class PendingChanges {
   readonly batch = new RawWriteBatch()
   readonly #newestValues: Map<string, Uint8Array | undefined>
+  /** The stored keys of the newest versions that garbage collection may remove because they have expired. */
+  readonly #newestVersions = new Map<string, Uint8Array>()
   /** The cached map key of each key array. Requests reuse their arrays, and a lookup is cheaper than encoding again. */
   readonly #mapKeys: ReadonlyMap<Uint8Array, string>
   /** The {@link VersionBounds} field of the same name, updated with all commands so far. */
@@ -66,14 +69,27 @@ export class PendingChanges {
     return new PendingChanges(newestValues, mapKeys, bounds)
   }
 
+  /**
+   * Prefetches the stored keys of the values that can expire. Call it if a command removes old versions: later commands must then
+   * miss a removed value, as they would in a later batch, even if it has not expired by their own time.
+   */
+  async prepareRemovals({ rawEngine }: MvccStore): Promise<void> {
+    for (const [plainKey, mapKey] of this.#mapKeys) {
+      const storedValue = this.#newestValues.get(mapKey)
+      if (storedValue === undefined || !isTombstoneOrExpiring(storedValue)) continue
+      for await (const { key } of rawEngine.iterate({ range: versionRange(plainKey, undefined) })) {
+        this.#newestVersions.set(mapKey, key)
+        break
+      }
+    }
+  }
+
   /** Returns the value of a key, including the changes since {@link open}. */
   valueOf(plainKey: Uint8Array, nowMs: number): Uint8Array | undefined {
     const mapKey = this.#mapKeys.get(plainKey) ?? toMapKey(encodeKey(plainKey))
     assert(this.#newestValues.has(mapKey), 'a command reads only keys that were prefetched')
     const storedValue = this.#newestValues.get(mapKey)
-    // A value that expired before the safe point may already be removed. Both cases must give the same result.
-    const removedBeforeMs = this.safePoint === 0n ? 0 : timestampWallMs(this.safePoint)
-    return storedValue && visibleValue(storedValue, Math.max(nowMs, removedBeforeMs))
+    return storedValue && visibleValue(storedValue, nowMs)
   }
 
   /** Adds an MVCC version whose key and value are already encoded. Passing the cached map key saves encoding it. */
@@ -85,7 +101,9 @@ export class PendingChanges {
     }
     if (this.#newestValues.size === 0) return
     const mapKey = cachedMapKey ?? toMapKey(key, key.length - TIMESTAMP_BYTES)
-    if (this.#newestValues.has(mapKey)) this.#newestValues.set(mapKey, value)
+    if (!this.#newestValues.has(mapKey)) return
+    this.#newestValues.set(mapKey, value)
+    this.#newestVersions.set(mapKey, key)
   }
 
   /** Adds a new version of a plain key, with the request's timestamp and expiry. */
@@ -101,6 +119,10 @@ export class PendingChanges {
   /** Removes a version that no read at or after the safe point needs. */
   deleteVersion(key: Uint8Array): void {
     this.batch.delete(key)
+    if (this.#newestVersions.size === 0) return
+    const mapKey = toMapKey(key, key.length - TIMESTAMP_BYTES)
+    const newestVersion = this.#newestVersions.get(mapKey)
+    if (newestVersion !== undefined && areSameBytes(newestVersion, key)) this.#newestValues.set(mapKey, undefined)
   }
 
   /** Raises the safe point, up to which old versions are removed. It never goes back. */
@@ -115,5 +137,7 @@ export class PendingChanges {
     const end = toMapKey(range.end)
     for (const mapKey of this.#newestValues.keys())
       if (mapKey >= start && mapKey < end) this.#newestValues.set(mapKey, undefined)
+    for (const [mapKey, version] of this.#newestVersions)
+      if (rangeContains(range, version)) this.#newestValues.set(mapKey, undefined)
   }
 }

@@ -22,6 +22,8 @@ export interface CollectedReplica {
   /** Returns the region's range, with encoded bounds. */
   range(): KeyRange
   bounds(): VersionBounds
+  /** Returns the time by which values expire. After a jump of a clock, the safe point may be far ahead of it. */
+  wallTimeMs(): number
   write(context: EngineContext, datum: WriteDatum): Promise<unknown>
 }
 
@@ -34,7 +36,7 @@ export interface RemovedVersions {
 
 /** The garbage collector of a region. It removes data that no read at or after a safe point needs. */
 export interface Collector {
-  /** The lowest safe point that may allow a removal, or undefined if there is no garbage until the next write. */
+  /** The lowest safe point that may allow a removal, or undefined if there is no garbage until the next write or expiry. */
   readonly removableAt: bigint | undefined
   /**
    * Removes the garbage up to a safe point, in batches.
@@ -49,7 +51,7 @@ interface LastWalk {
   readonly safePoint: bigint
   /** The replica's newest applied timestamp when the iteration began. */
   readonly maxAppliedTs: bigint
-  /** The lowest safe point that allows another removal; undefined if none does. */
+  /** The lowest safe point that allows another removal, apart from values that expire; undefined if none does. */
   readonly removableAt: bigint | undefined
   /** The safe point at which the first value expires. */
   readonly expiryAt: bigint | undefined
@@ -73,7 +75,10 @@ export class RegionCollector implements Collector {
     const lastWalk = this.#lastWalk
     if (lastWalk === undefined) return maxAppliedTs === 0n ? undefined : 0n
     const examinedTs = maxBigInt(lastWalk.maxAppliedTs, lastWalk.safePoint)
-    return minDefined(lastWalk.removableAt, maxAppliedTs > examinedTs ? examinedTs + 1n : undefined)
+    const { removableAt, expiryAt } = lastWalk
+    const hasExpired = expiryAt !== undefined && timestampWallMs(expiryAt) <= this.#replica.wallTimeMs()
+    const newVersionsAt = maxAppliedTs > examinedTs ? examinedTs + 1n : undefined
+    return minDefined(minDefined(removableAt, newVersionsAt), hasExpired ? expiryAt : undefined)
   }
 
   async collect(
@@ -85,7 +90,8 @@ export class RegionCollector implements Collector {
     const bounds = this.#replica.bounds()
     const maxRunLength = rawEngine.supports.nativeDeleteRange ? Infinity : MAX_VISITED_RUN_LENGTH
     const walk = new VersionWalk(rawEngine, this.#replica.range(), safePoint, maxRunLength)
-    const deadVersions = new DeadVersionFinder(this.#lastWalk, bounds.maxEndingTs, safePoint)
+    const expiredUntilMs = Math.min(timestampWallMs(safePoint), this.#replica.wallTimeMs())
+    const deadVersions = new DeadVersionFinder(this.#lastWalk, bounds.maxEndingTs, expiredUntilMs)
     let removableAt: bigint | undefined
     for (let slice = await walk.next(); slice !== undefined; slice = await walk.next()) {
       const { datum, removed } = await this.#planRemoval(slice, safePoint, deadVersions)
@@ -97,7 +103,6 @@ export class RegionCollector implements Collector {
       await pause(removed)
     }
     const { expiryAt } = deadVersions
-    removableAt = minDefined(removableAt, expiryAt)
     this.#lastWalk = { safePoint, maxAppliedTs: bounds.maxAppliedTs, removableAt, expiryAt }
   }
 
@@ -169,11 +174,11 @@ class DeadVersionFinder {
   readonly #nowMs: number
   #expiryAt: bigint | undefined
 
-  constructor(lastWalk: LastWalk | undefined, maxEndingTs: bigint, safePoint: bigint) {
-    const hasAnyExpired = lastWalk?.expiryAt !== undefined && lastWalk.expiryAt <= safePoint
+  constructor(lastWalk: LastWalk | undefined, maxEndingTs: bigint, nowMs: number) {
+    const hasAnyExpired = lastWalk?.expiryAt !== undefined && timestampWallMs(lastWalk.expiryAt) <= nowMs
     this.#fromTs = lastWalk === undefined || hasAnyExpired ? 0n : minBigInt(lastWalk.safePoint, lastWalk.maxAppliedTs)
     this.#toTs = maxEndingTs
-    this.#nowMs = timestampWallMs(safePoint)
+    this.#nowMs = nowMs
     this.#expiryAt = hasAnyExpired ? undefined : lastWalk?.expiryAt
   }
 

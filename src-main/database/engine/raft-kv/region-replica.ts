@@ -293,6 +293,7 @@ export class RegionReplica {
     if (this.#cachedCollector === undefined || !isSameRange(this.#cachedCollector.range, range)) {
       const collector = createCollector(this.#options.store.rawEngine, range, {
         bounds: () => this.machine.bounds,
+        wallTimeMs: () => this.#options.env.clock.wallTimeMs(),
         appliedIndex: () => this.machine.applied.last.index,
         write: (context, datum) => this.write(context, datum),
         transactions: this.transactions,

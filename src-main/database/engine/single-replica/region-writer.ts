@@ -37,6 +37,7 @@ export interface RegionWriterOptions {
   readonly region: Replica
   readonly store: MvccStore
   readonly timestamps: TimestampProvider
+  readonly wallTimeMs: () => number
   readonly probe: TraceProbe
   readonly listener?: Pick<EngineListener, 'written'> | undefined
   /** The limit on the memory for rows. By default, there is none. */
@@ -60,7 +61,8 @@ export class RegionWriter {
   #drainPromise: Promise<void> | undefined
   #isClosed = false
 
-  private constructor({ region, store, timestamps, probe, listener, limit }: RegionWriterOptions, record: RaftRecord) {
+  private constructor(options: RegionWriterOptions, record: RaftRecord) {
+    const { region, store, timestamps, wallTimeMs, probe, listener, limit } = options
     this.region = region
     this.#store = store
     this.#timestamps = timestamps
@@ -82,6 +84,7 @@ export class RegionWriter {
       transactions: this.transactions,
       appliedIndex: () => this.appliedIndex,
       bounds: () => this.bounds,
+      wallTimeMs,
       write: (context, datum) => this.write(context, datum),
     })
   }

@@ -70,6 +70,7 @@ export abstract class SingleReplicaEngine implements RegisteredEngine, EngineTra
         region,
         store: this.#store,
         timestamps,
+        wallTimeMs: () => this.#options.env.clock.wallTimeMs(),
         probe,
         listener,
         limit: this.limit,

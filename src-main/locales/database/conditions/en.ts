@@ -156,7 +156,7 @@ export const en = {
   },
   timestamps: {
     ahead: 'Timestamps are {minutes} min ahead of the clock of the coordinators',
-    aheadEffect: 'Locks expire later, and old versions of rows are kept longer.',
+    aheadEffect: 'New versions of rows show times in the future, and a read as of a time does not find them.',
     aheadAdvice:
       'Check the clocks of all coordinators. No command sets timestamps back. They slow down until the clock has caught up, which takes at least as long as they are ahead.',
     stalled: 'The timestamps of the coordinators do not advance',

@@ -146,7 +146,7 @@ export const zhCN: Texts<typeof en> = {
   },
   timestamps: {
     ahead: '时间戳比 Coordinator 的时钟快 {minutes} 分钟',
-    aheadEffect: '锁会更晚过期，行的旧版本会保留更久。',
+    aheadEffect: '行的新版本会显示未来的时间，按时间读取时找不到它们。',
     aheadAdvice:
       '请检查所有 Coordinator 的时钟。没有命令能让时间戳倒退。它们会放慢，直到时钟追上，所需时间不少于超前的时长。',
     stalled: 'Coordinator 的时间戳不再推进',

@@ -253,8 +253,7 @@ export class Replay {
   /** Waits for garbage collection, checks that only needed data remains, and returns whether all went well. */
   async #awaitGarbageCollection(): Promise<boolean> {
     const limitMs = timeLimitsOf(this.#nodeSettings).collectionMs
-    // Versions with timestamps from a clock that was far ahead are kept until the wall clock gets there.
-    const keepsAllVersions = this.#nodeSettings.keepVersionsMs === 0 || this.#runner.maxClockAheadMs > limitMs / 10
+    const keepsAllVersions = this.#nodeSettings.keepVersionsMs === 0
     const isCollected = () =>
       this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
       (keepsAllVersions || findUncollectedRegion(this.#monitor) === undefined) &&

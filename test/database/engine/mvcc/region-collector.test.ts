@@ -45,6 +45,7 @@ class TestReplica {
       rawEngine,
       range: () => encodeRange(region.range),
       bounds: () => this.bounds,
+      wallTimeMs: () => Infinity,
       write: async (_context, datum) => {
         this.removals.push(datum)
         await this.write(0n, datum)
