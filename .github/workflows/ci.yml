@@ -29,24 +29,34 @@ jobs:
           REQUIRED_CAPABILITIES: electron,chromium,display,rocksdb
 
   checks:
+    uses: ./.github/workflows/checks.yml
+
+  # Compares our Raft core and our linearizability checker with the test data of two other projects.
+  published-files:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
-    # .ci/run installs Debian's packages.
-    container:
-      image: node:20-bookworm
-      # Tests wait until killed processes are gone, and trace engines with strace. Chromium needs shared memory.
-      options: --init --cap-add SYS_PTRACE --shm-size 1g
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
+          path: sandbox
           persist-credentials: false
-      - name: Let git read the clone, which belongs to another account
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Install pip, for DingoDB's Python SDK
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-pip
-      - name: Install micromamba, with which .ci/run gets its tools
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          micromamba-version: 2.9.0-0
-          init-shell: none
-      - run: .ci/run
+          repository: etcd-io/raft
+          ref: cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
+          path: etcd-raft
+          persist-credentials: false
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          repository: anishathalye/porcupine
+          ref: 55508eb201b314c218d7e8412c3ea4b9499a5f53
+          path: porcupine
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24.16.0
+      - run: npm test -- test/database/raft/scenarios/conformance.test.ts test/tools/simulation/linearizability/recorded-histories.test.ts
+        working-directory: sandbox
+        env:
+          ETCD_RAFT_DIR: ../etcd-raft
+          PORCUPINE_DIR: ../porcupine

@@ -1,4 +1,4 @@
-# Runs the slow tests with all their cases, and longer searches than CI has time for.
+# Runs the slow tests with all their cases, and searches with new seeds.
 name: Nightly
 
 on:
@@ -11,27 +11,6 @@ permissions:
 
 jobs:
   checks:
-    runs-on: ubuntu-latest
-    timeout-minutes: 240
-    # .ci/run installs Debian's packages.
-    container:
-      image: node:20-bookworm
-      # Tests wait until killed processes are gone, and trace engines with strace. Chromium needs shared memory.
-      options: --init --cap-add SYS_PTRACE --shm-size 1g
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - name: Let git read the clone, which belongs to another account
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Install pip, for DingoDB's Python SDK
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-pip
-      - name: Install micromamba, with which .ci/run gets its tools
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          micromamba-version: 2.9.0-0
-          init-shell: none
-      - run: .ci/run
-        env:
-          THOROUGH: '1'
-      - run: npm run sim -- --cluster --seed 46 --seeds 300 --events 20000
+    uses: ./.github/workflows/checks.yml
+    with:
+      thorough: true

@@ -31,7 +31,9 @@ export function leaveOut(context: TestContext, reason: string): never {
   return context.skip(reason)
 }
 
-/** Ends a test whose files are not part of the repository. */
-export function leaveOutWithout(context: TestContext, directory: string): never {
+/** Ends a test whose files are not part of the repository. It fails if the variable `requiredBy` has named their folder. */
+export function leaveOutWithout(context: TestContext, directory: string, requiredBy?: string): never {
+  if (requiredBy !== undefined && requiredBy in process.env)
+    throw new Error(`${requiredBy} names ${directory}, which is missing.`)
   return leaveOut(context, `${directory} is missing; see "Files of other projects" in docs/contributing/tests.md`)
 }

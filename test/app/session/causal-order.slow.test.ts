@@ -5,11 +5,12 @@ import type { ReplicaReport } from '#database/cluster/node/node-events'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { MAX_EVENT_DELAY_MS } from '#test/support/delayed-events'
 import { putJson } from '#test/support/raft-region'
+import { firstSeed } from '#test/support/thorough'
 import { WatchedCluster } from './watched-cluster'
 
 type Log = ReadonlyArray<CausedEvent<LoggedEvent>>
 
-const SEEDS = Array.from({ length: Number(process.env['CAUSAL_ORDER_SEEDS'] ?? 40) }, (_none, at) => at + 1)
+const SEEDS = Array.from({ length: Number(process.env['CAUSAL_ORDER_SEEDS'] ?? 40) }, (_none, at) => firstSeed + at)
 /** Nodes report events in batches. This share of them is delayed, each by up to five seconds. */
 const DELAYED_SHARE = 0.2
 

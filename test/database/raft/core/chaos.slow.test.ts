@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { firstSeed } from '#test/support/thorough'
 import { Chaos, type ChaosOptions } from './support/chaos'
-import { oneTo } from './support/examples'
 
 /** Set RAFT_CHAOS_SEEDS for a longer search. */
 const SEEDS = Number(process.env.RAFT_CHAOS_SEEDS ?? 100)
@@ -30,7 +30,7 @@ describe('a group with a faulty network, crashes, torn saves and slow disks', ()
     { voters: 2, hasLeases: true, changesMembers: true },
   ])('stays safe, and recovers when the faults end: %j', { timeout: SEEDS * 2000 }, (options) => {
     const reached = new Set<string>()
-    for (const seed of oneTo(SEEDS)) {
+    for (let seed = firstSeed; seed < firstSeed + SEEDS; seed += 1) {
       try {
         for (const name of new Chaos(seed, options).run()) reached.add(name)
       } catch (cause) {

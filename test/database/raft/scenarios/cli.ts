@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs'
 import { basename, relative, resolve } from 'node:path'
 import { compareScenario, listScenarios, type ScenarioReport } from './compare-scenario'
 
-/** The folder of the scenarios, relative to the working copy. */
-export const DEFAULT_DIRECTORY = '../shared/conformance/raft'
+/** A checkout of etcd-io/raft, or another folder with its scenarios. */
+export const DEFAULT_DIRECTORY = process.env['ETCD_RAFT_DIR'] ?? '../shared/conformance/raft'
 
 /**
  * Compares all scenarios in a folder, and prints a line for each and a summary. A missing folder is reported as skipped.

@@ -10,7 +10,7 @@ const paths = listScenarios(directory)
 
 describe("the scenarios of etcd's Raft", () => {
   if (paths === undefined) {
-    it('have the same facts on our core', (context) => leaveOutWithout(context, DEFAULT_DIRECTORY))
+    it('have the same facts on our core', (context) => leaveOutWithout(context, DEFAULT_DIRECTORY, 'ETCD_RAFT_DIR'))
     return
   }
   const reports = paths.map((path) => ({ path, ...compareScenario(readFileSync(path, 'utf8')) }))

@@ -16,6 +16,7 @@ export type RemovedFeature =
   | 'explicit joint transitions'
   | 'disabled validation of changes'
   | 'a leader that stays after its removal'
+  | 'entries that are sent again without a probe'
   | 'groups without voters'
   | 'changes that name no member'
   | 'updates of a member'

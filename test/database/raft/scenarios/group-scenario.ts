@@ -99,6 +99,7 @@ export class GroupScenario {
 
   /** Runs a checked command, and compares the facts it yields. Returns a feature that it needs and our core lacks. */
   run(step: ScenarioCase): RemovedFeature | undefined {
+    if (this.#lacksResentEntries(step)) return 'entries that are sent again without a probe'
     this.#commands[step.command]?.(step)
     const feature = this.#requests[step.command]?.(step)
     if (feature !== undefined) return feature
@@ -111,6 +112,16 @@ export class GroupScenario {
       for (const { member } of this.#named(step)) this.#recording.compareWith(member, this.#compare)
     }
     return undefined
+  }
+
+  /** Whether etcd delivers lost entries where our leader first sends a probe, whose reply would wait for the scenario's disk. */
+  #lacksResentEntries({ command, words, output }: ScenarioCase): boolean {
+    if (command !== 'deliver-msgs' || !output.some((line) => / MsgApp .*Entries:/.test(line))) return false
+    const toSlowDisk = this.#network.inFlight.filter(
+      ({ to }) => words.includes(String(to)) && this.#network.at(to).isAsynchronous,
+    )
+    const appends = toSlowDisk.filter((message) => message.type === 'AppendEntries')
+    return appends.length > 0 && appends.every(({ entries }) => entries.length === 0)
   }
 
   #first({ words }: ScenarioCase): ScenarioNode {

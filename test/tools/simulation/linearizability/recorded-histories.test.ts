@@ -9,9 +9,9 @@ import { defaultDirectory, replayDirectory } from './recorded-histories'
 
 test('returns the recorded verdict for every recorded history', (context) => {
   const reports = replayDirectory(defaultDirectory)
-  if (reports === undefined) return leaveOutWithout(context, defaultDirectory)
+  if (reports === undefined) return leaveOutWithout(context, defaultDirectory, 'PORCUPINE_DIR')
   expect(reports.filter(({ difference }) => difference !== undefined)).toEqual([])
-  expect(reports.length).toBeGreaterThan(0)
+  expect(reports.length).toBeGreaterThanOrEqual(56)
 })
 
 describe('replayDirectory', () => {

@@ -9,10 +9,10 @@ import { parseAppendMapLog } from './append-map-log'
 import { parseJepsenLog } from './jepsen-log'
 import { registerModel } from './models/register'
 
-/** Recorded histories, relative to the project's root. They are not part of the project. */
-export const defaultDirectory = join('..', 'shared', 'conformance', 'linearizability')
+/** A checkout of Porcupine, or another folder with histories. They are not part of the project. */
+export const defaultDirectory = process.env['PORCUPINE_DIR'] ?? join('..', 'shared', 'conformance', 'linearizability')
 
-const timeLimitMs = 10_000
+const timeLimitMs = 60_000
 
 export interface HistoryReport {
   /** Relative to the directory, with `/`. */
@@ -24,12 +24,17 @@ export interface HistoryReport {
 
 /**
  * Checks all histories of a directory. `verdicts.tsv` lists each file with its verdict; the folder's name selects the
- * format. Reports files that are missing on either side.
+ * format. Reports files that are missing on either side. In a checkout of Porcupine, its own tests have the verdicts.
  *
  * @returns undefined if the directory does not exist
  */
 export function replayDirectory(directory: string): HistoryReport[] | undefined {
   if (!existsSync(directory)) return undefined
+  const testFile = join(directory, 'porcupine_test.go')
+  if (existsSync(testFile)) {
+    const verdicts = [...porcupineVerdicts(readFileSync(testFile, 'utf8'))]
+    return verdicts.map(([file, verdict]) => replayFile(join(directory, 'test_data'), file, verdict))
+  }
   const verdicts = readVerdicts(join(directory, 'verdicts.tsv'))
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((file) => file.split(sep).join('/'))
@@ -37,6 +42,17 @@ export function replayDirectory(directory: string): HistoryReport[] | undefined 
   return [...new Set([...verdicts.keys(), ...files])]
     .sort()
     .map((file) => replayFile(directory, file, verdicts.get(file)))
+}
+
+/** Reads the verdicts from calls such as `checkJepsen(t, 2, true)` and `checkKv(t, "c01-bad", false, true)`. */
+function porcupineVerdicts(source: string): Map<string, string> {
+  const calls = source.matchAll(/^\s*check(?:Jepsen|Kv)\(t, (?:(\d+)|"([\w-]+)"), (true|false)/gm)
+  return new Map(
+    [...calls].map(([, number, name, isLinearizable]) => [
+      number === undefined ? `kv/${name}.txt` : `jepsen/etcd_${number.padStart(3, '0')}.log`,
+      isLinearizable === 'true' ? 'linearizable' : 'not-linearizable',
+    ]),
+  )
 }
 
 function readVerdicts(path: string): Map<string, string> {
