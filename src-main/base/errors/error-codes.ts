@@ -63,7 +63,7 @@ export const errorCodes = {
   REPLICAS_DIFFER: 'the replicas of a region have different rows',
   STORE_RECORD_DAMAGED: 'a record of the store is damaged',
 
-  STORE_ID_IN_USE: 'another process is running as this store',
+  NODE_ID_IN_USE: 'another process is running as this node',
   NODE_NOT_FOUND: 'the cluster has no such node',
   NODE_WRONG_STATE: 'the node is in a state that does not allow this',
   NODE_FAILED: 'the node failed to start, or ended unexpectedly',

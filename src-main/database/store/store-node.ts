@@ -357,7 +357,7 @@ export class StoreNode {
       .call(CoordinatorService.method.storeHeartbeat, request, { signal })
       .catch((thrown: unknown) => {
         if (errnoOf(thrown) === Errno.ESTORE_IN_USE)
-          this.options.onFailure(new SandboxError('STORE_ID_IN_USE', SandboxError.from(thrown).fullText))
+          this.options.onFailure(new SandboxError('NODE_ID_IN_USE', SandboxError.from(thrown).fullText))
         throw thrown
       })
     if (signal.aborted) return

@@ -396,8 +396,8 @@ export const en = {
     },
     NODE_FOLDER_MISMATCH: { what: 'The folder belongs to another node', next: advice.ownFolder },
     METADATA_OUTDATED: { what: 'The coordinators have lost their latest changes', next: advice.afterOlderMetadata },
-    STORE_ID_IN_USE: {
-      what: 'This store is already running',
+    NODE_ID_IN_USE: {
+      what: 'This node is already running',
       next: 'Stop one of the two processes, or give it another id and an empty folder.',
     },
     NODE_FOLDER_OUTDATED: {

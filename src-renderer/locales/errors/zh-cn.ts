@@ -246,8 +246,8 @@ export const zhCN: Texts<typeof en> = {
     },
     NODE_FOLDER_MISMATCH: { what: '该文件夹属于另一个节点', next: advice.ownFolder },
     METADATA_OUTDATED: { what: 'Coordinator 丢失了最近的变更', next: advice.afterOlderMetadata },
-    STORE_ID_IN_USE: {
-      what: '这个 Store 已在运行',
+    NODE_ID_IN_USE: {
+      what: '这个节点已在运行',
       next: '请停止其中一个进程，或为它指定其他 ID 和一个空文件夹。',
     },
     NODE_FOLDER_OUTDATED: {

@@ -118,7 +118,7 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   RAFT_INVARIANT_VIOLATED: 'cluster',
   RAFT_NODE_NOT_FOUND: 'cluster',
   RAFT_NODE_STOPPED: 'cluster',
-  STORE_ID_IN_USE: 'cluster',
+  NODE_ID_IN_USE: 'cluster',
   NODE_FOLDER_OUTDATED: 'cluster',
   NODE_DATA_LOST: 'cluster',
   NODE_FOLDER_MISMATCH: 'cluster',

@@ -140,7 +140,7 @@ it('serves a caller without an id, but takes no commands from it', async () => {
 describe('a second process with the id of a store', () => {
   it('does not start while the first one answers', async () => {
     const cluster = await Cluster.withRow()
-    await expect(cluster.startSecondStore()).rejects.toMatchObject({ code: 'STORE_ID_IN_USE' })
+    await expect(cluster.startSecondStore()).rejects.toMatchObject({ code: 'NODE_ID_IN_USE' })
     expect(await cluster.portOfFirstStore()).toBe(S1)
   })
 
@@ -150,7 +150,7 @@ describe('a second process with the id of a store', () => {
     await cluster.startSecondStore()
     await cluster.run(cluster.host.repairAll())
     expect(await cluster.portOfFirstStore()).toBe(S1)
-    expect(cluster.failures).toMatchObject([{ code: 'STORE_ID_IN_USE' }])
+    expect(cluster.failures).toMatchObject([{ code: 'NODE_ID_IN_USE' }])
   })
 
   it('takes over when the first one has ended, unless it belongs to another cluster', async () => {
@@ -161,4 +161,13 @@ describe('a second process with the id of a store', () => {
     await cluster.startSecondStore()
     expect(await cluster.portOfFirstStore()).toBe(30_001)
   })
+})
+
+it('does not start a second process with the id of a coordinator while the first one answers', async () => {
+  const cluster = await Cluster.withRow()
+  const moved = { nodeId: C1, ...at(30_001) }
+  const changes = { ...moved, coordinators: [moved, ...[C2, C3].map((nodeId) => ({ nodeId, ...at(nodeId) }))] }
+  await expect(cluster.startByHand(changes)).rejects.toMatchObject({ code: 'NODE_ID_IN_USE' })
+  await cluster.run(cluster.host.killNode(C1))
+  await cluster.startByHand({ ...changes, name: 'successor' })
 })

@@ -10,7 +10,7 @@ import { shortNodeName } from '#database/model/node-number'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { causalTransport } from '#database/raft/transport/causal-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { checkStoreIdIsFree } from '#database/rpc/duplicate-store'
+import { checkCoordinatorIdIsFree, checkStoreIdIsFree } from '#database/rpc/duplicate-node'
 import { ServiceRegistry } from '#database/rpc/service-registry'
 import { text } from '#locales/database/text'
 import { ContactService } from '#proto/sandbox/contact_pb'
@@ -105,7 +105,7 @@ export class NodeRuntime implements RunnableNode {
           this.#faults.failure = error
           listener.onFailure(error)
           this.#repair.recordError(error)
-          if (error.code === 'STORE_ID_IN_USE') listener.onShutdown()
+          if (error.code === 'NODE_ID_IN_USE') listener.onShutdown()
         })
       },
       onWarning: (error) => {
@@ -144,7 +144,7 @@ export class NodeRuntime implements RunnableNode {
 
   /**
    * Opens the node's parts and starts serving.
-   * @throws SandboxError ENGINE_*, RAFT_*, NETWORK_ADDRESS_IN_USE, STORE_ID_IN_USE, DISK_*, CANCELLED
+   * @throws SandboxError ENGINE_*, RAFT_*, NETWORK_ADDRESS_IN_USE, NODE_ID_IN_USE, DISK_*, CANCELLED
    */
   start(): Promise<void> {
     return (this.#startPromise ??= this.#startWithRepair())
@@ -278,6 +278,8 @@ export class NodeRuntime implements RunnableNode {
     this.#cleanups.push(() => network.close())
     // The lock of a workspace already rules out a second process.
     if (role === 'store' && workspaceId === undefined) await checkStoreIdIsFree(network, nodeId, server)
+    if (role === 'coordinator' && workspaceId === undefined)
+      await checkCoordinatorIdIsFree(network.channels, nodeId, server, this.#config.coordinators)
     const raftManager = this.#createRaftManager(network, rawEngine, diverged)
     this.#parts.raftManager = raftManager
     this.#probe.follow(raftManager, this.#platform.hooks?.reportsAllReplicas)

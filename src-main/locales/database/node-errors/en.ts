@@ -24,6 +24,8 @@ export const en = {
   unnamedCluster: 'another cluster (without an id, like DingoDB)',
   callOfOtherCluster: 'This node of cluster {own} has refused a call that was meant for {other}.',
   addressOfOtherCluster: 'The address {address} belongs to a node of {other}.',
+  coordinatorIdInUse: 'Coordinator {coordinator} is already running at {address}.',
+  coordinatorIdInUseAdvice: 'Check the nodeId in the configuration, or stop the other process first.',
   storeIdInUse: 'Store {store} is already running at {address}.',
   storeIdInUseAdvice: 'Give this store another nodeId and an empty folder, or stop the other process first.',
   helloOfOtherCluster:

@@ -25,6 +25,8 @@ export const zhCN: Texts<typeof en> = {
   unnamedCluster: '另一个集群（没有 ID，例如 DingoDB）',
   callOfOtherCluster: '集群 {own} 的这个节点拒绝了一个本应发往{other}的调用。',
   addressOfOtherCluster: '地址 {address} 属于{other}的节点。',
+  coordinatorIdInUse: 'Coordinator {coordinator} 已在 {address} 上运行。',
+  coordinatorIdInUseAdvice: '请检查配置中的 nodeId，或先停止另一个进程。',
   storeIdInUse: 'Store {store} 已在 {address} 上运行。',
   storeIdInUseAdvice: '请为这个 Store 指定其他 nodeId 和一个空文件夹，或先停止另一个进程。',
   helloOfOtherCluster:

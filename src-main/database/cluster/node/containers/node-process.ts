@@ -50,7 +50,7 @@ export async function runNode(
   const listener: NodeListener = {
     onFailure: (error) => {
       onFailure(error)
-      if (error.code === 'STORE_ID_IN_USE') resolveEnded(node.kill().then(() => Promise.reject(error)))
+      if (error.code === 'NODE_ID_IN_USE') resolveEnded(node.kill().then(() => Promise.reject(error)))
       if (!needsRestart(error)) return
       restart(error).catch((thrown: unknown) => {
         resolveEnded(Promise.reject(SandboxError.from(thrown)))

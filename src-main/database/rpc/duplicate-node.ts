@@ -1,5 +1,6 @@
 // A store may move to another address, but two processes with one id would vote twice. So a new address counts only if the
 // store does not answer at its old one. A store checks that before it starts, and the coordinators check it at its heartbeat.
+// A coordinator checks it before it starts.
 
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort, type NodeLocation } from '#base/strings/host-port'
@@ -8,7 +9,7 @@ import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { NodeService } from '#proto/dingodb/node_pb'
 import type { Store } from '../model/store'
 import type { CoordinatorChannel } from './coordinator-channel'
-import { isSameStore, nodeIdentityOf } from './messages/node-identity'
+import { isSameStore, nodeIdentityOf, type NodeIdentity } from './messages/node-identity'
 import { storeOf } from './messages/store'
 import type { RpcChannels } from './rpc-channel'
 
@@ -18,23 +19,19 @@ const CALL_OPTIONS = { timeoutMs: 2_000 }
 export const changesAddress = (registered: Store, location: NodeLocation): boolean =>
   registered.state !== 'STORE_NEW' && formatHostPort(registered.serverLocation) !== formatHostPort(location)
 
-/** Returns the error STORE_ID_IN_USE if a registered store still answers, and is not the process at `location`. It never rejects. */
+/** Returns the error NODE_ID_IN_USE if a registered store still answers, and is not the process at `location`. It never rejects. */
 export async function findDuplicateStore(
   channels: RpcChannels,
   registered: Store,
   location: NodeLocation,
 ): Promise<SandboxError | undefined> {
   const address = formatHostPort(registered.serverLocation)
-  // Any failure means that the store does not answer there.
-  const node = await channels
-    .to(address)
-    .unary(NodeService.method.getNodeInfo, {}, CALL_OPTIONS)
-    .then(nodeIdentityOf, () => undefined)
+  const node = await identify(channels, address)
   if (node === undefined || !isSameStore(registered, node)) return undefined
   // The old address can be another name of the new one.
   if (formatHostPort(node.serverLocation) === formatHostPort(location)) return undefined
   return new SandboxError(
-    'STORE_ID_IN_USE',
+    'NODE_ID_IN_USE',
     text('nodeErrors.storeIdInUse', { store: String(registered.id), address }),
     {
       advice: text('nodeErrors.storeIdInUseAdvice'),
@@ -44,7 +41,7 @@ export async function findDuplicateStore(
 
 /**
  * Checks that no other process runs as this store. It waits up to two seconds for the coordinators.
- * @throws SandboxError STORE_ID_IN_USE
+ * @throws SandboxError NODE_ID_IN_USE
  */
 export async function checkStoreIdIsFree(
   { channels, coordinators }: { readonly channels: RpcChannels; readonly coordinators: CoordinatorChannel },
@@ -60,3 +57,43 @@ export async function checkStoreIdIsFree(
   const error = await findDuplicateStore(channels, registered, location)
   if (error !== undefined) throw error
 }
+
+/**
+ * Checks that no other process runs as this coordinator, at any address that it or another coordinator has in its configuration.
+ * @param members all coordinators in this one's configuration
+ * @throws SandboxError NODE_ID_IN_USE
+ */
+export async function checkCoordinatorIdIsFree(
+  channels: RpcChannels,
+  coordinatorId: number,
+  location: NodeLocation,
+  members: ReadonlyArray<{ readonly server: NodeLocation }>,
+): Promise<void> {
+  const ownAddress = formatHostPort(location)
+  const othersOf = (all: readonly string[]) => [...new Set(all)].filter((address) => address !== ownAddress)
+  // Coordinators start in any order, so one that does not answer is no error.
+  const askForAddresses = (address: string) =>
+    channels
+      .to(address)
+      .unary(CoordinatorService.method.getCoordinatorMap, {}, CALL_OPTIONS)
+      .then(
+        ({ coordinatorLocations }) => [address, ...coordinatorLocations.map(formatHostPort)],
+        () => [],
+      )
+  const addresses = members.map(({ server }) => formatHostPort(server))
+  const knownAddresses = (await Promise.all(othersOf(addresses).map(askForAddresses))).flat()
+  const nodes = await Promise.all(othersOf(knownAddresses).map((address) => identify(channels, address)))
+  const first = nodes.find((node) => node?.role === 'COORDINATOR' && node.id === coordinatorId)
+  if (first === undefined) return
+  const parameters = { coordinator: String(coordinatorId), address: formatHostPort(first.serverLocation) }
+  throw new SandboxError('NODE_ID_IN_USE', text('nodeErrors.coordinatorIdInUse', parameters), {
+    advice: text('nodeErrors.coordinatorIdInUseAdvice'),
+  })
+}
+
+/** Asks the node at an address who it is. Any failure means that no node answers there. */
+const identify = (channels: RpcChannels, address: string): Promise<NodeIdentity | undefined> =>
+  channels
+    .to(address)
+    .unary(NodeService.method.getNodeInfo, {}, CALL_OPTIONS)
+    .then(nodeIdentityOf, () => undefined)
