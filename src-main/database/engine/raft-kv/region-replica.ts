@@ -129,6 +129,7 @@ export class RegionReplica {
       return encodeCommand({ regionId, epoch, ts, datum }) // @stage engine.asyncWrite
     }
     const command = await stage(trace, 'engine.asyncWrite', { regionId, datum }, async () => {
+      this.#redirectIfFailed()
       const stamped = await this.node.stamp(encode)
       if (stamped.kind === 'refused') throw refusalError(regionId, stamped, this.failure)
       return stamped
@@ -157,8 +158,15 @@ export class RegionReplica {
     return stage(trace, 'closure.run', {}, () => requireEffect(applied))
   }
 
+  /** Sends clients to the new leader after this replica has failed. DingoDB's clients would otherwise keep calling this store. */
+  #redirectIfFailed(): void {
+    const leaderId = this.#options.raftManager.successorOf(this.regionId)
+    if (leaderId !== undefined) throw notLeader(this.regionId, leaderId)
+  }
+
   #requireCurrentNode(): RaftNode<ApplyResult> {
     const { regionId, node } = this
+    this.#redirectIfFailed()
     // A failed node may have been replaced.
     if (this.#options.raftManager.find(regionId) !== node) throw replicaStopped(regionId, this.failure) // @stage raftManager.route
     return node

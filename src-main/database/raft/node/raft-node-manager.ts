@@ -7,9 +7,10 @@ import type { TraceProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import type { NodeId } from '../core/model/node-id'
 import type { StoredReplica, StoreLogOptions } from '../log/store-log'
+import type { PeerMessage } from '../transport/peer-message'
 import type { RaftTransport } from '../transport/raft-transport'
 import { CampaignThrottle } from './campaign-throttle'
-import { HeartbeatBatcher } from './heartbeat-batcher'
+import { HeartbeatBatcher, unpackHeartbeats } from './heartbeat-batcher'
 import { leaseLengthMs } from './lease-clock'
 import { RaftFiles } from './raft-files'
 import { RaftNode } from './raft-node'
@@ -95,6 +96,8 @@ export class RaftNodeManager {
   readonly #changingRegionIds = new Set<number>()
   /** The regions that were opened since the manager was created. If reopened, they may still have to honour a lease. */
   readonly #openedRegionIds = new Set<number>()
+  /** The regions whose node has failed, each with the node that has sent it a leader's message since, if any. */
+  readonly #successors = new Map<number, NodeId | undefined>()
   readonly #files: RaftFiles
   readonly #ticker: Ticker
   readonly #tickSchedule: TickSchedule
@@ -164,6 +167,7 @@ export class RaftNodeManager {
     })
     options.transport.listen((from, message) => {
       this.#ticker.catchUp()
+      if (this.#successors.size > 0) this.#noteSuccessor(from, message)
       if (message.kind === 'heartbeats') {
         this.#heartbeats.receive(from, message)
         return
@@ -180,6 +184,18 @@ export class RaftNodeManager {
   /** Returns the open Raft node of a region, or undefined if there is none. */
   find(regionId: number): ManagedNode | undefined {
     return this.#nodes.get(regionId)
+  }
+
+  /** Returns the node that leads a region whose node has failed here, or undefined if none is known. */
+  successorOf(regionId: number): NodeId | undefined {
+    return this.#successors.get(regionId)
+  }
+
+  #noteSuccessor(from: NodeId, received: PeerMessage): void {
+    for (const each of received.kind === 'heartbeats' ? unpackHeartbeats(from, this.nodeId, received) : [received]) {
+      const isFromLeader = each.kind === 'raft' && ['Heartbeat', 'AppendEntries'].includes(each.message.type)
+      if (isFromLeader && this.#successors.has(each.regionId)) this.#successors.set(each.regionId, from)
+    }
   }
 
   get nodes(): Iterable<ManagedNode> {
@@ -220,6 +236,7 @@ export class RaftNodeManager {
           this.#ticker.catchUp()
         },
         onFailure: (error) => {
+          this.#successors.set(regionId, undefined)
           onFailure(regionId, error)
         },
         onWarning: (error) => {
@@ -241,6 +258,7 @@ export class RaftNodeManager {
       // Earlier ticks must not shorten the node's lease promise.
       this.#ticker.catchUp()
       node.startTicking()
+      this.#successors.delete(regionId)
       this.#nodes.set(regionId, node) // @stage raftManager.add
       this.#tickSchedule.add(node)
       // The owner could not find the node while it was opening.
@@ -275,6 +293,7 @@ export class RaftNodeManager {
         this.#events.fire({ regionId, event: { kind: 'closed' } })
       })
       if (!options.deleteFiles) return
+      this.#successors.delete(regionId)
       if (this.#options.beforeDeletion !== undefined) await this.#options.beforeDeletion()
       await this.#files.remove(regionId)
       this.#events.fire({ regionId, event: { kind: 'removed' } })
@@ -287,6 +306,7 @@ export class RaftNodeManager {
    */
   async removeFiles(regionId: number): Promise<void> {
     if (this.#nodes.has(regionId)) throw nodeExistsError(regionId)
+    this.#successors.delete(regionId)
     const { beforeDeletion } = this.#options
     const remove = () => this.#files.remove(regionId)
     await this.#runExclusively(regionId, beforeDeletion === undefined ? remove : () => beforeDeletion().then(remove))

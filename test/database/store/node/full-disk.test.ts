@@ -2,7 +2,7 @@ import { afterEach, expect, test } from 'vitest'
 import type { ActiveDiskFault } from '#base/env/simulated'
 import type { EngineContext } from '#database/engine/engine-context'
 import type { ShortageCode } from '#database/raw-engines/native-errors'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
+import { dingoErrorHints, errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import { regionsInLog } from '#test/database/raft/log/support/regions-in-log'
 import { createCommand, definition, deleteCommand, rangeOf } from '../support/region-messages'
@@ -43,7 +43,7 @@ function fillDisk({ storeId }: RaftStore, path = '/', code: ShortageCode = 'DISK
   return faults.add({ fault: { kind: 'fail', code }, operations: ['write'], path })
 }
 
-test('a leader with a full disk reports it, the others continue, and it recovers when there is space', async () => {
+test('a leader with a full disk reports it, redirects to its successor, and it recovers when there is space', async () => {
   const { all, startOne, stopOne, until } = stores
   const running = await all((storeId) => startOne(storeId))
   const [first, second, third] = running as [RaftStore, RaftStore, RaftStore]
@@ -59,7 +59,12 @@ test('a leader with a full disk reports it, the others continue, and it recovers
   const next = leads(second) ? second : third
   expect(await put(next, 'meanwhile')).toBe(Errno.OK)
   await stores.simulation.clock.advance(10_000)
-  expect(await put(first, 'refused')).toBe(Errno.ESYSTEM_DISK_CAPACITY_FULL)
+  const redirected = first.engine.asyncWrite(context, {
+    kind: 'put',
+    entries: [{ key: keyOf('refused'), value: bytes('x') }],
+  })
+  const redirection = await stores.settle(redirected.catch((thrown: unknown) => thrown))
+  expect([errnoOf(redirection), dingoErrorHints(redirection).storeId]).toEqual([Errno.ERAFT_NOTLEADER, next.storeId])
 
   full.remove()
   await until(() => first.engine.status(1)?.appliedIndex === next.engine.status(1)?.lastIndex && leads(next))
