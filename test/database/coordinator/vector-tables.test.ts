@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { partitionRange } from '#database/client/table-description'
 import { vectorKey } from '#database/model/keys/vector-key'
 import { regionOf, wireRangeOf } from '#database/rpc/messages/region'
-import { vectorIndexOf } from '#database/rpc/messages/vector-index'
 import {
   IndexType,
   MetricType,
@@ -165,16 +164,6 @@ describe('a vector table', () => {
     const splitFromRegionId = BigInt((await regionsOf(5_000))[0]?.id ?? 0)
     const splitRequest = { splitFromRegionId, splitWatershedKey: vectorKey(R, 5_001, 5n).subarray(0, 13) }
     expect(await cluster.errno(coordinator.splitRegion, { splitRequest })).toBe('EKEY_INVALID')
-  })
-
-  it('can raise max_elements, and nothing else', async () => {
-    const sized = (maxElements: number) => index(8_000, { indexParameter: parameter(hnsw({ maxElements })) })
-    const update = (maxElements: number) =>
-      cluster.errno(meta.updateIndex, { ...idOf(8_000), newIndexDefinition: sized(maxElements).indexDefinition })
-    await cluster.call(meta.createIndex, sized(3))
-    expect([await update(3), await update(5)]).toEqual(['EILLEGAL_PARAMTETERS', 'OK'])
-    const { indexDefinitionWithId: found } = await cluster.call(meta.getIndex, idOf(8_000))
-    expect(vectorIndexOf(found?.indexDefinition?.indexParameter)?.hnsw?.maxElements).toBe(5)
   })
 })
 

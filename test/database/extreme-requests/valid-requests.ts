@@ -330,7 +330,6 @@ export const validRequests: readonly ValidRequest[] = [
   valid(meta.dropTables, after(meta.createTable, newTable)),
   valid(meta.createIndexId, newIndex),
   valid(meta.createIndex, newIndex),
-  valid(meta.updateIndex, after(meta.createIndex, newIndex)),
   valid(meta.dropIndex, after(meta.createIndex, newIndex)),
   valid(meta.createAutoIncrement, newTable),
   valid(meta.updateAutoIncrement, counter, () => ({ startId: 6 })),

@@ -1,4 +1,3 @@
-import { clone } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
 import type { KeyRange } from '#database/model/key-range'
 import { vectorIdOf } from '#database/model/keys/vector-key'
@@ -8,10 +7,10 @@ import type { Schema } from '#database/model/table'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { keyRangeOf } from '#database/rpc/messages/region'
-import { indexFieldsOf, vectorIndexOf } from '#database/rpc/messages/vector-index'
+import { indexFieldsOf } from '#database/rpc/messages/vector-index'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
-import { IndexParameterSchema, StorageEngine } from '#proto/dingodb/common_pb'
+import { StorageEngine } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { IndexDefinition } from '#proto/dingodb/meta_pb'
 import type { ControlContext } from '../coordinator-node-options'
@@ -121,31 +120,6 @@ export function dropIndex(draft: MetaDraft, context: ControlContext, index: Inde
   draft.delete(indexes, index.id)
   draft.delete(autoIncrements, index.id)
   dropRegions(draft, context, regionsOfIndex(draft, index))
-}
-
-/**
- * Raises `max_elements` of an HNSW index. As in DingoDB, nothing else can change. Stores enforce no such limit, so
- * they need not learn of it.
- *
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_NOT_SUPPORT
- */
-export function updateIndex(
-  draft: MetaDraft,
-  index: IndexEntry,
-  requestedDefinition: IndexDefinition | undefined,
-): void {
-  const maxElements = vectorIndexOf(requireIndexDefinition(requestedDefinition).indexParameter)?.hnsw?.maxElements
-  const { definition } = index
-  const indexParameter = definition.indexParameter && clone(IndexParameterSchema, definition.indexParameter)
-  const graph = indexParameter?.vectorIndexParameter?.vectorIndexParameter
-  if (maxElements === undefined || graph?.case !== 'hnswParameter') {
-    throw dingoError(Errno.EVECTOR_NOT_SUPPORT, text('coordinatorRequests.onlyMaxElements'))
-  }
-  if (maxElements <= graph.value.maxElements) {
-    throw illegalParameters(text('coordinatorRequests.maxElementsShrinks', { maxElements: graph.value.maxElements }))
-  }
-  graph.value.maxElements = maxElements
-  draft.put(indexes, index.id, { ...index, definition: { ...definition, indexParameter } })
 }
 
 function requireIndexDefinition(definition: IndexDefinition | undefined): IndexDefinition {

@@ -30,7 +30,6 @@ import {
   regionsOfIndex,
   requireVectorTable,
   requireRoomForIndex,
-  updateIndex,
 } from '../model/indexes'
 import { listSchemas, requireSchema } from '../model/schemas'
 import { nextTableId } from '../model/tables'
@@ -126,13 +125,6 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
         await waitingCalls.waitUntil(call, () => isServed() || undefined, NEW_REGIONS_WAIT_MS).catch(() => undefined)
       }
       return { indexId: indexIdMessage(index) }
-    },
-
-    updateIndex({ indexId, newIndexDefinition }) {
-      return service().control.run((draft) => {
-        updateIndex(draft, requestedIndex(draft, indexId).index, newIndexDefinition)
-        return {}
-      })
     },
 
     async dropIndex(request, call) {

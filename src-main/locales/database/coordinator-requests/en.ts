@@ -15,8 +15,6 @@ export const en = {
   vectorRange:
     'A region with vectors needs a positive partition id, and keys of 9 or 17 bytes in that partition. Its id is {partitionId}.',
   noIndexId: 'The request has no index id. Get one from CreateTableIds or GenerateTableIds.',
-  onlyMaxElements: 'Only max_elements of an HNSW index can be changed.',
-  maxElementsShrinks: 'max_elements can only grow. Use more than {maxElements}.',
   invalidIndexPartition: 'A partition needs a positive id and a range.',
   indexPartitionIds: 'The ids of the partitions must be consecutive, as CreateTableIds returns them.',
   noRange: 'The region has no range. Set a start key and an end key.',

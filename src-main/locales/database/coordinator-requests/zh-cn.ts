@@ -14,8 +14,6 @@ export const zhCN: Texts<typeof en> = {
   noIndexParameters: '请求缺少索引 {type} 的参数。',
   vectorRange: '存放向量的 Region 需要正的分区 ID，以及该分区内 9 或 17 字节的 key。当前 ID 为 {partitionId}。',
   noIndexId: '请求没有索引 ID。请通过 CreateTableIds 或 GenerateTableIds 获取。',
-  onlyMaxElements: '只能修改 HNSW 索引的 max_elements。',
-  maxElementsShrinks: 'max_elements 只能增大。请使用大于 {maxElements} 的值。',
   invalidIndexPartition: '分区需要正的 ID 和一个范围。',
   indexPartitionIds: '分区 ID 必须连续，与 CreateTableIds 返回的一致。',
   noRange: 'Region 没有范围。请设置起始 key 和结束 key。',

@@ -1,9 +1,5 @@
 import { create, type MessageInitShape } from '@bufbuild/protobuf'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { checkResponse } from '#database/client/regions/region-caller'
-import { createIndexRequest } from '#database/client/vectors/vector-table'
-import { messageOf } from '#database/rpc/messages/plain'
-import { indexParameterMessage } from '#database/rpc/messages/vector-index'
 import { encodeVector } from '#database/store/vectors/stored-vector'
 import { createVectorConverter } from '#database/store/vectors/vector-responses'
 import {
@@ -15,7 +11,7 @@ import {
   type ScalarField,
 } from '#proto/dingodb/common_pb'
 import { AlgorithmType, IndexService } from '#proto/dingodb/index_pb'
-import { EntityType, MetaService, UpdateIndexRequestSchema } from '#proto/dingodb/meta_pb'
+import { EntityType, MetaService } from '#proto/dingodb/meta_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { UtilService } from '#proto/dingodb/util_pb'
 import { callStore } from '#test/support/call-store'
@@ -212,18 +208,6 @@ describe('IndexService', () => {
     const wanted = { withoutVectorData: false, withoutScalarData: true, withoutTableData: true, selectedKeys: [] }
     const answerOf = createVectorConverter({ type: 'binary-flat', dimension: 32_768 }, wanted, {})
     expect(() => Array.from({ length: 500 }, () => answerOf(stored))).toThrow('Ask for fewer vectors')
-  })
-
-  it('shows the max_elements of UpdateIndex in the definition of a table', async () => {
-    const description = { name: 'small', dimension: 1, type: 'hnsw' } as const
-    const table = await cluster.run(cluster.client.vectors.create(description))
-    const hnsw = { nlinks: 16, efConstruction: 100, maxElements: 1e9 }
-    const { indexId, indexDefinition } = createIndexRequest(description, { ...table, partitionIds: [] }, 3)
-    const newIndexDefinition = { ...indexDefinition, indexParameter: indexParameterMessage({ ...table.index, hnsw }) }
-    const coordinator = cluster.simulated.createChannels().to(cluster.host.addresses().coordinators[0] ?? '')
-    const update = messageOf(UpdateIndexRequestSchema, { indexId, newIndexDefinition })
-    checkResponse(await cluster.run(coordinator.unary(MetaService.method.updateIndex, update)))
-    expect((await cluster.run(cluster.client.vectors.table('small'))).index.hnsw).toEqual(hnsw)
   })
 
   it('counts the vectors of all regions for the metrics of a table', async () => {
