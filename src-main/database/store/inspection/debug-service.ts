@@ -32,7 +32,7 @@ import { replicaMessage, storedRangeOf } from '../meta/replica-record'
 import { readRaftMeta } from '../meta/store-meta-manager'
 import type { StoreServiceContext } from '../service/region-handler'
 import { storageContext, type Storage } from '../storage'
-import { requireRegionById, selectRegions } from './node-service'
+import { requireRegionById } from './node-service'
 
 /** The parts of a store that DebugService uses. */
 export interface InspectionContext extends Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'report'> {
@@ -156,8 +156,14 @@ function createDebugHandlers(
     [DebugType.STORE_REGION_ACTUAL_METRICS]: async (request) => {
       // Measure the regions one after another, because each is read completely.
       const regionMetricses: RegionMetricsFields[] = []
-      for (const region of selectRegions(context.regions, request.regionIds))
-        regionMetricses.push(await measureRegion(context, region))
+      const { regions } = context
+      for (const id of request.regionIds.length === 0
+        ? regions.list().map((region) => region.id)
+        : new Set(request.regionIds)) {
+        const region = regions.find(Number(id))
+        // As in DingoDB, a region without a replica here has only zeros.
+        regionMetricses.push(region === undefined ? { id } : await measureRegion(context, region))
+      }
       return { regionActualMetrics: { regionMetricses } }
     },
 

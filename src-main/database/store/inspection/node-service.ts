@@ -81,7 +81,7 @@ export function createNodeService({
  * ask for a huge answer.
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
  */
-export function selectRegions(regions: StoreReplicas, regionIds: readonly bigint[]): readonly Replica[] {
+function selectRegions(regions: StoreReplicas, regionIds: readonly bigint[]): readonly Replica[] {
   return regionIds.length === 0 ? regions.list() : [...new Set(regionIds)].map((id) => requireRegionById(regions, id))
 }
 

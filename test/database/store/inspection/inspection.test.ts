@@ -174,11 +174,12 @@ describe('inspection of a store', () => {
       })
     })
 
-    it('refuses unsupported debug types and unknown regions', async () => {
+    it('refuses unsupported debug types, and measures an unknown region as empty', async () => {
       const answer = await debug(DebugType.STORE_REGION_EXECUTOR)
       expect(errorName(answer)).toBe('ENOT_SUPPORT')
       expect(answer.error?.errmsg).toContain('STORE_REGION_META_STAT')
-      expect(errorName(await debug(DebugType.STORE_REGION_ACTUAL_METRICS, [9n]))).toBe('EREGION_NOT_FOUND')
+      const { regionActualMetrics } = await debug(DebugType.STORE_REGION_ACTUAL_METRICS, [9n])
+      expect(regionActualMetrics?.regionMetricses).toMatchObject([{ id: 9n, rowCount: 0n }])
       expect(errorName(await store.call(method.destroyRegion, {}))).toBe('ENOT_SUPPORT')
     })
 
