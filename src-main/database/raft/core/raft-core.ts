@@ -459,6 +459,11 @@ export class RaftCore {
     return this.#server.log.lastApplied
   }
 
+  /** The bytes of data in the entries that are not applied yet. */
+  get unappliedBytes(): number {
+    return this.#server.log.unappliedBytes
+  }
+
   /** The index up to which the log survives a power loss. */
   get savedIndex(): number {
     return this.#server.durability.savedIndex

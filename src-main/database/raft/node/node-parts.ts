@@ -31,7 +31,8 @@ export function createNodeParts<Result>(
 ) {
   const { transport, env, log } = options
   const probe = new ReplicaProbe(transport.nodeId, env.clock, options)
-  const context: NodeContext<Result> = { ...options, settings: resolveSettings(options.settings), probe, loop }
+  const { backlog = { bytes: 0 } } = options
+  const context: NodeContext<Result> = { ...options, settings: resolveSettings(options.settings), backlog, probe, loop }
   probe.report({ kind: 'started', applied })
   const catchUpReader = new CatchUpReader(log, loop.runSoon.bind(loop), loop.fail.bind(loop))
   const core = createCore(context, new LogStorage(log, catchUpReader, () => snapshots.newestForMembers()), applied)

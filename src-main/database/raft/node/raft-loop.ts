@@ -80,6 +80,8 @@ export abstract class RaftLoop<Result> {
   readonly #waitingWrites: Array<WaitingWrite<Result>> = []
   readonly #proposedByIndex = new Map<number, ProposedEntry<Result>>()
   #waitingBytes = 0
+  /** This group's share of the store's backlog. */
+  #backlogBytes = 0
   /** The timestamp of the newest write that has joined the queue. */
   #lastTs = 0n
   #timestampFetch: Promise<bigint | undefined> | undefined
@@ -129,6 +131,7 @@ export abstract class RaftLoop<Result> {
         if (work.apply !== undefined) this.#scheduleApply(work.apply)
       }
       if (this.isRunning) this.#noteRole()
+      this.#updateBacklog()
       this.tickSoon()
     } catch (error) {
       this.fail(error)
@@ -179,9 +182,8 @@ export abstract class RaftLoop<Result> {
     const data = isStamped ? command.data : command
     this.#checkLength(data)
     if (!this.isLeader) return this.refusal()
-    if (this.#waitingWrites.length > 0 && this.#waitingBytes + data.length > settings.maxWaitingBytes) {
-      return refused('UNCOMMITTED_LIMIT', core.leader)
-    }
+    const isQueueFull = this.#waitingWrites.length > 0 && this.#waitingBytes + data.length > settings.maxWaitingBytes
+    if (isQueueFull || (this.#backlogBytes > 0 && this.#isBacklogFull)) return refused('UNCOMMITTED_LIMIT', core.leader)
     if (isStamped) {
       // Another write or another leader can overtake this write, mostly while a debugger pauses it. It then begins again.
       if (command.ts <= this.#lastTs || command.term !== core.term) {
@@ -195,6 +197,7 @@ export abstract class RaftLoop<Result> {
     return await new Promise((answer) => {
       this.#waitingWrites.push({ data, onAppended, answer }) // @stage raftNode.propose
       this.#waitingBytes += data.length
+      this.#updateBacklog()
       this.runAtEndOfTurn()
     })
   }
@@ -412,6 +415,7 @@ export abstract class RaftLoop<Result> {
   abandonRequests(): void {
     if (this.isLeader) return
     this.#refuseWaitingWrites()
+    this.#updateBacklog()
     this.#answerUnknown(0, Infinity)
     this.parts.reads.end(this.refusal())
     this.parts.transfer.end(this.refusal())
@@ -437,6 +441,25 @@ export abstract class RaftLoop<Result> {
     const { isLeader, leader } = this.parts.core
     if (!this.isRunning) return refused('NODE_STOPPED', leader)
     return refused(isLeader ? 'NOT_READY' : 'NOT_LEADER', leader)
+  }
+
+  /**
+   * Whether a follower must take no more entries for now. That is only so while it saves or applies earlier ones: uncommitted
+   * entries may need later ones before they leave the backlog.
+   */
+  protected get isOverloaded(): boolean {
+    const { core } = this.parts
+    return this.#isBacklogFull && (this.#savesInFlight > 0 || core.commitIndex > core.lastApplied)
+  }
+
+  get #isBacklogFull(): boolean {
+    return this.parts.backlog.bytes > this.parts.settings.maxBacklogBytes
+  }
+
+  #updateBacklog(): void {
+    const bytes = this.isRunning ? this.#waitingBytes + this.parts.core.unappliedBytes : 0
+    this.parts.backlog.bytes += bytes - this.#backlogBytes
+    this.#backlogBytes = bytes
   }
 
   #checkLength({ length: bytes }: Uint8Array): void {

@@ -102,6 +102,7 @@ export class RaftNodeManager {
   readonly #ticker: Ticker
   readonly #tickSchedule: TickSchedule
   readonly #heartbeats: HeartbeatBatcher
+  readonly #backlog = { bytes: 0 }
   readonly #campaigns = new CampaignThrottle()
   readonly #events = new Emitter<GroupEvent>((thrown, { regionId }) => {
     this.#options.onWarning(regionId, SandboxError.from(thrown))
@@ -231,6 +232,7 @@ export class RaftNodeManager {
         settings: { ...this.#settings, mayOweLease, ...group.settings },
         heartbeats: this.#heartbeats,
         campaigns: this.#campaigns,
+        backlog: this.#backlog,
         ticks: this.#tickSchedule,
         catchUpTicks: () => {
           this.#ticker.catchUp()

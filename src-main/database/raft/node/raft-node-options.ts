@@ -22,6 +22,8 @@ export interface RaftSettings extends CoreSettings {
   readonly maxBatchBytes: number
   /** The maximum size of the commands that wait to be proposed. Further commands are refused. */
   readonly maxWaitingBytes: number
+  /** The size of the {@link Backlog} above which a group takes no commands or entries while it works on earlier ones. */
+  readonly maxBacklogBytes: number
   /** The number of applied entries between two compactions of the log; Infinity for never. */
   readonly snapshotLogGap: number
   /** The size of applied entries that triggers an earlier compaction. It also limits the bytes that a compaction keeps. */
@@ -47,6 +49,7 @@ const DEFAULT_SETTINGS: RaftSettings = {
   maxBatchEntries: 1024,
   maxBatchBytes: 1024 * 1024,
   maxWaitingBytes: 64 * 1024 * 1024,
+  maxBacklogBytes: 512 * 1024 * 1024,
   maxMessageBytes: 1024 * 1024,
   maxApplyingBytes: 16 * 1024 * 1024,
   maxUnappliedBytes: 256 * 1024 * 1024,
@@ -62,6 +65,11 @@ const DEFAULT_SETTINGS: RaftSettings = {
 /** Fills in the defaults for missing settings. */
 export function resolveSettings(settings: Partial<RaftSettings> = {}): RaftSettings {
   return { ...DEFAULT_SETTINGS, ...settings }
+}
+
+/** The waiting commands and unapplied entries of all groups of a store, which are in memory. */
+export interface Backlog {
+  bytes: number
 }
 
 export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
@@ -89,6 +97,8 @@ export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
   readonly settings?: Partial<RaftSettings>
   /** The batcher that coalesces the heartbeats of all groups. Without it, each heartbeat is a separate message. */
   readonly heartbeats?: Pick<HeartbeatBatcher, 'tryAdd' | 'silentTicks' | 'wake'>
+  /** The backlog that the node shares with other groups. By default, it has its own. */
+  readonly backlog?: Backlog
   /** The limit on concurrent campaigns. Without it, the node campaigns whenever its election timeout has passed. */
   readonly campaigns?: CampaignThrottle
   /** The schedule that ticks the node. The owner must add the node to it. */
@@ -106,6 +116,7 @@ export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
 /** The options and services that the parts of an open node share. */
 export interface NodeContext<Result> extends Omit<RaftNodeOptions<Result>, 'onEvent' | 'traceProbe' | 'readRecord'> {
   readonly settings: RaftSettings
+  readonly backlog: Backlog
   readonly probe: ReplicaProbe
   readonly loop: NodeLoop
 }

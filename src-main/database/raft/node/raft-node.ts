@@ -146,6 +146,8 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     if (core.isQuiescent && message.type === 'HeartbeatReply' && message.isQuiescent) return
     ticker.wake()
     if (!this.isRunning || dataLoss.ignores(message.type)) return
+    // The leader sends the entries again, as if the network had lost them.
+    if (message.type === 'AppendEntries' && this.isOverloaded) return
     if (message.type === 'InstallSnapshot' && !snapshots.mayDeliver(message, () => this.#deliverToCore(from, message)))
       return
     try {

@@ -132,6 +132,55 @@ describe('RaftKvEngine', () => {
     await fixture.dispose()
   })
 
+  describe('with two regions that share a small backlog', () => {
+    const other = testReplica({ id: 2, epoch: region.epoch, range: { start: bytes('z'), end: bytes('zz') } })
+    const contexts = [context, { ...context, regionId: 2 }]
+    const large = (key: string) => ({
+      kind: 'put' as const,
+      entries: [{ key: bytes(key), value: new Uint8Array(2_000) }],
+    })
+
+    async function start(storeIds: number[]) {
+      const fixture = await replicatedFixture({ storeIds, settings: { maxBacklogBytes: 3_000 } })
+      const engine = fixture.engine(20001)
+      for (const each of [region, other]) {
+        for (const storeId of storeIds)
+          await fixture.settle(
+            fixture.engine(storeId).addRegion(...withMembers(each, { voters: storeIds, learners: [] })),
+          )
+        fixture.store(20001).manager.find(each.id)?.campaign()
+        await fixture.until(() => engine.status(each.id)?.raftState === 'STATE_LEADER')
+      }
+      await fixture.advance(500)
+      const write = (at: 0 | 1) => errnoOfWork(engine.asyncWrite(contexts[at]!, large(at === 0 ? 'b' : 'za')))
+      return { fixture, write }
+    }
+
+    it('refuses a write while the regions together fill it', async () => {
+      const { fixture, write } = await start([20001])
+      expect(await fixture.settle(Promise.all([write(0), write(1), write(1)]))).toEqual([
+        Errno.OK,
+        Errno.OK,
+        Errno.EREQUEST_FULL,
+      ])
+      expect(await fixture.settle(write(1))).toBe(Errno.OK)
+      await fixture.dispose()
+    })
+
+    it('takes no more entries on a follower whose disk is behind, until it has caught up', async () => {
+      const { fixture, write } = await start([20001, 20002, 20003])
+      const lastIndexOn = (storeId: number) => fixture.engine(storeId).status(2)?.lastIndex
+      const delay = fixture.disk(20003).faults.add({ fault: { kind: 'delay', delayMs: 500 } })
+      for (const at of [0, 1] as const) expect(await fixture.settle(write(at))).toBe(Errno.OK)
+      expect(await fixture.settle(write(1))).toBe(Errno.OK)
+      await fixture.advance(100)
+      expect(lastIndexOn(20003)).toBe((lastIndexOn(20001) ?? 0) - 1)
+      delay.remove()
+      await fixture.until(() => lastIndexOn(20003) === lastIndexOn(20001))
+      await fixture.dispose()
+    })
+  })
+
   it('reports a full disk, loses no data and continues after the region is added again', async () => {
     const fixture = await replicatedFixture({ storeIds: [20001] })
     const engine = fixture.engine(20001)
