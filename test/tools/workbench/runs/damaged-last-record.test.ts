@@ -87,3 +87,31 @@ it('says why it cannot judge operations that were changed by hand', async () => 
   const { skipped } = await runOn(await testedModule(lineLog), 'corruption', [7], { operations })
   expect(skipped).toMatchObject({ id: 'engines.needsSyncs' })
 })
+
+it('finds wrong data in a later column family, although the engine reports the damage in the first', async () => {
+  const careless: EngineModule = {
+    name: 'careless',
+    async open(options) {
+      try {
+        return await lineLog.open(options)
+      } catch (thrown) {
+        const empty = (await lineLog.open({ ...options, directory: `${options.directory}-empty` })) as StorageEngine
+        const failInFirst = (columnFamily: string) =>
+          columnFamily === 'aa' ? undefined : Promise.reject(thrown as Error)
+        return {
+          ...empty,
+          get: (columnFamily) => failInFirst(columnFamily) ?? Promise.resolve(undefined),
+          scan: ({ columnFamily }) =>
+            failInFirst(columnFamily) ?? Promise.resolve([{ key: Uint8Array.of(1), value: Uint8Array.of(1) }]),
+        } satisfies StorageEngine
+      }
+    },
+  }
+  const operations = parseOperations(`# dingo-sandbox operations 1
+column-families aa
+put aa 'a' '1'; sync
+put default 'b' '2'; sync
+put default 'c' '3'; sync`)
+  const { findings } = await runOn(await testedModule(careless), 'corruption', [7], { operations })
+  expect(findings).toMatchObject([{ title: { id: 'engines.flippedAnswer' } }])
+})

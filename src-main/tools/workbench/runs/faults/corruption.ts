@@ -328,26 +328,35 @@ async function findWrongData(engine: RawEngine, allowed: readonly EngineContent[
           expected: formatOperationResult(answers[0]),
           actual: formatOperationResult(actual),
         }
+  // Reading continues after an error, because the engine must not return wrong data elsewhere either.
+  const errors: unknown[] = []
+  const noteError = (thrown: unknown): undefined => {
+    if (violationOfError(thrown) !== undefined) throw thrown
+    errors.push(thrown)
+  }
   for (const columnFamily of engine.columnFamilies) {
     const answers = allowed.map((content) => content.get(columnFamily) ?? [])
     const entries: KeyValue[] = []
+    let isDetected = false
     try {
       for await (const entry of engine.iterate({ columnFamily })) entries.push(entry)
     } catch (thrown) {
       // An error detects the corruption in time only if the entries before it were right.
-      if (answers.some((answer) => isSameAnswer(answer.slice(0, entries.length), entries))) throw thrown
+      isDetected = answers.some((answer) => isSameAnswer(answer.slice(0, entries.length), entries))
+      if (isDetected) noteError(thrown)
     }
-    const failure = failureUnlessAllowed(`scan ${columnFamily}`, answers, entries)
+    const failure = isDetected ? undefined : failureUnlessAllowed(`scan ${columnFamily}`, answers, entries)
     if (failure !== undefined) return failure
     const keys = answers.flat().map(({ key }) => key)
     const step = Math.ceil(keys.length / MAX_GETS)
     for (const key of keys.filter((_, index) => index % step === 0)) {
       const values = answers.map((each) => [each.find((entry) => compareBytes(entry.key, key) === 0)?.value])
-      const getFailure = failureUnlessAllowed(`get ${columnFamily} ${bytesLiteral(key)}`, values, [
-        await engine.get(key, { columnFamily }),
-      ])
+      const getFailure = await engine
+        .get(key, { columnFamily })
+        .then((value) => failureUnlessAllowed(`get ${columnFamily} ${bytesLiteral(key)}`, values, [value]), noteError)
       if (getFailure !== undefined) return getFailure
     }
   }
+  if (errors.length > 0) throw errors[0]
   return undefined
 }
