@@ -19,6 +19,7 @@ import {
   type RunResult,
   type TestedEngineView,
 } from './run-events'
+import { skipIfInapplicable } from './runs/applicable-runs'
 import { canBeCause, explainsRule } from './same-defect'
 import { readEngineName, replaySavedFailure, type SavedFailure } from './saved-failures'
 
@@ -121,8 +122,12 @@ export class EngineTests<Kept extends Finding> {
       const earlierBasicRuns = basicRuns.slice(0, runNames.indexOf(run))
       const waitsFor = runsAll ? undefined : earlierBasicRuns.find(hasFailed)
       if (waitsFor !== undefined) {
-        const skipped = text('engines.waitsFor', { run: waitsFor })
-        const result = { findings: [], checks: 0, notes: [], skipped, waitsFor, tookMs: 0 }
+        await probeOnce()
+        const { engine } = this.#options
+        const isExecutable = typeof engine === 'object' && 'command' in engine
+        const inapplicable = this.#engineView && skipIfInapplicable(run, this.#engineView, isExecutable)
+        const skip = inapplicable ?? { skipped: text('engines.waitsFor', { run: waitsFor }), waitsFor }
+        const result = { findings: [], checks: 0, notes: [], ...skip, tookMs: 0 }
         this.#skippedResults.set(run, result)
         await onEvent({ kind: 'ended', run, result })
         continue

@@ -33,6 +33,7 @@ import { findLostWrite, findRace, type RecordedCall, type Race } from '../operat
 import type { PendingCalls } from '../operations/pending-calls'
 import { itemOfSeed } from '../operations/swarm'
 import type { Failure } from '../run-events'
+import { skipConcurrency } from './applicable-runs'
 import { emptyEngineLauncher } from './differential'
 import { failUnlessEmpty } from './faults/crash-point'
 import type { WorkbenchRun, RunContext } from './run'
@@ -74,8 +75,8 @@ export const concurrency: WorkbenchRun = async (context) => {
   const { parallelCalls } = context.engine.declared
   const isSerial = context.isExecutable && parallelCalls !== true
   const isSearch = context.operations === undefined
-  if (isSearch && parallelCalls === false) return { skipped: text('engines.serialCalls'), isInapplicable: true }
-  if (!hasStep(context.engine, 'atomicBatches')) return { skipped: text('engines.noBatches'), isInapplicable: true }
+  const skipOutcome = skipConcurrency(context.engine, isSearch)
+  if (skipOutcome !== undefined) return skipOutcome
   let overlapCount = 0
   const operationBudget = OPERATIONS_PER_ATTEMPT * (context.operations === undefined ? 1 : REPLAY_EFFORT_FACTOR)
   const outcome = await searchForFailure(context, {

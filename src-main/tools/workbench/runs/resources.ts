@@ -10,6 +10,7 @@ import { engineErrorReason } from '../operations/engine-error'
 import { isEngineFile, launcherOn, type EngineLauncher } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
 import type { Finding } from '../run-events'
+import { skipResources } from './applicable-runs'
 import { hasCompaction, findGrowth } from './find-growth'
 import { findUnreclaimedRecords, findUnreclaimedSpace } from './find-unreclaimed-space'
 import {
@@ -20,7 +21,7 @@ import {
   type WorkloadRound,
 } from './leak-workloads'
 import type { ResourceMeter } from './machine-meter'
-import { skipUnlessPersistent, type RunContext, type WorkbenchRun } from './run'
+import type { RunContext, WorkbenchRun } from './run'
 
 // Limits are far above what a correct engine needs, because engines differ. Most are numbers of disk operations, which do
 // not depend on the machine.
@@ -58,9 +59,7 @@ export const resourcesRun =
   (machine: MachineMeasurements | undefined): WorkbenchRun =>
   async (context) => {
     const { engine, isExecutable, doing, progress, report } = context
-    if (engine.basic !== undefined && engine.missingMethods.includes('compact'))
-      return { skipped: text('engines.mayGrow'), isInapplicable: true }
-    const skippedRun = skipUnlessPersistent(engine)
+    const skippedRun = skipResources(engine)
     if (skippedRun !== undefined) return skippedRun
     if (!engine.usesDisk && machine === undefined) return { skipped: text('engines.noDisk') }
     const checks: ReadonlyArray<readonly [Text, LeakCheck]> = [

@@ -11,10 +11,11 @@ import { readFailureRate } from '../common/failure-rate'
 import { readOriginalList } from '../original-list'
 import type { EngineTask } from '../process/engine-job'
 import type { RunName, TestedEngineView } from '../run-events'
+import { skipUpperRun } from '../runs/applicable-runs'
 import { searchLists, type ListLanguage } from '../runs/search'
 import type { Task, TaskContext } from '../task'
 import { checkList, hasVariants, ListCheck, type CheckOptions } from './check-list'
-import { generateUpperList, upperRunNames, workloadsOf } from './generate-list'
+import { generateUpperList, workloadsOf, type UpperRunName } from './generate-list'
 import { shrinkUpperList } from './shrink-list'
 import { testedRawSupport, TestStore, type UpperSubject } from './test-store'
 import { formatUpperList, parseUpperList, type UpperList } from './upper-operation'
@@ -119,16 +120,9 @@ const checkOptions = (context: TaskContext, subject: UpperSubject): CheckOptions
 const search =
   (run: RunName, subject: ModuleSubject, hasTransactions: boolean, replayedList?: UpperList): Task =>
   async (context) => {
-    const name = upperRunNames.find((each) => each === run)
-    if (name === undefined) {
-      return {
-        skipped: text(run === 'conformance' ? 'upperTests.rulesEverywhere' : 'upperTests.onlyRaw'),
-        isInapplicable: true,
-      }
-    }
-    if (!subject.isPersistent && (name === 'power-loss' || name === 'disk-faults')) {
-      return { skipped: text('engines.notPersistent'), isInapplicable: true }
-    }
+    const skipOutcome = skipUpperRun(run, subject.isPersistent)
+    if (skipOutcome !== undefined) return skipOutcome
+    const name = run as UpperRunName
     if (hasTransactions && name === 'concurrency') context.note(text('upperTests.singleTransactions'))
     return searchLists(context, upperLanguage, replayedList, {
       name,

@@ -211,6 +211,13 @@ describe('engine test', () => {
     expect(works.map(({ run }) => run)).toContain('resources')
   })
 
+  it('does not let a run wait that will not apply to the engine', async () => {
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? [lostWrite] : []))
+    commands.observed = { ...commands.observed, declared: { durable: false, parallelCalls: false } }
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toMatch(/^waiting +conformance, volume, resources$/m)
+  })
+
   it('begins with the simplest example, and names runs that have found the same defect', async () => {
     const long = { ...lostWrite, operations: lostWrite.operations?.replace('reopen', `${'flush\n'.repeat(9)}reopen`) }
     const { commands } = commandLine(({ run }) => {

@@ -1,6 +1,7 @@
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
 import type { Failure } from '#tools/workbench/run-events'
+import { guaranteesIntegrity } from '../applicable-runs'
 import type { RunContext } from '../run'
 
 /** How the engine has left the files whose bits are flipped. */
@@ -27,8 +28,7 @@ export class BitFlipJudge {
 
   constructor(context: RunContext) {
     this.#context = context
-    const { verifiesReads, reportsDamagedLog } = context.engine.declared
-    this.hasGuarantee = verifiesReads === true || reportsDamagedLog === true
+    this.hasGuarantee = guaranteesIntegrity(context.engine)
   }
 
   /** Reports that the engine fails on such files even without damage. If it has a guarantee, the run is then incomplete. */

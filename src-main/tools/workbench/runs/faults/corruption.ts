@@ -17,9 +17,10 @@ import { faultWorkloads } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
 import { extentsOf } from '#tools/workbench/recording/sparse-file'
 import type { Failure } from '#tools/workbench/run-events'
+import { skipCorruption } from '../applicable-runs'
 import { searchAtomicBatches } from '../atomic-batches'
 import { timeoutWrapperFor, RealFiles, SimulatedFiles } from '../engine-files'
-import { skipUnlessDurable, skipUnlessPersistent, type RunContext, type WorkbenchRun } from '../run'
+import type { RunContext, WorkbenchRun } from '../run'
 import type { CaseAttempt } from '../search'
 import { BitFlipJudge, type Ending, type IntegrityViolation } from './bit-flip-judge'
 
@@ -55,13 +56,9 @@ const FLIPS_DURING_USE = 50
  */
 export const corruption: WorkbenchRun = async (context) => {
   const { engine, isExecutable } = context
-  const judge = new BitFlipJudge(context)
-  const { hasGuarantee } = judge
-  const skipOutcome = hasGuarantee ? skipUnlessPersistent(engine) : skipUnlessDurable(engine)
+  const skipOutcome = skipCorruption(engine, isExecutable)
   if (skipOutcome !== undefined) return skipOutcome
-  const inapplicableOutcome = { skipped: text('engines.noDamagePromise'), isInapplicable: true }
-  // Native packages often crash on damaged files, which would end the process of the test for a mere note.
-  if (!hasGuarantee && !engine.usesDisk && !isExecutable) return inapplicableOutcome
+  const judge = new BitFlipJudge(context)
   const outcome = await searchAtomicBatches(context, {
     name: 'corruption',
     seedsPerRound: faultWorkloads.length,
@@ -79,7 +76,8 @@ export const corruption: WorkbenchRun = async (context) => {
         : undefined,
     attempt: (list, seed) => flipBits(context, judge, list, seed),
   })
-  return !hasGuarantee && judge.hasExcused && context.operations === undefined ? inapplicableOutcome : outcome
+  const isExcused = !judge.hasGuarantee && judge.hasExcused && context.operations === undefined
+  return isExcused ? { skipped: text('engines.noDamagePromise'), isInapplicable: true } : outcome
 }
 
 /** Runs a list, then flips one bit at a time in copies of the files, and checks the engine on each copy. */
