@@ -9,7 +9,7 @@ export const en = {
   notDeleted: 'deleteData leaves data of the deleted region in the raw engine.',
   recordLeft: 'the record of the region',
   garbageLeft: 'The garbage collector leaves versions that no read needs. Check its removableAt and collect.',
-  oneVersion: 'at most one version of each key up to the safe point',
+  oneVersion: 'at most one version of each key up to the safe point, and none that is a tombstone or has expired',
   hiddenVersions: '{count} more version | {count} more versions',
   timestampOrder: 'A write does not have a greater timestamp than the write before it.',
   timestampAfterPowerLoss:

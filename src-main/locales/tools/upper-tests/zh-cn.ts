@@ -11,7 +11,7 @@ export const zhCN: Texts<typeof en> = {
   notDeleted: 'deleteData 在底层引擎中留下了已删除 Region 的数据。',
   recordLeft: '该 Region 的记录',
   garbageLeft: '垃圾回收器留下了任何读取都不需要的版本。请检查它的 removableAt 和 collect。',
-  oneVersion: '截至安全点，每个 key 最多有一个版本',
+  oneVersion: '截至安全点，每个 key 最多有一个版本，且不含墓碑和已过期的版本',
   hiddenVersions: '多出 {count} 个版本',
   timestampOrder: '某次写入的时间戳不大于前一次写入的时间戳。',
   timestampAfterPowerLoss: '断电之后，某次写入的时间戳不大于最后一次已应答写入的时间戳。请检查每次写入是否都已同步。',

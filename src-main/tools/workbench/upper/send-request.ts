@@ -9,6 +9,7 @@ import type { EngineReader, RangeMeasure, StoredVersion } from '#database/engine
 import type { TransactionReader } from '#database/engine/transactions/transaction-reader'
 import type { WriteDatum } from '#database/engine/write-data'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
+import { timestampWallMs } from '#database/model/keys/timestamp'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import { Op, TxnCommitRequestSchema, TxnPrewriteRequestSchema } from '#proto/dingodb/store_pb'
@@ -119,7 +120,7 @@ async function scan(reader: EngineReader, request: UpperRequest, target: Request
   }
 }
 
-/** Runs the garbage collector if a store would, and counts the hidden versions that remain. */
+/** Runs the garbage collector if a store would, and counts the hidden, deleted and expired versions that remain. */
 async function collect({ engine, context, range, ts: safePoint }: RequestTarget): Promise<number> {
   const collector = engine.collector?.(context.regionId)
   if (collector === undefined || safePoint === undefined) return 0
@@ -127,7 +128,10 @@ async function collect({ engine, context, range, ts: safePoint }: RequestTarget)
     await collector.collect(context, safePoint, () => Promise.resolve())
   const reader = await engine.newReader(context)
   const old = (await reader.versions(range)).filter(({ ts }) => ts <= safePoint)
-  return old.length - new Set(old.map(({ key }) => toByteString(key))).size
+  const newestByKey = new Map(old.toReversed().map((version) => [toByteString(version.key), version]))
+  const isNeeded = ({ kind, expiresAtMs = Infinity }: StoredVersion) =>
+    kind !== 'delete' && expiresAtMs > timestampWallMs(safePoint)
+  return old.length - [...newestByKey.values()].filter(isNeeded).length
 }
 
 /** Measures a range, in parts if the request limits their bytes. */

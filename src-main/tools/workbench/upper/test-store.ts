@@ -1,3 +1,4 @@
+import { maxBigInt } from '#base/collections'
 import type { Clock, Random } from '#base/env'
 import { endOfTurn } from '#base/env/time/end-of-turn'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -244,7 +245,8 @@ export class TestStore implements JournalHooks {
     const timestamps: TimestampProvider = {
       next: async (after) => {
         await this.delay()
-        return (lastTs = (after > lastTs ? after : lastTs) + 1n)
+        // They follow the clock, so that a safe point can pass the time at which a value expires.
+        return (lastTs = maxBigInt(maxBigInt(after, lastTs), timestampAt(this.nowMs)) + 1n)
       },
       fresh: async () => this.#freshTimestamp(),
     }

@@ -200,6 +200,10 @@ export const plantedEngines: readonly PlantedEngine[] = [
     'this.write.bind(this)',
     'async () => {}',
   ]),
+  planted(9, 'keeps tombstones', 'differential', 'garbage', 3, [
+    '() => this.record, this.write',
+    '() => ({ ...this.record, maxEndingTs: 0n }), this.write',
+  ]),
   planted(9, 'never reports garbage', 'differential', 'garbage', 3, [
     'regions.get(regionId).collector',
     '({ collect: (...parameters) => $&.collect(...parameters) })',
