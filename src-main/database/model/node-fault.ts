@@ -11,6 +11,7 @@ export const nodeFaultKinds = [
   'node-refuses-version',
   'node-refuses-cluster',
   'node-disk-slow',
+  'node-links-slow',
   'node-errors',
   'node-internal-error',
   'node-restored',

@@ -353,6 +353,7 @@ const severityOrder: readonly string[] = [
     'node-refuses-version',
     'node-refuses-cluster',
     'node-disk-slow',
+    'node-links-slow',
   ] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {
     const precedingConditions: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {

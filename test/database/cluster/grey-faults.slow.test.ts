@@ -120,6 +120,26 @@ describe.each(['store', 'coordinator'] as const)('a leading %s', (role) => {
     expect(others.map(({ advice }) => advice).join()).not.toMatch(/--address|Start|network/)
   })
 
+  it('is named by doctor while its links to its followers are slow', async () => {
+    const cluster = await Cluster.withRegion()
+    const { nodeId } = await cluster.leader(role)
+    const delayLinks = async (ms: number) => {
+      for (const other of cluster.idsOf(role))
+        if (other !== nodeId) await cluster.run(cluster.host.faults.delayLink(nodeId, other, ms))
+    }
+    // A sudden delay of this length would look like an outage, and cause an election.
+    for (const ms of [400, 800, 1_200]) {
+      await delayLinks(ms)
+      await cluster.writeFor(8_000)
+    }
+    // A coordinator must confirm its leadership before it answers, which takes longer than doctor waits.
+    const [problem, name] = role === 'store' ? ['node-links-slow', `S${nodeId % 10}`] : ['no-coordinator', `:${nodeId}`]
+    expect((await cluster.doctor()).find((finding) => finding.problem === problem)?.message).toContain(name)
+    await delayLinks(0)
+    await cluster.writeFor(40_000)
+    expect(await cluster.doctor()).toEqual([])
+  })
+
   it('rejoins when its disk answers again', async () => {
     const cluster = await Cluster.withRegion()
     const { nodeId } = await cluster.leader(role)

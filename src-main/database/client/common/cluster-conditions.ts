@@ -85,6 +85,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-disk-hangs': 'error',
   'node-cut-off': 'error',
   'node-disk-slow': 'warning',
+  'node-links-slow': 'warning',
   'node-refuses-version': 'error',
   'node-refuses-cluster': 'warning',
   'node-outdated': 'error',
@@ -115,6 +116,7 @@ const faultActions: Readonly<Record<NodeFaultKind, readonly ManualAction[]>> = {
   'node-disk-hangs': ['repair-disk'],
   'node-cut-off': ['repair-network'],
   'node-disk-slow': ['repair-disk'],
+  'node-links-slow': ['repair-network'],
   'node-refuses-version': [],
   'node-errors': [],
   'node-internal-error': [],
@@ -160,6 +162,7 @@ export function describeClusterCondition(
     case 'node-disk-hangs':
     case 'node-cut-off':
     case 'node-disk-slow':
+    case 'node-links-slow':
     case 'node-refuses-version':
     case 'node-refuses-cluster':
     case 'node-outdated':

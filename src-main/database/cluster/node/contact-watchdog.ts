@@ -27,6 +27,8 @@ const CONTACT_TIMEOUT_MS = 2_000
 /** The time for a test that another node makes, with the way there and back. */
 const TEST_TIMEOUT_MS = CONTACT_TIMEOUT_MS + 1_000
 const TRANSFER_TIMEOUT_MS = 2_000
+/** The time for which slow links are still reported. A group without requests sends no heartbeats that could show them. */
+const SLOW_REPORT_MS = 30_000
 /** The pause between two comparisons. A coordinator's is longer, because it compares for as long as any store is down. */
 const PAUSE_MS = { store: 1_000, coordinator: 5_000 }
 
@@ -63,9 +65,13 @@ export class ContactWatchdog {
     },
   }
 
-  /** The fault of a store that gets no timestamps. */
+  /** The fault of a store that gets no timestamps, or of a leader with slow links to its followers. */
   get fault(): NodeFault | undefined {
-    return this.#parts.config.role === 'store' && this.#hasFailedTest ? { kind: 'node-cut-off', reason: '' } : undefined
+    const { clock, config, raftManager } = this.#parts
+    if (config.role === 'store' && this.#hasFailedTest) return { kind: 'node-cut-off', reason: '' }
+    const sinceMs = clock.monotonicMs() - SLOW_REPORT_MS
+    const isSlow = [...raftManager.nodes].some(({ hadSlowMajorityAtMs }) => hadSlowMajorityAtMs > sinceMs)
+    return isSlow ? { kind: 'node-links-slow', reason: '' } : undefined
   }
 
   /** Begins a comparison if the node misses its contact. Call it at each of Raft's ticks. */

@@ -459,6 +459,11 @@ export class RaftCore {
     return this.#server.log.lastApplied
   }
 
+  /** Whether this member leads, and a majority keeps answering its heartbeats only after seconds. */
+  get hasSlowMajority(): boolean {
+    return this.#role.name === 'leader' && this.#role.hasSlowMajority
+  }
+
   /** The bytes of data in the entries that are not applied yet. */
   get unappliedBytes(): number {
     return this.#server.log.unappliedBytes

@@ -27,6 +27,8 @@ export class RaftNode<Result> extends RaftLoop<Result> {
   readonly regionId = this.parts.regionId
   readonly #core = this.parts.core
   #heartbeatCount = 0
+  /** The monotonic time at which this node last led with followers that answered slowly. */
+  hadSlowMajorityAtMs = -Infinity
   #warnedInTerm: number | undefined
   #lifecycle: Lifecycle = 'running'
   #closePromise: Promise<void> | undefined
@@ -153,6 +155,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     try {
       const refusal = core.receive(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
       if (message.type === 'Heartbeat' && message.from === core.leader) this.#heartbeatCount++
+      if (core.hasSlowMajority) this.hadSlowMajorityAtMs = this.parts.env.clock.monotonicMs()
       if (refusal === 'LOGS_DIVERGED') this.markDiverged()
       else if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
       if (message.type === 'InstallSnapshot') {

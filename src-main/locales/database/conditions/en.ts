@@ -25,6 +25,12 @@ export const en = {
     effect: 'Requests that need this node may time out.',
     advice: 'Check that disk, and what else uses it. This warning clears 30 seconds after the last slow operation.',
   },
+  'node-links-slow': {
+    title: 'The followers of {nodes} answer slowly',
+    effect: 'Requests to such a leader take seconds, and may time out.',
+    advice:
+      'Check the network between this node and the others. This warning clears 30 seconds after the last slow answer.',
+  },
   'node-cut-off': {
     title:
       '{nodes} is running, but cut off from the coordinators | {nodes} are running, but cut off from the coordinators',

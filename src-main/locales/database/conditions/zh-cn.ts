@@ -27,6 +27,11 @@ export const zhCN: Texts<typeof en> = {
     effect: '需要该节点的请求可能超时。',
     advice: '请检查该磁盘，以及还有哪些程序在使用它。此警告会在最后一次慢操作的 30 秒后消失。',
   },
+  'node-links-slow': {
+    title: '{nodes} 的 follower 应答很慢',
+    effect: '发给这样的 leader 的请求需要数秒，并且可能超时。',
+    advice: '请检查该节点与其他节点之间的网络。此警告会在最后一次慢应答的 30 秒后消失。',
+  },
   'node-cut-off': {
     title: '{nodes} 仍在运行，但与 Coordinator 失去了联系',
     effect: '这样的 Store 无法从 Coordinator 获取时间戳，仍由它担任 leader、尚未交出的 Region 无法写入。',

@@ -9,6 +9,9 @@ import { reachedByMajority } from '../model/membership'
 import type { NodeId } from '../model/node-id'
 import type { ServerState } from '../state/server-state'
 
+/** The time from which a round counts as slow if no majority has answered it. */
+const SLOW_ROUND_MS = 2_000
+
 /** The rounds of heartbeats of one leader, and the lease that they give it. */
 export class HeartbeatRounds {
   readonly #server: ServerState
@@ -19,6 +22,8 @@ export class HeartbeatRounds {
   #renewals: Array<{ readonly round: number; readonly leaseEndMs: number }> = []
   #leaseEndMs = 0
   #hasGivenUpLease = false
+  /** The round whose duration is being measured, and how many of those before it were slow in a row. */
+  #timed = { round: 0, beganMs: 0, isSlow: false, slowBefore: 0 }
 
   constructor(server: ServerState) {
     this.#server = server
@@ -34,10 +39,18 @@ export class HeartbeatRounds {
     return this.#hasGivenUpLease ? 0 : this.#leaseEndMs
   }
 
+  /** Whether the majority keeps answering slowly. A single slow round can come from a short outage. */
+  get areSlow(): boolean {
+    return this.#timed.slowBefore >= 2
+  }
+
   /** Begins a round, and returns its number. */
   begin(nowMs: number): number {
     const { id, settings } = this.#server
     const round = ++this.#lastRound
+    const timed = this.#timed
+    if (timed.round > this.confirmedRound) timed.isSlow = nowMs - timed.beganMs >= SLOW_ROUND_MS
+    else this.#timed = { round, beganMs: nowMs, isSlow: false, slowBefore: timed.isSlow ? timed.slowBefore + 1 : 0 }
     this.#renewals.push({ round, leaseEndMs: nowMs + settings.leaseMs })
     this.#renewals = this.#renewals.filter(({ leaseEndMs }) => leaseEndMs > nowMs)
     this.recordReply(id, round)

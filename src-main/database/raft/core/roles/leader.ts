@@ -127,6 +127,10 @@ export class Leader {
     this.#followers.get(id)?.onSnapshotEnded()
   }
 
+  get hasSlowMajority(): boolean {
+    return this.#rounds.areSlow
+  }
+
   get followers(): FollowerStatus[] {
     return [...this.#followers.values()].map((follower) => follower.status())
   }

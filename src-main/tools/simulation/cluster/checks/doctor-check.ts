@@ -32,6 +32,7 @@ const expectations: Readonly<Record<Problem, 'ends' | 'stays' | 'false'>> = {
   'node-outdated': 'ends',
   'node-disk-hangs': 'ends',
   'node-disk-slow': 'ends',
+  'node-links-slow': 'ends',
   'node-cut-off': 'ends',
   'timestamps-stalled': 'ends',
   'job-stuck': 'ends',
@@ -132,10 +133,12 @@ export class DoctorCheck {
       // After a jump of a clock, this warning is true long after all repairs, and explains no outage.
       const hasJumped = parts.runner.maxClockAheadMs > MAX_TSO_LEAD_MS / 2
       const { findings } = await diagnoseCluster(client)
+      // A run ends its slow links before it asks, and their warning lasts longer.
+      const isOver = (problem: string) => problem === 'node-links-slow' || (hasJumped && problem === 'timestamps-ahead')
       return new DoctorCheck(
         parts,
         downIds,
-        findings.filter(({ problem }) => !hasJumped || problem !== 'timestamps-ahead'),
+        findings.filter(({ problem }) => !isOver(problem)),
       )
     } catch (thrown) {
       if (!SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
