@@ -1,3 +1,4 @@
+import { nodeNameOf } from '#database/model/node-number'
 import type { Role } from '#database/raft/core/model/status'
 import type { Claim, Claims, Said } from './claim'
 import type { TrueReplica } from './true-run'
@@ -15,6 +16,15 @@ function shownBy(truth: Truth, store: unknown): TrueReplica | undefined {
   const last = truth.replica(store)
   if (last === undefined || truth.isOpen(store)) return last
   return truth.reopened(store) ?? { ...last, role: 'follower' }
+}
+
+/** Returns the last index on a store's card. After a power loss that keeps nothing, the card shows the disk, and not the memory. */
+export function shownLastIndex(truth: Truth, store: unknown): number | undefined {
+  const shown = shownBy(truth, store)
+  const { state, hasLostPower } = truth.node(store) ?? {}
+  const ofStore = new RegExp(`^(power-loss|start) (${nodeNameOf(idOf(store))}|leader)\\b`)
+  const keepsNone = truth.actions.findLast(({ text }) => ofStore.test(text))?.text.endsWith(' keeps none')
+  return shown && state === 'killed' && hasLostPower && keepsNone ? Math.min(shown.last, shown.durable) : shown?.last
 }
 
 const role = (wanted: Role, isLearner = false) =>
@@ -100,7 +110,7 @@ export const cardClaims: Claims = {
   'live.termOfEntries': ({ card, index, term }, truth) => truth.entry(card, Number(index))?.term === term,
   'live.line.ends': replica(({ last }, { index }) => index === last),
   'live.line.behind': replica(({ last }, { count }, truth) => {
-    const lasts = truth.replicas.map(({ storeId }) => shownBy(truth, storeId)?.last ?? 0)
+    const lasts = truth.replicas.map(({ storeId }) => shownLastIndex(truth, storeId) ?? 0)
     return count === (truth.leader?.last ?? Math.max(...lasts)) - last
   }),
   'live.line.votes': replica(({ votedFor }, { store }) => votedFor === idOf(store)),

@@ -1,4 +1,5 @@
 import { formatDurationMs } from '#renderer/ui/format'
+import { shownLastIndex } from '../card-claims'
 import { valueAt } from '../true-run'
 import { happeningsOf, type Happening } from './happenings'
 import { inLab, type LabClaim, type LabTruth } from './lab-truth'
@@ -72,7 +73,10 @@ export const branchClaims = inLab({
     isEqual(replicas, other?.replicas) && isEqual(actionsOf(branch, atMs), other && actionsOf(other.branch, atMs)),
   'lab.noDifference': (_said, { branch, other }) => isEqual(actionsOf(branch), other && actionsOf(other.branch)),
   'lab.inBoth': ({ card }, truth) => {
-    const [one, other] = [truth, truth.other].map((each) => [each?.node(card)?.state, each?.replica(card)?.last])
+    const [one, other] = [truth, truth.other].map((each) => [
+      each?.node(card)?.state,
+      each && shownLastIndex(each, card),
+    ])
     return isEqual(one, other) || (truth.isDeleted(card) && truth.other?.isDeleted(card) === true)
   },
   // Its truth is that of the branch which it names, at the time of the difference.
