@@ -3,7 +3,7 @@ import { en } from '#renderer/locales/en'
 import { claims } from './all-claims'
 import { insideClaims } from './live/inside-claims'
 import { liveClaims } from './live/live-claims'
-import { onlyExplain } from './unchecked-texts'
+import { onlyExplain, withoutClaim } from './unchecked-texts'
 
 const idsIn = (texts: object, path: string): readonly string[] =>
   Object.entries(texts).flatMap(([name, text]) =>
@@ -22,9 +22,10 @@ const listed = [
     /^(live|lab|jobPicture|changePicture|inside)\./.test(id),
   ),
   ...onlyExplain,
+  ...withoutClaim,
 ]
 
-it('each text of Live and the Lab has a claim, or only explains', () => {
+it('each text of Live and the Lab has a claim, or is listed as unchecked', () => {
   const missing = ids.filter((id) => !listed.includes(id))
   expect(
     missing,

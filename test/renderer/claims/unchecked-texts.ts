@@ -23,7 +23,7 @@ export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
   live: `
     explanation you stage noTableText back readIt openInData next finish toNow
-    watchVote write read delete seeHistory tryIt splitHint slowMotion tools noData leftOut raftLog engine.name aboutStop call.idle`,
+    watchVote write read delete seeHistory tryIt splitHint slowMotion tools raftLog engine.name aboutStop`,
   // The label of the same tile says this in a sentence, which has a claim.
   'live.entryWord': 'committed saved saving',
   'live.whyEnding': `
@@ -74,14 +74,14 @@ export const onlyExplain = idsOf({
   'live.program': 'first second',
   'live.tab': 'why data code',
   'live.fact': 'stage node entry engineCalls',
-  'live.message': 'actions deliver keep duplicate drop behindEntry',
+  'live.message': 'actions deliver keep duplicate drop',
   'live.linkAction': 'cut repair',
   'live.load': 'off steady maximum even hot-range hot-key append',
   'live.transaction': 'others',
   'live.action': 'kill restart start pause resume isolate makeLeader',
   'live.tool': 'kill split drawLine slowDisk writeLoad repairAll',
   'live.lesson': 'yourGuess see guess do keep continue end close again nextLesson',
-  changePicture: 'label about showLogs showRanges coordinators map region unknown lastSeen',
+  changePicture: 'label about showLogs showRanges coordinators map region',
   jobPicture: 'label regions noStores showSteps showLog mapState reportedBy storeState recordEpoch',
   'jobPicture.step': `
     check-create save-record create-peer init-peer add-peer set-normal report-created check-drop set-deleting
@@ -90,7 +90,7 @@ export const onlyExplain = idsOf({
     waiting-create.title waiting-drop.title late-create.title late-drop.title done-create.title done-drop.title`,
   'jobPicture.check': 'is-new range-is-valid store-is-peer',
   'jobPicture.request': 'other-create other-drop',
-  inside: 'label stores follow otherRegion you writeThere creating noLog families newest snapshot holds',
+  inside: 'label stores follow otherRegion you writeThere families newest snapshot holds',
   'inside.name': 'client coordinators stateMachine',
   'inside.plain': 'service storage raft raftNodes raw controller meta',
   'inside.short':
@@ -114,3 +114,30 @@ export const onlyExplain = idsOf({
   'lab.bug': 'early-answers early-results long-leases double-writes',
   'lab.tab': 'story branches',
 })
+
+/** Texts that say something about a cluster and could be false, but have no claim. Before you add a claim, add a scene that shows its text. */
+export const withoutClaim = [
+  // No test shows these.
+  ...idsOf({
+    'live.operation': `
+      TxnPrewrite TxnCommit TxnBatchRollback TxnPessimisticLock TxnPessimisticRollback TxnCheckTxnStatus TxnResolveLock
+      CreateRegion DropRegion VectorAdd VectorDelete`,
+    'live.step': 'create-others delete-others members meet-lock',
+    'live.variant': `
+      oneLog.why.no-answer.text noRaft.why.no-answer.text reading.why.no-answer.text oneLog.step.commit-all
+      oneLog.step.replicate-change noRaft.step.ask-rollback`,
+    live: 'tableGone deleteUnknown readAnswered readUnknown event.electedByScheduler line.empty client.tries',
+    jobPicture: 'client.other someLeader progress.failed suggest.resume',
+    changePicture: 'noRegion',
+    inside: `
+      rawNote.library rawNote.own calls did.readsUnproved did.appended rowsAtLeast silent noReport operation.removed
+      operation.rangeRemoved`,
+    lab: 'result.otherKeys result.refused result.locked result.conflict story.applied isLong',
+  }),
+  // No claim was written for these.
+  ...idsOf({
+    live: 'noData leftOut call.idle message.behindEntry',
+    changePicture: 'unknown lastSeen',
+    inside: 'creating noLog',
+  }),
+]

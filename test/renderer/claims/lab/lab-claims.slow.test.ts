@@ -36,8 +36,6 @@ const notShown = [
   ...Object.keys(en.lab.could)
     .filter((name) => !['loseWrite', 'differ'].includes(name))
     .map((name) => `lab.could.${name}`),
-  ...['otherKeys', 'refused', 'locked', 'conflict'].map((result) => `lab.result.${result}`),
-  ...['lab.story.applied', 'live.line.empty', 'lab.isLong'],
 ]
 
 /** What has really happened in a run, not only been tried. */

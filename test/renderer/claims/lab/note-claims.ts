@@ -73,7 +73,6 @@ export const noteClaims = inLab({
   'lab.noShorter': shortest(true, 'shortest'),
   'lab.simpler': shortest(false, 'earlier'),
   'lab.simplest': shortest(true, 'earlier'),
-  'lab.isLong': (_said, { branch }) => branch.statements.length > 30,
   'lab.beingShortened': search(({ isDone, opened }) => !isDone && opened !== undefined),
   'lab.openSimpler': search(({ opened }) => opened === 'earlier'),
   'lab.openFinding': search(isOffered),

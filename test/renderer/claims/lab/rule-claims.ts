@@ -168,7 +168,6 @@ export const ruleClaims = inLab({
       const isCommitted = added.some((entry) => entry?.key === rowOf(path) && entry.value === value)
       return verb !== 'get' && end?.storeId === idOf(node) && !isCommitted
     }),
-  'lab.story.applied': applies,
   'lab.story.appliedTwice': (said, truth) => truth.scene.runText.includes('bug double-writes') && applies(said, truth),
   'lab.story.committed': (said, truth) => {
     const index = Number(said['index'])
@@ -185,8 +184,4 @@ export const ruleClaims = inLab({
   },
   'lab.result.done': result((json) => !/false|"name":"E|locked|writeConflict/.test(json)),
   'lab.result.noEffect': result((json) => /"keyStates":\[[^\]]*false/.test(json)),
-  'lab.result.otherKeys': result((json) => json.includes('EREGION_VERSION')),
-  'lab.result.refused': result((json, { code }) => json.includes(`"${String(code)}"`)),
-  'lab.result.locked': result((json) => json.includes('"locked"')),
-  'lab.result.conflict': result((json) => json.includes('"writeConflict"')),
 })

@@ -126,7 +126,6 @@ export const voteClaims = inLab({
       (truth.isOpen(card) ? undefined : truth.reopened(card)) ?? truth.replica(card) ?? {}
     return Number(index) > (truth.node(card)?.hasLostPower === true ? durable : last)
   },
-  'live.line.empty': ({ card }, truth) => (truth.replica(card)?.last ?? 0) === 0,
   'live.actionsOf': ({ card, store }) => idOf(store) === card,
   'live.linkAction.slow': ({ delay, delaysMs }) => `${String(delay)},${String(delay)}` === String(delaysMs),
   'live.linkAction.tooSlow': ({ delay, delaysMs }) =>

@@ -138,10 +138,7 @@ const roundClaims = (round: string, claim: LiveClaim): Record<string, LiveClaim>
   [`live.variant.${round}.step.members`]: (...given) => applies('membership')(...given) && claim(...given),
 })
 
-const operations = `
-  TxnPrewrite TxnCommit TxnBatchRollback TxnPessimisticLock TxnPessimisticRollback TxnCheckTxnStatus TxnResolveLock
-  CreateTable DropTable CreateRegion DropRegion SplitRegion MergeRegion AddPeer RemovePeer MigratePeer
-  TransferLeaderRegion VectorAdd VectorDelete`
+const operations = 'CreateTable DropTable SplitRegion MergeRegion AddPeer RemovePeer MigratePeer TransferLeaderRegion'
 
 /** The ids of the names of operations. */
 const operationIds = (operations.match(/\S+/g) ?? []).map((name) => `live.operation.${name}`)
@@ -190,7 +187,6 @@ export const changeClaims = ofLive({
   'live.step.freeze': (...given) => applies('freeze')(...given) && orPrevented(APPLYING, allRecord(isFrozen))(...given),
   'live.step.unfreeze': applies('unfreeze'),
   'live.step.merge': ({ node }, truth) => willRecord(truth, node, getsOtherKeys),
-  'live.step.members': applies('membership'),
   ...roundClaims('addLearner', addsMember),
   ...roundClaims(
     'changeVoters',

@@ -43,6 +43,5 @@ export const changePictureClaims = ofLive({
   'changePicture.noVote': inBar(({ card }, truth) => truth.replica(card)?.voters.includes(Number(card)) === false),
   'changePicture.joining': inBar(({ card }, truth) => (truth.replica(card)?.applied ?? 0) === 0),
   'changePicture.noReplica': lacksRegion,
-  'changePicture.noRegion': lacksRegion,
   'changePicture.linkCut': ({ card }, truth) => [...truth.program.nodes.keys()].some((id) => truth.isCut(card, id)),
 })

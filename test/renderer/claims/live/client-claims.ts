@@ -45,7 +45,6 @@ export const clientClaims = ofLive({
   'live.client.notAsked': (_said, truth) => hasNotAsked(truth),
   'live.client.told': (said, truth, sentence) => hasAsked(truth) && callsNext(said, truth, sentence),
   'live.client.remembers': (said, truth, sentence) => hasNotAsked(truth) && callsNext(said, truth, sentence),
-  'live.client.tries': callsNext,
   'live.client.again': (said, truth, sentence) => truth.calls.length > 0 && callsNext(said, truth, sentence),
   'live.client.epoch': ({ card, epoch }, truth) =>
     card === undefined

@@ -59,8 +59,6 @@ const started: LiveClaim = ({ node }, truth) =>
 /** Faults and repairs, in the headline. */
 export const faultClaims = ofLive({
   'history.node-killed.user': ({ node }, truth) => isIn(truth, node, 'killed') && byUser(truth, 'kill'),
-  'history.node-killed.cluster': ({ node }, truth) =>
-    isIn(truth, node, 'killed') && truth.command('nodes.kill')?.input['nodeId'] !== idOf(node),
   'history.node-stopped.user': ({ node }, truth) =>
     isIn(truth, node, 'stopping', 'stopped') && byUser(truth, 'stop', 'restart'),
   'history.node-added.user': ({ node }, truth) =>
@@ -72,7 +70,6 @@ export const faultClaims = ofLive({
   'history.node-paused.user': ({ node }, truth) => isIn(truth, node, 'paused') && byUser(truth, 'pause'),
   'history.node-resumed.user': ({ node }, truth) =>
     isIn(truth, node, 'running') && statesOf(truth, node)[1] === 'paused' && byUser(truth, 'resume', 'repairAll'),
-  'history.node-failed.cluster': ({ node }, truth) => isIn(truth, node, 'failed'),
 
   'history.links-cut.one': (said, truth) => eachLink(said, truth, (one, other) => truth.isCut(one, other)),
   'history.links-cut.several': (_said, truth) => isSplit(truth),

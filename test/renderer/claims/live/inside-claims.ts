@@ -144,9 +144,7 @@ const hasRecord: LiveClaim = (said, truth) => {
 /** For the view inside a store. The stores of the simulation have the raw engine `memory`. */
 export const insideClaims = ofLive({
   'inside.notRunning': ({ store }, truth) => !truth.isRunning(store),
-  'inside.silent': atLastRefresh(({ store }, truth) => !truth.isRunning(store)),
   'inside.rows': atLastRefresh(hasRows),
-  'inside.rowsAtLeast': atLastRefresh((said, truth) => countOn(said, truth) > 0),
   'inside.regions': atLastRefresh((said, truth) => isCount(said, truth, Number(said['count']))),
   // A record that the step is about to save takes the place of another one.
   'inside.more': atLastRefresh((said, truth) =>
@@ -157,11 +155,7 @@ export const insideClaims = ofLive({
   'inside.server': ({ store, id }, truth) => idOf(store) === Number(id) && truth.isRunning(store),
   'inside.recordEpoch': atLastRefresh(hasRecord),
   'inside.lastReport': ({ store }, truth) => truth.isRunning(store),
-  'inside.noReport': ({ store }, truth) => truth.msWithout((then) => !then.isRunning(store)) < 2 * REFRESH_MS,
   'inside.rawNote.memory': ({ rawEngine }) => rawEngine === 'memory',
-  'inside.rawNote.library': () => false,
-  'inside.rawNote.own': () => false,
-  'inside.calls': () => false,
   'inside.refused': ({ error }, truth) =>
     truth.will((then) => then.calls.some(({ end, storeRefusal }) => (end?.refusal ?? storeRefusal) === error)),
 
@@ -174,9 +168,7 @@ export const insideClaims = ofLive({
   ),
   'inside.did.tookWrite': (said, truth) => callTo(said, truth)?.method.endsWith('Get') === false,
   'inside.did.provedLead': decided(({ store }, truth) => truth.leads(store)),
-  'inside.did.readsUnproved': () => false,
   'inside.did.readsAlone': decided((_said, truth) => truth.stores.length === 1),
-  'inside.did.appended': decided(({ store, index }, truth) => (truth.replica(store)?.last ?? 0) >= Number(index)),
   'inside.did.synced': decided(({ store, index }, truth) => truth.hasSaved(store, Number(index))),
   'inside.did.confirmed': inRegion(({ store, peer, index }, truth) =>
     truth.sent(store, peer).some(({ raft }) => raft.type === 'AppendEntriesReply' && raft.index >= Number(index)),
@@ -198,8 +190,6 @@ export const insideClaims = ofLive({
   'inside.operation.outcome': (said, truth) => isNamed(said, truth) && truth.request?.operation === 'Transaction',
   'inside.operation.appliedIndex': savesAppliedIndex,
   'inside.operation.saved': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
-  'inside.operation.removed': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
-  'inside.operation.rangeRemoved': (_said, truth) => truth.request?.operation === 'KvDeleteRange',
   'inside.read.seeks': isNamed,
   'inside.read.found': decided((said, truth) =>
     isShortFor(said['value'], truth.row(rowIn(said, truth), said['store']).value),

@@ -337,16 +337,8 @@ describe('the view inside a store', () => {
     }))
 
   it('has shown each text that has a claim', () => {
-    const notShown = [
-      // The simulation has one raw engine and one mode of reading.
-      ...['rawNote.library', 'rawNote.own', 'calls', 'did.readsUnproved'],
-      // Only a breakpoint shows a read before its result.
-      'read.seeks',
-      // The tables are small.
-      'rowsAtLeast',
-      // They last only for a moment, or need requests that Live does not offer.
-      ...['silent', 'noReport', 'did.appended', 'operation.removed', 'operation.rangeRemoved'],
-    ].map((name) => `inside.${name}`)
+    // Only a breakpoint shows a read before its result, in another test.
+    const notShown = ['inside.read.seeks']
     expect(Object.keys(insideClaims).filter((id) => !player.met.has(id) && !notShown.includes(id))).toEqual([])
   })
 })

@@ -1,6 +1,5 @@
 import type { Said } from '../claim'
 import type { Sentence } from '../sentences'
-import { idOf } from '../truth'
 import { goneOn, hasRestarted, holdersOf, isGoneOnMost, mapOf, recordOn, storesOf } from './job-truth'
 import { LiveTruth, ofLive, type LiveClaim } from './live-truth'
 
@@ -113,7 +112,6 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'client.drop': (_said, truth) => !isCreating(truth) && !truth.isOver,
   'client.answered': (_said, truth) => truth.will((then) => then.isDone),
   'client.failed': (_said, truth) => truth.will((then) => then.request?.error !== undefined),
-  'client.other': (_said, truth) => truth.request === undefined,
 
   region: isRegion,
   regionWithKeys: isRegion,
@@ -125,7 +123,6 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   noLeader: (_said, truth) => hasRaft(truth) && !truth.isDone,
   noReport: (_said, truth) => !hasRaft(truth) && !truth.isDone,
   itsStore: (_said, truth) => !hasRaft(truth) && hadLeader(truth) && truth.stores.length === 1,
-  someLeader: (_said, truth) => hadLeader(truth),
   leader: ({ store }, truth) => hasRaft(truth) && hasLed(truth, store),
   deletedOn: ({ deleted, all, needed }, truth) =>
     Number(deleted) <= goneOn(truth).length &&
@@ -149,7 +146,6 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'progress.ahead': isAhead,
   'progress.waiting': ({ card }, truth) => recordOn(truth, card)?.state === 'NORMAL' && !truth.isDone,
   'progress.skipped': isSkipped,
-  'progress.failed': ({ card }, truth) => recordOn(truth, card)?.state === recordOn(truth.atRequest, card)?.state,
 
   'why.waiting-create.text': (_said, truth) => isCreating(truth) && !truth.isOver,
   'why.waiting-drop.text': (_said, truth) => !isCreating(truth) && !truth.isOver,
@@ -166,7 +162,6 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'suggest.cutPower': ({ store }, truth) =>
     truth.isRunning(store) && Object.values(truth.regions(store)).some(({ state }) => state === 'NEW'),
   'suggest.start': ({ store }, truth) => !truth.isRunning(store),
-  'suggest.resume': ({ store }, truth) => truth.node(idOf(store))?.state === 'paused',
 }
 
 /** The picture can show a region that Live does not watch: one that is only planned, or already deleted. */

@@ -16,52 +16,11 @@ const withFive: readonly SceneName[] = [
 
 /** A claim that no screen has shown proves nothing. No scene leads to these. */
 const notShown = [
-  // Only a breakpoint shows such a request, and the truth follows only those of the user.
-  ...[
-    'Prewrite',
-    'Commit',
-    'BatchRollback',
-    'PessimisticLock',
-    'PessimisticRollback',
-    'CheckTxnStatus',
-    'ResolveLock',
-  ].map((name) => `live.operation.Txn${name}`),
-  ...['CreateRegion', 'DropRegion', 'VectorAdd', 'VectorDelete'].map((name) => `live.operation.${name}`),
-  // Only the job of another program lacks the name of its table.
-  ...['CreateTable', 'DropTable'].map((name) => `live.operation.${name}`),
-  'jobPicture.client.other',
-  // A new leader of the coordinators, a store that refuses, and one that is suspended.
-  ...['someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
-  // Shown only if the other regions of a table pause after a step has ended, as on a busy machine.
-  ...['create-others', 'delete-others'].map((name) => `live.step.${name}`),
-  // A change of members whose proposal is not in the trace.
-  'live.step.members',
-  // A rare order of messages in a vote.
-  ...['event.electionLost', 'whyVote.lost.title', 'whyVote.lost.text'].map((name) => `live.${name}`),
-  'live.ballot.already-voted',
-  // Live shows a deleted table for longer than the claims allow, until its next overview.
-  'live.tableGone',
-  // A table that is deleted while its change is shown.
-  'changePicture.noRegion',
-  // The only store fails during a step, or a read or a delete gets no answer.
-  ...['oneLog.why.no-answer', 'noRaft.why.no-answer', 'reading.why.no-answer'].map(
-    (name) => `live.variant.${name}.text`,
-  ),
-  'live.deleteUnknown',
-  // Rarer requests to a region with one replica.
-  ...[
-    'oneLog.step.commit-all',
-    'oneLog.step.replicate-change',
-    'noRaft.step.ask-unlock',
-    'noRaft.step.ask-rollback',
-  ].map((name) => `live.variant.${name}`),
-  // A store that crashes, or does not stop in time.
-  ...['live.state.failed', 'history.node-failed.cluster', 'history.node-killed.cluster'],
-  // The lock of another transaction, and a scheduler that moves a leader.
-  ...['live.step.meet-lock', 'live.event.electedByScheduler'],
-  // Used when the page or the client lacks something that it usually knows.
-  ...['readAnswered', 'readUnknown', 'line.empty', 'client.tries'].map((name) => `live.${name}`),
-]
+  // The random user meets these rare orders of messages in a vote.
+  ...['event.electionLost', 'whyVote.lost.title', 'whyVote.lost.text', 'ballot.already-voted'],
+  // Other files in this folder meet these.
+  ...['operation.CreateTable', 'operation.DropTable', 'variant.noRaft.step.ask-unlock'],
+].map((name) => `live.${name}`)
 
 describe('Live and the lessons say only what is true', () => {
   let player: LivePlayer

@@ -203,7 +203,6 @@ export const requestClaims = ofLive({
   'live.step.ask-commit': asks('TxnCommit'),
   'live.step.ask-unlock': asks('TxnCommit'),
   'live.step.ask-rollback': asks('TxnBatchRollback', 'TxnPessimisticRollback'),
-  'live.step.meet-lock': asks('TxnCheckTxnStatus', 'TxnResolveLock', 'TxnCheckSecondaryLocks'),
   'live.step.check': ({ node }, truth) => waitsFor(truth, node),
   'live.step.append-entry': ({ node }, truth) => waitsFor(truth, node) && truth.actsAsLeader(node) && !isRead(truth),
   'live.step.send-entry': sends,
@@ -350,20 +349,16 @@ export const requestClaims = ofLive({
   'live.mergeDone': (said, truth) =>
     took(said, truth) &&
     duringRequest(truth, (then) => isMapped(then, said['target']) && !isMapped(then, said['source'])),
-  'live.readAnswered': took,
   'live.readDone': (said, truth) => took(said, truth) && isShortFor(said['value'], lastCall(truth)?.end?.value),
   'live.readNothing': (said, truth) =>
     took(said, truth) &&
     // The truth knows rows only by name, and another table can have the same one.
     (lastCall(truth)?.end?.value === '' || rowsOf(truth).every((row) => !atAnswer(truth).read(row))),
-  'live.readUnknown': (_said, truth) =>
-    truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
   'live.ending.committed': (_said, truth) =>
     failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && truth.hasMajority((id) => holders(truth).includes(id)),
   'live.ending.committedIf': (_said, truth) =>
     failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && hasCondition(truth) && isSafe(truth),
   'live.writeUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
-  'live.deleteUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.requestFailed': (_said, truth) => isFailure(truth.request?.error),
   'live.ending.stopped': (_said, truth) => failsWith(truth, 'CLIENT_CLOSED'),
 

@@ -44,7 +44,6 @@ const hasRegions = (truth: LiveTruth) =>
 export const stageClaims = ofLive({
   'live.noTable': (_said, truth) =>
     !truth.everywhere.some(({ canWrite }) => canWrite) || !hasRegions(truth.at(truth.event - 1_000 * MS)),
-  'live.tableGone': (_said, truth) => truth.everywhere.some((there) => there.stores.length === 0),
   'live.regionGone': ({ region }, truth) =>
     truth.stores.length > 0 && mapOf(truth)[Number(region)]?.state !== 'REGION_NORMAL',
   // The page learns the time only every few seconds.
@@ -81,8 +80,6 @@ export const stageClaims = ofLive({
   'live.line.addedEngine': ({ card, engine }, truth) => truth.regions(card)[truth.regionId]?.engine === engine,
   'live.role.unknown': isAsked,
   'live.line.unknown': isAsked,
-  'live.state.failed': ({ card }, truth) => truth.node(card)?.state === 'failed',
-  'live.line.empty': ({ card }, truth) => (truth.replica(card)?.last ?? 0) === 0,
   'live.line.saving': ({ card, index }, truth) =>
     // A simulated disk can save an entry within one event, also one that replaces a saved entry.
     (!truth.at(truth.event - 1).hasSaved(card, Number(index)) ||

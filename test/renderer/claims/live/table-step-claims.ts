@@ -12,7 +12,6 @@ const isGone = (truth: LiveTruth, store: unknown) => goneOn(truth).includes(idOf
 const hasRaft = (truth: LiveTruth) => truth.program.replicas.has(truth.regionId)
 const isCreating = (truth: LiveTruth) => truth.request?.operation === 'CreateTable'
 const isDropping = (truth: LiveTruth) => truth.request?.operation === 'DropTable'
-const regionIds = (truth: LiveTruth) => new Set(storesOf(truth).flatMap((id) => Object.keys(truth.regions(id))))
 /** No store has a region that is not in the map yet, or deletes one that it should have. Earlier jobs may still run. */
 const storesAreUntouched = (truth: LiveTruth) =>
   storesOf(truth).every((store) => {
@@ -27,9 +26,6 @@ const storesAreUntouched = (truth: LiveTruth) =>
         return !isWanted || (now[id]?.state ?? 'DELETING') !== 'DELETING'
       })
   })
-/** The number of regions that stores have at one moment, and not at another. */
-const countOnlyIn = (one: LiveTruth, other: LiveTruth) =>
-  [...regionIds(one)].filter((id) => !regionIds(other).has(id)).length
 const coordinatorsWillSave = (truth: LiveTruth) =>
   truth.run.appends.some(({ at, regionId }) => at > truth.event && regionId === META_REGION_ID)
 const isReady = (truth: LiveTruth) =>
@@ -122,10 +118,6 @@ const claims: Readonly<Record<string, LiveClaim>> = {
 
   'step.repeat-create': repeats('NORMAL'),
   'step.repeat-drop': repeats(undefined),
-  'step.create-others': (_said, truth) =>
-    isCreating(truth) && truth.will((then) => countOnlyIn(then, truth.atRequest) > 1),
-  'step.delete-others': (_said, truth) =>
-    isDropping(truth) && truth.will((then) => countOnlyIn(truth.atRequest, then) > 1),
   'step.table-created': at('client.result', (truth) => isReady(truth) && truth.will((then) => then.isDone)),
   'step.table-deleted': at('client.result', (truth) => isGoneOnMost(truth) && truth.will((then) => then.isDone)),
   'step.table-failed': at('client.result', (truth) => truth.will((then) => then.request?.error !== undefined)),

@@ -50,7 +50,6 @@ export const variantClaims = ofLive({
   'live.why.find-leader.text': (said, truth, sentence) => hasRaft(truth) && !reads(said, truth, sentence),
 
   'live.variant.reading.why.answer.text': reads,
-  'live.variant.reading.why.no-answer.text': reads,
   'live.variant.readingFromLeader.why.find-leader.text': (said, truth, sentence) =>
     hasRaft(truth) && reads(said, truth, sentence),
 
@@ -64,27 +63,22 @@ export const variantClaims = ofLive({
     deletes(said, truth, sentence) && truth.hasMajority((id) => truth.hasSavedOwn(id)),
 
   'live.variant.oneLog.step.commit': onlyLogHasSaved,
-  'live.variant.oneLog.step.commit-all': onlyLogHasSaved,
-  'live.variant.oneLog.step.replicate-change': hasOneLog,
   'live.variant.oneLog.why.append-entry.text': hasOneLog,
   'live.variant.oneLog.why.commit.text': onlyLogHasSaved,
   'live.variant.oneLog.why.prove-leadership.text': hasOneLog,
   'live.variant.oneLog.why.answer.text': onlyLogHasSaved,
-  'live.variant.oneLog.why.no-answer.text': hasOneLog,
 
   'live.variant.noRaft.step.find-leader': (said, truth, sentence) =>
     hasNoRaft(said, truth, sentence) && truth.callsNext(said['method']),
   'live.variant.noRaft.step.ask-lock': hasNoRaft,
   'live.variant.noRaft.step.ask-commit': hasNoRaft,
   'live.variant.noRaft.step.ask-unlock': hasNoRaft,
-  'live.variant.noRaft.step.ask-rollback': hasNoRaft,
   'live.variant.noRaft.why.find-leader.text': hasNoRaft,
   'live.variant.noRaft.why.check.text': hasNoRaft,
   'live.variant.noRaft.why.leader-applies.text': hasNoRaft,
   'live.variant.noRaft.why.refuse.text': hasNoRaft,
   'live.variant.noRaft.why.answer.text': (said, truth, sentence) =>
     hasNoRaft(said, truth, sentence) && !isInMemory(said, truth, sentence) && !reads(said, truth, sentence),
-  'live.variant.noRaft.why.no-answer.text': hasNoRaft,
 
   'live.variant.memory.why.leader-applies.text': isInMemory,
   'live.variant.memory.why.read.text': isInMemory,

@@ -107,14 +107,6 @@ export const voteClaims = ofLive({
     elected(truth, said, (then) => wasHandedOver(then, said['store'])?.from === idOf(said['leader'])),
   'live.event.electedByUser': (said, truth) =>
     elected(truth, said, (then) => then.command('regions.transfer')?.input['storeId'] === idOf(said['store'])),
-  'live.event.electedByScheduler': (said, truth) =>
-    elected(
-      truth,
-      said,
-      (then) =>
-        wasHandedOver(then, said['store']) !== undefined &&
-        then.command('regions.transfer')?.input['storeId'] !== idOf(said['store']),
-    ),
   'live.aboutLeaderless': ({ time }, truth) => !truth.canWrite && isLeaderlessFor(time, truth),
 
   'live.votesIn': ({ store, term }, truth) =>
