@@ -6,7 +6,7 @@ import { parseOperations } from '#database/raw-engines/operations/operation-text
 import { temporaryDirectory } from '#test/database/raw-engines/support/fixtures'
 import { needs } from '#test/support/capabilities'
 import { engineProcesses } from '#test/support/engine-processes'
-import { needsLinux } from '#test/support/left-out'
+import { needsLinux } from '#test/support/skip'
 import { runOn, testedModule } from '#test/tools/workbench/support/run-on'
 import { planted } from './engine-search'
 import { defects } from './engines/defects.mjs'

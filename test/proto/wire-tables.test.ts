@@ -17,7 +17,7 @@ import { file_dingodb_store } from '#proto/dingodb/store_pb'
 import { file_dingodb_stream } from '#proto/dingodb/stream_pb'
 import { file_dingodb_version } from '#proto/dingodb/version_pb'
 import { projectDirectory } from '../support/capabilities'
-import { leaveOutWithout } from '../support/left-out'
+import { skipWithout } from '../support/skip'
 import { laterTables } from './later-tables'
 import { vectorTables } from './vector-tables'
 import { readWireTables } from './wire-tables'
@@ -82,7 +82,7 @@ const packages = readWireTables(
 
 describe('the protocol is what the tables of the reference say', () => {
   if (!isThere) {
-    test('every message, enum and method', (context) => leaveOutWithout(context, directory))
+    test('every message, enum and method', (context) => skipWithout(context, directory))
     return
   }
   test('the tables are read', () => {

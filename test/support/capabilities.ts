@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { beforeEach, type TestContext, type TestOptions } from 'vitest'
 import { findElectron, hasDisplay } from '#app/launcher/electron.mjs'
 import { findChromium } from './find-chromium'
-import { leaveOut, leftOutIf } from './left-out'
+import { skipTest, skipIf } from './skip'
 
 /** Not available on every machine. */
 export type Capability =
@@ -79,22 +79,22 @@ async function findCapability(capability: Capability): Promise<string | undefine
 }
 
 /**
- * Returns options for `it` or `describe` that leave the tests out if this machine lacks one of the capabilities.
+ * Returns options for `it` or `describe` that skip the tests if this machine lacks one of the capabilities.
  * @example describe('a store on RocksDB', await needs('rocksdb'), () => {})
  */
 export async function needs(...capabilities: readonly Capability[]): Promise<Pick<TestOptions, 'skip' | 'meta'>> {
   for (const capability of capabilities) {
-    if ((await findCapability(capability)) === undefined) return leftOutIf(true, missing[capability])
+    if ((await findCapability(capability)) === undefined) return skipIf(true, missing[capability])
   }
   return {}
 }
 
 /**
- * Leaves the running test out if the capability is missing.
+ * Skips the running test if the capability is missing.
  * @returns the path of the executable for `electron` and `chromium`, a name for the others
  */
 export async function requireCapability(context: TestContext, capability: Capability): Promise<string> {
-  return (await findCapability(capability)) ?? leaveOut(context, missing[capability])
+  return (await findCapability(capability)) ?? skipTest(context, missing[capability])
 }
 
 /** Calls {@link requireCapability} for each test of the calling file or `describe`. */
@@ -104,7 +104,7 @@ export function requireCapabilityOfAll(capability: Capability): void {
   })
 }
 
-/** Returns whether the capability exists, for the set-up of tests that {@link requireCapabilityOfAll} may leave out. */
+/** Returns whether the capability exists, for the set-up of tests that {@link requireCapabilityOfAll} may skip. */
 export async function hasCapability(capability: Capability): Promise<boolean> {
   return (await findCapability(capability)) !== undefined
 }

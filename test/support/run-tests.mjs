@@ -16,7 +16,7 @@ Installs and builds what is missing, and runs the tests whose paths contain a FI
 All options go to vitest. To see the others: npx vitest --help`
 
 /**
- * Builds if necessary, and runs vitest, in a virtual display if the machine has none. Without `--project` it leaves out
+ * Builds if necessary, and runs vitest, in a virtual display if the machine has none. Without `--project` it skips
  * the slow tests.
  * @param {readonly string[]} vitestArguments
  * @returns {Promise<number>} the exit status
@@ -33,7 +33,7 @@ export async function runTests(vitestArguments) {
   const vitest = [join(projectDir, 'node_modules/vitest/vitest.mjs'), 'run']
   const reporters = ['--reporter=default', '--reporter=./test/support/summary-reporter.ts']
   const projects = vitestArguments.some((argument) => argument.startsWith('--project')) ? [] : ['--project', '!slow*']
-  // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is left out.
+  // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is skipped.
   if (vitestArguments.length === 0) await findElectron().catch(() => undefined)
   const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
   const [program, ...programArguments] =

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi, type TestContext } from 'vitest'
 import type { TestModule } from 'vitest/node'
-import { leaveOutWithout } from './left-out'
+import { skipWithout } from './skip'
 import SummaryReporter from './summary-reporter'
 
 const { exitCode } = process
@@ -23,9 +23,11 @@ function summaryInCi(skipOther: (context: TestContext) => void): string {
   return log.mock.calls.join('\n')
 }
 
-it('lists a test that is left out, and does not fail CI', () => {
-  const summary = summaryInCi((context) => leaveOutWithout(context, '../shared/reference'))
-  expect(summary).toMatch(/Left out:\n {2}1 × \.\.\/shared\/reference is missing.*\n\n1 passed, 0 failed$/)
+it('lists a test that is skipped, and does not fail CI', () => {
+  const summary = summaryInCi((context) => skipWithout(context, '../shared/reference'))
+  expect(summary).toMatch(
+    /Skipped on this machine:\n {2}1 × \.\.\/shared\/reference is missing.*\n\n1 passed, 0 failed$/,
+  )
   expect(process.exitCode).toBe(exitCode)
 })
 

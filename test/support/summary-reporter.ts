@@ -15,14 +15,14 @@ function slowestOf(modules: readonly TestModule[]): readonly string[] {
 }
 
 /**
- * Prints the ten slowest files, why tests were left out, and the totals. With CI=true, a test that is skipped without
- * the functions of `left-out.ts` fails the run.
+ * Prints the ten slowest files, why tests were skipped, and the totals. With CI=true, a test that is skipped without
+ * the functions of `skip.ts` fails the run.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[], reason: TestRunEndReason): void {
     const skipIsFailure = process.env.CI === 'true'
     const skips = new Map<string, number>()
-    const leftOut = new Map<string, number>()
+    const expectedSkips = new Map<string, number>()
     let passed = 0
     // Includes files that do not load, and errors outside of tests.
     let failed = unhandledErrors.length
@@ -31,11 +31,11 @@ export default class SummaryReporter implements Reporter {
       if (module.state() === 'failed' && module.errors().length > 0) failed += 1
       for (const test of module.children.allTests()) {
         const result = test.result()
-        const { leftOut: whyLeftOut } = test.meta()
+        const { skipReason } = test.meta()
         if (result.state === 'passed') passed += 1
         else if (result.state === 'failed') failed += 1
-        else if (result.state === 'skipped' && whyLeftOut !== undefined) {
-          leftOut.set(whyLeftOut, (leftOut.get(whyLeftOut) ?? 0) + 1)
+        else if (result.state === 'skipped' && skipReason !== undefined) {
+          expectedSkips.set(skipReason, (expectedSkips.get(skipReason) ?? 0) + 1)
         } else {
           skipped += 1
           const why = (result.state === 'skipped' ? result.note : undefined) ?? `no reason given (${test.fullName})`
@@ -46,7 +46,7 @@ export default class SummaryReporter implements Reporter {
     if (reason === 'interrupted') failed += 1
     const lines = [
       ...slowestOf(modules),
-      ...countOf('Left out:', leftOut),
+      ...countOf('Skipped on this machine:', expectedSkips),
       ...countOf(skipIsFailure ? 'Skipped, which counts as failed where CI=true:' : 'Skipped:', skips),
     ]
     if (skipIsFailure) failed += skipped

@@ -16,7 +16,7 @@ import type { ProgramLog } from '#app/session/program-log'
 import { FatalErrorHandler, describeFatalError } from '#app/session/shutdown'
 import { SimulatedClock } from '#base/env/simulated/simulated-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 describe('parseWindowCommandLine', () => {
   it("finds the program's own options among those of Chromium", () => {

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { readChunks } from '#app/cli/row-files/file-streams'
 import { openWriter, writeWhole } from '#app/files/file-writer'
 import { findWriteTarget } from '#app/files/write-target'
-import { needsLinux, needsUnix } from '#test/support/left-out'
+import { needsLinux, needsUnix } from '#test/support/skip'
 
 let folder: string
 beforeEach(async () => {

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { readdirSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { createFakeProject, untilEnd } from './support/fake-project'
 
 const headless = ['--headless']

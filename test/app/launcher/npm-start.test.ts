@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { expect, it } from 'vitest'
 import { projectDirectory } from '#test/support/capabilities'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 const program = `process.on('SIGTERM', () => { console.log('ended'); process.exit() }); setInterval(() => 0, 1e6); console.log('ready')`
 const launcher = `import('./src-main/app/launcher/run.mjs').then(({ spawnWithSignals }) => spawnWithSignals(process.execPath, ['-e', process.argv[1]]))`

@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { endianness } from 'node:os'
 import { describe, expect, it } from 'vitest'
 import { accountInTable, accountOfClient } from '#app/server/client-account'
-import { leftOutIf, needsLinux } from '#test/support/left-out'
+import { skipIf, needsLinux } from '#test/support/skip'
 
 const connection = { remoteAddress: '127.0.0.1', remotePort: 0xc350, localAddress: '127.0.0.1', localPort: 0x1f90 }
 const CLIENT = '0100007F:C350'
@@ -12,7 +12,7 @@ const SERVER = '0100007F:1F90'
 const row = (from: string, to: string, account: number, { state = '01', inode = 4711 } = {}) =>
   `   7: ${from} ${to} ${state} 00000000:00000000 00:00000000 00000000 ${account}        0 ${inode} 1 0000 20 4 30 10 -1\n`
 
-describe('the account of a client', leftOutIf(endianness() !== 'LE', 'the processor is big-endian'), () => {
+describe('the account of a client', skipIf(endianness() !== 'LE', 'the processor is big-endian'), () => {
   it('ignores connections that have the same ports and other addresses', () => {
     const others = row('0200007F:C350', SERVER, 0) + row(CLIENT, '0300007F:1F90', 0) + row(SERVER, CLIENT, 1000)
     expect(accountInTable(others + row(CLIENT, SERVER, 1001), connection)).toBe(1001)

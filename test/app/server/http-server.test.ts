@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { transformer } from '#app/api/common/transformer'
 import type { ApiRouter } from '#app/api/router'
 import { listenHttp, type HttpServer } from '#app/server/http-server'
-import { needsLinux, wineCannot } from '#test/support/left-out'
+import { needsLinux, wineCannot } from '#test/support/skip'
 
 let host: HttpServer
 let newAddresses: string[]

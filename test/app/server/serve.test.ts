@@ -8,7 +8,7 @@ import { createNativeMachine } from '#app/session/native-machine'
 import type { Env } from '#base/env'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 let directory: string
 beforeEach(() => {

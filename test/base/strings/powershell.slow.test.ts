@@ -5,8 +5,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { execLine, shellJoin } from '#base/strings/shell-words'
 import { temporaryDirectory } from '#test/app/launcher/support/fake-project'
-import { leftOutIf } from '#test/support/left-out'
 import { pretendPlatform } from '#test/support/pretend-platform'
+import { skipIf } from '#test/support/skip'
 
 const hasPowerShell = spawnSync('pwsh', ['-Version']).status === 0
 const units = [...Array.from("ab01 '\\$`!#~*?[]{}()<>|&;=%,.:@+-–键’“"), '$(echo x)', '--']
@@ -22,7 +22,7 @@ function wordsInPowerShell(line: string, passing: string): unknown {
   return JSON.parse(decodeURI(execFileSync('pwsh', ['-NoProfile', 'run.ps1'], { cwd, encoding: 'utf8' })))
 }
 
-describe('commands for Windows', leftOutIf(!hasPowerShell, 'there is no pwsh; install PowerShell 7'), () => {
+describe('commands for Windows', skipIf(!hasPowerShell, 'there is no pwsh; install PowerShell 7'), () => {
   // Windows PowerShell 5.1 has only the Legacy mode, which loses double quotes inside an argument.
   it.each([
     ['Standard', ['"']],

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { quoteForPosix, shellJoin, shellQuote, tokenizeLine } from '#base/strings/shell-words'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 const textOf = (units: readonly string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 8 })
 const anyWord = textOf([...Array.from('ab \t\n\r\'"\\$`!#~*?[]{}()<>|&;=%,-é键’\u3000'), '$(echo x)', '~/', '$HOME'])

@@ -13,7 +13,7 @@ import { topologyNodes } from '#database/cluster/cluster-topology'
 import { nodeConfigs } from '#database/cluster/node-configs'
 import { DEFAULT_NODE_SETTINGS } from '#database/cluster/node/node-settings'
 import { openClusterWorkspace } from '#database/cluster/workspace/cluster-workspace'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 let env: Env
 let disk: Disk

@@ -6,7 +6,7 @@ import { RealDisk, realEnv } from '#base/env/real'
 import { ownAccount } from '#base/env/real/ownership'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { makeEphemeralWorkspace, sweepEphemeralWorkspaces } from '#database/cluster/workspace/ephemeral-workspaces'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 /** Sees the files of this account as those of another one. */
 const stranger = new RealDisk({ account: (ownAccount() ?? 0) + 1 })

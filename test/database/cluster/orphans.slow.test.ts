@@ -6,7 +6,7 @@ import { realEnv } from '#base/env/real'
 import { connectToCluster } from '#database/client/connect'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
 import { startCluster, type ClusterProcess } from '#test/support/cluster-process'
-import { needsLinux } from '#test/support/left-out'
+import { needsLinux } from '#test/support/skip'
 
 let root: string
 let cluster: ClusterProcess | undefined

@@ -2,7 +2,7 @@ import { chmod, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
-import { needsLinux, needsUnix } from '#test/support/left-out'
+import { needsLinux, needsUnix } from '#test/support/skip'
 import { RealCluster } from './real-cluster'
 
 let cluster: RealCluster

@@ -8,7 +8,7 @@ import { openModuleEngine } from '#database/raw-engines/module/open-module-engin
 import { processEngineModule } from '#database/raw-engines/process/process-engine-module'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { temporaryDirectory } from './support/fixtures'
 
 const oddEngine = join(import.meta.dirname, 'support', 'odd-engine.mjs')

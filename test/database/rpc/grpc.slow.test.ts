@@ -13,7 +13,7 @@ import { withPauses } from '#database/rpc/pausable-channels'
 import type { ServiceRegistry } from '#database/rpc/service-registry'
 import { Errno } from '#proto/dingodb/error_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
-import { wineCannot } from '#test/support/left-out'
+import { wineCannot } from '#test/support/skip'
 import { echoRegistry, getRequest, storeRegistry, text } from './support/echo-service'
 
 const env = realEnv()

@@ -6,7 +6,7 @@ import { realEnv } from '#base/env/real'
 import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { GrpcServer } from '#database/rpc/grpc/grpc-server'
 import { StoreService } from '#proto/dingodb/store_pb'
-import { wineCannot } from '#test/support/left-out'
+import { wineCannot } from '#test/support/skip'
 import { echoRegistry, getRequest, text } from './support/echo-service'
 
 const env = realEnv()

@@ -5,7 +5,7 @@ import { descendantUsage } from '#base/env/real'
 import { usageFromPs } from '#base/env/real/processes/descendants'
 import { processEngineModule } from '#database/raw-engines/process/process-engine-module'
 import { english } from '#locales/tools/text'
-import { needsLinux, needsUnix } from '#test/support/left-out'
+import { needsLinux, needsUnix } from '#test/support/skip'
 import { runOn, testedModule } from './support/run-on'
 
 const code = join(import.meta.dirname, 'leaking-engine.mjs')

@@ -108,7 +108,7 @@ export const inChromium: WindowHost = {
   },
 }
 
-/** Returns the window. If this machine has none, its tests are listed as left out, and a browser is returned as well. */
+/** Returns the window. If this machine has none, its tests are listed as skipped, and a browser is returned as well. */
 export async function windowOrBrowser(): Promise<readonly WindowHost[]> {
   const hasWindow = (await hasCapability('electron')) && (await hasCapability('display'))
   return hasWindow ? [electron] : [electron, inChromium]

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ClusterHost } from '#database/cluster/cluster-host'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { runProgram } from '../program'
 import { CommandLine } from '../support'
 

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline'
 import { describe, expect, it } from 'vitest'
 import { watchNpm } from '#app/cli/process'
 import { simulatedEnv } from '#base/env/simulated'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { runProgram, BIN } from '../program'
 
 describe('watchNpm', () => {

@@ -9,7 +9,7 @@ import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { ControlService } from '#proto/sandbox/control_pb'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
 import { freePorts } from '#test/support/free-ports'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { BIN, runProgram, startProgram, type RunningProgram } from '../program'
 
 let root: string

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import '#app/cli/completion/print-completions'
 import '#app/cli/completion/cluster-names'
 import type { RemoteAccess } from '#base/env'
-import { leaveOut, needsUnix } from '#test/support/left-out'
+import { skipTest, needsUnix } from '#test/support/skip'
 import { setUp } from '../hostile-cluster'
 import { BIN } from '../program'
 import { CommandLine } from '../support'
@@ -149,7 +149,7 @@ describe('completion', () => {
     'prints a script with which %s offers words and files',
     needsUnix('bash'),
     async ([shell, trial], context) => {
-      if (spawnSync(shell, ['--version']).error) leaveOut(context, `there is no ${shell}`)
+      if (spawnSync(shell, ['--version']).error) skipTest(context, `there is no ${shell}`)
       const folder = temporaryFolder()
       symlinkSync(BIN, join(folder, 'dingo-sandbox'))
       writeFileSync(join(folder, 'my-engine.mjs'), '')

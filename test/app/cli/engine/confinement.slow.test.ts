@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { needs, projectDirectory } from '#test/support/capabilities'
-import { wineCannot } from '#test/support/left-out'
+import { wineCannot } from '#test/support/skip'
 import { runProgram } from '../program'
 
 const DELETE = "fs.rmSync('../outside.txt', { force: true })"

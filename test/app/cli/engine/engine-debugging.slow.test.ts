@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { RealClock } from '#base/env'
 import { engineProcesses, engineProgram } from '#test/support/engine-processes'
-import { needsLinux } from '#test/support/left-out'
+import { needsLinux } from '#test/support/skip'
 import { runEngine } from '#tools/workbench/process/run-engine'
 import { CommandLine } from '../support'
 

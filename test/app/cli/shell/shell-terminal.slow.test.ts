@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { requireCapability } from '#test/support/capabilities'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { BIN, startProgram } from '../program'
 
 const SMALL = '--coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0 --ephemeral'

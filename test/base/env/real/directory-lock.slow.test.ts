@@ -10,8 +10,8 @@ import { LOCK_FILE_NAME } from '#base/env'
 import { RealDisk } from '#base/env/real'
 import { lockHolder } from '#base/env/real/directory-lock'
 import { mayBeAlive, ownIdentity, type ProcessIdentity } from '#base/env/real/processes/process-identity'
-import { needsLinux, needsUnix } from '#test/support/left-out'
 import { pretendPlatform } from '#test/support/pretend-platform'
+import { needsLinux, needsUnix } from '#test/support/skip'
 
 /** Another process that takes and releases locks on request. */
 class Holder {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { ModuleSource } from '#base/env/real/user-modules/module-source'
-import { wineCannot } from '#test/support/left-out'
+import { wineCannot } from '#test/support/skip'
 
 it('names a module in a linked folder by the path that the user gave', wineCannot('create a junction'), () => {
   const root = mkdtempSync(join(tmpdir(), 'dingo-source-'))

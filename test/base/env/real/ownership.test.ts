@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { ownAccount } from '#base/env/real/ownership'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 const disk = new RealDisk()
 /** Treats the files of this account as those of another one. */

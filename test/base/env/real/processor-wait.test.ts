@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { expect, it } from 'vitest'
 import { createProcessorWaitMeter } from '#base/env/real'
-import { needsLinux } from '#test/support/left-out'
+import { needsLinux } from '#test/support/skip'
 
 const code = `
 const { Worker } = require('node:worker_threads')

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { RealClock } from '#base/env'
 import { RealDisk, realEnv } from '#base/env/real'
 import { diskIoError } from '#base/env/real/disk-io-error'
-import { needsLinux, needsUnix } from '#test/support/left-out'
+import { needsLinux, needsUnix } from '#test/support/skip'
 
 describe('realEnv', () => {
   it('gives every real environment different random numbers', () => {

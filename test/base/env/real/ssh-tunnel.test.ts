@@ -16,7 +16,7 @@ import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { GrpcServer } from '#database/rpc/grpc/grpc-server'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { echoRegistry, getRequest } from '#test/database/rpc/support/echo-service'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 
 let directory: string
 let echo: Server

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { afterEach, expect, it, vi } from 'vitest'
 import { WorkClock } from '#base/env/real'
 import { idleMeter, createProcessorMeter } from '#base/env/real/processes/processor-meter'
-import { leftOutIf } from '#test/support/left-out'
+import { skipIf } from '#test/support/skip'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -37,7 +37,7 @@ it('takes the time without an idle processor as waiting, on systems that report 
 
 it(
   'counts the processor time of a child that has ended',
-  leftOutIf(process.platform !== 'linux' || !existsSync('/proc/self/schedstat'), 'there is no /proc/self/schedstat'),
+  skipIf(process.platform !== 'linux' || !existsSync('/proc/self/schedstat'), 'there is no /proc/self/schedstat'),
   () => {
     const meter = createProcessorMeter()
     spawnSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 150_000);'])

@@ -9,7 +9,7 @@ import { simulatedEnv, type SimulatedClock } from '#base/env/simulated'
 import { withFolderLock, endLeftoverProcess } from '#database/cluster/node/containers/leftover-process'
 import type { NodeConfig } from '#database/cluster/node/node-config'
 import type { RunnableNode } from '#database/cluster/node/runnable-node'
-import { needsLinux } from '#test/support/left-out'
+import { needsLinux } from '#test/support/skip'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { silentListener } from './silent-listener'
 

@@ -21,7 +21,7 @@ import { ControlService } from '#proto/sandbox/control_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { StepService } from '#proto/sandbox/step_pb'
 import { freePorts } from '#test/support/free-ports'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { silentListener } from './silent-listener'
 

@@ -17,7 +17,7 @@ import { ControlService } from '#proto/sandbox/control_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { StepService } from '#proto/sandbox/step_pb'
 import { freePorts } from '#test/support/free-ports'
-import { needsLinux } from '#test/support/left-out'
+import { needsLinux } from '#test/support/skip'
 import { silentListener } from './silent-listener'
 
 const NODE = '127.0.0.2'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { leaveOutWithout } from '#test/support/left-out'
+import { skipWithout } from '#test/support/skip'
 import { DEFAULT_DIRECTORY } from './cli'
 import { compareScenario, listScenarios } from './compare-scenario'
 
@@ -10,7 +10,7 @@ const paths = listScenarios(directory)
 
 describe("the scenarios of etcd's Raft", () => {
   if (paths === undefined) {
-    it('have the same facts on our core', (context) => leaveOutWithout(context, DEFAULT_DIRECTORY, 'ETCD_RAFT_DIR'))
+    it('have the same facts on our core', (context) => skipWithout(context, DEFAULT_DIRECTORY, 'ETCD_RAFT_DIR'))
     return
   }
   const reports = paths.map((path) => ({ path, ...compareScenario(readFileSync(path, 'utf8')) }))

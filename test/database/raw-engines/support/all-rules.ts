@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { leaveOut } from '#test/support/left-out'
+import { skipTest } from '#test/support/skip'
 import {
   describeRawEngine,
   type RawEngineFixture,
@@ -14,7 +14,7 @@ const vitestFunctions: TestFunctions = {
   expect,
   it(title, body) {
     it(title, async (context) => {
-      if (!(await body())) leaveOut(context, 'the rule is for another kind of raw engine')
+      if (!(await body())) skipTest(context, 'the rule is for another kind of raw engine')
     })
   },
 }

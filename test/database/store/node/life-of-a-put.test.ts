@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest'
 import { ServiceRegistry } from '#database/rpc/service-registry'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { projectDirectory } from '#test/support/capabilities'
-import { leftOutIf } from '#test/support/left-out'
+import { skipIf } from '#test/support/skip'
 import { createCommand, rangeOf } from '../support/region-messages'
 import { callerOf } from '../support/test-store'
 import { newRaftStores } from './support/raft-stores'
@@ -38,7 +38,7 @@ function calledIn({ url, functions }: Profiler.ScriptCoverage): string[] {
 const fileOf = (calledFunction: string) => calledFunction.split(' ')[0]!
 const filesOf = (functions: readonly string[]) => [...new Set(functions.map(fileOf))]
 
-const needsCounters = leftOutIf(process.env['COVERAGE'] === '1', 'the test would reset the coverage counters')
+const needsCounters = skipIf(process.env['COVERAGE'] === '1', 'the test would reset the coverage counters')
 
 test(
   'docs/guide/06-a-put-and-a-get.md lists the functions that pass a put on, from the handler to the answer',

@@ -2,14 +2,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { leaveOutWithout } from '#test/support/left-out'
+import { skipWithout } from '#test/support/skip'
 import { parseAppendMapLog } from './append-map-log'
 import { parseJepsenLog } from './jepsen-log'
 import { defaultDirectory, replayDirectory } from './recorded-histories'
 
 test('returns the recorded verdict for every recorded history', (context) => {
   const reports = replayDirectory(defaultDirectory)
-  if (reports === undefined) return leaveOutWithout(context, defaultDirectory, 'PORCUPINE_DIR')
+  if (reports === undefined) return skipWithout(context, defaultDirectory, 'PORCUPINE_DIR')
   expect(reports.filter(({ difference }) => difference !== undefined)).toEqual([])
   expect(reports.length).toBeGreaterThanOrEqual(56)
 })

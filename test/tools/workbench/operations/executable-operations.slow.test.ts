@@ -6,7 +6,7 @@ import { openModuleEngine } from '#database/raw-engines/module/open-module-engin
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
 import { processEngineModule } from '#database/raw-engines/process/process-engine-module'
 import { temporaryDirectory } from '#test/database/raw-engines/support/fixtures'
-import { needsUnix } from '#test/support/left-out'
+import { needsUnix } from '#test/support/skip'
 import { tryOperations } from '#tools/workbench/operations/try-operations'
 
 const engineWith = (defect: string) => [
