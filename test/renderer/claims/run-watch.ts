@@ -32,6 +32,8 @@ export class RunWatch implements RunObserver {
   readonly #run: TrueRun = { nodes: new Map(), replicas: new Map(), links: [], appends: [], messages: [], actions: [] }
   readonly #actions = new Map<Action, TrueAction>()
   readonly #managers = new Map<number, RaftNodeManager>()
+  /** The logs of each store, by region. They still finish their syncs while the store stops, when it lists no replicas. */
+  readonly #logs = new Map<number, Map<number, ManagedNode['log']>>()
   readonly #lives = new Map<number, { readonly life: number; readonly crashes: number }>()
   #replay: Pick<Replay, 'cluster' | 'event'> | undefined
 
@@ -50,6 +52,7 @@ export class RunWatch implements RunObserver {
 
   opened(nodeId: number, { raftManager }: OpenNode): void {
     this.#managers.set(nodeId, raftManager)
+    this.#logs.set(nodeId, new Map())
     const crashes = this.#replay?.cluster.machine(nodeId).disk.crashCount ?? 0
     this.#lives.set(nodeId, { life: (this.#lives.get(nodeId)?.life ?? 0) + 1, crashes })
     const deleting = new Set<number>()
@@ -137,12 +140,16 @@ export class RunWatch implements RunObserver {
         last.diskFault === diskFault
       if (!isSame) history.push({ at: event, value: { state, life, hasLostPower, diskDelayMs, diskFault } })
       this.#noteReplicas(nodeId)
+      if (state !== 'stopping' && last?.state !== 'stopping') continue
+      for (const [regionId, log] of this.#logs.get(nodeId) ?? [])
+        this.#change(nodeId, regionId, { durable: log.savedIndex })
     }
   }
 
   #noteReplicas(nodeId: number): void {
     if (!this.#run.nodes.has(nodeId)) return
     for (const node of this.#managers.get(nodeId)?.nodes ?? []) {
+      this.#logs.get(nodeId)?.set(node.regionId, node.log)
       const stores = this.#run.replicas.get(node.regionId) ?? new Map<number, History<TrueReplica>>()
       this.#run.replicas.set(node.regionId, stores)
       const history = historyIn(stores, nodeId)

@@ -58,6 +58,20 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
   'stale-read-without-final-check': { text: example('4-stale-read').replace(/.*finish/, ''), tries: [] },
   // The leader lacks a committed entry, but no write was confirmed to any client.
   'lost-entry-without-write': { text: example('1-power-cut').replace(write, `${write} if Byron`), tries: [] },
+  // A follower finishes a sync while it stops.
+  'sync-during-stop': {
+    text: run(
+      'seed 734112910, cluster 1+3, network delay=1..3ms, disk sync=5..20ms',
+      '2500ms table people',
+      '4000ms split people/m',
+      '4370ms delete people/ada',
+      '4500ms merge people/m',
+      '4732ms put "people/a b" "1 c"',
+      '4734ms stop store-1',
+      '4897ms start store-1',
+    ),
+    tries: [],
+  },
   branches: {
     text: run(
       'seed 1, cluster 1+3',
