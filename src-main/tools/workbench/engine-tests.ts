@@ -122,7 +122,7 @@ export class EngineTests<Kept extends Finding> {
       const earlierBasicRuns = basicRuns.slice(0, runNames.indexOf(run))
       const waitsFor = runsAll ? undefined : earlierBasicRuns.find(hasFailed)
       if (waitsFor !== undefined) {
-        await probeOnce()
+        // The last known capabilities decide. Probing a broken engine would fail, and hide the finding.
         const { engine } = this.#options
         const isExecutable = typeof engine === 'object' && 'command' in engine
         const inapplicable = this.#engineView && skipIfInapplicable(run, this.#engineView, isExecutable)
