@@ -42,7 +42,8 @@ export function useCellCopy(showsWholeKeys: () => boolean) {
         const texts = await textsOf(pair, columns)
         if (texts !== undefined) lines.push(texts.map(quoteForSpreadsheet).join('\t'))
       }
-      return lines.join('\n')
+      // A paste ignores one line break at the end, as spreadsheets do, so an empty last line needs its own.
+      return lines.join('\n') + (lines.at(-1) === '' ? '\n' : '')
     }
     const count = pairs.length * columns.length
     return copyLoaded(t('data.grid.copy', { count }, count), load, (copied) => [

@@ -239,8 +239,11 @@ async function paste(copied: string | undefined): Promise<void> {
   await fill.paste(below, columns.value.slice(selectedPlaces.value.first, lastPlace() + 1), block)
 }
 
-function onPaste({ clipboardData }: ClipboardEvent): void {
-  const copied = clipboardData?.getData('text/plain')
+function onPaste(event: ClipboardEvent): void {
+  // A cell's editor takes a paste itself, unless it is being saved.
+  if (edit.cell.value !== undefined && !edit.isBusy.value) return
+  event.preventDefault()
+  const copied = event.clipboardData?.getData('text/plain')
   inTurn(() => paste(copied))
 }
 
@@ -288,7 +291,7 @@ defineExpose({
 </script>
 
 <template>
-  <div ref="frame" class="column relative grow-down">
+  <div ref="frame" class="column relative grow-down" @paste.capture="onPaste">
     <div
       :id="gridId"
       ref="scroller"
@@ -303,7 +306,6 @@ defineExpose({
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @focus="passFocusToCatcher"
       @keydown.self="onKey"
-      @paste.prevent="onPaste"
     >
       <ColumnHeadings
         :columns="drawnColumns"
@@ -367,7 +369,6 @@ defineExpose({
       :aria-controls="gridId"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @keydown="$event.key === 'Tab' && !$event.isComposing ? tabOut() : onKey($event)"
-      @paste.prevent="onPaste"
       @typed="onTyped"
     />
     <CellEditor

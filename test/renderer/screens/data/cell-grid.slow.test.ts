@@ -302,6 +302,26 @@ describe('pasting', () => {
     await expect.poll(both).toEqual([null, 2, 'b', 3])
   })
 
+  it('pastes after the save of an edited cell, whose editor still has the focus', async () => {
+    await type('typed')
+    document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))
+    const down = Object.defineProperty(new KeyboardEvent('keydown', { key: 'ArrowDown' }), 'isTrusted', { value: true })
+    document.activeElement?.dispatchEvent(down)
+    await paste('b')
+    await expect.poll(both, { timeout: 5_000 }).toEqual(['typed', 2, 'b', 3])
+  })
+
+  it('keeps a NULL at the end of a copied column', async () => {
+    const copied = copiedTexts()
+    await press('ArrowDown')
+    await press('Delete')
+    await press('ArrowUp', { shiftKey: true })
+    await press('c', { ctrlKey: true })
+    await paste('other')
+    await paste(copied[0] ?? '')
+    expect(both()).toEqual(['lamp', 2, null, 3])
+  })
+
   it('writes nothing if a value is invalid, or the block does not fit', async () => {
     for (const text of ['a\t1\nb\theavy', 'a\nb\nc', 'a\t1\t2']) {
       notice.value = undefined
