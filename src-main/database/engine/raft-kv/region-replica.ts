@@ -268,9 +268,10 @@ export class RegionReplica {
     this.#options.listener?.leaderStopped?.(this.regionId)
   }
 
-  /** Creates the error ERAFT_NOTLEADER. A stopped node names no leader, because it may have been the leader itself. */
+  /** Creates the error ERAFT_NOTLEADER. A stopped node may have been the leader itself, so it names only a later leader. */
   notLeaderError(): SandboxError {
-    return notLeader(this.regionId, this.node.isRunning ? this.node.leader : 0)
+    const { regionId, node } = this
+    return notLeader(regionId, node.isRunning ? node.leader : (this.#options.raftManager.successorOf(regionId) ?? 0))
   }
 
   get node(): RaftNode<ApplyResult> {

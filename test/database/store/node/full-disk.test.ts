@@ -63,8 +63,9 @@ test('a leader with a full disk reports it, redirects to its successor, and it r
     kind: 'put',
     entries: [{ key: keyOf('refused'), value: bytes('x') }],
   })
-  const redirection = await stores.settle(redirected.catch((thrown: unknown) => thrown))
-  expect([errnoOf(redirection), dingoErrorHints(redirection).storeId]).toEqual([Errno.ERAFT_NOTLEADER, next.storeId])
+  const refusals = [redirected, first.engine.newReader(context)].map((call) => call.catch((thrown: unknown) => thrown))
+  for (const refusal of await stores.settle(Promise.all(refusals)))
+    expect([errnoOf(refusal), dingoErrorHints(refusal).storeId]).toEqual([Errno.ERAFT_NOTLEADER, next.storeId])
 
   full.remove()
   await until(() => first.engine.status(1)?.appliedIndex === next.engine.status(1)?.lastIndex && leads(next))
