@@ -31,6 +31,7 @@ describe('the shape of an imported file', () => {
     ['id,a,b\n1,x;y\n2,x;z\n', 'id,a,b\n1,x;y,\n2,x;z,\n', '2 rows have fewer fields'],
     ['id,a\n1,x,y\n2,x,z\n', 'id,a,column_3\n1,x,y\n2,x,z\n', 'line 2 has more fields'],
     ['1,x\n2,y,z\n', 'column_1,column_2,column_3\n1,x,\n2,y,z\n', 'fewer fields'],
+    [',capital\nFrance,Paris\nItaly,Rome\n', 'column_1,capital\nFrance,Paris\nItaly,Rome\n', ''],
     ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', 'id,a,b,c\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],
     ['Sales, 2024\nid,a,b\nx,y,z\n', 'id,a,b\nx,y,z\n', 'Line 1 is'],
     ['2,rows\n1,2,3,4\n5,6,7,8\n', 'column_1,column_2,column_3,column_4\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],

@@ -127,8 +127,8 @@ function findStart(rows: readonly SampleRow[], width: number, hints: ShapeHints)
         ({ fields, hasHash }, index) => index >= top && !(hasHash && isComment(fields, width)) && fits(fields),
       ),
     )
-  // Spreadsheets pad a title with empty fields.
-  const start = findFirst((fields) => fields.length >= width && fields.filter(Boolean).length > width / 2)
+  // Spreadsheets pad a title with empty fields, while pandas gives only the first column no name.
+  const start = findFirst((fields) => fields.length >= width && 1 + fields.slice(1).filter(Boolean).length > width / 2)
   // Directly above data, a line that is only a little narrower is a short header or a short row.
   const isData = beginsWithData(rows.slice(start).map(({ fields }) => fields.map((field) => field || null)))
   return isData ? findFirst((fields) => fields.length > width / 2) : start
