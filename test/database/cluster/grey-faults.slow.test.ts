@@ -353,6 +353,20 @@ describe('after the clock was a year ahead', () => {
     expect(await readAt(cluster, ts)).toEqual(value)
   })
 
+  it('a read from before the jump keeps its versions when the coordinator restarts', async () => {
+    const cluster = await startCluster()
+    const ts = await overwrite(cluster)
+    cluster.setClocksAhead(365 * 24 * HOUR_MS)
+    await cluster.timestamp()
+    cluster.setClocksAhead(0)
+    for (const nodeId of cluster.idsOf('coordinator')) {
+      await cluster.run(cluster.host.stopNode(nodeId))
+      await cluster.run(cluster.host.startNode(nodeId))
+    }
+    await cluster.pass(40_000)
+    expect(await readAt(cluster, ts)).toEqual(value)
+  })
+
   it('a row lives until its TTL ends by the wall clock, although the safe point is past that', async () => {
     const cluster = await startCluster()
     const { kv } = cluster.client

@@ -301,7 +301,7 @@ export class Transaction {
   /** Corrects the estimate of the coordinators' time, and returns by how many ms it has grown. */
   async #readClusterTime(): Promise<number> {
     try {
-      const timeoutMs = this.#lockLifeMs / HEARTBEATS_PER_TTL
+      const timeoutMs = this.#lockLifeMs
       const clusterMs = Number(physicalMs(await newTimestamp(this.#core, this.#core.deadline({ timeoutMs }))))
       const gainedMs = clusterMs - this.#clusterNowMs
       this.#lastReading = { clusterMs, atMs: this.#core.clock.monotonicMs() }

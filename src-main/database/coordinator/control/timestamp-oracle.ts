@@ -129,8 +129,12 @@ export class TimestampOracle {
     const storedMs = (this.#control.state.get(timestampBounds, 0) ?? 0) - RESERVE_MS
     const knownMs = Math.max(wallTimeMs - TIMESTAMP_EPOCH_MS, storedMs)
     const nowMs = Math.max(knownMs, this.#lastReading.nowMs + RATE_WHILE_AHEAD * elapsedMs)
-    const skippedMs = Math.ceil(nowMs - this.#lastReading.nowMs - elapsedMs)
-    if (this.#knowsTime && skippedMs >= MIN_JUMP_MS) this.#jumps.push({ atMs, skippedMs })
+    // A restart forgets the jumps. A lead over the wall clock shows that there was one, and it may have been recent.
+    const expectedMs = this.#knowsTime
+      ? this.#lastReading.nowMs + elapsedMs
+      : this.#clock.wallTimeMs() - TIMESTAMP_EPOCH_MS
+    const skippedMs = Math.ceil(nowMs - expectedMs)
+    if (skippedMs >= MIN_JUMP_MS) this.#jumps.push({ atMs, skippedMs })
     this.#knowsTime ||= knownMs > 0
     this.#lastReading = { nowMs, atMs }
     return Math.floor(nowMs)
