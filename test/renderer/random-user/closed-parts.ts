@@ -10,7 +10,7 @@ const queriesOf: Readonly<Record<string, RegExp>> = {
   live: /^(?:inspection\.(?:events|storeContents)|keyspace\.(?:line|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
   overview: /^(?:inspection\.(?:remoteOverview|compare|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
-  regions: /^(?:inspection\.(?:region|raftLog|compare)|keyspace\.countRows|scheduling\.|regions\.)/,
+  regions: /^(?:inspection\.(?:region|raftLog|compare|events)|keyspace\.countRows|scheduling\.|regions\.)/,
   stores: /^(?:inspection\.(?:engine|events|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|events)|scheduling\.)/,
   lab: /^(?:lab\.|lessons\.list)/,
