@@ -1,6 +1,6 @@
 // Usage: npm run bench -- cluster [options]
 // Runs YCSB's workloads A, B and C on a cluster of this program, on one of etcd, and on a gRPC handler that does nothing.
-// It checks every answer. It needs Linux, `etcd` on the PATH, 15 GB of disk space and about a quarter of an hour.
+// It checks every answer. It needs Linux, `etcd` on the PATH, 15 GB of disk space and about 20 minutes.
 //
 //   --rows N          the number of rows, each of 1,000 bytes (default: 1000000)
 //   --workloads ABC   the workloads to run (default: ABC)
