@@ -10,7 +10,8 @@ describe.each(readdirSync(folder))('the workflow %s', (name) => {
   it('names actions by commit, because their owners can move tags', () => {
     const actions = workflow.match(/uses: \S+/g) ?? []
     expect(actions).not.toEqual([])
-    expect(actions.filter((action) => !/@[\da-f]{40}$/.test(action))).toEqual([])
+    // A workflow of this repository comes from the same commit.
+    expect(actions.filter((action) => !/@[\da-f]{40}$|: \.\//.test(action))).toEqual([])
   })
 
   it('runs no code of packages in a job that can publish', () => {

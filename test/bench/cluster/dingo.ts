@@ -10,7 +10,7 @@ export interface DingoCluster {
   stop(): Promise<void>
 }
 
-/** What a request to a region needs. */
+/** The address and context for requests to a region. */
 export interface RegionTarget {
   /** The leader's `host:port`. */
   readonly address: string

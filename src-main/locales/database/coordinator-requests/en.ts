@@ -1,4 +1,4 @@
-/** What is wrong with a request to a coordinator. */
+/** The errors of invalid requests to a coordinator. */
 export const en = {
   changeTooLarge: 'The change is too large for a log entry. Split the request. {message}',
   startedTwice: 'A CoordinatorNode can start only once. Create a new one.',

@@ -168,7 +168,7 @@ describe('commands table export and table import', () => {
     shown.clear()
     await line.run('table', 'import', 'people', 'rows.csv', '--json')
     await line.run('table', 'export', 'people', '--json')
-    expect([...shown]).toEqual([undefined])
+    expect([...shown]).toEqual([])
   })
 
   it('name the incomplete file of an export after Ctrl+C', async () => {

@@ -52,8 +52,10 @@ describe('command table drop', () => {
   it('ends as soon as a second store returns', async () => {
     await run('table create people')
     await kill(20_002, 20_003)
-    const dropping = line.json('table', 'drop', 'people')
-    await cluster.until(() => line.progress.includes('1 of 3 stores has finished; 2 are needed'))
+    let hasEnded = false
+    const dropping = line.json('table', 'drop', 'people').finally(() => (hasEnded = true))
+    await cluster.run(cluster.env.clock.sleep(5_000))
+    expect(hasEnded).toBe(false)
     await cluster.run(host.startNode(20_002))
     expect(await cluster.run(dropping)).toEqual({ table: 'people', dropped: true, confirmed: true })
   })
