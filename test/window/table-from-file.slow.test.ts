@@ -59,8 +59,10 @@ it(
     expect(schemas.flatMap(({ tables }) => tables.map(({ name }) => name))).not.toContain('MY_TOWNS')
 
     await create.click()
-    await page.getByRole('status', { name: 'Import rows into MY_TOWNS' }).getByText('3 rows written').waitFor()
-    await dialog.waitFor({ state: 'detached' })
+    // The note about the skipped line keeps the dialog open.
+    await dialog.getByRole('status').getByText('3 rows written').waitFor()
+    await see('Import rows into MY_TOWNS')
+    await dialog.getByRole('button', { name: 'Close' }).last().click()
     await page.getByRole('row', { name: /Zürich.*08001.*2012-01-31.*408/ }).waitFor()
     await page.getByRole('row', { name: /Bern.*NULL/ }).waitFor()
     expect(complaints).toEqual([])
