@@ -39,7 +39,7 @@ export const en = {
       'other-page': '{node} answered with a page that is not about its requests.',
     },
   },
-  all: 'All figures',
+  all: 'All metrics',
   summary: 'Summary',
   noSamples: 'Waiting for the first sample …',
   empty: 'Nothing to measure yet.',

@@ -200,7 +200,7 @@ describe('metrics screen', () => {
 
   it('shows all figures, each with its unit and period', async () => {
     const screen = await open()
-    await button(screen, 'All figures')?.trigger('click')
+    await button(screen, 'All metrics')?.trigger('click')
     await flushPromises()
     const labels = screen.findAll('[role=img]').map((chart) => chart.attributes('aria-label'))
     expect(labels).toHaveLength(19)
