@@ -86,7 +86,7 @@ export const en = {
   rowMenu: 'Selected rows',
   delete: 'Delete row | Delete {count} rows',
   deleteRows: 'Delete {count} rows?',
-  deleted: { one: 'Deleted {key}.', several: 'Deleted {count} rows.' },
+  deleted: { one: 'Deleted the row {key}.', several: 'Deleted {count} rows.' },
   partlyDeleted: 'Deleted {count} of {all} rows.',
   notDeleted: { one: '{key} was not deleted', several: '{count} rows were not deleted' },
   changed: { one: 'Changed the row {key}.', several: 'Changed {count} rows.' },
@@ -98,7 +98,7 @@ export const en = {
   noChangeToUndo: 'There is no cell edit or deletion to undo.',
   undoLosesExpiry: 'Undo cannot restore a time to live, because DingoDB does not report it.',
   nothingToUndo: 'There is no deletion to undo.',
-  restored: { one: 'Restored {key}.', several: 'Restored {count} rows.' },
+  restored: { one: 'Restored the row {key}.', several: 'Restored {count} rows.' },
   notRestored: { one: '{key} was not restored', several: '{count} rows were not restored' },
   restore: {
     changed: 'It has been changed or deleted since.',

@@ -86,7 +86,7 @@ export const zhCN: Texts<typeof en> = {
   rowMenu: '所选的行',
   delete: '删除 {count} 行',
   deleteRows: '删除 {count} 行？',
-  deleted: { one: '已删除 {key}。', several: '已删除 {count} 行。' },
+  deleted: { one: '已删除行 {key}。', several: '已删除 {count} 行。' },
   partlyDeleted: '已删除 {all} 行中的 {count} 行。',
   notDeleted: { one: '未能删除 {key}', several: '未能删除 {count} 行' },
   changed: { one: '已修改行 {key}。', several: '已修改 {count} 行。' },
@@ -98,7 +98,7 @@ export const zhCN: Texts<typeof en> = {
   noChangeToUndo: '没有可撤销的单元格编辑或删除。',
   undoLosesExpiry: '撤销无法恢复存活时间，因为 DingoDB 不返回该信息。',
   nothingToUndo: '没有可撤销的删除。',
-  restored: { one: '已恢复 {key}。', several: '已恢复 {count} 行。' },
+  restored: { one: '已恢复行 {key}。', several: '已恢复 {count} 行。' },
   notRestored: { one: '未能恢复 {key}', several: '未能恢复 {count} 行' },
   restore: {
     changed: '此后它已被修改或删除。',

@@ -378,6 +378,7 @@ provideDataCommands({
           :region-id="regionOfKey"
           :can-write="canChangeRow"
           @update:editing="$event ? edit() : endEdit()"
+          @edited="addUndo"
           @remove="row.selectedRow && remove([row.selectedRow.key])"
           @close="close"
         />

@@ -21,6 +21,7 @@ import { saveFile } from '#renderer/ui/save-file'
 import ColumnValues from '../ColumnValues.vue'
 import { safeFileName } from '../file-name'
 import ValueView from '../values/ValueView.vue'
+import type { RowChange } from './row-changes'
 import RowForm from './RowForm.vue'
 import RowLocation from './RowLocation.vue'
 import VersionList from './VersionList.vue'
@@ -32,7 +33,7 @@ defineProps<{
   canWrite: boolean
 }>()
 const isEditing = defineModel<boolean>('editing', { required: true })
-const emit = defineEmits<{ remove: []; close: [] }>()
+const emit = defineEmits<{ edited: [change: RowChange]; remove: []; close: [] }>()
 
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -120,6 +121,7 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
       v-bind="editedRow"
       :table-id="rowStore.selectedRow.key.tableId"
       :is-transactional="isTransactionalKeyView(rowStore.selectedRow.key)"
+      @edited="emit('edited', $event)"
       @saved="isEditing = false"
       @cancel="isEditing = false"
     />

@@ -36,6 +36,7 @@ import type { KeyInput, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import { formOfValue, EMPTY_VALUE_FORM, MAX_EDITED_BYTES, parseValue, type ValueForm } from '../values/value-input'
 import { decodeValueText, parseJson } from '../values/value-kind'
 import ValueField from '../values/ValueField.vue'
+import type { RowChange } from './row-changes'
 import { conflictOf, type WriteConflict } from './write-conflict'
 import WriteConflictNote from './WriteConflictNote.vue'
 
@@ -55,7 +56,7 @@ const {
   /** Whether the table is for transactions. Such rows cannot expire, and their requests cannot be watched. */
   isTransactional?: boolean
 }>()
-const emit = defineEmits<{ saved: [hex: string]; cancel: [] }>()
+const emit = defineEmits<{ saved: [hex: string]; edited: [change: RowChange]; cancel: [] }>()
 
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -264,6 +265,9 @@ const save = () =>
     const { key: writtenKey, present } = await rowStore.write(input, writeOptions)
     if (present !== undefined) return showConflict(present, bytes)
     reportRowLosses(columns ?? [], [cellValues()])
+    const before = writeOptions.expected
+    if (before !== undefined)
+      emit('edited', { key: writtenKey, putBack: () => rowStore.revert(writtenKey.bytes, bytes, before) })
     emit('saved', bytesToHex(writtenKey.bytes))
   })
 

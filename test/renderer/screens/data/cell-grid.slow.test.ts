@@ -349,6 +349,19 @@ it('pastes text or copied bytes into the value of a pair, which Delete does not 
   expect(value()).toEqual([0, 255])
 })
 
+it('undoes an edit in the form before an earlier edit of a cell', async () => {
+  await open()
+  await paste('first')
+  await runCommand('data.edit')
+  await flushPromises()
+  await screen.get('form :focus').setValue('second')
+  await screen.get('form :focus').trigger('submit')
+  await flushPromises()
+  expect(stored()?.[1]).toBe('second')
+  await runCommand('data.undo')
+  expect(stored()?.[1]).toBe('first')
+})
+
 it('moves the focus into the form of a row, and back to the cell', async () => {
   await open()
   await runCommand('data.edit')

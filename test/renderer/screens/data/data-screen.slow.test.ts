@@ -451,7 +451,7 @@ describe('changing rows', () => {
     await flushPromises()
     expect(keys()).toEqual(['tony'])
     expect(address()).toBe('/data/1')
-    expect(notice.value).toMatchObject({ kind: 'undo', title: 'Deleted ada.' })
+    expect(notice.value).toMatchObject({ kind: 'undo', title: 'Deleted the row ada.' })
     if (notice.value?.kind === 'undo') notice.value.undo()
     await flushPromises()
     expect(keys()).toEqual(['ada', 'tony'])

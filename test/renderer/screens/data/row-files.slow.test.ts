@@ -182,7 +182,7 @@ describe('commands for rows', () => {
     await press('a', { ctrlKey: true })
     await filter('b', ['bob'])
     await run('data.delete')
-    expect(notice.value).toMatchObject({ title: 'Deleted bob.' })
+    expect(notice.value).toMatchObject({ title: 'Deleted the row bob.' })
     await filter('', ['ada', 'cy'])
     await click(1)
     await filter('c', ['cy'])
