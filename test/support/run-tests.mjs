@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { buildWhenStale, generate, projectDir } from '#app/launcher/build.mjs'
 import { findElectron } from '#app/launcher/electron.mjs'
@@ -11,7 +12,7 @@ Installs and builds what is missing, and runs the tests whose paths contain a FI
 
   -t TEXT         only tests whose names contain it
   --project NAME  node, renderer, window, slow or slow-renderer
-  --maxWorkers=N  how many files run at a time (default: one for each processor)
+  --maxWorkers=N  how many files run at a time (default: one for each processor, and one more for the slow tests)
 
 All options go to vitest. To see the others: npx vitest --help`
 
@@ -35,7 +36,11 @@ export async function runTests(vitestArguments) {
   const projects = vitestArguments.some((argument) => argument.startsWith('--project')) ? [] : ['--project', '!slow*']
   // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is skipped.
   if (vitestArguments.length === 0) await findElectron().catch(() => undefined)
-  const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
+  // Many slow tests wait for real timeouts, during which a processor would be idle.
+  const needsSpareWorker =
+    vitestArguments.includes('slow') && !vitestArguments.some((argument) => argument.startsWith('--maxWorkers'))
+  const workers = needsSpareWorker ? [`--maxWorkers=${availableParallelism() + 1}`] : []
+  const command = [process.execPath, ...vitest, ...reporters, ...projects, ...workers, ...vitestArguments]
   const [program, ...programArguments] =
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
   const env = { ...process.env }

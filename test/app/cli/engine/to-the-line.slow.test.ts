@@ -171,11 +171,6 @@ describe('a finding', () => {
     expect(/got +(.*)/.exec(stdout)?.[1]).toContain(`(${place}`)
   })
 
-  it('names a loop that waits in each round', async () => {
-    const waits = mapEngine('async get() {\n while (true) await new Promise((resolve) => setTimeout(resolve, 400)) }')
-    expect((await replay(waits, "get default 'a'")).stdout).toContain('The loop at mine.mjs:8 was still running.')
-  })
-
   it('names the endless loop, and not a finite one inside it', async () => {
     const { stdout } = await replay(
       mapEngine('get() { for (;;) {\n for (let n = 0; n < 500; n++) rows.size } }'),
@@ -204,13 +199,19 @@ describe('a finding', () => {
     expect(stdout).toContain('The loop at mine.mjs:8 was still running.')
   })
 
-  it('names the call that never answers, and not the operation that needed it', async () => {
+  // These three only wait, so they can wait together.
+  it.concurrent('names a loop that waits in each round', async () => {
+    const waits = mapEngine('async get() {\n while (true) await new Promise((resolve) => setTimeout(resolve, 400)) }')
+    expect((await replay(waits, "get default 'a'")).stdout).toContain('The loop at mine.mjs:8 was still running.')
+  })
+
+  it.concurrent('names the call that never answers, and not the operation that needed it', async () => {
     const hangs = mapEngine('get: () => new Promise(() => setInterval(() => {}, 1000))')
     const { stdout } = await replay(hangs, 'snapshot 1', "put default 'a' '1'")
     expect(stdout).toMatch(/during: put[^]*Its method get \(mine\.mjs:\d+\) was called, and has not answered/)
   })
 
-  it('does not take many slow calls for a hang', async () => {
+  it.concurrent('does not take many slow calls for a hang', async () => {
     const slow = mapEngine(
       'slowGets: 256, keys: () => [], get() { if (this.slowGets-- > 0) return new Promise((resolve) => setTimeout(resolve, 50)) }',
     )
