@@ -1,6 +1,5 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { FileChooser } from 'playwright-core'
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
 import { addressOfRun } from '#tools/lab/common/links'
 import { projectDirectory } from '../support/capabilities'
@@ -52,11 +51,16 @@ describe('the desktop window', () => {
 
   it('opens a file dialog from the menu without a click in the page', async (context) => {
     const { app, page } = await theWindow(context)
-    const choosers: FileChooser[] = []
-    page.on('filechooser', (chooser) => choosers.push(chooser))
-    // On a busy machine, Chromium may ignore the first click.
-    const click = () => app.evaluate(({ Menu }) => Menu.getApplicationMenu()?.getMenuItemById('file.open')?.click())
-    await expect.poll(() => click().then(() => choosers[0]?.isMultiple()), { interval: 1_000 }).toBe(false)
+    // Playwright's own event does not say when it starts to intercept. An earlier click would open a real dialog,
+    // which blocks `window.open` in the later tests.
+    const driver = await page.context().newCDPSession(page)
+    const modes: string[] = []
+    driver.on('Page.fileChooserOpened', ({ mode }) => modes.push(mode))
+    await driver.send('Page.enable')
+    await driver.send('Page.setInterceptFileChooserDialog', { enabled: true })
+    await app.evaluate(({ Menu }) => Menu.getApplicationMenu()?.getMenuItemById('file.open')?.click())
+    await expect.poll(() => modes).toEqual(['selectSingle'])
+    await driver.detach()
   })
 
   it('opens what macOS names in events, and says in one sentence if it cannot', async (context) => {
