@@ -7,7 +7,7 @@ import { documents, linesOf, readProjectFile, shellWords } from './support/docum
 
 /** These have no options of their own. */
 const withoutOptions = ['build', 'generate', 'prepare', 'prepack', 'lint', 'typecheck', 'format']
-const withOptions = Object.entries(scripts).filter(([name]) => !withoutOptions.includes(name))
+const withOptions = Object.entries(scripts).filter(([name]) => !withoutOptions.includes(name.replace(/:.*/, '')))
 const helps = new Map<string, string>()
 
 const runScript = (script: string, ...args: readonly string[]) =>
