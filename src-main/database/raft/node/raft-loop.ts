@@ -224,7 +224,7 @@ export abstract class RaftLoop<Result> {
     }
   }
 
-  /** Returns the commands of the oldest waiting writes, as many as fit into a batch, and at least one. */
+  /** Returns the commands of the oldest waiting writes that fit into a batch. It returns at least one. */
   #nextBatch(): readonly Uint8Array[] {
     const { maxBatchEntries, maxBatchBytes } = this.parts.settings
     const commands: Uint8Array[] = []
