@@ -171,6 +171,32 @@ describe('a finding', () => {
     expect(/got +(.*)/.exec(stdout)?.[1]).toContain(`(${place}`)
   })
 
+  it('says how many right rows it leaves out of a long answer', async () => {
+    const puts = Array.from({ length: 60 }, (_, at) => `put default 'k${100 + at}' 'v'`)
+    const lacksTail = mapEngine('keys: () => [...rows.keys()].slice(0, 58)')
+    const { stdout } = await replay(lacksTail, ...puts, 'scan default')
+    expect(stdout).toContain("The first wrong key is 'k158'")
+    expect(stdout).toContain('Rows that are equal in both answers are left out: 58 at the beginning, and 0 at the end.')
+  })
+
+  it('suspects the line that only wrong answers need', async () => {
+    const { stdout } = await test(
+      mapEngine('put(key, value) { if (!rows.has(key)) rows.set(key, value)\n else rows.delete(key) }'),
+    )
+    expect(stdout).toMatch(/Look here first.*\n +mine\.mjs:8 +else rows\.delete\(key\)/)
+  })
+})
+
+// Each waits for the time limit of a call, so they wait together.
+describe.concurrent('the check for hangs', () => {
+  it('does not take many slow calls for a hang', async () => {
+    const slow = mapEngine(
+      'slowGets: 256, keys: () => [], get() { if (this.slowGets-- > 0) return new Promise((resolve) => setTimeout(resolve, 50)) }',
+    )
+    const operations = ['snapshot 1', 'delete-many default 0..256 batch 256']
+    expect(await replay(slow, ...operations)).toMatchObject({ status: 0 })
+  })
+
   it('names the endless loop, and not a finite one inside it', async () => {
     const { stdout } = await replay(
       mapEngine('get() { for (;;) {\n for (let n = 0; n < 500; n++) rows.size } }'),
@@ -199,38 +225,14 @@ describe('a finding', () => {
     expect(stdout).toContain('The loop at mine.mjs:8 was still running.')
   })
 
-  // These three only wait, so they can wait together.
-  it.concurrent('names a loop that waits in each round', async () => {
+  it('names a loop that waits in each round', async () => {
     const waits = mapEngine('async get() {\n while (true) await new Promise((resolve) => setTimeout(resolve, 400)) }')
     expect((await replay(waits, "get default 'a'")).stdout).toContain('The loop at mine.mjs:8 was still running.')
   })
 
-  it.concurrent('names the call that never answers, and not the operation that needed it', async () => {
+  it('names the call that never answers, and not the operation that needed it', async () => {
     const hangs = mapEngine('get: () => new Promise(() => setInterval(() => {}, 1000))')
     const { stdout } = await replay(hangs, 'snapshot 1', "put default 'a' '1'")
     expect(stdout).toMatch(/during: put[^]*Its method get \(mine\.mjs:\d+\) was called, and has not answered/)
-  })
-
-  it.concurrent('does not take many slow calls for a hang', async () => {
-    const slow = mapEngine(
-      'slowGets: 256, keys: () => [], get() { if (this.slowGets-- > 0) return new Promise((resolve) => setTimeout(resolve, 50)) }',
-    )
-    const operations = ['snapshot 1', 'delete-many default 0..256 batch 256']
-    expect(await replay(slow, ...operations)).toMatchObject({ status: 0 })
-  })
-
-  it('says how many right rows it leaves out of a long answer', async () => {
-    const puts = Array.from({ length: 60 }, (_, at) => `put default 'k${100 + at}' 'v'`)
-    const lacksTail = mapEngine('keys: () => [...rows.keys()].slice(0, 58)')
-    const { stdout } = await replay(lacksTail, ...puts, 'scan default')
-    expect(stdout).toContain("The first wrong key is 'k158'")
-    expect(stdout).toContain('Rows that are equal in both answers are left out: 58 at the beginning, and 0 at the end.')
-  })
-
-  it('suspects the line that only wrong answers need', async () => {
-    const { stdout } = await test(
-      mapEngine('put(key, value) { if (!rows.has(key)) rows.set(key, value)\n else rows.delete(key) }'),
-    )
-    expect(stdout).toMatch(/Look here first.*\n +mine\.mjs:8 +else rows\.delete\(key\)/)
   })
 })
