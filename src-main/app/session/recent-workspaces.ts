@@ -3,18 +3,10 @@ import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { readClusterRecord } from '#database/cluster/cluster-record'
-import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
-import { rawEngineTitle } from '#database/cluster/engines/user-engine'
 import { PlainData } from '#database/cluster/plain-data'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import type { Machine } from './machine'
 import type { OpenRequest, RecentWorkspace } from './session-view'
-
-/** A workspace as the file stores it, without the state of its folder, which each listing reads again. */
-export type RememberedWorkspace = Pick<
-  RecentWorkspace,
-  'directory' | 'lastOpenedAtMs' | 'coordinators' | 'stores' | 'engine'
->
 
 /** The maximum length of the list. The least recently opened workspaces are dropped. */
 const MAX_RECENT_WORKSPACES = 20
@@ -49,10 +41,10 @@ export class RecentWorkspaces {
    * Adds a workspace at the top of the list, or moves it there.
    * @throws SandboxError DISK_*
    */
-  remember(workspace: RememberedWorkspace): Promise<void> {
+  remember(directory: string): Promise<void> {
     return this.#updateFile(async (stored) => {
-      const isSame = await Promise.all(stored.map(({ directory }) => this.isSameFolder(directory, workspace.directory)))
-      return [workspace, ...stored.filter((_, index) => isSame[index] === false)].slice(0, MAX_RECENT_WORKSPACES)
+      const isSame = await Promise.all(stored.map((other) => this.isSameFolder(other, directory)))
+      return [directory, ...stored.filter((_, index) => isSame[index] === false)].slice(0, MAX_RECENT_WORKSPACES)
     })
   }
 
@@ -65,7 +57,7 @@ export class RecentWorkspaces {
 
   /** Removes a cluster from the list, but keeps its folder. @throws SandboxError DISK_* */
   forget(directory: string): Promise<void> {
-    return this.#updateFile((storedWorkspaces) => Promise.resolve(withoutDirectory(storedWorkspaces, directory)))
+    return this.#updateFile((stored) => Promise.resolve(stored.filter((other) => other !== directory)))
   }
 
   /**
@@ -73,26 +65,24 @@ export class RecentWorkspaces {
    * @throws SandboxError DISK_IO
    */
   async list(openDirectory: string | undefined): Promise<readonly RecentWorkspace[]> {
-    const storedWorkspaces = await this.#readFile()
-    return Promise.all(storedWorkspaces.map((workspace) => this.#inspectFolder(workspace, openDirectory)))
+    const directories = await this.#readFile()
+    return Promise.all(directories.map((directory) => this.#inspectFolder(directory, openDirectory)))
   }
 
-  #updateFile(
-    update: (storedWorkspaces: readonly RememberedWorkspace[]) => Promise<readonly RememberedWorkspace[]>,
-  ): Promise<void> {
+  #updateFile(update: (directories: readonly string[]) => Promise<readonly string[]>): Promise<void> {
     return this.#updateQueue.run(async () => {
-      const workspaces = await update(await this.#readFile())
+      const workspaces = (await update(await this.#readFile())).map((directory) => ({ directory }))
       const text = `${JSON.stringify({ version: FILE_VERSION, workspaces }, null, 2)}\n`
       await this.#disk.replaceFile(this.#path, new TextEncoder().encode(text))
     })
   }
 
-  async #readFile(): Promise<readonly RememberedWorkspace[]> {
+  async #readFile(): Promise<readonly string[]> {
     try {
       const text = new TextDecoder().decode(await this.#disk.readFile(this.#path))
-      const storedWorkspaces = parseWorkspaces(PlainData.parse(text, FILE_NAME, 'WORKSPACE_DAMAGED'))
+      const directories = parseDirectories(PlainData.parse(text, FILE_NAME, 'WORKSPACE_DAMAGED'))
       this.#reportedDamage = undefined
-      return storedWorkspaces
+      return directories
     } catch (error) {
       if (SandboxError.is(error, 'DISK_NOT_FOUND')) return []
       if (!SandboxError.is(error, 'WORKSPACE_DAMAGED')) throw error
@@ -102,9 +92,8 @@ export class RecentWorkspaces {
     }
   }
 
-  async #inspectFolder(workspace: RememberedWorkspace, openDirectory: string | undefined): Promise<RecentWorkspace> {
-    const { directory } = workspace
-    const entry = { ...workspace, name: workspaceName(directory), reason: undefined }
+  async #inspectFolder(directory: string, openDirectory: string | undefined): Promise<RecentWorkspace> {
+    const entry = { directory, name: workspaceName(directory), reason: undefined }
     if (directory === openDirectory) return { ...entry, state: 'open' }
     try {
       const path = toDiskPath(directory)
@@ -113,7 +102,7 @@ export class RecentWorkspaces {
       const record = await readClusterRecord(this.#disk, path)
       // The folder was emptied.
       if (record === undefined) return { ...entry, state: 'missing' }
-      return { ...entry, ...record.topology, engine: rawEngineTitle(record.engine), state: 'usable' }
+      return { ...entry, state: 'usable' }
     } catch (thrown) {
       return { ...entry, state: 'refused', reason: SandboxError.from(thrown).serialize() }
     }
@@ -125,21 +114,12 @@ export function workspaceName(directory: string): string {
   return posix.basename(toDiskPath(directory))
 }
 
-const withoutDirectory = (storedWorkspaces: readonly RememberedWorkspace[], directory: string) =>
-  storedWorkspaces.filter((workspace) => workspace.directory !== directory)
-
-function parseWorkspaces(data: PlainData): readonly RememberedWorkspace[] {
+function parseDirectories(data: PlainData): readonly string[] {
   data.field('version').integer(FILE_VERSION, FILE_VERSION)
   return data
     .field('workspaces')
     .list()
-    .map((workspace) => ({
-      directory: requireAbsolutePath(workspace.field('directory').text()),
-      lastOpenedAtMs: workspace.field('lastOpenedAtMs').integer(0),
-      coordinators: workspace.field('coordinators').integer(1, TOPOLOGY_LIMITS.coordinators),
-      stores: workspace.field('stores').integer(1, TOPOLOGY_LIMITS.stores),
-      engine: workspace.field('engine').text(),
-    }))
+    .map((workspace) => requireAbsolutePath(workspace.field('directory').text()))
 }
 
 function requireAbsolutePath(directory: string): string {

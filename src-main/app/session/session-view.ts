@@ -140,10 +140,6 @@ export interface RecentWorkspace {
   /** The absolute path of the folder, in the system's notation. */
   readonly directory: string
   readonly name: string
-  readonly lastOpenedAtMs: number
-  readonly coordinators: number
-  readonly stores: number
-  readonly engine: string
   /** The state of the folder. `refused` means that it cannot be opened, and `reason` says why. */
   readonly state: 'usable' | 'open' | 'missing' | 'refused'
   readonly reason: SerializedSandboxError | undefined

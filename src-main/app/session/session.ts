@@ -8,7 +8,6 @@ import type { ClusterEvent, LoggedEvent } from '#database/cluster/cluster-events
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { PrintedLine } from '#database/cluster/engines/user-code'
-import { rawEngineTitle } from '#database/cluster/engines/user-engine'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import { deleteWorkspace } from '#database/cluster/workspace/delete-workspace'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
@@ -259,11 +258,8 @@ export class Session {
   }
 
   /** Returns the recently opened workspaces, newest first. */
-  async recent(): Promise<readonly RecentWorkspace[]> {
-    const { workspace, host } = this.#openCluster ?? {}
-    const recents = await this.#parts.recents.list(workspace?.directory)
-    // Stores may have been added since the cluster was opened.
-    return recents.map((each) => (each.state === 'open' ? { ...each, ...host?.topology } : each))
+  recent(): Promise<readonly RecentWorkspace[]> {
+    return this.#parts.recents.list(this.#openCluster?.workspace?.directory)
   }
 
   /** Whether an absolute path leads to the folder of the open cluster. */
@@ -422,15 +418,8 @@ export class Session {
   /** Adds the cluster to the recent ones. A failure is only a warning. */
   async #addToRecents({ workspace, host }: OpenCluster): Promise<void> {
     if (workspace?.directory === undefined || host === undefined) return
-    const { topology, engine } = host
     try {
-      const lastOpenedAtMs = Math.floor(this.#parts.clock.wallTimeMs())
-      await this.#parts.recents.remember({
-        directory: workspace.directory,
-        lastOpenedAtMs,
-        ...topology,
-        engine: rawEngineTitle(engine),
-      })
+      await this.#parts.recents.remember(workspace.directory)
     } catch (thrown) {
       this.warn(SandboxError.from(thrown))
     }

@@ -84,7 +84,7 @@ describe('connections', () => {
     await call('open', { connectionId })
     expect(shown[0]?.view).toMatchObject({ connectionId, name: 'prod', version: 'DingoDB 4.0.0', isReadOnly: true })
     const [listed] = (await call('list')) as SavedConnection[]
-    expect(listed).toMatchObject({ connectionId, lastOpenedAtMs: expect.any(Number) as number })
+    expect(listed).toMatchObject({ connectionId })
     expect(listed).not.toHaveProperty('fingerprint')
     await expect(call('allowWriting', { name: 'production' })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
     await call('remove', { connectionId })

@@ -287,7 +287,6 @@ describe('connections of the command line', () => {
       secretFile: undefined,
       timeoutMs: undefined,
       timeZone: undefined,
-      lastOpenedAtMs: undefined,
       fingerprint: cluster.stores.map(({ id }) => `${id}@${cluster.createdAtMs + id}`),
       readsRequests: false,
     }

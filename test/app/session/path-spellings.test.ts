@@ -17,8 +17,7 @@ it('lists a workspace once, although it was opened by two paths', async () => {
   const other = join(root, sep === '/' ? 'link' : 'CLUSTER')
   if (sep === '/') symlinkSync(real, other)
   const recents = new RecentWorkspaces(new RealDisk(), toDiskPath(join(root, 'recent.json')), vi.fn(), resolveRealPath)
-  for (const directory of [real, other])
-    await recents.remember({ directory, lastOpenedAtMs: 1, coordinators: 1, stores: 1, engine: 'level' })
+  for (const directory of [real, other]) await recents.remember(directory)
   expect(await recents.list(other)).toMatchObject([{ directory: other, state: 'open' }])
 })
 

@@ -9,8 +9,7 @@ beforeEach(() => {
 })
 
 const write = (text: string) => world.cluster.env.disk.replaceFile('/recent.json', new TextEncoder().encode(text))
-const remember = (directory: string, lastOpenedAtMs: number) =>
-  world.recents.remember({ directory, lastOpenedAtMs, coordinators: 3, stores: 3, engine: 'rocksdb' })
+const remember = (directory: string) => world.recents.remember(directory)
 const directories = async () => (await world.session.recent()).map(({ directory }) => directory)
 
 async function makeWorkspace(directory: string, stores: number): Promise<void> {
@@ -26,9 +25,9 @@ describe('RecentWorkspaces', () => {
     const { disk } = world.cluster.env
     await disk.remove('/two')
     expect(await world.session.recent()).toMatchObject([
-      { directory: resolve('/three'), name: 'three', state: 'open', coordinators: 3, stores: 3 },
+      { directory: resolve('/three'), name: 'three', state: 'open' },
       { directory: resolve('/two'), state: 'missing' },
-      { directory: resolve('/one'), state: 'usable', coordinators: 1, stores: 1, engine: 'rocksdb' },
+      { directory: resolve('/one'), state: 'usable' },
     ])
   })
 
@@ -40,31 +39,24 @@ describe('RecentWorkspaces', () => {
   })
 
   it('forgets workspaces on request, and keeps at most twenty', async () => {
-    for (let number = 0; number < 22; number++) await remember(`/w${number}`, number)
+    for (let number = 0; number < 22; number++) await remember(`/w${number}`)
     expect(await directories()).toHaveLength(20)
     await world.session.forget('/w21')
     expect((await directories())[0]).toBe('/w20')
-    await remember('/w10', 99)
+    await remember('/w10')
     expect((await directories()).slice(0, 2)).toEqual(['/w10', '/w20'])
     expect(await directories()).toHaveLength(19)
   })
 
   it('saves all of several simultaneous changes', async () => {
-    await Promise.all([remember('/a', 1), remember('/b', 2), world.session.forget('/a'), remember('/c', 3)])
+    await Promise.all([remember('/a'), remember('/b'), world.session.forget('/a'), remember('/c')])
     expect(await directories()).toEqual(['/c', '/b'])
   })
 
   it.each([
     ['invalid JSON', '{"version":'],
     ['another version', '{"version":2,"workspaces":[]}'],
-    [
-      'a relative folder',
-      '{"version":1,"workspaces":[{"directory":"w","lastOpenedAtMs":1,"coordinators":1,"stores":1,"engine":"rocksdb"}]}',
-    ],
-    [
-      'an invalid topology',
-      '{"version":1,"workspaces":[{"directory":"/w","lastOpenedAtMs":1,"coordinators":9,"stores":1,"engine":"rocksdb"}]}',
-    ],
+    ['a relative folder', '{"version":1,"workspaces":[{"directory":"w"}]}'],
   ])('lists no recent workspaces and warns if their file contains %s', async (_what, text) => {
     await write(text)
     expect(await world.session.recent()).toEqual([])

@@ -28,7 +28,6 @@ export interface ConnectionSettings {
 
 export interface SavedConnection extends ConnectionSettings {
   readonly connectionId: string
-  readonly lastOpenedAtMs: number | undefined
 }
 
 /** One step of a connection test. It is reported again whenever its state changes. */

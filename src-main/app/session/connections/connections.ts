@@ -74,7 +74,7 @@ export class Connections {
    * CLUSTER_TOO_OLD, SSH_FAILED
    */
   async open(connectionId: string, acceptsOtherCluster: boolean): Promise<void> {
-    const { saved, session, clock } = this.#parts
+    const { saved, session } = this.#parts
     const connection = await saved.find(connectionId)
     // The open local cluster cannot be shown as a remote one, because the session would close it first.
     checkNotLocalCluster(connection, session)
@@ -86,7 +86,7 @@ export class Connections {
         new SandboxError('SECRETS_NOT_ENCRYPTED', text('sessionErrors.unencrypted', { name: connection.name })),
       )
     }
-    await saved.markOpened(connectionId, Math.floor(clock.wallTimeMs()), cluster.fingerprint, cluster.knownNodes.stores)
+    await saved.markOpened(connectionId, cluster.fingerprint, cluster.knownNodes.stores)
   }
 
   /**

@@ -70,7 +70,6 @@ export class SavedConnections {
     return this.#upsert(id, (oldConnection) => ({
       connectionId: id,
       ...settings,
-      lastOpenedAtMs: oldConnection?.lastOpenedAtMs,
       fingerprint: oldConnection?.fingerprint ?? [],
       knownStores: knownStoresFor(settings, oldConnection),
       readsRequests: oldConnection?.readsRequests ?? false,
@@ -78,22 +77,18 @@ export class SavedConnections {
   }
 
   /**
-   * Records when a connection was opened and to which cluster it led, unless it was removed meanwhile.
+   * Moves an opened connection to the front, and records to which cluster it led, unless it was removed meanwhile.
    * @throws SandboxError DISK_*
    */
   async markOpened(
     connectionId: string,
-    atMs: number,
     fingerprint: Fingerprint,
     knownStores: readonly KnownStore[] = [],
   ): Promise<void> {
     await this.#updateFile((connections) => {
       const oldConnection = connections.find((connection) => connection.connectionId === connectionId)
       if (oldConnection === undefined) return connections
-      return [
-        { ...oldConnection, lastOpenedAtMs: atMs, fingerprint, knownStores },
-        ...withoutConnection(connections, connectionId),
-      ]
+      return [{ ...oldConnection, fingerprint, knownStores }, ...withoutConnection(connections, connectionId)]
     })
   }
 
@@ -185,7 +180,6 @@ function parseConnections(data: PlainData): readonly KnownConnection[] {
       secretFile: connection.optional('secretFile')?.text(),
       timeoutMs: timeoutOf(connection.optional('timeoutMs')),
       timeZone: connection.optional('timeZone')?.text(),
-      lastOpenedAtMs: connection.optional('lastOpenedAtMs')?.integer(0),
       fingerprint: textsOf(connection.field('fingerprint')),
       knownStores: connection.optional('knownStores')?.list().map(knownStoreOf) ?? [],
       readsRequests: connection.optional('readsRequests')?.boolean() ?? false,

@@ -38,20 +38,15 @@ describe('SavedConnections', () => {
   it('keeps connections for the next start, the last opened first', async () => {
     const first = await saved.save(settings, undefined)
     const second = await saved.save({ ...settings, name: 'staging', sshHost: undefined }, undefined)
-    await saved.markOpened(first.connectionId, 1_700_000_000_000, ['1001@5'])
-    expect(await open().list()).toEqual([
-      { ...first, lastOpenedAtMs: 1_700_000_000_000, fingerprint: ['1001@5'] },
-      second,
-    ])
+    await saved.markOpened(first.connectionId, ['1001@5'])
+    expect(await open().list()).toEqual([{ ...first, fingerprint: ['1001@5'] }, second])
   })
 
   it('changes a connection and keeps what it knows of the cluster', async () => {
     const { connectionId } = await saved.save(settings, undefined)
-    await saved.markOpened(connectionId, 5, ['1001@5'])
+    await saved.markOpened(connectionId, ['1001@5'])
     await saved.save({ ...settings, name: 'renamed' }, connectionId)
-    expect(await saved.list()).toMatchObject([
-      { connectionId, name: 'renamed', lastOpenedAtMs: 5, fingerprint: ['1001@5'] },
-    ])
+    expect(await saved.list()).toMatchObject([{ connectionId, name: 'renamed', fingerprint: ['1001@5'] }])
     await saved.remove(connectionId)
     await expect(saved.find(connectionId)).rejects.toMatchObject({ code: 'CONNECTION_NOT_FOUND' })
   })

@@ -22,7 +22,6 @@ const production: SavedConnection = {
   secretFile: undefined,
   timeoutMs: undefined,
   timeZone: undefined,
-  lastOpenedAtMs: undefined,
 }
 
 const step = (name: ConnectionTestStep['step'], given: Partial<ConnectionTestStep> = {}): ConnectionTestStep => ({
