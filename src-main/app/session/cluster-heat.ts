@@ -90,7 +90,6 @@ export class ClusterHeat {
     return {
       source: expectsData ? 'remote' : 'none',
       measure: expectsData ? 'entries' : measure,
-      measures: expectsData ? ['entries'] : [],
       fromMs: nowMs - spanMs,
       untilMs: nowMs,
       ageMs: undefined,

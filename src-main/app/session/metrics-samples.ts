@@ -126,7 +126,6 @@ export function storeSample(
     raft: {
       committedPerSecond:
         baseline === undefined ? undefined : perSecond(after.committedEntries - baseline.committedEntries, intervalMs),
-      regionCount: after.regionCount,
       leaderCount: after.leaderCount,
       largestLag: after.largestLag,
     },

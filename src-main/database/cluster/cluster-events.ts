@@ -55,8 +55,6 @@ export interface ClusterProgress {
   /** The number of nodes or stores that have completed this phase. */
   readonly done: number
   readonly total: number
-  /** The time since the cluster began to start. */
-  readonly elapsedMs: number
 }
 
 /** A change in a local cluster, as its host reports it to subscribers. */
@@ -83,8 +81,6 @@ export interface ClusterAddresses {
 
 /** The times of a cluster's start, in ms since the start began. */
 export interface ClusterStartReport {
-  /** The time until the coordinators had a leader. */
-  readonly leaderMs: number
   /** The time until all running stores were registered. */
   readonly readyMs: number
   /** The nodes that did not start. The cluster works without them. */

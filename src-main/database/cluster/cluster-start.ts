@@ -39,7 +39,7 @@ export class ClusterStart {
   }
 
   /**
-   * Starts the nodes, waits until the cluster is ready, and returns the timings.
+   * Starts the nodes, waits until the cluster is ready, and returns how long that took.
    * @throws SandboxError CLUSTER_NOT_READY, CANCELLED
    */
   async run(): Promise<ClusterStartReport> {
@@ -55,7 +55,7 @@ export class ClusterStart {
     const failed = this.#nodeInfos.filter(({ state }) => state !== 'running')
     this.#checkEnoughNodes(up, failed)
 
-    let leaderMs: number | undefined
+    let hasLeader = false
     const stores = new Map(up.flatMap((node) => (node.role === 'store' ? [[node.nodeId, node.serverAddress]] : [])))
     await awaitReadiness({
       clock,
@@ -65,18 +65,14 @@ export class ClusterStart {
       deadlineMs: READY_TIMEOUT_MS,
       signal: closeSignal,
       onStores: (registeredCount) => {
-        if (leaderMs === undefined) this.#reportProgress('leader', 1, 1)
-        leaderMs ??= this.#elapsedMs
+        if (!hasLeader) this.#reportProgress('leader', 1, 1)
+        hasLeader = true
         this.#reportProgress('stores', registeredCount, stores.size)
       },
     })
-    const readyMs = this.#elapsedMs
+    const readyMs = clock.monotonicMs() - this.#startedAtMs
     this.#reportProgress('ready', 1, 1)
-    return { leaderMs: leaderMs ?? readyMs, readyMs, failed }
-  }
-
-  get #elapsedMs(): number {
-    return this.#parts.clock.monotonicMs() - this.#startedAtMs
+    return { readyMs, failed }
   }
 
   get #nodeInfos(): readonly ClusterNodeInfo[] {
@@ -84,7 +80,7 @@ export class ClusterStart {
   }
 
   #reportProgress(phase: ClusterProgress['phase'], done: number, total: number): void {
-    this.#parts.onEvent({ kind: 'progress', progress: { phase, done, total, elapsedMs: this.#elapsedMs } })
+    this.#parts.onEvent({ kind: 'progress', progress: { phase, done, total } })
   }
 
   #warnOfPorts(changes: readonly PortChange[]): void {

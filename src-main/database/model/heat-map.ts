@@ -151,8 +151,6 @@ export interface HeatMap {
    */
   readonly source: 'own' | 'remote' | 'none'
   readonly measure: HeatMeasure
-  /** The measures that this cluster has. */
-  readonly measures: readonly HeatMeasure[]
   /** The start of the window, in wall time. The columns may cover only a part of the window. */
   readonly fromMs: number
   readonly untilMs: number

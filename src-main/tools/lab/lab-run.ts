@@ -100,11 +100,8 @@ export class LabRun {
   }
 
   get view(): LabRunView {
-    const { coordinators, stores, bug } = this.#run.settings
     return {
-      coordinators,
-      stores,
-      bug,
+      bug: this.#run.settings.bug,
       branches: this.#branches.map(branchViewOf),
       pausedAfter: this.#queue.pausedAfter,
     }

@@ -129,8 +129,6 @@ export interface LabSearch {
 
 /** An open run. */
 export interface LabRunView {
-  readonly coordinators: number
-  readonly stores: number
   readonly bug: PlantedBugName | undefined
   /** All branches, beginning with the original run. */
   readonly branches: readonly LabBranch[]

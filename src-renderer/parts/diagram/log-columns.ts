@@ -6,8 +6,6 @@ import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
 /** The column for one log index, which is aligned across all cards. */
 export interface LogColumn {
   readonly index: number
-  /** A representative entry at this index, if possible one that changes data. */
-  readonly entry: LogEntrySummary
   /** Whether the entry changes no data. Such a column is grey and does not stretch. */
   readonly isThin: boolean
   /** The column's minimum width, in px. */
@@ -82,7 +80,7 @@ function fittingColumns(
     const centreX = remainingWidth + width / 2
     const hasNumber = lastNumberX - centreX >= String(newestIndex).length * DIGIT_PX + NUMBER_GAP_PX
     if (hasNumber) lastNumberX = centreX
-    columns.unshift({ index, entry, isThin, width, hasLabel, hasNumber, omittedCount })
+    columns.unshift({ index, isThin, width, hasLabel, hasNumber, omittedCount })
   }
   return columns
 }

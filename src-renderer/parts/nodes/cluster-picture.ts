@@ -27,7 +27,6 @@ interface PictureNodeBase {
   readonly isStale: boolean
   readonly serverAddress: string
   readonly raftAddress: string
-  readonly lastError: SerializedSandboxError | undefined
 }
 
 /** A coordinator in a {@link ClusterPicture}. */
@@ -135,7 +134,6 @@ function coordinatorOf(
     isStale,
     serverAddress: info?.serverAddress ?? view?.serverAddress ?? '',
     raftAddress: info?.raftAddress ?? view?.raftAddress ?? '',
-    lastError: info?.lastError,
     view,
     // The session notices a stopped leader before the overview does.
     isLeader: view?.isLeader === true && !isStale,
@@ -160,7 +158,6 @@ function storeOf(
     isStale: condition !== 'running' || view?.answers === false,
     serverAddress: info?.serverAddress ?? view?.serverAddress ?? '',
     raftAddress: info?.raftAddress ?? view?.raftAddress ?? '',
-    lastError: info?.lastError,
     view,
     lastHeardMs: heartbeatAgeMs === undefined || takenAtMs === undefined ? undefined : takenAtMs - heartbeatAgeMs,
   }

@@ -4,7 +4,6 @@ import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { votePhaseOf } from '#renderer/parts/diagram/vote-phases'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { isRunningIn, type VoteRound } from '#renderer/services/live/scene'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import type { ReplicaEvent } from '#tools/inspection/regions/live-region'
 import type { LiveRegion } from './use-live-region'
 
@@ -20,8 +19,6 @@ export interface LiveVote {
 interface BallotLine {
   readonly storeId: number
   readonly name: string
-  /** The store's number, which determines its colour, or 0 if the overview lacks the store. */
-  readonly ordinal: number
   readonly isRunning: boolean
   /** Whether the store granted its vote, or undefined if it has not voted. */
   readonly isGranted: boolean | undefined
@@ -45,7 +42,6 @@ function specialExplanationOf(event: ReplicaEvent | undefined) {
 export function useVote(region: Pick<LiveRegion, 'storeIds'>): LiveVote {
   const { t } = useI18n()
   const live = useLiveStore()
-  const overview = useOverviewStore()
   const { nameOf } = useLiveMessages()
   const round = computed(() => {
     const { trigger, vote } = live.shown ?? {}
@@ -60,7 +56,6 @@ export function useVote(region: Pick<LiveRegion, 'storeIds'>): LiveVote {
       return {
         storeId,
         name: nameOf(storeId),
-        ordinal: overview.storesById.get(storeId)?.ordinal ?? 0,
         isRunning,
         isGranted: ballot?.isGranted,
         reason: t(`live.ballot.${ballot?.reason ?? (isRunning ? 'open' : 'down')}`),

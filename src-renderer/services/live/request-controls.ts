@@ -3,7 +3,6 @@ import { computed, ref, shallowRef, watch, type ComputedRef, type Ref } from 'vu
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { MessageAction } from '#database/tracing/breakpoint'
 import type { InsideStops } from '#database/tracing/common/inside-stops'
-import type { PausedOperation } from '#database/tracing/tracing-views'
 import { toApiError, useApiClient } from '../connection/api-client'
 import { useTracingStore } from '../stores/tracing-store'
 
@@ -16,7 +15,6 @@ export const useStepChoicesStore = defineStore('step-choices', () => ({
 
 /** The controls of a stepped request. Their promises never reject; a failure appears in `error`. */
 export interface RequestControls {
-  readonly paused: ComputedRef<readonly PausedOperation[]>
   /** The region whose steps are followed while a table is created or deleted. */
   readonly followedRegionId: ComputedRef<number | undefined>
   readonly error: Ref<SerializedSandboxError | undefined>
@@ -94,7 +92,6 @@ export function useRequestControls(
 
   return {
     error,
-    paused,
     followedRegionId,
     isStepping,
     isPaused: computed(() => paused.value.length > 0 || isStepping.value),

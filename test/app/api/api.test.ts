@@ -94,7 +94,6 @@ describe('procedures', () => {
     expect(data).toMatchObject({
       host: 'headless',
       workspaceDirectory: '/home/workspace',
-      logsDirectory: '/home/settings/logs',
       engines: [{ name: 'memory', package: null, version: '1.2.3', error: null }],
       preferences: { theme: 'system', language: 'system' },
     })

@@ -324,7 +324,7 @@ describe('ClusterMetricsRecorder', () => {
       calls += 1
       const method = { method: 'KvPut', calls, errors: 0, boundsMs: [1], counts: [calls] }
       return Promise.resolve(
-        create(GetMetricsResponseSchema, { readAtMs: clock.monotonicMs(), regionCount: 7, methods: [method] }),
+        create(GetMetricsResponseSchema, { readAtMs: clock.monotonicMs(), leaderCount: 7, methods: [method] }),
       )
     }
     const recorder = new ClusterMetricsRecorder({ clock, session, hostMetrics })
@@ -341,7 +341,7 @@ describe('ClusterMetricsRecorder', () => {
     await clock.advance(2 * BUSY_INTERVAL_MS)
     expect(told).toHaveLength(2)
     expect(told[1]).toMatchObject({ intervalMs: BUSY_INTERVAL_MS, host: { cpuShare: 0.25 } })
-    expect(told[1]?.stores[0]).toMatchObject({ storeId: 20_001, raft: { regionCount: 7, committedPerSecond: 0 } })
+    expect(told[1]?.stores[0]).toMatchObject({ storeId: 20_001, raft: { leaderCount: 7, committedPerSecond: 0 } })
     session.metrics = () => Promise.reject(new Error('gone'))
     await clock.advance(BUSY_INTERVAL_MS)
     expect(told[2]?.stores).toEqual([])

@@ -69,7 +69,7 @@ describe('ClusterHistory', () => {
     reports = []
     history = new ClusterHistory({ onClusterEvent: clusterEvents.event, onChange: views.event })
     history.onEvent((event) => reports.push(event))
-    log({ kind: 'progress', progress: { phase: 'ready', done: 1, total: 1, elapsedMs: 1 } })
+    log({ kind: 'progress', progress: { phase: 'ready', done: 1, total: 1 } })
   })
 
   const changes = (nodeId: number, kind: LeaderChange['kind'], regionIds: readonly number[], term: number) => {

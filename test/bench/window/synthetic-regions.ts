@@ -47,7 +47,6 @@ export function syntheticRegions(count: number): {
         peakMemoryBytes: undefined,
       })),
       regionCount: count,
-      regionsWithLeader: count,
       tableCount: Math.ceil(count / REGIONS_PER_TABLE),
       tiles: [],
       concerns: noConcerns,

@@ -98,7 +98,6 @@ describe('ClusterHost.start', () => {
       return afterMs(400) ? StoreState.STORE_NORMAL : StoreState.STORE_OFFLINE
     }
     const report = await cluster.run(host.start((step) => progress.push(step)))
-    expect(report.leaderMs).toBeGreaterThanOrEqual(200)
     expect(report.readyMs).toBeGreaterThanOrEqual(400)
     expect(report.failed).toEqual([])
     expect(progress.map(({ phase }) => phase).filter((phase, at, all) => phase !== all[at - 1])).toEqual([

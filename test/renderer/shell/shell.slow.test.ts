@@ -115,7 +115,7 @@ describe('shell', () => {
   })
 
   it('shows the progress of a start in place of a screen that needs the cluster', async () => {
-    const progress = { phase: 'nodes', done: 2, total: 6, elapsedMs: 10 } as const
+    const progress = { phase: 'nodes', done: 2, total: 6 } as const
     const page = await open('/regions', { ...running, phase: 'starting', progress })
     expect(page.get('main').text()).toContain('Starting nodes: 2 of 6')
     page.unmount()

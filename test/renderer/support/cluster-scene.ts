@@ -86,7 +86,6 @@ export function someOverview(tiles: readonly RegionTile[]): JudgedOverview {
       peakMemoryBytes: undefined,
     })),
     regionCount: tiles.length,
-    regionsWithLeader: tiles.length,
     tableCount: tiles.length === 0 ? 0 : 1,
     tiles,
     concerns: {

@@ -19,7 +19,6 @@ export function someFile(name: string, level: number, from: string, to: string, 
 }
 
 export function someFamily(name: string, files: TableFileView[]): ColumnFamilyView {
-  const levels = [...new Set(files.map(({ level }) => level))].sort()
   return {
     name,
     estimatedEntries: 1200,
@@ -30,13 +29,8 @@ export function someFamily(name: string, files: TableFileView[]): ColumnFamilyVi
       activeEntries: 70,
       immutableCount: 0,
       unflushedBytes: 65_536,
-      flushPending: false,
       capacityBytes: 16 * 1024 * 1024,
     },
-    levels: levels.map((level) => {
-      const ofLevel = files.filter((file) => file.level === level)
-      return { level, files: ofLevel.length, bytes: ofLevel.reduce((sum, { bytes }) => sum + bytes, 0) }
-    }),
     files,
     pendingCompactionBytes: 0,
     blockCache: { usedBytes: 1024, capacityBytes: 8_388_608 },

@@ -23,7 +23,6 @@ export const someInfo: SystemInfo = {
     architecture: 'x64',
   },
   workspaceDirectory: '/home/me/workspace',
-  logsDirectory: '/home/me/.config/logs',
   engines: [
     { name: 'rocksdb', package: 'rocksdb-native', version: '3.18.1', error: null },
     { name: 'memory', package: null, version: '0.1.0', error: null },

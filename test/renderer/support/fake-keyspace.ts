@@ -140,7 +140,6 @@ export class FakeKeyspace {
       keyCounts.set(ownId(segment), (keyCounts.get(ownId(segment)) ?? 0) + (segment.keyCount ?? 0))
     }
     return {
-      takenAtMs: 1,
       tableId: isOfTable ? tableId : undefined,
       segments: chosen.slice(first, first + this.mostSegments),
       regionCount: chosen.length,

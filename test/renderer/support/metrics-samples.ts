@@ -11,7 +11,7 @@ export function someStoreSample(storeId: number, methods: readonly MethodSample[
   return {
     storeId,
     methods,
-    raft: { committedPerSecond: 12, regionCount: 3, leaderCount: 1, largestLag: 0 },
+    raft: { committedPerSecond: 12, leaderCount: 1, largestLag: 0 },
     engine: { diskBytes: 1_000_000, memtableBytes: 65_536, pendingCompactionBytes: 0 },
     eventLoopMeanMs: 0.1,
     eventLoopMaxMs: 2,

@@ -154,8 +154,7 @@ describe('inspection of a cluster', () => {
     expect(log.entries.map(({ index }) => index)).toEqual(
       Array.from({ length: log.lastIndex - log.firstIndex + 1 }, (_, position) => log.firstIndex + position),
     )
-    const { segment, recordBytes = 0 } = put ?? {}
-    expect(log.segments.find(({ name }) => name === segment)?.bytes).toBeGreaterThanOrEqual(recordBytes)
+    const { recordBytes = 0 } = put ?? {}
 
     const entry = await cluster.run(readLogEntry(reader, { regionId, storeId, index: put?.index ?? 0 }))
     expect(entry.record?.length).toBe(recordBytes)

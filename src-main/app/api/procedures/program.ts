@@ -22,8 +22,6 @@ export interface SystemInfo {
   readonly notKept?: SerializedSandboxError | undefined
   /** The folder of the open cluster, as an absolute path in the system's notation. */
   readonly workspaceDirectory: string | undefined
-  /** The folder of the log files, as an absolute path in the system's notation. */
-  readonly logsDirectory: string
   readonly engines: readonly RawEngineStatus[]
   readonly preferences: Preferences
   /** The last file or link that the user has opened outside of the page. */
@@ -46,7 +44,6 @@ export const systemRouter = router({
       runtime: ctx.runtime,
       notKept: ctx.notKept?.serialize(),
       workspaceDirectory: ctx.session.view.workspace?.directory,
-      logsDirectory: ctx.log.directory,
       engines,
       preferences: ctx.preferences.current,
       openedItem: ctx.files.last,

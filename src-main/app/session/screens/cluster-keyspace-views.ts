@@ -25,7 +25,7 @@ import {
   parseTextOrHex,
 } from '#tools/inspection/keys/keyspace'
 import { type PairPageRequest, readPairs } from '#tools/inspection/keys/pair-page'
-import { rowView, rowTable } from '#tools/inspection/keys/row-view'
+import { rowView } from '#tools/inspection/keys/row-view'
 import { readKeyExpiry } from '#tools/inspection/keys/scan-pairs'
 import { typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import type { ExtraColumn } from '#tools/inspection/row-files/common/extra-columns'
@@ -116,7 +116,6 @@ export class ClusterKeyspaceViews {
       value,
       regionId: region?.id,
       row: value && rowView(table, key, value),
-      table: table && rowTable(table),
     }
   }
 

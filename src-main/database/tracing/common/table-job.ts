@@ -47,8 +47,6 @@ export interface TableJobReplica {
   readonly recordEpoch: BeforeAndAfter<number | undefined>
   /** Whether the store has the record `META_REGION_{id}` before the present step. */
   readonly isSaved: boolean
-  /** The error of the step that failed, if any. */
-  readonly error: SerializedSandboxError | undefined
 }
 
 /** One region of a table that is created or deleted. */
@@ -261,7 +259,6 @@ function replicaOf(job: JobStages, region: RegionInMap, storeId: number): TableJ
     state: isRemoved ? { before: 'DELETED', after: 'DELETED' } : { before: record.state, after: nextRecord.state },
     recordEpoch: { before: record.recordEpoch, after: nextRecord.recordEpoch },
     isSaved: record.state !== undefined,
-    error,
   }
   return region.deletedOn.includes(storeId) && !isRemoved && lastProgress !== 'now' ? asDeleted(replica) : replica
 }
@@ -275,7 +272,6 @@ function asDeleted(replica: TableJobReplica): TableJobReplica {
     state: { before: 'DELETED', after: 'DELETED' },
     recordEpoch: { before: undefined, after: undefined },
     isSaved: false,
-    error: undefined,
   }
 }
 

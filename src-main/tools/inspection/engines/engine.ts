@@ -53,12 +53,9 @@ export interface ColumnFamilyView {
     /** The number of memtables that take no more writes and wait for their flush. */
     readonly immutableCount: number | undefined
     readonly unflushedBytes: number | undefined
-    readonly flushPending: boolean | undefined
     /** The size at which a memtable is flushed. */
     readonly capacityBytes: number | undefined
   }
-  /** The number and total size of the files in each level of the LSM tree. */
-  readonly levels: Array<{ readonly level: number; readonly files: number; readonly bytes: number }>
   readonly files: TableFileView[]
   readonly pendingCompactionBytes: number | undefined
   readonly blockCache: { readonly usedBytes: number | undefined; readonly capacityBytes: number | undefined }
@@ -104,7 +101,6 @@ export interface KeyPlace {
 
 /** The places in which one node stores a key. */
 export interface KeyLocation {
-  readonly nodeId: number
   readonly key: KeyView
   /** The stores with a replica of the region that contains the key; empty if there is no such region. */
   readonly storeIds: readonly number[]
@@ -154,7 +150,6 @@ export async function readKeyLocation(reader: ClusterReader, nodeId: number, inp
   const { key = noBytes, places = [] } = stored ?? found[0] ?? {}
   const region = findRegionOfKey(maps.regions, key)
   return {
-    nodeId,
     key: keyViewOf(key, maps.names),
     storeIds: (region?.peers ?? []).map(({ storeId }) => storeId),
     isInMemEngine: region?.storeEngine === 'STORE_ENG_MEMORY',
@@ -200,10 +195,8 @@ function familyView(family: ColumnFamily, names: TableNames): ColumnFamilyView {
       activeEntries: memtable?.activeEntries,
       immutableCount: memtable?.immutableCount,
       unflushedBytes: memtable?.unflushedBytes,
-      flushPending: memtable?.flushPending,
       capacityBytes: memtable?.capacityBytes,
     },
-    levels: family.levels.map(({ level, files, bytes }) => ({ level, files, bytes })),
     files: family.files.map((file) => fileView(file, names)),
     pendingCompactionBytes: family.pendingCompactionBytes,
     blockCache: {

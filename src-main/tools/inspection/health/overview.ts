@@ -50,8 +50,6 @@ export interface ClusterOverview {
   /** Whether this program runs the nodes. It is set, to false, only for DingoDB's nodes, which users know by their ids. */
   readonly hasOwnNodes?: boolean
   readonly regionCount: number
-  /** The number of regions with a leader, including those younger than 10 seconds, which may still be electing their first. */
-  readonly regionsWithLeader: number
   readonly tableCount: number
   /** The 400 regions with the smallest ids. */
   readonly tiles: readonly RegionTile[]
@@ -260,7 +258,6 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     stores: storeViews(sources),
     ...(!sources.hasOwnNodes && { hasOwnNodes: false }),
     regionCount: facts.length,
-    regionsWithLeader: facts.length - concerns['no-leader'],
     tableCount: maps.names.tables.length + maps.names.vectorTables.length,
     tiles,
     concerns,

@@ -93,7 +93,6 @@ export class HeatView {
     return {
       source,
       measure,
-      measures,
       fromMs,
       untilMs,
       cells,

@@ -25,8 +25,6 @@ export interface KeyLineOptions {
 
 /** The regions of a table or of the cluster in key order, without merged ones. Keys in gaps belong to no region. */
 export interface KeyLine {
-  /** Wall time at which the region map was read. */
-  readonly takenAtMs: number
   /** The table whose regions are shown, or undefined for the whole cluster. */
   readonly tableId: number | undefined
   /** The regions on the line, at most 500. */
@@ -74,7 +72,6 @@ export async function buildKeyLine(
     segments.push(segmentOf(region, maps.names, segments.at(-1)?.endKey))
   }
   return {
-    takenAtMs: maps.takenAtMs,
     tableId,
     segments,
     regionCount: regions.length,

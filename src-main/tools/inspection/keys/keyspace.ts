@@ -12,7 +12,7 @@ import type { ClusterReader } from '../cluster-reader'
 import { parseVectorId } from '../row-files/common/parse-vectors'
 import { type CatalogueTable, findTableById } from '../tables/catalogue'
 import type { KeyView } from './key-view'
-import type { RowTable, RowView } from './row-view'
+import type { RowView } from './row-view'
 import { firstExistingKey } from './scan-pairs'
 import { type PossibleKeys, storeKeysOf, typedKeys } from './typed-key'
 
@@ -39,7 +39,6 @@ export interface ValueView {
   readonly regionId: number | undefined
   /** The decoded row, or undefined if there is no value or the pair has no columns. */
   readonly row: RowView | undefined
-  readonly table: RowTable | undefined
 }
 
 /** The outcome of undoing a deletion. */

@@ -25,7 +25,6 @@ export interface StoreSample {
   readonly raft: {
     /** The entries committed per second in the groups that this store leads. */
     readonly committedPerSecond: number | undefined
-    readonly regionCount: number
     readonly leaderCount: number
     /** The largest number of entries that any replica has in its log, but has not applied. */
     readonly largestLag: number | undefined

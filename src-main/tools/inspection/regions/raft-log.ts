@@ -23,8 +23,6 @@ export interface RaftLogPage {
   readonly committedIndex: number
   readonly appliedIndex: number
   readonly entries: RaftLogEntryView[]
-  /** The files of the log. */
-  readonly segments: Array<{ readonly name: string; readonly firstIndex: number; readonly bytes: number }>
 }
 
 /** A log entry in a list. `segment`, `offset` and `recordBytes` are undefined while it is only in memory. */
@@ -70,7 +68,6 @@ export async function readLogPage(
     committedIndex: state?.committedIndex ?? 0,
     appliedIndex: state?.appliedIndex ?? 0,
     entries: entries.map((entry) => entryView(entry, maps.names)),
-    segments: (state?.segments ?? []).map(({ name, firstIndex, bytes }) => ({ name, firstIndex, bytes })),
   }
 }
 

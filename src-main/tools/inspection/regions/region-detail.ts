@@ -81,9 +81,8 @@ export interface ReplicaView {
   readonly record: { readonly key: string; readonly bytes: Uint8Array; readonly json: string } | undefined
 }
 
-/** The states and the allowed transitions of a state diagram, by DingoDB's names. */
+/** The allowed transitions of a state diagram, by DingoDB's names. */
 interface StateMachineView {
-  readonly states: string[]
   readonly moves: Array<{ readonly from: string; readonly to: string }>
 }
 
@@ -251,6 +250,5 @@ function differingFields(
 }
 
 const peerStates: StateMachineView = {
-  states: Object.keys(replicaStateTransitions),
   moves: Object.entries(replicaStateTransitions).flatMap(([from, next]) => next.map((to) => ({ from, to }))),
 }

@@ -35,8 +35,6 @@ export interface TableNode {
   readonly replicas: number
   /** The name of the engine, or its number if this program does not know it. */
   readonly engine: string
-  /** The number of columns. */
-  readonly columns: number
 }
 
 /** The size of a table, summed over its regions. */
@@ -54,15 +52,12 @@ export interface TableDetail extends TableSizeView {
   /** The wall time at which the details were read. */
   readonly takenAtMs: number
   readonly table: TableNode
-  readonly schemaId: number
   readonly columns: readonly RowColumn[]
   readonly strategy: 'single' | 'range' | 'hash' | 'unknown'
   /** One entry for each region, and one for each partition that has no region yet. */
   readonly partitions: PartitionView[]
   /** Whether some keys of the table have no region, so that its list and its count can lack rows. */
   readonly lacksRegions?: boolean
-  /** An invented key that shows how the table's keys are encoded. */
-  readonly example: KeyView
   /** The table's definition as protobuf JSON. */
   readonly json: string
 }
@@ -98,20 +93,16 @@ export interface TablePreview {
   readonly regions: PlannedRegionView[]
 }
 
-/** A region of a table that does not exist yet. Its name and keys contain the partition ids 1, 2, 3 as placeholders. */
+/** A region of a table that does not exist yet. */
 export interface PlannedRegionView {
-  readonly name: string
   /** The start of the partition as text. Like `to`, it is empty for an open end. */
   readonly from: string
   readonly to: string
   /** The bucket of one of several hash partitions, which has the keys with `hash mod count = remainder`. */
   readonly hashOf: { readonly remainder: number; readonly count: number } | undefined
-  readonly startKey: KeyView
-  readonly endKey: KeyView
 }
 
 /** The data that dropping a table deletes. */
 export interface DropPreview extends TableSizeView {
-  readonly table: TableNode
   readonly regionIds: number[]
 }

@@ -9,9 +9,7 @@ import type { DeletionCount } from '#database/client/regions/region-deletions'
 import { regionIdIn, undefinedOnErrno } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
 import {
-  codecForNewRows,
   createTablesRequest,
-  partitionRange,
   rowColumnsOf,
   engineNameOfTable,
   type TableKeys,
@@ -20,9 +18,7 @@ import type { KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf } from '#database/model/region'
-import type { RowValue } from '#database/model/rows/cells'
-import { encodeRowKey } from '#database/model/rows/encode-row'
-import type { RowFormat, ValueKind } from '#database/model/rows/row-columns'
+import type { RowFormat } from '#database/model/rows/row-columns'
 import {
   checkTable,
   DEFAULT_SCHEMA,
@@ -42,7 +38,7 @@ import {
 } from '#proto/dingodb/meta_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { readStores, runningStoreIds } from '../health/read-stores'
-import { keyViewOf, NO_TABLES, type TableNames, type TableSource } from '../keys/key-view'
+import { keyViewOf, type TableNames, type TableSource } from '../keys/key-view'
 import { formatUserKey } from '../keys/row-names'
 import { messageJson } from '../plain-message'
 import { runningLeader } from '../regions/region-facts'
@@ -134,7 +130,6 @@ const tableNode = ({
   partitions: definition.tablePartition?.partitions.length ?? 0,
   replicas: definition.replica,
   engine: engineNameOfTable(definition),
-  columns: definition.columns.length,
 })
 
 function rowFormatName(
@@ -145,21 +140,6 @@ function rowFormatName(
   if (isDocumentIndex) return 'documents'
   if (rowFormat !== undefined) return 'columns'
   return source === 'regions' ? 'unknown' : 'key-value'
-}
-
-const EXAMPLE_USER_KEY = new TextEncoder().encode('user-42')
-const exampleValues: Readonly<Record<ValueKind, RowValue>> = {
-  boolean: true,
-  int: 42,
-  long: 42n,
-  float: 4,
-  double: 4,
-  decimal: '4',
-  text: 'user-42',
-  bytes: EXAMPLE_USER_KEY,
-  date: '2024-08-15',
-  time: '12:34:56',
-  timestamp: '2024-08-15 12:34:56',
 }
 
 /** Reads a table's regions, and combines them with its definition. @throws the errors of the client */
@@ -179,7 +159,6 @@ export async function readTableDetail(
   return {
     takenAtMs: clock.wallTimeMs(),
     table: tableNode(table),
-    schemaId: table.schemaId,
     columns: rowColumnsOf(table.definition),
     strategy: keyEncoder.layout.strategy,
     partitions: table.partitions.flatMap(({ partitionId, range }, index) => {
@@ -197,7 +176,6 @@ export async function readTableDetail(
       regions.map(({ entry }) => entry.range),
     ),
     ...sizeOfRegions(regions),
-    example: exampleKey(keyEncoder, table, names),
     json: messageJson(TableDefinitionSchema, table.definition),
   }
 }
@@ -246,26 +224,10 @@ function sumIfAllKnown(values: ReadonlyArray<number | undefined>): number | unde
   return known.length === 0 || known.length < values.length ? undefined : known.reduce((sum, value) => sum + value, 0)
 }
 
-/** Builds an example key for a table. If the partition layout is unknown, it uses the first partition. */
-function exampleKey(keyEncoder: TableKeys, table: CatalogueTable, tableNames: TableNames) {
-  const userKey = exampleUserKey(table)
-  if (keyEncoder.layout.strategy !== 'unknown') return keyViewOf(keyEncoder.encode(userKey), tableNames)
-  return keyViewOf(keyEncoder.ranges(userKey, undefined)[0]?.start ?? userKey, tableNames)
-}
-
-function exampleUserKey({ rows, definition }: CatalogueTable): Uint8Array {
-  const types = rows?.types ?? []
-  // Other programs can create tables without a key, or with a key of an unknown type.
-  const hasKeyColumns = rows !== undefined && rows.keyColumns.length > 0
-  if (!hasKeyColumns || rows.keyColumns.some((index) => types[index]?.isList !== false)) return EXAMPLE_USER_KEY
-  const cells = types.map((type) => (type === undefined ? null : exampleValues[type.kind]))
-  return encodeRowKey(rows, cells, codecForNewRows(definition))
-}
-
 /** Reads the regions and the amount of data that dropping a table would delete. @throws the errors of the client */
 export async function readDropPreview(client: ClusterClient, table: CatalogueTable): Promise<DropPreview> {
   const regions = await readTableRegions(client, table)
-  return { table: tableNode(table), regionIds: regions.map(({ entry }) => entry.id), ...sizeOfRegions(regions) }
+  return { regionIds: regions.map(({ entry }) => entry.id), ...sizeOfRegions(regions) }
 }
 
 const MAX_PARALLEL_READS = 8
@@ -386,20 +348,14 @@ function requestJson(description: TableDescription, schemaId: number, replicas: 
 }
 
 function plannedRegions(description: TableDescription): PlannedRegionView[] {
-  const { name, schema = DEFAULT_SCHEMA, partitions, namespace = 'r' } = description
+  const { partitions } = description
   const ids = placeholderIds(description)
   const rowFormat = describedRowFormat(description)
   const boundaries =
     typeof partitions === 'object' ? partitions.boundaries.map((boundary) => formatUserKey(boundary, rowFormat)) : []
-  return ids.map((partitionId, index) => {
-    const range = partitionRange(namespace, partitionId)
-    return {
-      name: `T_${schema}_${name}_part_${partitionId}`,
-      from: boundaries[index - 1] ?? '',
-      to: boundaries[index] ?? '',
-      hashOf: typeof partitions === 'number' && ids.length > 1 ? { remainder: index, count: ids.length } : undefined,
-      startKey: keyViewOf(range.start, NO_TABLES),
-      endKey: keyViewOf(range.end, NO_TABLES),
-    }
-  })
+  return ids.map((_id, index) => ({
+    from: boundaries[index - 1] ?? '',
+    to: boundaries[index] ?? '',
+    hashOf: typeof partitions === 'number' && ids.length > 1 ? { remainder: index, count: ids.length } : undefined,
+  }))
 }

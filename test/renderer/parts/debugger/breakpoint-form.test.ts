@@ -4,7 +4,7 @@ import type { Breakpoint } from '#database/tracing/breakpoint'
 import BreakpointForm from '#renderer/parts/debugger/breakpoints/BreakpointForm.vue'
 import { FakeApi, apiError } from '#test/renderer/support/fake-api'
 
-const users = { tableId: 1001, name: 'users', schema: 'app', partitions: 2, replicas: 3, engine: '', columns: 2 }
+const users = { tableId: 1001, name: 'users', schema: 'app', partitions: 2, replicas: 3, engine: '' }
 const prefixes = [Uint8Array.of(0x72, 1), Uint8Array.of(0x72, 2)]
 const usersFromK1: Breakpoint = {
   breakpointId: 'g1',

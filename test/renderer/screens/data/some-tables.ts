@@ -1,5 +1,5 @@
 import { parseSqlType, type RowColumn } from '#database/model/rows/row-columns'
-import { keyBytes, keyView, segment } from '#test/renderer/support/key-views'
+import { segment } from '#test/renderer/support/key-views'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
 
 export const table = (tableId: number, name = `t${tableId}`): TableNode => ({
@@ -12,14 +12,12 @@ export const table = (tableId: number, name = `t${tableId}`): TableNode => ({
   partitions: 2,
   replicas: 3,
   engine: 'raft',
-  columns: 2,
 })
 
 /** With two partitions, before and from m. */
 export const detail = (tableId: number): TableDetail => ({
   takenAtMs: 1,
   table: table(tableId),
-  schemaId: 2,
   columns: [
     {
       name: 'key',
@@ -43,7 +41,6 @@ export const detail = (tableId: number): TableDetail => ({
   sizeBytes: 2048,
   keyCount: 105,
   isTransactional: false,
-  example: keyView(keyBytes(100, '42')),
   json: '{"name":"users"}',
 })
 

@@ -33,7 +33,7 @@ async function open(branches: readonly LabBranch[], language: Language = 'en') {
     isFinding: false,
     search: undefined,
     error: undefined,
-    run: { coordinators: 1, stores: 3, bug: undefined, branches },
+    run: { bug: undefined, branches },
   } satisfies LabView)
   await flushPromises()
   return { api, tab }

@@ -69,7 +69,7 @@ beforeEach(() => {
     isFinding: false,
     search: undefined,
     error: undefined,
-    run: { coordinators: 1, stores: 3, bug: 'early-answers', branches: [main] },
+    run: { bug: 'early-answers', branches: [main] },
   }
   const clusters = [10, 30].map((at) => ({
     at,

@@ -27,7 +27,6 @@ function replica(kind: TableJobView['kind'], storeId: number, step: number): Tab
     state: { before: undefined, after: undefined },
     recordEpoch: { before: undefined, after: undefined },
     isSaved: false,
-    error: undefined,
   }
 }
 

@@ -27,7 +27,6 @@ const totals = someHeatTotals([], { regionCount: 4 })
 const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
   source: 'own',
   measure: 'writes',
-  measures: ['writes', 'reads'],
   fromMs: 40_000,
   untilMs: 100_000,
   ageMs: 0,

@@ -57,7 +57,6 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): JudgedOverview {
     coordinators: [],
     stores: [],
     regionCount: 1,
-    regionsWithLeader: 1,
     tableCount: 1,
     tiles: [{ ...tile, leaderStoreId, concerns: [] }],
     conditions: [],

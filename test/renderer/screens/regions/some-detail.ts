@@ -45,7 +45,7 @@ export function someDetail(
     })),
     differing: [],
     changes: [],
-    peerStates: { states: ['NEW', 'NORMAL'], moves: [{ from: 'NEW', to: 'NORMAL' }] },
+    peerStates: { moves: [{ from: 'NEW', to: 'NORMAL' }] },
     ...other,
   }
 }

@@ -60,5 +60,5 @@ export function detailWithLogs(logs: ReadonlyArray<SketchedLog | undefined>, tak
 export function pageOf(storeId: number, log: SketchedLog, fromIndex: number, limit: number): RaftLogPage {
   const entries = log.terms.map((term, at) => entryOf((log.first ?? 1) + at, term))
   const shown = entries.filter(({ index }) => index >= fromIndex).slice(0, limit)
-  return { storeId, ...endsOf(log), entries: shown, segments: [] }
+  return { storeId, ...endsOf(log), entries: shown }
 }

@@ -236,7 +236,7 @@ describe('the tab Files of Stores', () => {
   })
 
   it('shows only the memory of the memory engine', async () => {
-    const all = { ...someFamily('default', []), levels: [], memtable: { ...meta.memtable, activeBytes: undefined } }
+    const all = { ...someFamily('default', []), memtable: { ...meta.memtable, activeBytes: undefined } }
     api.answers.set('inspection.engine', () => ({
       ...someEngine([all]),
       engine: 'memory',

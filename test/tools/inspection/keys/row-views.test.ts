@@ -63,12 +63,6 @@ describe('rows of a table with columns', () => {
     expect((await keyspace.value(input)).row).toMatchObject({ shortened: [], cells: [1n, 'x'.repeat(10_000), null] })
   })
 
-  it('have an example of a key', async () => {
-    const { client, tables } = setUp()
-    const { tableId } = await client.tables.create(orders)
-    expect((await tables.detail(tableId)).example.text).toBe('orders/42')
-  })
-
   it('are found by the value of their first key column, or the beginning of a text', async () => {
     const { client, keyspace } = setUp()
     const find = async (tableId: number, typed: string) => {
