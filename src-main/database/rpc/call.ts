@@ -3,10 +3,6 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 
 /** The metadata of an incoming RPC, which its handler gets with the request. */
 export interface CallContext {
-  /** The full name of the method, such as `dingodb.pb.store.StoreService/KvGet`. */
-  readonly method: string
-  /** The `host:port` of the caller, or its name within the process. */
-  readonly peer: string
   /** Whether the call was cancelled or its deadline passed. Cheaper than {@link signal}, which is created on demand. */
   readonly aborted: boolean
   /** A signal that aborts when the call is cancelled or its deadline passes. */

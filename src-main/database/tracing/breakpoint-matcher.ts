@@ -9,7 +9,6 @@ export interface StageOccurrence {
   readonly stage: StageName
   /** The stage's cause, which has the author's name for a stage of an added Engine. */
   readonly cause?: Text
-  readonly nodeId: number
   readonly nodeName: string
   readonly regionId: number | undefined
   readonly operation: string | undefined

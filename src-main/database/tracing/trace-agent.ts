@@ -280,7 +280,6 @@ export class TraceAgent implements TraceProbe {
     const breakpoint = this.#breakpoints.match({
       stage,
       cause,
-      nodeId,
       nodeName,
       regionId,
       operation: operation?.operation,

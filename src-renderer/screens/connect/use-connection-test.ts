@@ -64,5 +64,5 @@ export function useConnectionTest(
       !isOtherCluster.value &&
       stepError.value?.code !== 'CLUSTER_TOO_OLD',
   )
-  return { steps, error, hasRun, tookMs, isOtherCluster, canConnect, run }
+  return { steps, error, hasRun, tookMs, canConnect, run }
 }

@@ -213,5 +213,5 @@ export function useLabMessages() {
     return risk && translateText(t, risk)
   }
 
-  return { nameOf, actionLabel, branchLabel, requestText, describeLabEvent, violationText, riskText }
+  return { nameOf, actionLabel, branchLabel, describeLabEvent, violationText, riskText }
 }

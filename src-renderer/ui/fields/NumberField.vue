@@ -7,7 +7,6 @@ const { error, hint, min, max, step } = defineProps<{
   label: string
   error?: string | undefined
   hint?: string | undefined
-  placeholder?: string | undefined
   min?: number | undefined
   max?: number | undefined
   step?: number | undefined
@@ -51,7 +50,6 @@ function stepBy(direction: number): void {
         role="spinbutton"
         autocomplete="off"
         :value="text"
-        :placeholder
         :disabled
         :aria-valuemin="min"
         :aria-valuemax="max"
@@ -66,9 +64,3 @@ function stepBy(direction: number): void {
     </div>
   </FieldFrame>
 </template>
-
-<style scoped>
-input::placeholder {
-  font-family: var(--font-ui);
-}
-</style>

@@ -4,7 +4,7 @@ import { FreezableClock } from '#base/env/time/freezable-clock'
 import { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { ClusterParts } from '#database/cluster/cluster-parts'
-import type { NodeHandle, NodeHandleListener, NodeCapabilities } from '#database/cluster/node/containers/node-handle'
+import type { NodeHandle, NodeHandleListener } from '#database/cluster/node/containers/node-handle'
 import type { LinkRule } from '#database/cluster/node/containers/node-link'
 import type { NodeConfig } from '#database/cluster/node/node-config'
 import type { NodeCommand } from '#database/cluster/node/node-events'
@@ -21,8 +21,6 @@ import { Errno } from '#proto/dingodb/error_pb'
 
 /** A controllable node that records its calls. */
 export class FakeHandle implements NodeHandle {
-  readonly kind = 'inline'
-  supports: NodeCapabilities = { pause: true }
   readonly calls: string[] = []
   readonly rules: LinkRule[] = []
   readonly listener: NodeHandleListener

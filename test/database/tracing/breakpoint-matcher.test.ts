@@ -6,7 +6,6 @@ import { newBreakpoint } from './tracing-harness'
 const bytes = (text: string) => new TextEncoder().encode(text)
 const moment: StageOccurrence = {
   stage: 'raft.send',
-  nodeId: 1,
   nodeName: 'store-1',
   regionId: 80001,
   operation: 'KvPut',

@@ -74,7 +74,6 @@ describe('colours', () => {
       ...tooFaint('color-alarm', ['color-alarm-surface', 'color-surface', 'color-bar'], 4.5),
       ...tooFaint('color-accent', grounds, 3),
       ...tooFaint('color-line-strong', ['color-canvas', 'color-bar', 'color-surface'], 3),
-      ...tooFaint('color-chosen-line', ['color-bar'], 3),
       ...tooFaint('color-text', ['color-raised', 'color-selected'], 4.5),
       ...tooFaint('color-text-muted', ['color-raised', 'color-selected'], 4.5),
       ...tooFaint('color-on-accent', ['color-accent', 'color-accent-strong'], 4.5),

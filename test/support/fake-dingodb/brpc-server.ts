@@ -57,7 +57,7 @@ async function answer(stream: ServerHttp2Stream, path: string, registry: Service
     stream.respond({ ...headers, 'grpc-status': String(UNIMPLEMENTED), 'grpc-message': message }, { endStream: true })
     return
   }
-  const call = { method: served.name, peer: 'client', remainingMs: undefined, traceId: undefined }
+  const call = { remainingMs: undefined, traceId: undefined }
   const { signal } = new AbortController()
   const request = Buffer.concat(chunks).subarray(PREFIX_BYTES)
   const message = await served.handle(request, { ...call, aborted: false, signal }, clock)

@@ -100,7 +100,7 @@ export class FakeNode {
 
   #behaving(method: DescMethodUnary, handlers: Readonly<Record<string, Handler | undefined>>): Handler {
     return async (request, call: CallContext) => {
-      this.calls.push(call.method)
+      this.calls.push(`${method.parent.typeName}/${method.name}`)
       this.callsInFlight += 1
       this.mostCallsInFlight = Math.max(this.mostCallsInFlight, this.callsInFlight)
       try {

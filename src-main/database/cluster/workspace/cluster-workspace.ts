@@ -37,7 +37,6 @@ import { openWorkspace, type Workspace } from './workspace'
 export interface ClusterWorkspace {
   /** The workspace folder, as a Disk path. */
   readonly directory: string
-  readonly isEphemeral: boolean
   readonly record: ClusterRecord
   /** The identity of the cluster in calls. It depends on the folder's path, so that a copy can run beside its original. */
   readonly ids: ClusterIds
@@ -131,7 +130,6 @@ export async function openClusterWorkspace(
     let closePromise: Promise<void> | undefined
     return {
       directory,
-      isEphemeral,
       ids: { clusterId: record.clusterId, workspaceId: crc32c(new TextEncoder().encode(directory)) + 1 },
       get record() {
         return record

@@ -8,12 +8,7 @@ import type { EngineModule } from './storage-engine'
  * @throws SandboxError the errors of {@link importEngineModule}
  */
 export const loadDefaultExport = (path: string): Promise<unknown> =>
-  importEngineModule(
-    path,
-    pathToFileURL(path).href,
-    () => importUserModule(path),
-    (thrown) => locateImportError(thrown)?.place,
-  )
+  importEngineModule(path, pathToFileURL(path).href, () => importUserModule(path), locateImportError)
 
 /**
  * Loads the module of a raw engine.

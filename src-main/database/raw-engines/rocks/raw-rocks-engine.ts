@@ -9,22 +9,15 @@ import { familiesNotOpened, fromRocksOpenError } from '../native-errors'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
 import { LargeValueIndex } from './large-value-index'
 import { RocksDriver } from './rocks-driver'
+import { WRITE_BUFFER_BYTES } from './rocks-inspection'
 import type { RocksSnapshot } from './rocks-snapshot'
 
 export interface RawRocksEngineOptions extends RawEngineOptions {
   /** The disk for the directory and file sizes; RocksDB itself always uses the machine's disk. */
   readonly disk: Disk
-  /** The size of each family's write buffer. Default 16 MiB. */
-  readonly writeBufferBytes?: number | undefined
   /** The maximum number of open table files, at least 20. Default: unlimited. */
   readonly maxOpenFiles?: number | undefined
 }
-
-/**
- * The default size of a memtable. RocksDB keeps two per family, and one process runs several stores. With RocksDB's own
- * 64 MiB, three stores that take writes hold more than 700 MiB.
- */
-const DEFAULT_WRITE_BUFFER_BYTES = 16 * 1024 * 1024
 
 const support: RawEngineSupport = {
   persistent: true,
@@ -74,7 +67,6 @@ export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
     families: readonly string[],
     options: RawRocksEngineOptions,
   ): Promise<RawRocksEngine> {
-    const writeBufferBytes = options.writeBufferBytes ?? DEFAULT_WRITE_BUFFER_BYTES
     const root = new binding(options.directory, {
       columnFamilies: families.filter((name) => name !== 'default'),
       maxBackgroundJobs: 2,
@@ -82,12 +74,12 @@ export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
       enableStatistics: true,
       statsLevel: 0,
       maxOpenFiles: options.maxOpenFiles ?? -1,
-      writeBufferSize: writeBufferBytes,
+      writeBufferSize: WRITE_BUFFER_BYTES,
     })
     await root.ready()
     const largeValues = new LargeValueIndex()
     await largeValues.load(root, families)
     const { directory, disk } = options
-    return new RawRocksEngine(new RocksDriver(root, families, directory, disk, largeValues, writeBufferBytes))
+    return new RawRocksEngine(new RocksDriver(root, families, directory, disk, largeValues))
   }
 }

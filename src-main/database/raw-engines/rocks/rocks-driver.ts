@@ -49,7 +49,6 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly #syncQueue = new SerialQueue()
   /** Combines concurrent flushes: hundreds of regions compact their logs at once, and each flush creates new files. */
   readonly #flushQueue = new BatchingQueue<undefined>(() => this.#flushAllFamilies())
-  readonly #writeBufferBytes: number
   /** The last snapshot, as long as no write has begun since. Later readers share it, which saves a tenth of a seek's time. */
   #currentSnapshot: RocksSnapshot | undefined
   #isWriting = false
@@ -64,11 +63,9 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     directory: string,
     disk: Disk,
     largeValues: LargeValueIndex,
-    writeBufferBytes: number,
   ) {
     this.#root = root
     this.#largeValues = largeValues
-    this.#writeBufferBytes = writeBufferBytes
     this.columnFamilies = columnFamilies
     this.directory = directory
     this.#disk = disk
@@ -235,7 +232,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   }
 
   inspect(): Promise<RocksInspection> {
-    return inspectRocks(this.#sessions, this.#writeBufferBytes, this.#disk, this.directory)
+    return inspectRocks(this.#sessions, this.#disk, this.directory)
   }
 
   async findPlace(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined> {

@@ -15,16 +15,21 @@ import type {
   WalFile,
 } from '../raw-engine-properties'
 
+/**
+ * The size of a memtable. RocksDB keeps two per family, and one process runs several stores. With RocksDB's own 64 MiB,
+ * three stores that take writes hold more than 700 MiB.
+ */
+export const WRITE_BUFFER_BYTES = 16 * 1024 * 1024
+
 /** Collects the state of RocksDB's memtables, levels and files. It blocks the thread for a few ms, so use it only for display. */
 export async function inspectRocks(
   sessions: ReadonlyMap<string, RocksDB>,
-  writeBufferBytes: number,
   disk: Disk,
   directory: string,
 ): Promise<RocksInspection> {
   const columnFamilies: RocksColumnFamilyInspection[] = []
   for (const [name, session] of sessions) {
-    columnFamilies.push(await inspectFamily(name, session, writeBufferBytes))
+    columnFamilies.push(await inspectFamily(name, session))
   }
   columnFamilies.sort(
     (left, right) => Number(left.name === systemColumnFamily) - Number(right.name === systemColumnFamily),
@@ -34,11 +39,7 @@ export async function inspectRocks(
   return { columnFamilies, writeAheadLog }
 }
 
-async function inspectFamily(
-  name: string,
-  session: RocksDB,
-  writeBufferBytes: number,
-): Promise<RocksColumnFamilyInspection> {
+async function inspectFamily(name: string, session: RocksDB): Promise<RocksColumnFamilyInspection> {
   const stat = (property: string): Promise<number | undefined> => numberProperty(session, `rocksdb.${property}`)
   const flag = async (property: string): Promise<boolean | undefined> => {
     const value = await stat(property)
@@ -56,7 +57,7 @@ async function inspectFamily(
       immutableCount: await stat('num-immutable-mem-table'),
       immutableEntries: await stat('num-entries-imm-mem-tables'),
       flushPending: await flag('mem-table-flush-pending'),
-      capacityBytes: writeBufferBytes,
+      capacityBytes: WRITE_BUFFER_BYTES,
     }),
     blockCache: omitUndefined<RocksBlockCache>({
       capacityBytes: await stat('block-cache-capacity'),

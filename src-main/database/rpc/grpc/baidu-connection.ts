@@ -2,7 +2,6 @@
 import type { Socket } from 'node:net'
 import { noBytes } from '#base/bytes/bytes'
 import type { SandboxError } from '#base/errors/sandbox-error'
-import { formatHostPort } from '#base/strings/host-port'
 import { english, text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import type { BaiduMeta } from '#proto/sandbox/baidu_std_pb'
@@ -37,7 +36,6 @@ export interface BaiduPort {
 export class BaiduConnection {
   readonly #socket: Socket
   readonly #port: BaiduPort
-  readonly #peerAddress: string
   readonly #frameReader: BaiduFrameReader
   readonly #unfinishedRequest: TrackedRequest
   /** The calls in flight. Each counts until its response is sent, so a client that never reads cannot fill the memory. */
@@ -48,7 +46,6 @@ export class BaiduConnection {
   constructor(socket: Socket, port: BaiduPort) {
     this.#socket = socket
     this.#port = port
-    this.#peerAddress = formatHostPort({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 })
     this.#frameReader = new BaiduFrameReader(port.dispatcher.maxMessageBytes)
     this.#unfinishedRequest = port.unfinishedRequests.track(() => socket.destroy())
     socket.setNoDelay()
@@ -120,7 +117,7 @@ export class BaiduConnection {
     else if (meta.compressType !== 0) {
       refuse(EREQUEST, text('nodeErrors.baidu.compressed'))
     } else {
-      this.#port.dispatcher.dispatch(method, message, createCallContext(name, this.#peerAddress, abort), (outcome) => {
+      this.#port.dispatcher.dispatch(method, message, createCallContext(abort), (outcome) => {
         if (outcome instanceof Uint8Array) this.#sendResponse(abort, meta, {}, outcome)
         else refuse(grpcStatusOf(outcome) === 'INVALID_ARGUMENT' ? EREQUEST : EINTERNAL, outcome)
       })
@@ -147,9 +144,7 @@ export class BaiduConnection {
 }
 
 /** Creates the context of a baidu_std call. The protocol cannot cancel a single call, and has no deadlines. */
-const createCallContext = (method: string, peer: string, abortController: AbortController): CallContext => ({
-  method,
-  peer,
+const createCallContext = (abortController: AbortController): CallContext => ({
   get aborted() {
     return abortController.signal.aborted
   },

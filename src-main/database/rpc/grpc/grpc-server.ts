@@ -156,7 +156,7 @@ export class GrpcServer implements RpcServer {
 
 function createUnaryHandler(method: UnaryMethod, dispatcher: CallDispatcher) {
   return (call: ServerUnaryCall<Uint8Array, Uint8Array>, respond: sendUnaryData<Uint8Array>): void => {
-    const context = new ServerCallContext(method.name, call, dispatcher.clock)
+    const context = new ServerCallContext(call, dispatcher.clock)
     dispatcher.dispatch(method, call.request, context, (outcome) => {
       const metadata = callMetadata({ causes: context.responseCauses, clusterTag: context.responseClusterTag })
       if (outcome instanceof Uint8Array) respond(null, outcome, metadata)

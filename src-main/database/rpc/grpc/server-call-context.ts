@@ -8,21 +8,15 @@ import { readTraceId, TRACE_ID_HEADER } from '../trace-id'
 
 /** The context of an incoming gRPC call. It computes its properties on demand. */
 export class ServerCallContext implements CallContext {
-  readonly method: string
   responseCauses: readonly number[] | undefined
   responseClusterTag: string | undefined
   readonly #call: ServerUnaryCall<Uint8Array, Uint8Array>
   readonly #clock: Clock
   #abortController: AbortController | undefined
 
-  constructor(method: string, call: ServerUnaryCall<Uint8Array, Uint8Array>, clock: Clock) {
-    this.method = method
+  constructor(call: ServerUnaryCall<Uint8Array, Uint8Array>, clock: Clock) {
     this.#call = call
     this.#clock = clock
-  }
-
-  get peer(): string {
-    return this.#call.getPeer()
   }
 
   get aborted(): boolean {

@@ -70,14 +70,6 @@ export class LocalCall implements CallContext {
     this.#remainingMs = options.timeoutMs
   }
 
-  get method(): string {
-    return this.#method
-  }
-
-  get peer(): string {
-    return this.#options.caller
-  }
-
   get remainingMs(): number | undefined {
     return this.#remainingMs === Infinity ? undefined : this.#remainingMs
   }

@@ -98,7 +98,7 @@ export class LocalNetwork {
     return server
   }
 
-  /** Creates channels whose calls come from `caller`, as links and handlers see it. Nodes pass their own address. */
+  /** Creates channels whose calls come from `caller`, as links see it. Nodes pass their own address. */
   channels(caller: string, maxMessageBytes = this.maxMessageBytes): RpcChannels {
     return new LocalChannels(this, caller, maxMessageBytes)
   }

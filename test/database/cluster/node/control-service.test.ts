@@ -30,8 +30,6 @@ const handlers = controlHandlers({
   changeStores: () => Promise.reject(new SandboxError('STORE_IN_USE', 'store-4 has replicas of 2 regions.')),
 })
 const call: CallContext = {
-  method: 'dingodb.sandbox.control.ControlService/GetStatus',
-  peer: '127.0.0.1:50000',
   signal: new AbortController().signal,
   aborted: false,
   remainingMs: undefined,

@@ -15,7 +15,7 @@ const hang = () => new Promise<never>(() => undefined)
 
 class FakeCarrier implements NodeContainer {
   readonly kind = 'worker'
-  supports: NodeContainer['supports'] = { pause: true }
+  pauseRefusal: NodeContainer['pauseRefusal']
   readonly told: string[] = []
   readonly node = {
     start: vi.fn(async () => {
@@ -207,7 +207,7 @@ describe('RemoteNodeHandle', () => {
     await handle.resume()
     await settle()
     expect(carrier.told).toEqual(['start', 'stand still', 'go on'])
-    carrier.supports = { pause: { reason: text('clusterErrors.noSignals') } }
+    carrier.pauseRefusal = text('clusterErrors.noSignals')
     await expect(handle.pause()).rejects.toMatchObject({
       code: 'NODE_NOT_SUPPORTED',
       message: english(text('clusterErrors.noSignals')),

@@ -35,30 +35,21 @@ export function addModuleHooks(file: string, hooks: object): void {
   laterHooks.push([file, hooks])
 }
 
-/** The place in a user's code at which an import failed. */
-export interface ImportErrorLocation {
-  /** The file and its line, such as `log.ts:12`. */
-  readonly place: string
-  /** The line of code with a caret below it, for most syntax errors. It is empty for other errors. */
-  readonly markedLine: string
-}
-
-/** Finds the line of an error of {@link importUserModule}, in the module or in a file that it imports. */
-export function locateImportError(thrown: unknown): ImportErrorLocation | undefined {
+/** Finds the line of an error of {@link importUserModule}, such as `log.ts:12`, in the module or in a file that it imports. */
+export function locateImportError(thrown: unknown): string | undefined {
   if (!(thrown instanceof Error)) return undefined
   const formatLocation = (file: string, line: number | string) =>
     `${basename(file.startsWith('file:') ? fileURLToPath(file) : file)}:${line}`
-  const syntaxErrorPattern = /^((?:file:|[A-Za-z]:)?[/\\].*):(\d+)\n(.*)\r?\n([\t ^]*)/m
-  const [, file, line, code = '', caretLine = ''] =
+  const syntaxErrorPattern = /^((?:file:|[A-Za-z]:)?[/\\].*):(\d+)\n.*\r?\n([\t ^]*)/m
+  const [, file, line, caretLine = ''] =
     (thrown.name === 'SyntaxError' && syntaxErrorPattern.exec(decoratedStack(thrown))) || []
   if (file !== undefined) {
     const sourcePosition = originalPosition(file, Number(line), Math.max(0, caretLine.indexOf('^')) + 1)
-    const markedLine = sourcePosition === undefined ? `${code}\n${caretLine}`.trimEnd() : ''
-    return { place: formatLocation(file, sourcePosition?.line ?? Number(line)), markedLine }
+    return formatLocation(file, sourcePosition?.line ?? Number(line))
   }
   const frames = [...(thrown.stack ?? '').matchAll(/^ +at .*?(file:\/\/\S+):(\d+):\d+\)?$/gm)]
   const [, url, frameLine = ''] = frames.find(([frame]) => !frame.includes('/node_modules/')) ?? frames[0] ?? []
-  return url === undefined ? undefined : { place: formatLocation(url, frameLine), markedLine: '' }
+  return url === undefined ? undefined : formatLocation(url, frameLine)
 }
 
 /**

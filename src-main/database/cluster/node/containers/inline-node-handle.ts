@@ -4,13 +4,11 @@ import type { NodeConfig } from '../node-config'
 import type { NodeCommand } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
 import type { CreateNode, RunnableNode, StopOptions } from '../runnable-node'
-import type { NodeHandle, NodeHandleListener, NodeCapabilities } from './node-handle'
+import type { NodeHandle, NodeHandleListener } from './node-handle'
 import type { LinkRule } from './node-link'
 
 /** Runs a node in the thread of its caller, for tests. */
 export class InlineNodeHandle implements NodeHandle {
-  readonly kind = 'inline'
-  readonly supports: NodeCapabilities = { pause: true }
   readonly #createNode: CreateNode
   readonly #listener: NodeHandleListener
   #node: RunnableNode | undefined

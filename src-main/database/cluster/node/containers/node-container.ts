@@ -1,5 +1,5 @@
-import type { TextValue } from '#locales/text'
-import type { NodeIsolation, NodeCapabilities, UserCodeListener } from './node-handle'
+import type { Text, TextValue } from '#locales/text'
+import type { NodeIsolation, UserCodeListener } from './node-handle'
 
 /** Receives the events of a container. Its callbacks must not throw. */
 export interface NodeContainerListener {
@@ -12,7 +12,8 @@ export interface NodeContainerListener {
 /** The thread or process of a node. */
 export interface NodeContainer {
   readonly kind: NodeIsolation
-  readonly supports: NodeCapabilities
+  /** The reason why the node cannot be paused, or undefined if it can. */
+  readonly pauseRefusal?: Text | undefined
   /** Starts the thread or process. Failures are reported through `onEnd`. If it returns a promise, the node waits for it. */
   launch(listener: NodeContainerListener): Promise<void> | void
   post(message: object): void

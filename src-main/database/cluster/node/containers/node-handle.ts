@@ -1,5 +1,4 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
-import type { Text } from '#locales/text'
 import type { NodeConfig } from '../node-config'
 import type { NodeCommand, NodeReport } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
@@ -10,11 +9,6 @@ import type { LinkRule } from './node-link'
 /** The place where a node runs: the caller's thread, a worker thread that nodes may share, or a child process. */
 export type NodeIsolation = 'inline' | 'worker' | 'process'
 export const nodeIsolations: readonly NodeIsolation[] = ['inline', 'worker', 'process']
-
-export interface NodeCapabilities {
-  /** `true` if the node can be paused, and otherwise the reason why not. */
-  readonly pause: true | { readonly reason: Text }
-}
 
 /** Follows the process of a node that runs a user's code. A node in a thread ignores it. */
 export interface UserCodeListener {
@@ -40,8 +34,6 @@ export interface NodeHandleListener {
 
 /** Controls one run of a node, until {@link NodeHandleListener.onExit} is called. */
 export interface NodeHandle {
-  readonly kind: NodeIsolation
-  readonly supports: NodeCapabilities
   /**
    * Starts the node, and resolves when it listens on both ports.
    * @throws SandboxError of the node's own start, NODE_FAILED

@@ -4,7 +4,6 @@ import { childEnvironment, closeSoonAfterExit } from '#base/env/real'
 import { text } from '#locales/database/text'
 import type { TextValue } from '#locales/text'
 import type { NodeContainerListener, NodeContainer } from './node-container'
-import type { NodeCapabilities } from './node-handle'
 
 /** The number of trailing characters of standard error that are kept, to be quoted if the process fails. */
 const MAX_STDERR_CHARACTERS = 2_000
@@ -14,9 +13,7 @@ const MAX_LINE_CHARACTERS = 2_000
 /** Runs a node in a child process, which exits by itself when its parent is gone. */
 export class ProcessContainer implements NodeContainer {
   readonly kind = 'process'
-  readonly supports: NodeCapabilities = {
-    pause: process.platform === 'win32' ? { reason: text('clusterErrors.noSignals') } : true,
-  }
+  readonly pauseRefusal = process.platform === 'win32' ? text('clusterErrors.noSignals') : undefined
   readonly #entryPath: string
   #child: ChildProcess | undefined
 

@@ -57,14 +57,6 @@ export class RemoteNodeHandle implements NodeHandle {
     })
   }
 
-  get kind() {
-    return this.#container.kind
-  }
-
-  get supports() {
-    return this.#container.supports
-  }
-
   async start(config: NodeConfig, links: readonly LinkRule[]): Promise<void> {
     this.#name = shortNodeName(config.name)
     const launching = this.#container.launch({
@@ -166,9 +158,9 @@ export class RemoteNodeHandle implements NodeHandle {
   }
 
   #checkPauseSupported(): void {
-    const { pause } = this.supports
-    if (pause !== true)
-      throw new SandboxError('NODE_NOT_SUPPORTED', pause.reason, { details: { isolation: this.kind } })
+    const { kind, pauseRefusal } = this.#container
+    if (pauseRefusal !== undefined)
+      throw new SandboxError('NODE_NOT_SUPPORTED', pauseRefusal, { details: { isolation: kind } })
   }
 
   #timeoutError(): SandboxError {
@@ -187,7 +179,7 @@ export class RemoteNodeHandle implements NodeHandle {
     const explanation = reason === '' ? [] : [text('clusterErrors.endReason', { reason })]
     return new SandboxError('NODE_FAILED', [summary, ...explanation], {
       advice: text('advice.startNode'),
-      details: { isolation: this.kind },
+      details: { isolation: this.#container.kind },
     })
   }
 }

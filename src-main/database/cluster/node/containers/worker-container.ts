@@ -1,11 +1,9 @@
 import type { NodeContainerListener, NodeContainer } from './node-container'
-import type { NodeCapabilities } from './node-handle'
 import type { NodeInThread, NodeThread } from './node-thread'
 
 /** Runs a node in a worker thread, which it may share with other nodes. */
 export class WorkerContainer implements NodeContainer {
   readonly kind = 'worker'
-  readonly supports: NodeCapabilities = { pause: true }
   readonly #thread: NodeThread
   #node: NodeInThread | undefined
 

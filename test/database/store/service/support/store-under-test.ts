@@ -148,8 +148,6 @@ export async function storeUnderTest(
     if (served === undefined) throw new Error(`${method.name} is not served`)
     const sent = toBinary(method.input, create(method.input, request as never))
     const context = {
-      method: served.name,
-      peer: 'test',
       signal,
       aborted: signal.aborted,
       remainingMs: undefined,
