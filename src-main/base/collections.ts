@@ -30,7 +30,7 @@ export function memoize<Key, Value extends object | string | number>(
  * @param from the position at which the search begins
  */
 export function lowerBound<Item>(
-  items: readonly Item[],
+  items: ArrayLike<Item>,
   isBefore: (item: Item, position: number) => boolean,
   from = 0,
 ): number {

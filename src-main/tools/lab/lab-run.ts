@@ -25,7 +25,6 @@ import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
 import {
   branchViewOf,
   checkEvent,
-  finalChecksEventOf,
   differsFromRecording,
   endMsOf,
   firstEventOf,
@@ -49,6 +48,7 @@ import {
 import type { RegionRecording } from './recording'
 import { ReplayCache } from './replay-cache'
 import { ReplayQueue } from './replay-queue'
+import { finalChecksEventOf } from './story/tell-story'
 
 const MAIN_BRANCH = 'main'
 const OMIT_PREFIX = 'without '

@@ -12,7 +12,7 @@ import type { RecordedRegion, RegionRecording } from './recording'
 import type { RecordedPart } from './run-recorder'
 import type { ActionJournal } from './story/action-journal'
 import { findWriteMissingOnLeader } from './story/explain-violation'
-import { tellStory } from './story/tell-story'
+import { finalChecksEventOf, tellStory } from './story/tell-story'
 import { describeWriteOutcome } from './story/write-outcome'
 
 /** The time for which a run continues after its last action, unless its text says when it ends. */
@@ -81,10 +81,6 @@ export function timelineOf(branch: OpenBranch): Timeline {
 /** Returns the actions that a fork at `event` inherits from a branch. The fork runs the final checks itself. */
 export const actionsUpTo = ({ actions }: OpenBranch, event: number): readonly RunAction[] =>
   actions.filter((runAction) => runAction.event <= event && runAction.action.form !== 'finish')
-
-/** Returns the event at which the final checks begin. */
-export const finalChecksEventOf = ({ actions }: OpenBranch): number =>
-  actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
 
 /** Returns the event at which a branch forks. Its text may give only a time, or an event that the parent never reaches. */
 export const resolveForkEvent = (parent: OpenBranch, { event, atMs = 0 }: Position): number =>

@@ -1,3 +1,4 @@
+import { groupBy, lowerBound } from '#base/collections'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
 import { EMPTY_SCENE, sceneAfter, type Scene, type SceneChange } from '#renderer/services/live/scene'
 import type { LabResponse, LabBranch } from '#tools/lab/lab-view'
@@ -23,15 +24,7 @@ export function lastAt<Item extends { readonly at: number }>(items: readonly Ite
 
 /** Returns how many items of a sorted list come at or before an event, by binary search. */
 export function upperBound<Item>(items: ArrayLike<Item>, event: number, eventOf: (item: Item) => number): number {
-  let low = 0
-  let high = items.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const item = items[middle]
-    if (item !== undefined && eventOf(item) <= event) low = middle + 1
-    else high = middle
-  }
-  return low
+  return lowerBound(items, (item) => eventOf(item) <= event)
 }
 
 /**
@@ -67,12 +60,7 @@ export class RegionTimeline {
   constructor({ replicas, messages }: RegionRecording, clusters: readonly RecordedCluster[] = []) {
     const clusterChanges = clusters.map((cluster) => ({ kind: 'cluster', cluster, at: cluster.at, atMs: 0 }) as const)
     this.#changes = [...replicas.map(changeOf), ...clusterChanges].sort((one, other) => one.at - other.at)
-    const byStore = new Map<number, RecordedReplica[]>()
-    for (const replica of replicas) {
-      const storeStates = byStore.get(replica.storeId)
-      if (storeStates === undefined) byStore.set(replica.storeId, [replica])
-      else storeStates.push(replica)
-    }
+    const byStore = groupBy(replicas, ({ storeId }) => storeId)
     this.byStore = new Map([...byStore].sort(([left], [right]) => left - right))
     this.#messages = messages
   }

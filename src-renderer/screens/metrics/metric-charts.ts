@@ -1,4 +1,4 @@
-import { maxOf } from '#base/collections'
+import { groupBy, maxOf } from '#base/collections'
 import { storeHue } from '#renderer/ui/store-hue'
 import type { HostSample, MetricsSample, StoreSample } from '#tools/inspection/metrics/metrics'
 import { totalsOf } from './cluster-totals'
@@ -295,15 +295,8 @@ export function processCharts(samples: readonly MetricsSample[]): readonly Metri
 
 /** Aggregates the stores' metrics by method, busiest first. */
 export function totalsByMethod(sample: MetricsSample): readonly MethodTotals[] {
-  const byMethod = new Map<string, Array<StoreSample['methods'][number]>>()
-  for (const { methods } of sample.stores) {
-    for (const metrics of methods) {
-      const methodMetrics = byMethod.get(metrics.method)
-      if (methodMetrics === undefined) byMethod.set(metrics.method, [metrics])
-      else methodMetrics.push(metrics)
-    }
-  }
-  return [...byMethod]
+  const allMetrics = sample.stores.flatMap(({ methods }) => methods)
+  return [...groupBy(allMetrics, ({ method }) => method)]
     .map(([method, metrics]) => ({
       method,
       perSecond: sum(metrics.map(({ perSecond }) => perSecond)),

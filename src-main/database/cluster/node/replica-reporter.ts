@@ -7,7 +7,7 @@ import type { RaftStatus } from '#database/raft/core/model/status'
 import type { SaveRequest } from '#database/raft/core/model/storage'
 import type { RaftNodeEvent } from '#database/raft/node/raft-node-event'
 import type { ManagedNode, RaftNodeManager } from '#database/raft/node/raft-node-manager'
-import { describeEntry, readExistingEntries, type EntryMessage } from './inspection/raft-inspection'
+import { describeEntry, describeLastEntries, type EntryMessage } from './inspection/raft-inspection'
 import type { ReplicaReport, ReplicaState } from './node-events'
 
 /** The number of log entries to show, enough that some still contain rows after a few elections. */
@@ -79,7 +79,9 @@ export class ReplicaReporter {
     await Promise.resolve()
     replica.entries = node.waitingSaves.reduce(entriesAfter, [])
     // Reading fails if the replica closes its log meanwhile, or if its disk fails, which the node reports itself.
-    const storedEntries = this.#regionIds.includes(regionId) ? await readLastEntries(node).catch(() => []) : []
+    const storedEntries = this.#regionIds.includes(regionId)
+      ? await describeLastEntries(node, MAX_SHOWN_ENTRIES, shownEntry).catch(() => [])
+      : []
     if (this.#replicas.get(regionId) !== replica) return
     const { firstIndex } = node.lastStatus.log
     const keptEntries = storedEntries.filter(({ index = 0 }) => index >= firstIndex)
@@ -130,17 +132,6 @@ function shownEntry(entry: Entry): EntryMessage {
     ...(key && { key: new Uint8Array(key) }),
     ...(value && { value: new Uint8Array(value) }),
   } as EntryMessage
-}
-
-/** Reads the entries one by one, because each can be large. */
-async function readLastEntries(node: ManagedNode): Promise<readonly EntryMessage[]> {
-  const { firstIndex, lastIndex } = node.log
-  const entries: EntryMessage[] = []
-  for (let index = Math.max(firstIndex, lastIndex - MAX_SHOWN_ENTRIES + 1); index <= lastIndex; index++) {
-    const [entry] = await readExistingEntries(node, index, index + 1, 1)
-    if (entry !== undefined) entries.push(shownEntry(entry))
-  }
-  return entries
 }
 
 /** Converts a Raft status to the state that users see, with store ids instead of member ids. */

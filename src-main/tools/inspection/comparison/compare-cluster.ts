@@ -15,16 +15,15 @@ import { Semaphore } from '#base/queues'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import type { NodeInspection } from '#database/client/inspection-client'
+import { readExistingRegions } from '#database/client/regions/read-raft-statuses'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf, usesRaft, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { enumName } from '#database/rpc/messages/enums'
 import { text } from '#locales/tools/text'
 import { StorageEngine, StoreRegionState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
-import { Errno } from '#proto/dingodb/error_pb'
 import type { Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
 import { markIrremovable } from '../changes/wiped-store'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
@@ -446,28 +445,13 @@ async function readReplicas(
   }
 }
 
-/**
- * Reads one page of replicas. A region that the store has removed meanwhile fails the whole call, so this halves the
- * page until it can leave that region out.
- */
-async function readPage(
-  node: NodeInspection,
-  regionIds: readonly number[],
-  options: OperationOptions,
-): Promise<readonly ReplicaMessages[]> {
-  try {
-    const { regions, statuses } = await readRegionsOfStore(node, regionIds, options)
+/** Reads one page of replicas, without those that the store has removed meanwhile. */
+const readPage = (node: NodeInspection, regionIds: readonly number[], options: OperationOptions) =>
+  readExistingRegions(regionIds, async (ids): Promise<ReplicaMessages[]> => {
+    const { regions, statuses } = await readRegionsOfStore(node, ids, options)
     const statusesByRegion = new Map(statuses.map(({ regionId, raftStatus }) => [regionId, raftStatus]))
     return regions.map((region) => ({ region, raft: statusesByRegion.get(region.id) }))
-  } catch (thrown) {
-    const errno = errnoOf(thrown)
-    if (errno !== Errno.EREGION_NOT_FOUND && errno !== Errno.ERAFT_NOT_FOUND) throw thrown
-    if (regionIds.length === 1) return []
-    const middle = Math.ceil(regionIds.length / 2)
-    const firstHalf = await readPage(node, regionIds.slice(0, middle), options)
-    return [...firstHalf, ...(await readPage(node, regionIds.slice(middle), options))]
-  }
-}
+  })
 
 /**
  * Reads the records and Raft statuses of some replicas from a store.

@@ -156,9 +156,6 @@ function isMinorAction({ action, event }: RunAction, { journal, violation, clust
   return clusterBefore?.nodes.find(({ name }) => name === node)?.state === 'running'
 }
 
-const finalChecksEventOf = ({ actions }: RecordedRun): number =>
-  actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
-
 const sortByEvent = (sentences: readonly StorySentence[]) => sentences.toSorted((one, right) => one.event - right.event)
 
 const withRegionOf = ({ regionId }: Pick<StorySentence, 'regionId'>, sentences: readonly StorySentence[]) =>
@@ -205,3 +202,7 @@ function describeClusterEvents(run: RecordedRun, wrongAt: number | undefined): r
   const changes = regions.flatMap((region) => withRegionOf(region, describeRegionChanges(region)))
   return sortByEvent([...earlierSentences, ...changes.filter(({ event }) => event <= (wrongAt ?? Infinity))])
 }
+
+/** Returns the event at which the final checks begin. */
+export const finalChecksEventOf = ({ actions }: Pick<RecordedRun, 'actions'>): number =>
+  actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity

@@ -1,3 +1,4 @@
+import { haveSameItems } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
@@ -18,7 +19,7 @@ import {
 } from '#tools/inspection/comparison/count-replicas'
 import { readStores, runningStoreIds } from '#tools/inspection/health/read-stores'
 import { type OperatedCluster, writerOf } from '../operated-cluster'
-import { areSameStores, requireEqualCounts, type RowCheckOptions } from './check-change'
+import { requireEqualCounts, type RowCheckOptions } from './check-change'
 import { type FollowOptions, type JobOutcome, requestOptions, followLatestJob, followJob } from './follow-job'
 
 type ChangeReplicasOptions = FollowOptions & RowCheckOptions
@@ -380,5 +381,5 @@ class PeerJobs {
 
 function hasTargetStores(job: Job, storeIds: readonly number[]): boolean {
   const targetStoreIds = regionChangeOf(job).steps.find(({ kind }) => kind === 'members')?.storeIds ?? []
-  return areSameStores(targetStoreIds, storeIds)
+  return haveSameItems(targetStoreIds, storeIds)
 }

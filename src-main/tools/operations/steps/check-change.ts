@@ -2,7 +2,7 @@
 // So the program checks both itself. The jobs of our own coordinators check their results.
 
 import { compareBytes } from '#base/bytes/bytes'
-import { pushAll } from '#base/collections'
+import { haveSameItems, pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { replicaReplacement } from '#database/client/common/advice-steps'
@@ -125,16 +125,12 @@ async function hasTakenEffect(client: ClusterClient, command: RegionCommand, sig
       return (await findWithKeys(command.sourceId)) === undefined
     case 'CMD_CHANGE_PEER': {
       const region = await findWithKeys(command.regionId)
-      return region !== undefined && areSameStores(storeIdsOf(region), storeIdsOf(command.region))
+      return region !== undefined && haveSameItems(storeIdsOf(region), storeIdsOf(command.region))
     }
     default:
       return true
   }
 }
-
-/** Whether two lists have the same stores, in any order. */
-export const areSameStores = (left: readonly number[], right: readonly number[]): boolean =>
-  left.length === right.length && left.every((storeId) => right.includes(storeId))
 
 /** What to do if the rows of a region cannot be checked before a change. */
 export interface RowCheckOptions extends CallerOptions {

@@ -158,8 +158,23 @@ function stateOf(node: ManagedNode) {
   } satisfies RaftState
 }
 
+/** Describes the last `count` entries of a Raft log. It reads them one by one, because each can be large. */
+export async function describeLastEntries<Description>(
+  node: ManagedNode,
+  count: number,
+  describe: (entry: Entry) => Description,
+): Promise<Description[]> {
+  const { firstIndex, lastIndex } = node.log
+  const descriptions: Description[] = []
+  for (let index = Math.max(firstIndex, lastIndex - count + 1); index <= lastIndex; index++) {
+    const [entry] = await readExistingEntries(node, index, index + 1, 1)
+    if (entry !== undefined) descriptions.push(describe(entry))
+  }
+  return descriptions
+}
+
 /** Reads a half-open range of log entries. Returns none if they have been compacted or truncated meanwhile. */
-export async function readExistingEntries(
+async function readExistingEntries(
   { log }: ManagedNode,
   startIndex: number,
   endIndex: number,

@@ -16,7 +16,7 @@ import type {
   GetStoreContentsResponseSchema,
 } from '#proto/sandbox/inspection_pb'
 import { countEngineRows, measureReplica } from './engine-rows'
-import { describeEntry, readExistingEntries, type EntryMessage } from './raft-inspection'
+import { describeEntry, describeLastEntries, type EntryMessage } from './raft-inspection'
 
 /** The number of log entries to show, enough that some still contain rows after a few elections. */
 const MAX_SHOWN_ENTRIES = 6
@@ -90,13 +90,5 @@ export async function inspectStore(
   }
 }
 
-/** Describes the last entries of a Raft log. It reads them one by one, because each can be large. */
-async function readLastEntries(raftNode: ManagedNode): Promise<EntryMessage[]> {
-  const { firstIndex, lastIndex } = raftNode.log
-  const entries: EntryMessage[] = []
-  for (let index = Math.max(firstIndex, lastIndex - MAX_SHOWN_ENTRIES + 1); index <= lastIndex; index++) {
-    const [entry] = await readExistingEntries(raftNode, index, index + 1, 1)
-    if (entry !== undefined) entries.push(describeEntry(entry, 0))
-  }
-  return entries
-}
+const readLastEntries = (raftNode: ManagedNode): Promise<EntryMessage[]> =>
+  describeLastEntries(raftNode, MAX_SHOWN_ENTRIES, (entry) => describeEntry(entry, 0))
