@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { Budget } from '#base/budget'
 import { compareBytes, keyAfter, noBytes, smallerKey, type KeyValue } from '#base/bytes/bytes'
-import { groupBy } from '#base/collections'
+import { getOrInsert, groupBy } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { DebugService, DumpRegionResponse_ValueFlag } from '#proto/dingodb/debug_pb'
@@ -407,9 +407,7 @@ async function groupByRegion<Item>(
   for (const item of items) {
     const key = keyOf(item)
     if (route === undefined || !rangeContains(route.range, key)) route = await core.routeOf(key, deadline)
-    const group = groups.get(route.id)
-    if (group === undefined) groups.set(route.id, [item])
-    else group.push(item)
+    getOrInsert(groups, route.id, () => []).push(item)
   }
   return [...groups.values()]
 }

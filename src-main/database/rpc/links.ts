@@ -1,3 +1,4 @@
+import { getOrInsert } from '#base/collections'
 import type { Clock } from '#base/env'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { text } from '#locales/database/text'
@@ -56,12 +57,7 @@ export class NodeLinks {
   /** Returns the link to or from a peer, and creates it on first use. */
   link(peer: number, direction: LinkDirection): DirectedLink {
     const links = this.#links[direction]
-    let link = links.get(peer)
-    if (link === undefined) {
-      link = new DirectedLink()
-      links.set(peer, link)
-    }
-    return link
+    return getOrInsert(links, peer, () => new DirectedLink())
   }
 }
 

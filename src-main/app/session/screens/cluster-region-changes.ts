@@ -1,4 +1,4 @@
-import { pushAll } from '#base/collections'
+import { getOrInsert, pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { text } from '#locales/app/text'
@@ -162,9 +162,7 @@ export class ClusterRegionChanges {
   }
 
   #changesIn(client: ClusterClient): Map<number, StartedChange> {
-    const changes = this.#startedChanges.get(client) ?? new Map<number, StartedChange>()
-    this.#startedChanges.set(client, changes)
-    return changes
+    return getOrInsert(this.#startedChanges, client, () => new Map<number, StartedChange>())
   }
 }
 

@@ -1,4 +1,4 @@
-import { groupBy } from '#base/collections'
+import { getOrInsert, groupBy } from '#base/collections'
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
@@ -139,8 +139,7 @@ export class JobRunner {
           const confirmMs = isPending(command) ? 0 : CONFIRM_TIMEOUT_MS
           if (this.#busyStoreIds.has(storeId) || resendAtMsOf(command) + confirmMs > nowMs) continue
           if (!isPending(command) && !isRepeating) continue
-          const batch = batchesByStore.get(storeId) ?? { commands: [], newCount: 0 }
-          batchesByStore.set(storeId, batch)
+          const batch = getOrInsert(batchesByStore, storeId, () => ({ commands: [], newCount: 0 }))
           batch.commands.push({ ...command, storeId })
           if (resendAtMsOf(command) > 0) continue
           batch.newCount += 1

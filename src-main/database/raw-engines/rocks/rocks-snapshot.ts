@@ -1,4 +1,5 @@
 import type RocksDB from 'rocksdb-native'
+import { getOrInsert } from '#base/collections'
 import { assert } from '#base/errors/assert'
 import { defaultColumnFamily } from '../column-family'
 
@@ -27,12 +28,9 @@ export class RocksSnapshot {
   /** Returns the session that reads a column family from this snapshot. */
   session(columnFamily: string): RocksDB {
     if (columnFamily === defaultColumnFamily) return this.#defaultSession
-    let session = this.#otherSessions.get(columnFamily)
-    if (session === undefined) {
-      session = this.#defaultSession.session({ columnFamily, snapshot: true })
-      this.#otherSessions.set(columnFamily, session)
-    }
-    return session
+    return getOrInsert(this.#otherSessions, columnFamily, () =>
+      this.#defaultSession.session({ columnFamily, snapshot: true }),
+    )
   }
 
   async release(): Promise<void> {

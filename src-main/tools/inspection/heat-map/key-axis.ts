@@ -1,6 +1,6 @@
 import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex, hexToBytes } from '#base/bytes/hex'
-import { lowerBound } from '#base/collections'
+import { getOrInsert, lowerBound } from '#base/collections'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
 import { withoutChecksum, type HeatKeyRange } from '#database/model/heat-map'
@@ -19,9 +19,7 @@ const axisCache = new WeakMap<ClusterFacts, Promise<readonly AxisPart[]>>()
 
 /** Returns the regions that have keys, in key order and without overlaps. The result is cached for each set of facts. */
 export function regionAxis(known: ClusterFacts, clock: Pick<Clock, 'atEndOfTurn'>): Promise<readonly AxisPart[]> {
-  const axis = axisCache.get(known) ?? buildAxis(known, clock)
-  axisCache.set(known, axis)
-  return axis
+  return getOrInsert(axisCache, known, () => buildAxis(known, clock))
 }
 
 async function buildAxis(clusterFacts: ClusterFacts, clock: Pick<Clock, 'atEndOfTurn'>): Promise<readonly AxisPart[]> {

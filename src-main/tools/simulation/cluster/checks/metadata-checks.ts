@@ -1,6 +1,6 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
-import { groupBy, maxOf } from '#base/collections'
+import { getOrInsert, groupBy, maxOf } from '#base/collections'
 import { archivedJobs, counterOf, jobs, META_REGION_ID, regions, tables } from '#database/coordinator/meta/meta-table'
 import { formatEpoch, type Epoch } from '#database/model/epoch'
 import type { Job } from '#database/model/job'
@@ -200,8 +200,7 @@ export class MetadataChecks {
     if (isPlaceholderRange(range) || replica.isJoining) return
     const content = `${describeRegion(replica)}${frozen === undefined ? '' : ', frozen'}`
     const key = `${id} ${formatEpoch(epoch)}`
-    const known = this.#definitionByEpoch.get(key) ?? content
-    this.#definitionByEpoch.set(key, known)
+    const known = getOrInsert(this.#definitionByEpoch, key, () => content)
     if (known === content) return
     const message = text('violations.sameEpoch', { region: id, known, node: nodeId, content })
     this.#monitor.report('same-epoch', message, nodeId, id)
