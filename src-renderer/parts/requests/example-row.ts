@@ -5,13 +5,12 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
+import { exampleTable } from '#tools/inspection/common/example-table'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { useStepRequests } from './step-request'
 import { useTableCreation } from './table-creation'
 
-/** Clusters that the window creates already have this table, with rows (tools/inspection/tables/example-table.ts). */
-const EXAMPLE_TABLE_NAME = 'people'
 const EXAMPLE_KEY = 'ada'
 const EXAMPLE_VALUE = 'blue'
 /** The example keys, one for each region of the example table. */
@@ -29,26 +28,26 @@ function useExampleTableSearch() {
 
   /** Whether a new cluster is still creating the example table. Callers wait, because a paused request would block it. */
   const isBeingCreated = () =>
-    jobs.jobs.some(({ kind, table, state }) => kind === 'create' && table === EXAMPLE_TABLE_NAME && state === 'running')
+    jobs.jobs.some(({ kind, table, state }) => kind === 'create' && table === exampleTable.name && state === 'running')
 
   return async (): Promise<{ readonly name: string; readonly tableId?: number }> => {
     // Reload the jobs, because a cluster reports that it runs before it reports this job.
     await jobs.load()
-    await tableCreation.waitForJob(EXAMPLE_TABLE_NAME, isBeingCreated, TABLE_TIMEOUT_MS)
+    await tableCreation.waitForJob(exampleTable.name, isBeingCreated, TABLE_TIMEOUT_MS)
     await tables.load()
     if (tables.error !== undefined) throw new ReportedError(tables.error)
     for (let suffix = 1; ; suffix++) {
-      const name = suffix === 1 ? EXAMPLE_TABLE_NAME : `${EXAMPLE_TABLE_NAME}_${suffix}`
+      const name = suffix === 1 ? exampleTable.name : `${exampleTable.name}_${suffix}`
       const table = tables.defaultTenantTables.find((each) => each.name === name)
       if (table === undefined) return { name }
-      if (table.rowFormat === 'key-value' && table.engine === 'raft') return table
+      if (table.isExample === true) return table
     }
   }
 }
 
 /**
  * Returns a function that resolves with the id of the table `people`, and creates the table if it is missing. If
- * `people` is another kind of table, it tries `people_2`, and so on. The function throws API errors, and CLIENT_CLOSED if
+ * `people` is a table of the user, it tries `people_2`, and so on. The function throws API errors, and CLIENT_CLOSED if
  * the cluster closes meanwhile.
  */
 export function useExampleTable(): () => Promise<number> {
@@ -59,10 +58,7 @@ export function useExampleTable(): () => Promise<number> {
     const { name, tableId: existingTableId } = await findExampleTable()
     if (existingTableId !== undefined) return existingTableId
     try {
-      return await tableCreation.create({
-        name,
-        partitions: { boundaries: ['g', 'm'].map((key) => new TextEncoder().encode(key)) },
-      })
+      return await tableCreation.create({ ...exampleTable, name })
     } catch (thrown) {
       // Another button or page may have been faster.
       const isRefused = ['INVALID_ARGUMENT', 'DINGODB_ERROR'].includes(toApiError(thrown).code)
@@ -74,8 +70,8 @@ export function useExampleTable(): () => Promise<number> {
 }
 
 /**
- * Returns functions that write or read an example row, paused at its first stage. They never replace a row of the user: if
- * `ada` has another value, they write `ada-2`, and so on. All throw API errors.
+ * Returns functions that write or read an example row, paused at its first stage. If `ada` has another value, they
+ * write `ada-2`, and so on. All throw API errors.
  */
 export function useExampleRow() {
   const client = useApiClient()
@@ -137,7 +133,7 @@ export function useExampleRow() {
     hasRaft,
   }: RegionTile): Promise<string | undefined> {
     // The example table may still be receiving its rows.
-    await (tableName === EXAMPLE_TABLE_NAME ? findExampleTable() : tables.load())
+    await (tableName === exampleTable.name ? findExampleTable() : tables.load())
     if (tables.error !== undefined) throw new ReportedError(tables.error)
     const table = tables.tables.find((candidate) => candidate.tableId === tableId)
     // The table is gone. Use the example table, to which the Live screen is about to switch.
@@ -147,9 +143,11 @@ export function useExampleRow() {
     const segment = segments.find((candidate) => candidate.regionId === regionId)
     if (segment === undefined) return undefined
     const range = { start: segment.startKey.bytes, end: segment.endKey.bytes }
-    const keyAfterStart = `${keys !== undefined && 'from' in keys ? keys.from : ''}-${EXAMPLE_KEY}`
+    // A KvPut has no condition, and lands long after the check below. So avoid the keys that other clients may choose.
+    const mark = table.isExample === true ? '' : '-sandbox'
+    const keyAfterStart = `${keys !== undefined && 'from' in keys ? keys.from : ''}-${EXAMPLE_KEY}${mark}`
     for (let suffix = 1; suffix <= MAX_KEY_SUFFIX; suffix++) {
-      const candidates = EXAMPLE_KEYS.map((name) => keyOf(table.tableId, name, suffix))
+      const candidates = EXAMPLE_KEYS.map((name) => keyOf(table.tableId, name + mark, suffix))
       // Also try a key just after the region's start, in case the region contains none of the names.
       if (suffix > 1) candidates.push(keyOf(table.tableId, keyAfterStart, suffix - 1))
       for (const key of candidates) {

@@ -25,6 +25,7 @@ const tableDescription: z.ZodType<TableDescription, TableDescription> = z.strict
   engine: z.string().max(64).transform(resolveEngineAlias).optional(),
   storeId: id.optional(),
   namespace: z.enum(['r', 'w', 'x']).optional(),
+  comment: z.string().max(256).optional(),
 })
 const tableIdInput = z.strictObject({ tableId: id })
 

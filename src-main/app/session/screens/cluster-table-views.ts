@@ -9,6 +9,7 @@ import {
 } from '#database/model/rows/table-description'
 import { MAX_SHOWN_REGIONS, type RequestedTable, type TableRegionKeys } from '#database/tracing/common/table-stages'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { exampleTable } from '#tools/inspection/common/example-table'
 import { regionKeys } from '#tools/inspection/regions/region-keys'
 import { findTableById } from '#tools/inspection/tables/catalogue'
 import type {
@@ -28,7 +29,7 @@ import {
 } from '#tools/inspection/tables/tables'
 import { planCreation, planDrop } from '#tools/operations/change-table'
 import { pinCluster, type OperatedCluster, withWriter, writerOf } from '#tools/operations/operated-cluster'
-import { exampleTable, writeExampleRows } from './example-table'
+import { writeExampleRows } from './example-table'
 import { runCreateTable, runDropTable, TableJobs, type JobDescription, type JobProgress } from './table-jobs'
 
 /** The reasons why the list of tables may be incomplete. */

@@ -1,15 +1,8 @@
-import type { TableDescription } from '#database/model/rows/table-description'
 import { findTableById } from '#tools/inspection/tables/catalogue'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { putRow } from '#tools/operations/rows'
 
 const encode = (text: string) => new TextEncoder().encode(text)
-
-/** The example table, with three regions: before g, from g to m, and from m on. */
-export const exampleTable = {
-  name: 'people',
-  partitions: { boundaries: [encode('g'), encode('m')] },
-} satisfies TableDescription
 
 /**
  * The example rows. They are short enough for a log entry to show key and value. `ada` is missing, because the first

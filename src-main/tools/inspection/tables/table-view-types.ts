@@ -35,6 +35,8 @@ export interface TableNode {
   readonly replicas: number
   /** The name of the engine, or its number if this program does not know it. */
   readonly engine: string
+  /** Whether this program has created the table for its example rows. */
+  readonly isExample?: boolean
 }
 
 /** The size of a table, summed over its regions. */

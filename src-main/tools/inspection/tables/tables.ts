@@ -37,6 +37,7 @@ import {
   type RangeDistribution,
 } from '#proto/dingodb/meta_pb'
 import type { ClusterReader } from '../cluster-reader'
+import { exampleTable } from '../common/example-table'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import { keyViewOf, type TableNames, type TableSource } from '../keys/key-view'
 import { formatUserKey } from '../keys/row-names'
@@ -130,6 +131,7 @@ const tableNode = ({
   partitions: definition.tablePartition?.partitions.length ?? 0,
   replicas: definition.replica,
   engine: engineNameOfTable(definition),
+  ...(definition.comment === exampleTable.comment && { isExample: true }),
 })
 
 function rowFormatName(

@@ -9,6 +9,7 @@ import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
+import { exampleTable } from '#tools/inspection/common/example-table'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import type { TableJob } from '#tools/inspection/tables/tables'
@@ -27,7 +28,7 @@ beforeEach(() => {
 })
 const answerTables = (...tables: readonly object[]) =>
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'dingo', tables }])
-const people = { tableId: 7, name: 'people', rowFormat: 'key-value', engine: 'raft' }
+const people = { tableId: 7, name: 'people', rowFormat: 'key-value', engine: 'raft', isExample: true }
 const findTable = () => app.runWithContext(useExampleTable)()
 const errorOf = (work: Promise<unknown>) => work.then(() => undefined, toApiError)
 
@@ -89,21 +90,18 @@ describe('the example table', () => {
     expect(await findTable()).toBe(7)
   })
 
-  it.each([{ rowFormat: 'columns' }, { rowFormat: 'vectors' }, { engine: 'memory' }])(
-    "leaves the user's own table people alone if it has %j",
-    async (difference) => {
-      const own = { ...people, ...difference }
-      answerTables(own)
-      api.answers.set('tables.create', ({ name }: { name: string }) => {
-        answerTables(own, { ...people, tableId: 8, name })
-        return { jobId: 'a' }
-      })
-      jobs.receive({ jobId: 'a', state: 'done', tableId: 8 } as unknown as TableJob)
-      expect([await findTable(), await findTable()]).toEqual([8, 8])
-      const creations = api.calls.filter(({ procedure }) => procedure === 'tables.create')
-      expect(creations).toMatchObject([{ input: { name: 'people_2' } }])
-    },
-  )
+  it("leaves the user's own table people alone", async () => {
+    const own = { ...people, isExample: undefined }
+    answerTables(own)
+    api.answers.set('tables.create', ({ name }: { name: string }) => {
+      answerTables(own, { ...people, tableId: 8, name })
+      return { jobId: 'a' }
+    })
+    jobs.receive({ jobId: 'a', state: 'done', tableId: 8 } as unknown as TableJob)
+    expect([await findTable(), await findTable()]).toEqual([8, 8])
+    const creations = api.calls.filter(({ procedure }) => procedure === 'tables.create')
+    expect(creations).toMatchObject([{ input: { name: 'people_2', comment: exampleTable.comment } }])
+  })
 
   it.each([
     ['the cluster closes', closedSession],
@@ -193,14 +191,19 @@ describe('a row in a region', () => {
   }
 
   it.each([
-    ['ada', 'r', '', 'g', undefined],
-    ['hedy', 'r', 'g', 'm', undefined],
-    ['tom-ada', 'r', 'tom', 'u', undefined],
-    ['ada-2', 'r', 'ada', 'g', 'ada'],
-    ['ada-2', 'x', 'ada', 'g', 'ada'],
+    ['ada-sandbox', 'r', '', 'g', undefined],
+    ['hedy-sandbox', 'r', 'g', 'm', undefined],
+    ['tom-ada-sandbox', 'r', 'tom', 'u', undefined],
+    ['ada-sandbox-2', 'r', 'ada', 'g', 'ada-sandbox'],
+    ['ada-sandbox-2', 'x', 'ada', 'g', 'ada-sandbox'],
   ])('is %s in the namespace %s from "%s" to "%s", if the user has %s', async (key, namespace, from, to, taken) => {
     answerTables(people, bank)
     expect(await write(namespace, from, to, taken)).toBe(key)
+  })
+
+  it('has a plain name only in the example table', async () => {
+    answerTables({ ...bank, isExample: true })
+    expect(await write('r', 'g', 'm')).toBe('hedy')
   })
 
   it('is not written to a table with columns', async () => {

@@ -10,7 +10,7 @@ import { FakeApi } from '#test/renderer/support/fake-api'
 function open(props: { tableId?: number } = {}) {
   const api = new FakeApi()
   api.answers.set('tables.tree', () => [
-    { tables: [{ tableId: 7, name: 'people', rowFormat: 'key-value', engine: 'raft' }] },
+    { tables: [{ tableId: 7, name: 'people', rowFormat: 'key-value', isExample: true }] },
   ])
   for (const name of ['tables.jobs', 'writeLoad.start', 'writeLoad.stop']) api.answers.set(name, () => [])
   const menu = mount(WriteLoadMenu, { props, global: { plugins: [api.plugin()] } })

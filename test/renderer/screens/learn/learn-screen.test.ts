@@ -190,7 +190,7 @@ describe('"Kill the leader" on the first screen', () => {
     api.answers.set('lessons.list', () => [lesson])
     api.answers.set('tables.jobs', () => [])
     api.answers.set('tables.tree', () => [
-      { tables: [{ name: 'people', tableId: 1, rowFormat: 'key-value', engine: 'raft' }] },
+      { tables: [{ name: 'people', tableId: 1, rowFormat: 'key-value', isExample: true }] },
     ])
     const run = vi.fn<() => void>()
     const scope = effectScope()

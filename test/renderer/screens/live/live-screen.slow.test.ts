@@ -269,7 +269,7 @@ it('writes a row to the table of the shown region, and stays in Stages', async (
   await flushPromises()
   expect(api.router.currentRoute.value.query).toEqual({ view: 'stages', trace: 'a1' })
   const written = api.calls.findLast(({ procedure }) => procedure === 'keyspace.resolve')
-  expect(written?.input).toMatchObject({ key: { tableId: 60_001, text: 'ada' } })
+  expect(written?.input).toMatchObject({ key: { tableId: 60_001, text: 'ada-sandbox' } })
 })
 
 async function mountWithAside() {

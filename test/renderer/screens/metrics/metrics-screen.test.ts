@@ -73,7 +73,7 @@ describe('metrics screen', () => {
 
   it('offers to write if there is nothing to measure', async () => {
     door.answers.set('tables.tree', () => [
-      { tables: [{ tableId: 7, name: 'people', rowFormat: 'key-value', engine: 'raft' }] },
+      { tables: [{ tableId: 7, name: 'people', rowFormat: 'key-value', isExample: true }] },
     ])
     door.answers.set('writeLoad.start', () => undefined)
     const screen = await open('/metrics', 3, 0)

@@ -109,6 +109,7 @@ describe('tables and keys of a cluster', () => {
     const { tables, keyspace } = viewsOf(cluster)
     const made = (await follow(tables, () => Promise.resolve(tables.createExample()))).at(-1)
     expect(made).toMatchObject({ state: 'done', table: 'people', ready: 3 })
+    expect((await tables.tree()).flatMap((schema) => schema.tables)).toMatchObject([{ isExample: true }])
     const pages = (await keyspace.line()).segments.map(({ startKey, endKey }) =>
       keyspace.page({ from: NONE, rangeStart: startKey.bytes, rangeEnd: endKey.bytes, limit: 100 }),
     )

@@ -1,0 +1,11 @@
+import type { TableDescription } from '#database/model/rows/table-description'
+
+/**
+ * The example table, with three regions: before g, from g to m, and from m on. Its comment distinguishes it from a
+ * user's table of the same name.
+ */
+export const exampleTable = {
+  name: 'people',
+  partitions: { boundaries: ['g', 'm'].map((key) => new TextEncoder().encode(key)) },
+  comment: 'The example table of DingoDB Store Sandbox',
+} satisfies TableDescription
