@@ -16,6 +16,8 @@ export type Notice =
       readonly error: SerializedSandboxError
       /** Repeats a refused change with force. */
       readonly force?: () => void
+      /** Returns whether a later success has made the error pointless, which hides it. */
+      readonly isOutdated?: () => boolean
     }
   | {
       readonly kind: 'undo'

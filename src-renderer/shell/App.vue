@@ -157,6 +157,19 @@ watch(
   bottom: calc(76px + var(--tour-height, 0px));
 }
 
+/* Nor the buttons of a form in the right column, which is up to 480 px wide. */
+.panel:has(aside form) ~ .notices {
+  @media (min-width: 920px) {
+    right: 500px;
+    width: min(560px, calc(100vw - 516px));
+  }
+
+  @media (max-width: 919px) {
+    top: var(--space-2);
+    bottom: auto;
+  }
+}
+
 /* The sidebar of a remote cluster is dark. */
 .remote + .panel {
   margin-left: var(--frame);

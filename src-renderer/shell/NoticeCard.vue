@@ -1,6 +1,6 @@
 <script setup lang="ts">
 // Shows the latest notice, until it times out, a newer one replaces it, or the cluster changes. An error or a problem
-// stays until the user closes it.
+// stays until the user closes it, or it is outdated.
 
 import { X } from '@lucide/vue'
 import { useTimeoutFn } from '@vueuse/core'
@@ -41,6 +41,11 @@ watch(
   },
   // Otherwise the second of two errors in one tick would hide the first.
   { immediate: true, flush: 'sync' },
+)
+
+watch(
+  () => shownNotices.value.find((each) => each.kind === 'error' && each.isOutdated?.()),
+  (outdated) => outdated && close(outdated),
 )
 
 // A notice from page load is not about a cluster, so it must stay when a cluster starts.

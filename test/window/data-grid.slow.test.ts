@@ -71,7 +71,7 @@ it(
     await page.locator('.key-catcher:focus').waitFor()
     // Like a fast typist, this never waits for a cell to be saved.
     await press(page, 'ArrowRight', 'Enter', ...'Ann', 'Tab', ...'7.25', 'Enter')
-    await press(page, 'ArrowDown', 'ArrowLeft', ...'Ben', 'Enter')
+    await press(page, 'ArrowLeft', ...'Ben', 'Enter')
     await page.getByRole('row', { name: /Ben.*9\.99.*NULL/ }).waitFor()
     await page.getByRole('row', { name: /Ann.*7\.25/ }).waitFor()
     await page.locator('.key-catcher:focus').waitFor()

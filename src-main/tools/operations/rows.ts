@@ -142,12 +142,12 @@ export async function putRow(
 export async function replaceRow(
   cluster: OperatedCluster,
   row: PossibleKeys,
-  { expected, value }: { readonly expected: Uint8Array | undefined; readonly value: Uint8Array },
+  { expected, value }: { readonly expected: Uint8Array | undefined; readonly value: Uint8Array | undefined },
   { timeToLiveMs, expiresAtMs }: ExpiryOptions = {},
 ): Promise<boolean> {
   const client = writerOf(cluster)
   const key = await findKeyToChange(cluster, row)
-  const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
+  const keepsExpiry = timeToLiveMs === undefined && expected !== undefined && value !== undefined
   const newExpiresAtMs = expiresAtMs ?? (keepsExpiry ? await readKeyExpiry(client, key) : undefined)
   const expiry = { ttlMs: timeToLiveMs ?? undefined, expiresAtMs: newExpiresAtMs ?? undefined }
   return replacePair(client, key, expected, value, expiry)

@@ -168,16 +168,19 @@ export const useRowStore = defineStore('row', () => {
   /** Reads a row after a change. It ignores a failure, because the change itself has succeeded. */
   const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : rowQuery.loadOther(key))
 
-  /** Writes a row without selecting it, and resolves to false if it no longer has the expected value. */
-  async function replace(key: Uint8Array, expected: Uint8Array, value: Uint8Array): Promise<boolean> {
+  /** Writes or deletes a row without selecting it, and resolves to false if it no longer has the expected value. */
+  async function replace(key: Uint8Array, expected: Uint8Array, value: Uint8Array | undefined): Promise<boolean> {
     const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected, value })
     await reread(key)
     return isSet
   }
 
-  /** Undoes a write, unless the row has changed since. */
-  const revert = async (key: Uint8Array, written: Uint8Array, before: Uint8Array): Promise<'restored' | 'changed'> =>
-    (await replace(key, written, before)) ? 'restored' : 'changed'
+  /** Undoes a write, unless the row has changed since. It deletes a row that had no value `before`. */
+  const revert = async (
+    key: Uint8Array,
+    written: Uint8Array,
+    before: Uint8Array | undefined,
+  ): Promise<'restored' | 'changed'> => ((await replace(key, written, before)) ? 'restored' : 'changed')
 
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
   async function remove(key: Uint8Array) {

@@ -84,6 +84,7 @@ const vectorViews = useTemplateRef<{ read(): Promise<void> }>('vectorViews')
 const selection = useRowSelection(dataRoute)
 const isAdding = ref(false)
 const isEditing = ref(false)
+const focusedColumn = ref<number>()
 const isDrawerOpen = ref(false)
 const { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo, overwrite } =
   useRowRemoval({
@@ -183,6 +184,8 @@ async function edit(): Promise<void> {
   if ((await rowsView.value?.finishEdit()) === false) return
   if (isAdding.value && !(await mayDiscardVisible())) return
   isAdding.value = false
+  const source = rowsView.value?.activeColumn()?.source
+  focusedColumn.value = typeof source === 'number' ? source : undefined
   isEditing.value = true
   isDrawerOpen.value = true
 }
@@ -366,6 +369,7 @@ provideDataCommands({
           :regions
           :has-columns
           :is-transactional="tableId !== undefined && regions.segments.value.some(canBeLocked)"
+          @edited="addUndo"
           @saved="onRowSaved"
           @cancel="showSelectedKey"
         />
@@ -374,6 +378,7 @@ provideDataCommands({
           v-else-if="keyHex !== undefined"
           :key="keyHex"
           :editing="isEditing"
+          :focused-column
           :regions
           :region-id="regionOfKey"
           :can-write="canChangeRow"

@@ -121,7 +121,7 @@ function provideSharingCommands(t: Translate): void {
     id: 'view.copyLink',
     title: () => t('command.copyLink'),
     group: 'view',
-    run: () => copyLoaded(t('command.copyLink'), currentLink),
+    run: async () => void (await copyLoaded(t('command.copyLink'), currentLink)),
   }
   provideCommands([copyLink])
 }

@@ -89,13 +89,14 @@ export class FakeKeyspace {
         if (old !== undefined && !isRewritten) this.add(old)
         return { result: isRewritten ? 'rewritten' : 'restored' } satisfies Answer<'restore'>
       },
-      'keyspace.compareAndSet': (input: { key: KeyInput; expected?: Uint8Array; value: Uint8Array }) => {
+      'keyspace.compareAndSet': (input: { key: KeyInput; expected?: Uint8Array; value?: Uint8Array }) => {
         const present = this.at(bytesOf(input.key))
         const isSet =
           present === undefined || input.expected === undefined
             ? present === input.expected
             : compareBytes(wholeOf(present), input.expected) === 0
-        if (isSet) this.set(bytesOf(input.key), input.value)
+        if (isSet && input.value !== undefined) this.set(bytesOf(input.key), input.value)
+        else if (isSet) this.remove(bytesOf(input.key))
         return { isSet } satisfies Answer<'compareAndSet'>
       },
     }

@@ -148,7 +148,7 @@ export const keyspaceRouter = router({
       z.strictObject({
         key: keyInput,
         expected: storedValue.optional(),
-        value,
+        value: value.optional(),
         timeToLiveMs: z.int().min(1).nullable().optional(),
         expiresAtMs: z.int().min(1).optional(),
       }),

@@ -215,11 +215,11 @@ export class ClusterKeyspaceViews {
     return { result: await restoreRow(cluster, await possibleKeysOf(input, cluster), deletionTs) }
   }
 
-  /** Writes the value if the current one equals `expected`. Pass undefined to expect that the key is absent. */
+  /** Writes the value if the current one equals `expected`. Undefined means an absent key in both. */
   async compareAndSet(
     input: KeyInput,
     expected: Uint8Array | undefined,
-    value: Uint8Array,
+    value: Uint8Array | undefined,
     expiry: ExpiryOptions = {},
   ) {
     const cluster = this.#cluster()

@@ -47,21 +47,21 @@ export async function deletePair(
 const MAX_COMPARED_LENGTH = 16 * 1024 * 1024
 
 /**
- * Writes the value if the current one equals `expected`, and returns whether it did. Pass undefined to expect an absent
- * key. The operation is atomic, except for empty or very long raw values.
+ * Writes the value if the current one equals `expected`, and returns whether it did. Undefined means an absent key
+ * in both. The operation is atomic, except for empty or very long raw values.
  */
 export async function replacePair(
   client: ClusterClient,
   key: Uint8Array,
   expected: Uint8Array | undefined,
-  value: Uint8Array,
+  value: Uint8Array | undefined,
   expiry: Pick<KvWriteOptions, 'ttlMs' | 'expiresAtMs'>,
 ): Promise<boolean> {
   if (!isTransactionalKey(key)) return replaceRawPair(client, key, expected, value, expiry)
   if ((expiry.ttlMs ?? expiry.expiresAtMs) !== undefined) throw cannotExpireError()
   return client.transactions.run(async (transaction) => {
     const isExpected = isSameValue(await transaction.get(key), expected)
-    if (isExpected) await transaction.put(key, value)
+    if (isExpected) await (value === undefined ? transaction.delete(key) : transaction.put(key, value))
     return isExpected
   })
 }
@@ -70,15 +70,16 @@ async function replaceRawPair(
   { kv }: ClusterClient,
   key: Uint8Array,
   expected: Uint8Array | undefined,
-  value: Uint8Array,
+  value: Uint8Array | undefined,
   expiry: Pick<KvWriteOptions, 'ttlMs' | 'expiresAtMs'>,
 ): Promise<boolean> {
-  if (expected === undefined) return kv.putIfAbsent(key, value, expiry)
-  const isComparable = expected.length > 0 && value.length > 0 && expected.length + value.length <= MAX_COMPARED_LENGTH
+  if (expected === undefined && value !== undefined) return kv.putIfAbsent(key, value, expiry)
+  const length = (expected?.length ?? 0) + (value?.length ?? 0)
+  const isComparable = expected?.length !== 0 && value?.length !== 0 && length <= MAX_COMPARED_LENGTH
   if (isComparable) return kv.compareAndSet(key, expected, value, expiry)
   // Compare in the client: the values are too long, or one is empty, which DingoDB's protocol reads as absent.
   if (!isSameValue(await kv.get(key), expected)) return false
-  await kv.put(key, value, expiry)
+  await (value === undefined ? kv.delete(key) : kv.put(key, value, expiry))
   return true
 }
 

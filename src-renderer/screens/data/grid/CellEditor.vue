@@ -23,7 +23,7 @@ const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = de
   viewHeightPx: number
   rowHeightPx: number
 }>()
-/** `step` is the direction of the next cell to edit, or 0 to stay. */
+/** `step` is the direction of the next cell to edit, or 0 to edit no other. */
 const emit = defineEmits<{ save: [step: number]; cancel: [] }>()
 
 const MIN_FIELD_PX = 120

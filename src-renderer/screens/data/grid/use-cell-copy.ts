@@ -35,7 +35,7 @@ export function useCellCopy(showsWholeKeys: () => boolean) {
     })
   }
 
-  return (pairs: readonly PairView[], columns: readonly ListColumn[]): Promise<void> => {
+  return (pairs: readonly PairView[], columns: readonly ListColumn[]): Promise<boolean> => {
     const lines: string[] = []
     async function load(): Promise<string> {
       for (const pair of pairs) {

@@ -153,6 +153,7 @@ export function useCellCursor(options: CursorOptions) {
     activePlace,
     selectedPlaces,
     hasWholeRows,
+    moveTo,
     moveToColumn,
     moveByKey,
     rowAfter,

@@ -91,7 +91,7 @@ export function useCellEdit(
       const field = fieldOf(base, column)
       const isTyped = typed !== undefined
       if (field === undefined || field.input.filled?.isHidden === true) {
-        // The form would put the next characters into its first field, which may be another column.
+        // The form would lose the first character, and take only the next ones.
         if (isTyped) refuse(t('data.grid.needsForm'))
         else await runCommand('data.edit')
       } else {
@@ -140,8 +140,8 @@ export function useCellEdit(
       ...expiry,
     })
     if (present === undefined) {
-      const before = base.value
-      if (before !== undefined) onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before) })
+      const before = isDeleted ? undefined : base.value
+      onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before), isAddition: isDeleted })
       if (definition !== undefined) reportRowLosses([definition], [[valueOfInput(input, definition)]])
       return undefined
     }

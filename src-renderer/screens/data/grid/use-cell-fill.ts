@@ -1,12 +1,15 @@
 import Papa from 'papaparse'
+import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { bytesOfEscapedText } from '#base/strings/visible-text'
 import { text } from '#renderer/locales/text'
 import { valueOfInput } from '#renderer/parts/tables/cell-input'
+import { isTransactionalKeyView } from '#renderer/parts/tables/key-ranges'
 import { lineBreaksOf, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
-import { hasOnlyReadableCells, useRowStore } from '#renderer/parts/tables/row-store'
+import { hasOnlyReadableCells, rawKey, useRowStore } from '#renderer/parts/tables/row-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
+import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
@@ -33,6 +36,8 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
   const client = useApiClient()
   const rowStore = useRowStore()
   const { reportRowLosses } = useLossNotice()
+  /** A write that waits for the user's consent, because it would remove a time to live. The editor and the form say that in a note. */
+  const expiryQuestion = shallowRef<{ readonly title: string; readonly confirm: () => Promise<void> }>()
   const refuse = (title: string, reason: string) => void (notice.value = { kind: 'reason', title, text: reason })
   const definitionOf = ({ source }: ListColumn) => (typeof source === 'number' ? table()?.columns[source] : undefined)
 
@@ -63,12 +68,25 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
     if (pairs.some(needsForm)) return refuse(title, t('data.grid.needsForm'))
     const cells = block.map((texts) => cellsOf(columns, texts))
     const definitions = table()?.columns ?? []
+    async function overwrite(): Promise<void> {
+      edit.isBusy.value = true
+      const isComplete = await overwriteRows(
+        pairs.map((pair, at) => ({ key: pair.key, encode: () => encode(pair, cells[at] ?? [], block[at]?.[0]) })),
+      )
+      edit.isBusy.value = false
+      if (isComplete) reportRowLosses(definitions, cells)
+    }
     edit.isBusy.value = true
-    const isComplete = await overwriteRows(
-      pairs.map((pair, at) => ({ key: pair.key, encode: () => encode(pair, cells[at] ?? [], block[at]?.[0]) })),
-    )
+    await runAction(title, async () => {
+      if (await isExpiryUnknown(pairs)) expiryQuestion.value = { title, confirm: overwrite }
+      else await overwrite()
+    })
     edit.isBusy.value = false
-    if (isComplete) reportRowLosses(definitions, cells)
+  }
+
+  async function isExpiryUnknown(pairs: readonly PairView[]): Promise<boolean> {
+    const pair = pairs.find(({ key }) => !isTransactionalKeyView(key))
+    return pair !== undefined && (await client.keyspace.expiry.query({ key: rawKey(pair.key.bytes) })) === undefined
   }
 
   const whyReadOnly = (pairs: readonly PairView[]) => pairs.map(edit.whyReadOnly).find(Boolean)
@@ -94,5 +112,5 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
     else refuse(title, reason)
   }
 
-  return { paste, clear }
+  return { paste, clear, expiryQuestion }
 }

@@ -49,9 +49,9 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
       const count = Math.max(1, rows().length)
       return t('data.files.copy', { count, format: t(`data.files.format.${format}`) }, count)
     }
-    function run(): Promise<void> {
+    async function run(): Promise<void> {
       const note = expiryNotes()
-      return copyLoaded(
+      await copyLoaded(
         title(),
         () => serializeSelection(format),
         (copied) => (format === 'json' || printableText(copied) === copied ? note : [...note, t('data.files.escaped')]),

@@ -2,11 +2,12 @@
 import { useI18n } from 'vue-i18n'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
+import type { RowChange } from './row-changes'
 import RowForm from './RowForm.vue'
 
 /** The right column while the user adds a row. `tableId` is undefined in the list of all keys. */
 defineProps<{ tableId: number | undefined; regions: TableRegions; hasColumns: boolean; isTransactional: boolean }>()
-defineEmits<{ saved: [keyHex: string]; cancel: [] }>()
+defineEmits<{ edited: [change: RowChange]; saved: [keyHex: string]; cancel: [] }>()
 
 const { t } = useI18n()
 </script>
@@ -19,6 +20,7 @@ const { t } = useI18n()
     :table-id
     :columns="hasColumns ? regions.detail.value?.columns : undefined"
     :is-transactional
+    @edited="$emit('edited', $event)"
     @saved="$emit('saved', $event)"
     @cancel="$emit('cancel')"
   />

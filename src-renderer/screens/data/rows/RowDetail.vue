@@ -31,6 +31,8 @@ defineProps<{
   regions: TableRegions
   regionId: number | undefined
   canWrite: boolean
+  /** The index of the column whose field gets the focus when the form opens. */
+  focusedColumn: number | undefined
 }>()
 const isEditing = defineModel<boolean>('editing', { required: true })
 const emit = defineEmits<{ edited: [change: RowChange]; remove: []; close: [] }>()
@@ -119,6 +121,7 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
     <RowForm
       v-if="editedRow"
       v-bind="editedRow"
+      :focused-column
       :table-id="rowStore.selectedRow.key.tableId"
       :is-transactional="isTransactionalKeyView(rowStore.selectedRow.key)"
       @edited="emit('edited', $event)"

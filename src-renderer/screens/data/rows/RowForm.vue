@@ -46,6 +46,7 @@ const {
   row,
   columns,
   isTransactional = false,
+  focusedColumn,
 } = defineProps<{
   /** The table's id, or undefined if the user enters whole keys. */
   tableId: number | undefined
@@ -55,6 +56,8 @@ const {
   columns?: readonly RowColumn[] | undefined
   /** Whether the table is for transactions. Such rows cannot expire, and their requests cannot be watched. */
   isTransactional?: boolean
+  /** The index of the column whose field gets the focus, unless it is part of the key. */
+  focusedColumn?: number | undefined
 }>()
 const emit = defineEmits<{ saved: [hex: string]; edited: [change: RowChange]; cancel: [] }>()
 
@@ -169,7 +172,9 @@ onMounted(async () => {
   await loadRow(row)
   // The fields of columns appear only now.
   await nextTick()
-  if (columns !== undefined) focusField(FIRST_FIELD)
+  if (columns === undefined) return
+  const isKey = focusedColumn === undefined || columns[focusedColumn]?.keyPosition !== undefined
+  focusField(isKey ? FIRST_FIELD : `.column-field:nth-of-type(${focusedColumn + 1}) ${FIRST_FIELD}`)
 })
 // In a wide table, the refused column can be far from the buttons.
 watch(columnError, (refusal) => refusal && focusField('[aria-invalid]'), { flush: 'post' })
@@ -266,8 +271,8 @@ const save = () =>
     if (present !== undefined) return showConflict(present, bytes)
     reportRowLosses(columns ?? [], [cellValues()])
     const before = writeOptions.expected
-    if (before !== undefined)
-      emit('edited', { key: writtenKey, putBack: () => rowStore.revert(writtenKey.bytes, bytes, before) })
+    const putBack = () => rowStore.revert(writtenKey.bytes, bytes, before)
+    emit('edited', { key: writtenKey, putBack, isAddition: before === undefined })
     emit('saved', bytesToHex(writtenKey.bytes))
   })
 

@@ -167,12 +167,22 @@ async function editCell(index: number, place: number, typed?: string): Promise<v
   await edit.begin(line.row, column, typed)
 }
 
-/** Saves the edited cell. With a `step` of 1 or -1, it then edits the next or the previous cell that is not a key. */
+/**
+ * Saves the edited cell. With a `step` of 1 or -1, it then edits the next or the previous cell that is not a key. With 0, it
+ * selects the cell below.
+ */
 async function saveCell(step: number): Promise<void> {
   const place = (edit.cell.value?.column.place ?? 0) + step
+  const editedRows = marked.value
   if (!(await edit.save())) return
   focus()
-  if (step === 0) return
+  // The user may have clicked another row meanwhile.
+  if (marked.value !== editedRows) return
+  if (step === 0) {
+    const indexBelow = cursor.rowAfter(1)
+    cursor.moveTo(indexBelow, activePlace.value)
+    return reveal(indexBelow)
+  }
   const firstPlace = columns.value.findIndex(({ isKey }) => !isKey)
   const nextIndex = cursor.rowAfter(step)
   if (place >= firstPlace && place <= lastPlace()) await editCell(activeIndex.value, place)
@@ -213,7 +223,7 @@ provideCommands([
     },
     group: 'edit',
     unavailable: () => (selection.rows.value.length === 0 ? t('data.selectFirst') : undefined),
-    run: () => copyCells(selection.rows.value, selectedColumns()),
+    run: async () => void (await copyCells(selection.rows.value, selectedColumns())),
   },
 ])
 
@@ -221,6 +231,12 @@ provideCommands([
 async function deleteSelection(): Promise<void> {
   if (cursor.hasWholeRows.value) await runCommand('data.delete')
   else if (selection.rows.value.length > 0) await fill.clear(selection.rows.value, selectedColumns())
+}
+
+async function cut(): Promise<void> {
+  const rows = selection.rows.value
+  const cutColumns = selectedColumns()
+  if (rows.length > 0 && (await copyCells(rows, cutColumns))) await fill.clear(rows, cutColumns)
 }
 
 /** Pastes one value into every selected cell, or a block of values from the first selected cell on. */
@@ -267,6 +283,7 @@ function onKey(event: KeyboardEvent): void {
   } else if (event.ctrlKey || event.metaKey) {
     if (key === 'a') cursor.selectAll()
     else if (key === 'c') void runCommand('data.copyCells')
+    else if (key === 'x') inTurn(cut)
     else return
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
   else if (key === 'Delete' || key === 'Backspace') void deleteSelection()
@@ -283,6 +300,7 @@ function preventTouchMenu(event: PointerEvent): void {
 
 defineExpose({
   focus,
+  activeColumn: () => columns.value[activePlace.value],
   scrollToRegion(regionId: number): void {
     const index = lines.value.findIndex((line) => line.kind === 'region' && line.region.regionId === regionId)
     if (index >= 0) scrollTo(index, 'start')

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { Ellipsis, ListFilter, Plus } from '@lucide/vue'
-import { computed, useTemplateRef, watch } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf } from '#database/model/rows/row-columns'
 import { isSqlKey } from '#renderer/parts/tables/key-ranges'
@@ -16,6 +16,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import { formatList } from '#renderer/ui/format'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
+import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import ContextMenu from '#renderer/ui/overlays/ContextMenu.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
@@ -74,6 +75,8 @@ const edit = useCellEdit(
   (change) => emit('edited', change),
 )
 const fill = useCellFill(() => table, edit, overwriteRows)
+const isAsking = ref(false)
+watch(fill.expiryQuestion, () => (isAsking.value = true))
 // By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
 watch(selection.marked, () => edit.isBusy.value || edit.close())
 /** An open editor keeps the list, even if another client has deleted its last row. */
@@ -143,6 +146,7 @@ const rowMenu = computed(() => [
 defineExpose({
   finishEdit: edit.finish,
   focus: () => rowList.value?.focus(),
+  activeColumn: () => rowList.value?.activeColumn(),
   scrollToRegion: (regionId: number) => rowList.value?.scrollToRegion(regionId),
 })
 </script>
@@ -222,6 +226,14 @@ defineExpose({
     </ContextMenu>
     <LoadingNote v-else-if="!list.error.value" :text="t('data.loading')" />
   </template>
+  <ConfirmDialog
+    v-if="fill.expiryQuestion.value"
+    v-model:open="isAsking"
+    :title="fill.expiryQuestion.value.title"
+    :text="t('data.changeLosesExpiry')"
+    :confirm-label="fill.expiryQuestion.value.title"
+    @confirm="fill.expiryQuestion.value.confirm()"
+  />
 </template>
 
 <style scoped>

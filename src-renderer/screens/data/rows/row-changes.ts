@@ -1,13 +1,12 @@
-import { computed, shallowReactive, shallowRef, watch } from 'vue'
+import { computed, ref, shallowReactive, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#renderer/locales/text'
-import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
+import { keyName } from '#renderer/parts/tables/key-ranges'
 import { useRowStore } from '#renderer/parts/tables/row-store'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import { keyInSentence } from '#renderer/ui/values/key-parts'
@@ -17,10 +16,11 @@ import type { RestoreView } from '#tools/inspection/keys/keyspace'
 /** The number of requests that are sent concurrently. */
 const BATCH_SIZE = 8
 
-/** The deletion of a row or the edit of a cell, which `putBack` undoes. */
+/** The addition, edit or deletion of a row, which `putBack` undoes. */
 export interface RowChange {
   readonly key: KeyView
   readonly putBack: () => Promise<RestoreView['result'] | 'changed'>
+  readonly isAddition?: boolean
   readonly losesExpiry?: boolean
 }
 
@@ -33,8 +33,8 @@ interface RowOverwrite {
 export type OverwriteRows = (rows: readonly RowOverwrite[]) => Promise<boolean>
 
 const NOTICE_NAMES = {
-  deleted: { failed: 'notDeleted', partly: 'partlyDeleted', expiry: 'undoLosesExpiry' },
-  changed: { failed: 'notChanged', partly: 'partlyChanged', expiry: 'changeLosesExpiry' },
+  deleted: { failed: 'notDeleted', partly: 'partlyDeleted' },
+  changed: { failed: 'notChanged', partly: 'partlyChanged' },
 } as const
 
 /**
@@ -45,7 +45,6 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
   const { t, locale } = useI18n()
   const rowStore = useRowStore()
   const session = useSessionStore()
-  const overview = useOverviewStore()
   const changes = shallowReactive<Array<readonly RowChange[]>>([])
   watch(
     () => session.generation,
@@ -55,6 +54,13 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
   const keysInFlight = new Set<string>()
   /** The latest change while it is in flight. It resolves with the rows that it has changed. */
   const changeInFlight = shallowRef<Promise<readonly RowChange[]>>()
+
+  const changeCount = ref(0)
+
+  function record(change: readonly RowChange[]): void {
+    changes.push(change)
+    changeCount.value += 1
+  }
 
   /** Returns the title of a notice, which names a single row and counts several. */
   function noticeTitle(
@@ -118,13 +124,15 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
     for (const hex of hexKeys) keysInFlight.delete(hex)
     if (batchOutcome === 'closed') return undefined
     if (error !== undefined && changedRows.length === 0) {
-      notice.value = { kind: 'error', title: noticeTitle(names.failed, keys), error }
+      const countAtError = changeCount.value
+      const isOutdated = () => changeCount.value > countAtError
+      notice.value = { kind: 'error', title: noticeTitle(names.failed, keys), error, isOutdated }
       return keys
     }
-    changes.push(changedRows)
+    record(changedRows)
     const counts = { count: formatCount(changedRows.length, locale.value), all: formatCount(keys.length, locale.value) }
     const title = error === undefined ? noticeTitle(kind, keys) : t(`data.${names.partly}`, counts)
-    const note = changedRows.some(({ losesExpiry }) => losesExpiry) ? t(`data.${names.expiry}`) : undefined
+    const note = changedRows.some(({ losesExpiry }) => losesExpiry) ? t('data.undoLosesExpiry') : undefined
     notice.value = { kind: 'undo', title, text: note, error, undo: () => void undo(changedRows) }
     return [...remainingKeys]
   }
@@ -140,8 +148,7 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
       const write = outcome === 'closed' ? undefined : writes.get(key)
       if (write === undefined || !(await rowStore.replace(key.bytes, write.before, write.value)))
         throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: keyName(key) }))
-      const losesExpiry = overview.overview?.hasOwnNodes === false && !isTransactionalKeyView(key)
-      return { putBack: () => rowStore.revert(key.bytes, write.value, write.before), losesExpiry }
+      return { putBack: () => rowStore.revert(key.bytes, write.value, write.before) }
     })
     return remainingKeys?.length === 0
   }
@@ -176,7 +183,11 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
     if ((await runInBatches(change, restoreOne, () => !canRetry)) === 'closed') return
     const rowsToRetry = [...remainingRows]
     const failed = [...lostKeys, ...rowsToRetry.map(({ key }) => key)]
-    const title = failed.length > 0 ? noticeTitle('notRestored', failed) : noticeTitle('restored', restoredKeys)
+    const isAddition = change.some((row) => row.isAddition)
+    const title =
+      failed.length > 0
+        ? noticeTitle(isAddition ? 'notDeleted' : 'notRestored', failed)
+        : noticeTitle(isAddition ? 'deleted' : 'restored', restoredKeys)
     if (rowsToRetry.length > 0) {
       changes.push(rowsToRetry)
       notice.value = { kind: 'undo', title, error, undo: () => void undo(rowsToRetry) }
@@ -189,7 +200,7 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
         text: why === undefined ? '' : t(`data.restore.${why}`, failed.length),
       }
     } else notice.value = { kind: 'error', title, error }
-    if (restoredKeys.length > 0) select(restoredKeys)
+    if (restoredKeys.length > 0 && !isAddition) select(restoredKeys)
   }
 
   /** Undoes the latest change. If a change is still in flight, waits for it first. */
@@ -198,7 +209,7 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
   return {
     remove: (keys: readonly KeyView[]) => changeRows('deleted', keys, ({ bytes }) => rowStore.remove(bytes)),
     overwrite,
-    addUndo: (change: RowChange) => void changes.push([change]),
+    addUndo: (change: RowChange) => record([change]),
     undo: undoLatest,
     canUndo: computed(() => changes.length > 0 || changeInFlight.value !== undefined),
   }

@@ -1,9 +1,11 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { bytesToHex, hexToBytes } from '#base/bytes/hex'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import NoticeCard from '#renderer/shell/NoticeCard.vue'
 import { discardQuestion } from '#renderer/ui/fields/unsaved-input'
 import { copiedTexts } from '#test/renderer/support/copied-texts'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
@@ -83,6 +85,13 @@ describe('editing a cell', () => {
     await press(' ')
     expect(stored()).toEqual([1n, key, 2])
     expect(screen.get('aside h2').text()).toMatch(/^id = /)
+  })
+
+  it('moves down a row after Enter', async () => {
+    keyspace.addRow(1, 2n, 'desk', 3)
+    await open()
+    for (const key of ['a', 'Enter']) await press(key)
+    expect([stored()?.[1], focusedCell()?.textContent, field().exists()]).toEqual(['a', 'desk', false])
   })
 
   it('is never open together with the form', async () => {
@@ -272,6 +281,18 @@ describe('Delete', () => {
   })
 })
 
+it('cuts a cell, and only copies one that cannot be NULL', async () => {
+  const copied = copiedTexts()
+  await open()
+  await press('x', { ctrlKey: true })
+  await press('ArrowLeft')
+  await press('x', { ctrlKey: true })
+  expect([copied, stored()]).toEqual([
+    ['lamp', '1'],
+    [1n, null, 2],
+  ])
+})
+
 describe('pasting', () => {
   let desk: Uint8Array
   const both = () => [stored(), keyspace.at(desk)?.row?.cells].map((cells) => cells?.slice(1)).flat()
@@ -305,8 +326,6 @@ describe('pasting', () => {
   it('pastes after the save of an edited cell, whose editor still has the focus', async () => {
     await type('typed')
     document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))
-    const down = Object.defineProperty(new KeyboardEvent('keydown', { key: 'ArrowDown' }), 'isTrusted', { value: true })
-    document.activeElement?.dispatchEvent(down)
     await paste('b')
     await expect.poll(both, { timeout: 5_000 }).toEqual(['typed', 2, 'b', 3])
   })
@@ -327,6 +346,31 @@ describe('pasting', () => {
       notice.value = undefined
       await paste(text)
       expect([both(), notice.value === undefined], text).toEqual([['lamp', 2, 'desk', 3], false])
+    }
+  })
+
+  it('takes back its error once a later change has succeeded', async () => {
+    const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
+    await paste('a\theavy')
+    expect(card.text()).toContain('was not changed')
+    for (const key of ['a', 'Enter']) await press(key)
+    expect(card.text()).not.toContain('was not changed')
+    card.unmount()
+  })
+
+  it('asks first if the rows would lose their time to live', async () => {
+    keyspace.expiries.set(bytesToHex(lamp), undefined)
+    for (const [answer, item] of [
+      ['Cancel', 'lamp'],
+      ['Paste', 'a'],
+    ]) {
+      await paste('a')
+      expect(document.querySelector('[role=dialog]')?.textContent).toContain('never expire')
+      const buttons = [...document.querySelectorAll<HTMLElement>('[role=dialog] button')]
+      buttons.find((button) => button.textContent.trim() === answer)?.click()
+      await flushPromises()
+      expect(stored()?.[1]).toBe(item)
+      screen.get<HTMLElement>('.row-list').element.focus()
     }
   })
 
@@ -362,13 +406,32 @@ it('undoes an edit in the form before an earlier edit of a cell', async () => {
   expect(stored()?.[1]).toBe('first')
 })
 
-it('moves the focus into the form of a row, and back to the cell', async () => {
+it.each([
+  ['deletes a new row', undefined, 'Deleted the row'],
+  ['keeps a new row that has changed since', 'theirs', 'was not deleted'],
+])('%s when its addition is undone, and keeps the edit before it', async (_what, theirs, title) => {
   await open()
+  await paste('first')
+  await runCommand('data.add')
+  await flushPromises()
+  await screen.get('form :focus').setValue('2')
+  await screen.get('form :focus').trigger('submit')
+  await flushPromises()
+  const added = hexToBytes(String(api.router.currentRoute.value.query['key'])) ?? lamp
+  if (theirs !== undefined) keyspace.addRow(1, 2n, theirs, 3)
+  await runCommand('data.undo')
+  expect([stored()?.[1], keyspace.at(added)?.row?.cells[1]]).toEqual(['first', theirs])
+  expect(notice.value?.title).toContain(title)
+})
+
+it("moves the focus to the cell's field in the form of its row, and back", async () => {
+  await open()
+  await press('ArrowRight')
   await runCommand('data.edit')
   await flushPromises()
-  expect(document.activeElement).toHaveProperty('value', 'lamp')
+  expect(document.activeElement).toHaveProperty('value', '2')
   await press('Escape')
-  expect(focusedCell()?.textContent).toBe('lamp')
+  expect(focusedCell()?.textContent).toBe('2')
 })
 
 it('copies the selected cells with the quotes that a spreadsheet needs', async () => {

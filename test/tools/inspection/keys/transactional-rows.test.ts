@@ -42,6 +42,23 @@ it('adds, changes, deletes and restores rows in transactions', async () => {
   expect((await cluster.run(keyspace.restore(row, timestamp))).result).toBe('rewritten')
 })
 
+it.each(['x', 'r'] as const)(
+  'deletes a row in the namespace %s only if it has the expected value',
+  async (namespace) => {
+    const { tableId } = await cluster.run(cluster.client.tables.create({ name: 'notes', namespace }))
+    const key = { kind: 'table', tableId, text: 'ada' } as const
+    await cluster.run(keyspace.put(key, bytes('1'), undefined))
+    for (const [expected, left] of [
+      ['2', bytes('1')],
+      ['1', undefined],
+    ] as const) {
+      await cluster.run(keyspace.compareAndSet(key, bytes(expected), undefined))
+      const { value: found } = await cluster.run(keyspace.value(key))
+      expect(found && Uint8Array.from(found)).toEqual(left)
+    }
+  },
+)
+
 it('counts a new row before its store has reported it, but not in a region whose range has changed', async () => {
   await cluster.run(keyspace.put(row, bytes('4'), undefined))
   const {
