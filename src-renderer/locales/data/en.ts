@@ -93,11 +93,9 @@ export const en = {
   partlyChanged: 'Changed {count} of {all} rows.',
   notChanged: { one: 'The row {key} was not changed', several: '{count} rows were not changed' },
   changeLosesExpiry: 'This cluster does not report whether rows expire. The rows that you change will never expire.',
-  undo: 'Undo deletion of rows',
   undoChange: 'Undo change of rows',
   noChangeToUndo: 'There is no change of rows to undo.',
   undoLosesExpiry: 'Undo cannot restore a time to live, because DingoDB does not report it.',
-  nothingToUndo: 'There is no deletion to undo.',
   restored: { one: 'Restored the row {key}.', several: 'Restored {count} rows.' },
   notRestored: { one: '{key} was not restored', several: '{count} rows were not restored' },
   restore: {

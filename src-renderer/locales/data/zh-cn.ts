@@ -93,11 +93,9 @@ export const zhCN: Texts<typeof en> = {
   partlyChanged: '已修改 {all} 行中的 {count} 行。',
   notChanged: { one: '未能修改行 {key}', several: '未能修改 {count} 行' },
   changeLosesExpiry: '该集群不报告行是否会过期。修改后的行将永不过期。',
-  undo: '撤销删除行',
   undoChange: '撤销对行的修改',
   noChangeToUndo: '没有可撤销的行修改。',
   undoLosesExpiry: '撤销无法恢复存活时间，因为 DingoDB 不返回该信息。',
-  nothingToUndo: '没有可撤销的删除。',
   restored: { one: '已恢复行 {key}。', several: '已恢复 {count} 行。' },
   notRestored: { one: '未能恢复 {key}', several: '未能恢复 {count} 行' },
   restore: {

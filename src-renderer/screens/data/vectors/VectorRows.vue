@@ -1,13 +1,14 @@
 <script setup lang="ts">
 import { Plus } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
-import { computed, onScopeDispose, ref, watch } from 'vue'
+import { computed, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { shellQuote } from '#base/strings/shell-words'
-import type { VectorRow } from '#database/model/vector-row'
+import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
+import { belongsToInputMethod } from '#renderer/services/commands/key-binding'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -19,13 +20,17 @@ import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
+import { useScalarEdit } from './use-scalar-edit'
 import { useVectorMessages } from './use-vector-messages'
 import { parseVectorIdParam, useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
 import { formatVectorPreview, otherScalars, formatScalar, vectorNameOf, type VectorTableInfo } from './vector-text'
 
-/** Lists the rows of a vector table by id. It loads the next page when the user scrolls near the end. */
-const { table, regions } = defineProps<{ table: VectorTableInfo; regions: TableRegions; canWrite: boolean }>()
+/**
+ * Lists the rows of a vector table by id. It loads the next page when the user scrolls near the end.
+ * A double click or F2 edits a scalar value.
+ */
+const { table, regions, canWrite } = defineProps<{ table: VectorTableInfo; regions: TableRegions; canWrite: boolean }>()
 const emit = defineEmits<{ open: [] }>()
 
 const MAX_SCALAR_COLUMNS = 12
@@ -57,6 +62,7 @@ const columns = computed(() => {
       id: `scalar-${index}`,
       title: key,
       width: 110,
+      stateless: true,
       text: (row: VectorRow) => formatScalar(otherScalars(row)[key]),
     })),
     {
@@ -70,6 +76,44 @@ const columns = computed(() => {
   const hasNames = rows.some((row) => vectorNameOf(row) !== undefined)
   return allColumns.filter(({ id }) => hasNames || id !== 'name')
 })
+
+const scalarColumns = computed(() => columns.value.slice(1, -1))
+const { cell: editedCell, isSaving, ...edit } = useScalarEdit(() => table)
+const list = useTemplateRef<HTMLElement>('list')
+const focusGrid = () => list.value?.querySelector<HTMLElement>('[role=grid]')?.focus()
+const keyOf = (row: VectorRow, { id, title }: GridColumn<VectorRow>) =>
+  id === 'name' ? (nameKeyOf(row.scalars) ?? nameKeyOf(vectorRows.rows?.find(vectorNameOf)?.scalars) ?? 'name') : title
+const isEdited = (row: VectorRow, column: GridColumn<VectorRow>) =>
+  editedCell.value?.id === row.id && editedCell.value.key === keyOf(row, column) && columnId.value === column.id
+/** The column that was last edited. */
+const columnId = ref<string>()
+
+function editCell(id: bigint | undefined, column: GridColumn<VectorRow> | undefined): void {
+  const row = vectorRows.rows?.find((each) => each.id === id)
+  if (!canWrite || row === undefined || column === undefined || editedCell.value !== undefined) return
+  columnId.value = column.id
+  edit.begin(row, keyOf(row, column))
+}
+
+async function onEditorKey(event: KeyboardEvent, row: VectorRow, place: number): Promise<void> {
+  const { key, shiftKey } = event
+  if (belongsToInputMethod(event) || !(key === 'Escape' || key === 'Tab' || (key === 'Enter' && !shiftKey))) return
+  event.preventDefault()
+  event.stopPropagation()
+  if (key === 'Escape') edit.close()
+  else if (!(await edit.save())) return
+  focusGrid()
+  if (key === 'Tab') editCell(row.id, scalarColumns.value[place + (shiftKey ? -1 : 1)])
+  else if (key === 'Enter') await select(vectorRows.rows?.find(({ id }) => id > row.id)?.id ?? row.id)
+}
+
+function focusEditor({ el }: { el: unknown }): void {
+  if (!(el instanceof HTMLTextAreaElement)) return
+  el.focus({ preventScroll: true })
+  el.select()
+}
+// By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
+watch(selectedId, () => isSaving.value || edit.close())
 
 const read = () => vectorRows.loadFirstPage(table.tableId, startId.value)
 void read()
@@ -124,7 +168,7 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
       :title="t('vectorData.rows.noneFrom', { id: String(startId) })"
       :text="t('vectorData.rows.noneFromText')"
     />
-    <div v-else-if="vectorRows.rows" class="list grow">
+    <div v-else-if="vectorRows.rows" ref="list" class="list grow" @keydown.f2="editCell(selectedId, scalarColumns[0])">
       <DataGrid
         :key="String(startId)"
         :rows="vectorRows.rows"
@@ -137,6 +181,28 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
         @open="openRow"
         @visible="prefetchRows"
       >
+        <template v-for="(column, place) in scalarColumns" :key="column.id" #[`cell-${column.id}`]="{ row }">
+          <textarea
+            v-if="editedCell && isEdited(row, column)"
+            v-model="editedCell.text"
+            class="as-block full-width"
+            rows="1"
+            spellcheck="false"
+            :readonly="isSaving"
+            :aria-label="t('data.grid.field', { column: column.title, key: String(row.id) })"
+            @vue:mounted="focusEditor"
+            @keydown="onEditorKey($event, row, place)"
+            @blur="edit.save"
+            @dblclick.stop
+          />
+          <div
+            v-else
+            class="scalar one-line"
+            @dblclick="canWrite && ($event.stopPropagation(), editCell(row.id, column))"
+          >
+            {{ column.text(row) }}
+          </div>
+        </template>
         <template #cell-vector="{ row }">
           <span v-if="row.hasBadDimension" class="alarm">{{ t('indexState.invalidMark') }}&nbsp;</span>
           {{ formatVectorPreview(row.values) }}
@@ -144,6 +210,7 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
       </DataGrid>
     </div>
     <LoadingNote v-else-if="!vectorRows.listError" :text="t('data.loading')" />
+    <p v-if="editedCell && vectorRows.selection?.isPartial" class="small py-1">{{ t('vectorData.form.loses') }}</p>
   </template>
 </template>
 
@@ -163,5 +230,24 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
 
 .list {
   min-height: 160px;
+}
+
+/* An empty cell must take a double click, too. */
+.scalar {
+  height: 32px;
+  line-height: 32px;
+}
+
+textarea {
+  padding: 2px 4px;
+  border: 2px solid var(--color-accent);
+  border-radius: var(--radius-small);
+  background: var(--color-surface);
+  color: inherit;
+  font: inherit;
+  white-space: pre;
+  scrollbar-width: none;
+  outline: none;
+  resize: none;
 }
 </style>

@@ -1,4 +1,4 @@
-import { shallowRef, watch } from 'vue'
+import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import type { VectorRow } from '#database/model/vector-row'
@@ -21,7 +21,6 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
   const vectorRows = useVectorRowsStore()
   const { view, updateQuery } = useDataRoute()
   const { select } = useVectorAddress()
-  const lastDeletedRow = shallowRef<VectorRow>()
 
   async function openForm(form: 'add' | 'edit'): Promise<void> {
     if (vectorRows.formMode === form || !(await mayDiscardVisible())) return
@@ -46,17 +45,20 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
     if (id === undefined) return
     const { row, isPartial } = await vectorRows.remove(tableId, id)
     if (row === undefined) return
-    lastDeletedRow.value = row
+    vectorRows.undo = () => restoreRow(row)
     if (vectorRows.selection?.id === id) await select(undefined)
     const title = t('data.deleted.one', { key: vectorLabel(row) })
     const text = isPartial ? t('vectorData.rows.undoLoses') : undefined
-    notice.value = { kind: 'undo', title, text, undo: () => void runAction(t('data.undo'), () => restoreRow(row)) }
+    notice.value = {
+      kind: 'undo',
+      title,
+      text,
+      undo: () => void runAction(t('data.undoChange'), () => restoreRow(row)),
+    }
   }
 
-  async function restoreRow(row: VectorRow | undefined): Promise<void> {
-    if (row === undefined) return
+  async function restoreRow(row: VectorRow): Promise<void> {
     await vectorRows.put(tableId, row, false)
-    lastDeletedRow.value = undefined
     notice.value = undefined
   }
 
@@ -87,11 +89,11 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
       },
       {
         id: 'data.undo',
-        title: () => t('data.undo'),
+        title: () => t('data.undoChange'),
         group,
         keys: ['Mod+Z'],
-        unavailable: () => (lastDeletedRow.value ? undefined : t('data.nothingToUndo')),
-        run: () => restoreRow(lastDeletedRow.value),
+        unavailable: () => (vectorRows.undo ? undefined : t('data.noChangeToUndo')),
+        run: async () => void (await vectorRows.undo?.()),
       },
     ],
     canWrite,

@@ -1,10 +1,13 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
-import type { VectorRow } from '#database/model/vector-row'
+import { SandboxError } from '#base/errors/sandbox-error'
+import type { ScalarCells, VectorRow } from '#database/model/vector-row'
+import { text } from '#renderer/locales/text'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { VectorRowView } from '#tools/inspection/vectors/vector-view-types'
+import { formatScalar } from './vector-text'
 
 const PAGE_ROWS = 200
 const MAX_ROWS_PER_REQUEST = 1000
@@ -59,6 +62,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     { input: () => selected.value, isManual: true },
   )
   const formMode = ref<'add' | 'edit'>()
+  /** Undoes the latest change, if that is possible. Each write resets it, so that it never undoes an earlier change. */
+  const undo = shallowRef<() => Promise<unknown>>()
 
   async function readPage(start: ListStart): Promise<VectorList> {
     const shown = list.data.value
@@ -108,7 +113,33 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
    */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
     await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
+    undo.value = undefined
     applyChange(tableId, row.id, row)
+  }
+
+  /**
+   * Sets or removes one scalar value, and returns the written row. The protocol only writes whole rows, so it reads the row first.
+   * @throws API errors; CLIENT_CONFLICT if the row is gone or no longer has the value `expected`.
+   */
+  async function replaceScalar(
+    tableId: number,
+    id: bigint,
+    key: string,
+    expected: ScalarCells[string] | undefined,
+    value: ScalarCells[string] | undefined,
+  ): Promise<VectorRow> {
+    const { row } = await vectors.row.query({ tableId, id })
+    const { [key]: stored, ...others } = row?.scalars ?? {}
+    if (row === undefined || formatScalar(stored) !== formatScalar(expected)) {
+      applyChange(tableId, id, row)
+      throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: String(id) }))
+    }
+    const changedRow = { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }
+    await put(tableId, changedRow, true)
+    // The store may round the value, and the next edit must expect the stored one.
+    const { row: writtenRow = changedRow } = await vectors.row.query({ tableId, id }).catch(() => ({ row: undefined }))
+    applyChange(tableId, id, writtenRow)
+    return writtenRow
   }
 
   /** Starts a {@link put} that pauses at each stage, and returns its trace id. */
@@ -124,7 +155,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   function clear(): void {
-    listed.value = selected.value = formMode.value = undefined
+    listed.value = selected.value = formMode.value = undo.value = undefined
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
@@ -135,12 +166,14 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     lacksScalars,
     selection: selection.data,
     formMode,
+    undo,
     listError: list.error,
     rowError: selection.error,
     loadFirstPage,
     loadNextPage,
     select,
     put,
+    replaceScalar,
     watchPut,
     remove,
     clear,

@@ -133,6 +133,41 @@ describe('the rows of a vector table', () => {
     expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, ...kept, replaces: false }])
   })
 
+  async function editCell(shown: string, typed: string): Promise<void> {
+    const cell = screen.findAll('[role=gridcell] > *').find((each) => each.text() === shown)
+    await cell?.trigger('dblclick')
+    await screen.get('[role=gridcell] textarea').setValue(typed)
+    await screen.get('[role=gridcell] textarea').trigger('keydown', { key: 'Enter' })
+    await flushPromises()
+  }
+
+  it('are edited in a cell, which keeps the newer values of other columns, and can be undone', async () => {
+    answer('vectors.page', { rows: [{ ...rows[0], scalars: { name: 'red', year: 1n } }] })
+    await open('/data/1?id=1')
+    const values = Float32Array.of(1, 2, 3)
+    let stored = { id: 1n, values, scalars: { name: 'theirs', year: 1n } }
+    api.answers.set('vectors.row', () => ({ row: stored }))
+    api.answers.set(
+      'vectors.put',
+      (row: typeof stored) => void (stored = { ...row, values: Float32Array.from(row.values) }),
+    )
+    await editCell('1', '1843')
+    expect(stored).toMatchObject({ values, scalars: { name: 'theirs', year: 1843n } })
+    stored = { ...stored, scalars: { ...stored.scalars, name: 'newest' } }
+    await runCommand('data.undo')
+    expect(stored).toMatchObject({ values, scalars: { name: 'newest', year: 1n } })
+  })
+
+  it.each([
+    ['changed', { ...rows[0], scalars: { name: 'theirs' } }],
+    ['deleted', undefined],
+  ])('keep a cell that another client has %s', async (_what, row) => {
+    await open('/data/1?id=1')
+    answer('vectors.row', { row })
+    await editCell('aliceblue', 'mine')
+    expect([asked['vectors.put'], notice.value]).toMatchObject([undefined, { error: { code: 'CLIENT_CONFLICT' } }])
+  })
+
   it('keep an empty name and their expiry time, without a warning', async () => {
     const kept = { scalars: { name: '', weight: NaN }, expiresAtMs: Date.UTC(2031, 5, 5) }
     answer('vectors.row', { row: { ...rows[0], ...kept }, isPartial: false })
