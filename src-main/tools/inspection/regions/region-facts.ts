@@ -122,7 +122,10 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
   const isStepped = maps.steppedRegionIds?.has(entry.id) === true
+  const isLagging = (lagOf(stats?.raft) ?? 0) >= LAG_THRESHOLD_ENTRIES
   const concerns = isStepped ? concernsDuringSteps(region, runningIds) : []
+  // The steps of a change add only a few entries, so they cannot explain such a lag.
+  if (isStepped && isLagging) concerns.push('replication-lag')
   // The store stays the leader of such a region, so that clients get the engine's error.
   if (entry.addedEngine !== undefined && leaderStoreId !== undefined && stats?.raft?.state === 'STATE_ERROR')
     concerns.push('engine-failed')
@@ -137,7 +140,7 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
     else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, runningIds, reportedRaft)) {
       concerns.push('degraded')
     }
-    if ((lagOf(stats?.raft) ?? 0) >= LAG_THRESHOLD_ENTRIES) concerns.push('replication-lag')
+    if (isLagging) concerns.push('replication-lag')
     if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
   }
   if (isInUse && voterCountOf(entry) < wantedReplicasOf(entry, maps.names)) concerns.push('under-replicated')
@@ -171,7 +174,7 @@ export function wantedReplicasOf(region: Region, names: Catalogue): number {
 }
 
 /**
- * Returns the concerns of a region that is being changed step by step. Only stores that are down count: halfway
+ * Returns the concerns of a region that is being changed step by step. Stores that are down count, but halfway
  * through, it is normal that epochs differ and replicas or a leader are missing.
  */
 function concernsDuringSteps({ entry, status }: MappedRegion, runningIds: ReadonlySet<number>): RegionConcern[] {

@@ -160,6 +160,12 @@ describe('selectRegions', () => {
     expect((await pageOf(without)).rows[0]?.concerns).toEqual(['no-leader'])
   })
 
+  it('reports the lag of a region that is changed step by step, but not its epochs', async () => {
+    const maps = mapsOf(1, () => ({ behind: LAG_THRESHOLD_ENTRIES, epochOfReport: 2n }))
+    const { rows } = await pageOf({ ...maps, steppedRegionIds: new Set([80_001]) })
+    expect(rows[0]?.concerns).toEqual(['replication-lag'])
+  })
+
   it('reports no problems of a region in its first 10 seconds', async () => {
     const maps = {
       ...mapsOf(2, (index) => ({ leader: 0, createdAtMs: [10_000, 10_001][index] ?? 0 })),
