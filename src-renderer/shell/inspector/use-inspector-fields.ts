@@ -1,6 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
 import { formatEpoch } from '#database/model/epoch'
+import { formatRegionBound } from '#renderer/parts/regions/region-keys-text'
 import { useActualReplicas } from '#renderer/parts/tables/replica-count'
 import type { Entity } from '#renderer/services/entity'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
@@ -88,7 +89,8 @@ export function useInspectorFields() {
   }
 
   function regionFields({ detail }: DataOf<'region'>): readonly InspectorField[] {
-    const { row } = detail
+    const { row, startKey, endKey } = detail
+    const boundText = (bound: 'from' | 'to') => formatRegionBound({ ...row, startKey, endKey }, bound)
     return [
       exact('name', row.name),
       { term: t('inspector.table'), ...tableOf(row.tableId) },
@@ -97,8 +99,8 @@ export function useInspectorFields() {
       storeChipField(t('inspector.leader'), overview.leaderOf(row)),
       { term: t('inspector.replicas'), entities: stores(row.storeIds) },
       ...(row.index ? [{ term: t('indexState.title'), text: indexMessages.state(row.index) }] : []),
-      { term: t('inspector.startKey'), key: { view: detail.startKey, end: 'start' } },
-      { term: t('inspector.endKey'), key: { view: detail.endKey, end: 'end' } },
+      { term: t('inspector.startKey'), key: { view: { ...startKey, text: boundText('from') }, end: 'start' } },
+      { term: t('inspector.endKey'), key: { view: { ...endKey, text: boundText('to') }, end: 'end' } },
       exact('term', row.term),
       exact('first_index', row.raft?.firstIndex),
       exact('applied_index', row.raft?.appliedIndex),

@@ -4,6 +4,8 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import InspectorPane from '#renderer/shell/inspector/InspectorPane.vue'
 import type { JobDetail } from '#tools/inspection/regions/region-jobs'
+import { someDetail } from '../screens/regions/some-detail'
+import { someKey } from '../screens/regions/some-regions'
 import { someOverview, someSession, someTile } from '../support/cluster-scene'
 import { FakeApi, apiError } from '../support/fake-api'
 
@@ -122,4 +124,14 @@ describe('inspected job', () => {
     expect(page.get('article').text()).toContain('no job 99')
     page.unmount()
   })
+})
+
+it('names the bounds of an inspected region by its table', async () => {
+  const detail = someDetail()
+  const row = { ...detail.row, tableName: 'people', keys: { from: 'm', to: '' } }
+  const bounds = { startKey: someKey('r/1002'), endKey: someKey('r/1003') }
+  door.answers.set('inspection.regionDetail', () => ({ ...detail, ...bounds, row }))
+  const page = await inspect('region-80001')
+  expect(page.findAll('.key-text').map((key) => key.text())).toEqual(['people/m', 'people/+∞'])
+  page.unmount()
 })
