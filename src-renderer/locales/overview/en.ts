@@ -63,6 +63,7 @@ export const en = {
   loading: 'Reading the list of regions …',
 
   stepped: 'Your request is changing one region | Your request is changing {count} regions',
+  damagedStore: 'Damaged store',
   changing: 'changing',
   healthy: 'The only region has a leader and {replicas} | All {count} regions have a leader and {replicas}',
   allServed: 'The only region is available | All {count} regions are available',
@@ -124,6 +125,7 @@ export const en = {
       degraded: 'Region {region} in {table}: a replica does not answer',
       'replication-lag': 'Region {region} in {table}: a replica is far behind',
       differs: 'Region {region} in {table}: {problems}',
+      damaged: 'Region {region} in {table}: a replica is on a damaged store',
       'no-leader': 'Region {region} in {table}: no leader',
       'engine-failed': 'Region {region} in {table}: its Engine has failed',
       'rows-missing': 'Region {region} in {table}: rows are missing',
@@ -134,6 +136,7 @@ export const en = {
       degraded: '{count} regions in {table}: a replica of region {region} does not answer',
       'replication-lag': '{count} regions in {table}: a replica of region {region} is far behind',
       differs: '{count} regions in {table}; region {region}: {problems}',
+      damaged: '{count} regions in {table}: a replica is on a damaged store',
       'no-leader': '{count} regions in {table}: region {region} has no leader',
       'engine-failed': '{count} regions in {table}: the Engine of region {region} has failed',
       'rows-missing': '{count} regions in {table}: rows of region {region} are missing',

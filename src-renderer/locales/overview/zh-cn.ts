@@ -62,6 +62,7 @@ export const zhCN: Texts<typeof en> = {
   loading: '正在读取 Region 列表……',
 
   stepped: '你的请求正在变更 {count} 个 Region',
+  damagedStore: 'store 数据损坏',
   changing: '变更中',
   healthy: '全部 {count} 个 Region 都有 leader 和 {replicas}',
   allServed: '全部 {count} 个 Region 都可用',
@@ -122,6 +123,7 @@ export const zhCN: Texts<typeof en> = {
       'under-replicated': '{table} 的 Region {region}：副本不足',
       degraded: '{table} 的 Region {region}：有副本没有应答',
       differs: '{table} 的 Region {region}：{problems}',
+      damaged: '{table} 的 Region {region}：有副本位于数据损坏的 store 上',
       'no-leader': '{table} 的 Region {region}：没有 leader',
       'engine-failed': '{table} 的 Region {region}：Engine 故障',
       'rows-missing': '{table} 的 Region {region}：缺少一些行',
@@ -132,6 +134,7 @@ export const zhCN: Texts<typeof en> = {
       'under-replicated': '{table} 的 {count} 个 Region：Region {region} 副本不足',
       degraded: '{table} 的 {count} 个 Region：Region {region} 有副本没有应答',
       differs: '{table} 的 {count} 个 Region；Region {region}：{problems}',
+      damaged: '{table} 的 {count} 个 Region：有副本位于数据损坏的 store 上',
       'no-leader': '{table} 的 {count} 个 Region：Region {region} 没有 leader',
       'engine-failed': '{table} 的 {count} 个 Region：Region {region} 的 Engine 故障',
       'rows-missing': '{table} 的 {count} 个 Region：Region {region} 缺少一些行',

@@ -186,6 +186,10 @@ export function healthOf(
   return reports('node-disk-hangs') ? 'diskHangs' : condition
 }
 
+/** Returns the stores that report a damaged file. A raw engine cannot say which of their regions it affects. */
+export const damagedStoreIds = (picture: ClusterPicture): readonly number[] =>
+  picture.stores.filter((store) => healthOf(store, picture) === 'damaged').map(({ nodeId }) => nodeId)
+
 /** Returns the coordinators and then the stores, each sorted by id. */
 export function allNodes({ coordinators, stores }: ClusterPicture): readonly PictureNode[] {
   return [...coordinators, ...stores]

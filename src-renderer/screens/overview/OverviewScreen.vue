@@ -8,7 +8,7 @@ import { roleOfStore } from '#database/model/store'
 import { NARROW_WINDOW_QUERY } from '#renderer/parts/frame/narrow'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import AddStoreButton from '#renderer/parts/nodes/AddStoreButton.vue'
-import { buildClusterPicture } from '#renderer/parts/nodes/cluster-picture'
+import { buildClusterPicture, damagedStoreIds } from '#renderer/parts/nodes/cluster-picture'
 import NodeFailures from '#renderer/parts/nodes/NodeFailures.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
@@ -212,6 +212,7 @@ function refresh(): void {
       <RegionMap
         v-else-if="regions && regions.regionCount > 0"
         :regions="pastMoment?.regions ?? regions"
+        :damaged-ids="damagedStoreIds(picture)"
         :store-id="selectedStoreId"
       />
       <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />

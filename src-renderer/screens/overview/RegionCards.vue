@@ -5,7 +5,7 @@ import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { groupBy } from '#base/collections'
-import type { ClusterPicture, PictureRegion } from '#renderer/parts/nodes/cluster-picture'
+import { damagedStoreIds, type ClusterPicture, type PictureRegion } from '#renderer/parts/nodes/cluster-picture'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -37,6 +37,7 @@ function cardOf({ tile, roles }: PictureRegion) {
     return { nodeId, role, isStale, title }
   })
   const problems = tile.concerns.map((concern) => t(`problem.${concern}.label`))
+  if (damagedStoreIds(picture).some((id) => roles.has(id))) problems.unshift(t('overview.damagedStore'))
   if (overview.differingRowIn(tile.regionId) !== undefined) problems.unshift(t('overview.rowsDiffer'))
   return {
     regionId: tile.regionId,

@@ -12,8 +12,10 @@ import type { RemoteOverview, TableSquares } from '#tools/inspection/health/remo
 import { layOutSquares, squarePosition, squareAt, TABLE_NAME_PX } from './region-map-layout'
 
 /** Draws one square per region, on a canvas because there can be thousands. */
-const { regions, storeId } = defineProps<{
+const { regions, damagedIds, storeId } = defineProps<{
   regions: RemoteOverview
+  /** The stores that report a damaged file. */
+  damagedIds: readonly number[]
   /** The store whose regions are highlighted. */
   storeId: number | undefined
 }>()
@@ -25,6 +27,7 @@ const mapStates = [
   'under-replicated',
   'degraded',
   'differs',
+  'damaged',
   'no-leader',
   'engine-failed',
   'rows-missing',
@@ -93,10 +96,18 @@ function indexConcernsOf(state: number | undefined) {
   return isIndexConcern(name) ? [name] : []
 }
 
+function hasReplicaOn(index: number, id: number): boolean {
+  const place = regions.storeIds.indexOf(id)
+  const bytesPerSquare = Math.ceil(regions.storeIds.length / 8)
+  return place >= 0 && ((regions.storeBits[index * bytesPerSquare + (place >> 3)] ?? 0) & (1 << (place & 7))) !== 0
+}
+
 /** The state of each square. The replicas of a region can differ although all of them run. */
 const states = computed<readonly MapState[]>(() =>
   Array.from(regions.states, (state, index) => {
     const reportedState = regionSquareStates[state] ?? 'healthy'
+    const isWorse = !isIndexConcern(reportedState) && mapStates.indexOf(reportedState) > mapStates.indexOf('damaged')
+    if (!isWorse && damagedIds.some((id) => hasReplicaOn(index, id))) return 'damaged'
     if (isIndexConcern(reportedState)) return 'differs'
     const differs = reportedState !== 'no-leader' && comparison.kindsByRegion.has(regions.regionIds[index] ?? 0)
     return differs ? 'differs' : reportedState
@@ -129,6 +140,7 @@ const legend = computed(() => {
       .map((state) => ({ state, text: t(`problem.${state}.label`) })),
     ...(states.value.includes('degraded') ? [{ state: 'degraded', text: degradedText.value }] : []),
     ...(states.value.includes('differs') ? [{ state: 'differs', text: differsText.value }] : []),
+    ...(states.value.includes('damaged') ? [{ state: 'damaged', text: t('overview.damagedStore') }] : []),
     ...(states.value.includes('no-leader') ? [{ state: 'no-leader', text: t('overview.map.noLeader') }] : []),
   ]
 })
@@ -163,12 +175,10 @@ const resolveColour = (name: string) => getComputedStyle(document.documentElemen
 
 /** The style code of each square: twice its state's index, plus 1 if the selected store has no replica of it. */
 const styleCodes = computed(() => {
-  const place = regions.storeIds.indexOf(storeId ?? 0)
-  const bytesPerSquare = Math.ceil(regions.storeIds.length / 8)
-  return states.value.map((state, index) => {
-    const isOnStore = ((regions.storeBits[index * bytesPerSquare + (place >> 3)] ?? 0) & (1 << (place & 7))) !== 0
-    return 2 * mapStates.indexOf(state) + Number(place >= 0 && !isOnStore)
-  })
+  const isChosen = storeId !== undefined && regions.storeIds.includes(storeId)
+  return states.value.map(
+    (state, index) => 2 * mapStates.indexOf(state) + Number(isChosen && !hasReplicaOn(index, storeId)),
+  )
 })
 
 function draw(): void {
@@ -189,6 +199,7 @@ function draw(): void {
     'under-replicated': [accent, 0.5],
     degraded: [accent, 0.5],
     differs: [resolveColour('--color-alarm'), 0.35],
+    damaged: [resolveColour('--color-alarm'), 0.55],
     'no-leader': [resolveColour('--color-alarm'), 0.8],
     'rows-missing': [resolveColour('--color-alarm'), 0.8],
     'engine-failed': [resolveColour('--color-alarm'), 0.8],
@@ -350,6 +361,10 @@ figcaption i {
 
 .differs {
   background: color-mix(in srgb, var(--color-alarm) 35%, var(--color-canvas));
+}
+
+.damaged {
+  background: color-mix(in srgb, var(--color-alarm) 55%, var(--color-canvas));
 }
 
 .engine-failed,

@@ -141,6 +141,29 @@ describe('screen Overview', () => {
     expect(page.get('h2').text()).toBe('All 3 regions are available.')
   })
 
+  const damage = [
+    { kind: 'node-damaged', nodes: [{ storeId: 20_002, address: '127.0.0.1:20002', reason: '' }], seenSinceMs: 0 },
+  ] as const
+
+  it('marks the squares that have a replica on a damaged store', async () => {
+    const { page } = await open({ ...healthy, storeBits: Uint8Array.of(5, 7, 5) })
+    receive({ ...someOverview([]), conditions: damage })
+    await flushPromises()
+    const captions = []
+    for (const key of ['Home', 'ArrowRight']) {
+      await page.get('canvas').trigger('keydown', { key })
+      captions.push(page.get('figcaption [aria-live]').text())
+    }
+    expect(captions).toEqual(['Region 81 in orders', 'Region 82 in orders: a replica is on a damaged store'])
+  })
+
+  it('marks the cards that have a replica on a damaged store', async () => {
+    const { page } = await open(healthy, undefined, () => agreed, someSession())
+    receive({ ...someOverview([someTile(81, { storeIds: [20_001] }), someTile(82)]), conditions: damage })
+    await flushPromises()
+    expect(page.findAll('.regions .problems').map((label) => label.text())).toEqual(['', 'Damaged store'])
+  })
+
   it('does not call a store running whose disk hangs', async () => {
     const { page } = await open(healthy)
     const nodes = [{ storeId: 20_002, address: '127.0.0.1:20002', reason: '' }]
