@@ -122,6 +122,7 @@ export const en = {
     doesNotFit: 'The copied cells reach beyond the listed rows or the last column. Pasting adds no rows.',
     clear: 'Clear cells',
     notNull: '{column} cannot be NULL. To delete the row, select it with Shift+Space first.',
+    notScalar: 'The value of {key} is not valid. Enter a number, true, false or a JSON list, or nothing to remove it.',
     changedMeanwhile: 'Another client has changed the row {key} since it was listed.',
     formIsOpen: 'The form of a row is open. Save or cancel it first.',
     needsForm: 'This value can only be edited in the form of its row. Press Enter to open it.',

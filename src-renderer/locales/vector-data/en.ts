@@ -30,7 +30,6 @@ export const en = {
     selectHint: 'Select a row to see its whole vector, or to find similar ones.',
     missing: 'There is no row with this id.',
     undoLoses: 'Undo cannot restore a time to live (ttl) or table_data, because they are not read from DingoDB.',
-    notScalar: 'The value of {key} is not valid. Enter a number, true, false or a JSON list, or nothing to remove it.',
     findSimilar: 'Find similar',
     copy: 'Copy vector',
   },

@@ -32,7 +32,6 @@ export const zhCN: Texts<typeof en> = {
     selectHint: '选择一行，查看完整向量或查找相似的行。',
     missing: '没有此 ID 的行。',
     undoLoses: '撤销无法恢复存活时间（ttl）和 table_data，因为没有从 DingoDB 读取它们。',
-    notScalar: '{key} 的值无效。请输入数字、true、false 或 JSON 列表，留空则删除该值。',
     findSimilar: '查找相似项',
     copy: '复制向量',
   },

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Plus } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
-import { computed, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { shellQuote } from '#base/strings/shell-words'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
@@ -107,9 +107,11 @@ async function onEditorKey(event: KeyboardEvent, row: VectorRow, place: number):
   else if (key === 'Enter') await select(vectorRows.rows?.find(({ id }) => id > row.id)?.id ?? row.id)
 }
 
-function focusEditor({ el }: { el: unknown }): void {
+async function focusEditor({ el }: { el: unknown }): Promise<void> {
   if (!(el instanceof HTMLTextAreaElement)) return
   el.focus({ preventScroll: true })
+  // `v-model` fills the field only after this hook.
+  await nextTick()
   el.select()
 }
 // By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.

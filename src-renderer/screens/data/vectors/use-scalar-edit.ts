@@ -4,7 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
 import { text } from '#renderer/locales/text'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
-import { runAction } from '#renderer/services/commands/run-command'
+import { toApiError } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { parseScalarCells, reportLossyScalarCells } from '#tools/inspection/row-files/common/vector-json'
@@ -51,7 +51,7 @@ export function useScalarEdit(table: () => VectorTableInfo) {
     const json = jsonOf(edited)
     const cells = messages.tryParse(() => parseScalarCells(json)).value
     if (cells === undefined || Object.keys(cells).length > 1)
-      throw new SandboxError('INVALID_ARGUMENT', text('vectorData.rows.notScalar', { key }))
+      throw new SandboxError('INVALID_ARGUMENT', text('data.grid.notScalar', { key }))
     const row = await vectorRows.replaceScalar(tableId, id, key, before, cells[key])
     vectorRows.undo = () => vectorRows.replaceScalar(tableId, id, key, row.scalars?.[key], before)
     reportLosses((reporter) => reportLossyScalarCells(index, row, json, reporter))
@@ -62,10 +62,15 @@ export function useScalarEdit(table: () => VectorTableInfo) {
     const edited = cell.value
     if (edited === undefined || isSaving.value) return false
     isSaving.value = true
-    const isSaved = !isChanged() || (await runAction(t('data.grid.edit'), () => write(edited)))
+    try {
+      if (isChanged()) await write(edited)
+      close()
+    } catch (thrown) {
+      const isOutdated = () => cell.value !== edited
+      notice.value = { kind: 'error', title: t('data.grid.edit'), error: toApiError(thrown), isOutdated }
+    }
     isSaving.value = false
-    if (isSaved) close()
-    return isSaved
+    return cell.value === undefined
   }
 
   return { cell, isSaving, begin, save, close }
