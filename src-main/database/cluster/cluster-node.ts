@@ -15,7 +15,7 @@ import type { NodeCommand, Watched } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
 import { blockingModulesOf, needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
-import type { FolderGenerations, FolderState } from './workspace/folder-generations'
+import { folderWarning, type FolderGenerations, type FolderState } from './workspace/folder-generations'
 
 /** The dependencies and callbacks of a {@link ClusterNode}. */
 export interface ClusterNodeParts {
@@ -286,13 +286,7 @@ export class ClusterNode {
       this.#lastError = SandboxError.from(thrown).serialize()
       throw thrown
     })
-    const folder = { node: shortNodeName(this.#config.name), directory: this.#config.directory }
-    if (state === 'lost')
-      onWarning(
-        new SandboxError('NODE_DATA_LOST', [text('clusterErrors.dataLost', folder), text('clusterErrors.copiesData')]),
-      )
-    if (state === 'outdated')
-      onWarning(new SandboxError('NODE_FOLDER_OUTDATED', text('clusterErrors.folderOutdated', folder)))
+    if (state !== 'current') onWarning(folderWarning(state, this.#config))
     return state
   }
 

@@ -51,5 +51,5 @@ test.each(['', 'null', '{}', '{"ids":{"5":"9223372036854775807"},"autoIncrements
 test('a file of used ids that cannot be written causes one warning', async () => {
   const { file, warnings, clock } = openFile('/missing/ids.json')
   for (const timestampBound of [1, 2]) await clock.finish(file.write({ ids: [], autoIncrements: [], timestampBound }))
-  expect(warnings).toEqual([expect.stringContaining('usedIdsFile')])
+  expect(warnings).toEqual([expect.stringContaining('recordDirectory')])
 })

@@ -64,8 +64,8 @@ export interface NodeConfig {
    * this themselves. The default is false.
    */
   readonly hasLostData?: boolean
-  /** The Disk path of the file in which a coordinator records allocated ids. For the default, see {@link usedIdsPathOf}. */
-  readonly usedIdsFile?: string
+  /** The Disk path of the folder for the records that must outlive a restore of `directory`. The default is its parent. */
+  readonly recordDirectory?: string
   /** Whether the node also writes its secret to the user's data folder, where commands find it. The default is true. */
   readonly sharesSecret?: boolean
   /** The services that callers on other machines may use with the node's secret. The default is none. */
@@ -89,9 +89,9 @@ export const USED_IDS_PREFIX = 'used-ids-'
 
 export const usedIdsNameOf = (clusterId: number): string => `${USED_IDS_PREFIX}${clusterId}.json`
 
-/** Returns the Disk path of a coordinator's file of used ids. By default, it is next to the coordinator's folder. */
-export const usedIdsPathOf = ({ usedIdsFile, directory, clusterId }: NodeConfig): string =>
-  usedIdsFile ?? joinPath(parentPath(directory), usedIdsNameOf(clusterId))
+/** Returns the Disk path of a file that must outlive a restore of the node's folder. By default, it is next to that folder. */
+export const recordPathOf = ({ recordDirectory, directory }: NodeConfig, name: string): string =>
+  joinPath(recordDirectory ?? parentPath(directory), name)
 
 /**
  * Parses and validates the JSON of `node.json`.
@@ -128,7 +128,7 @@ export function readNodeConfig(data: PlainData): NodeConfig {
     ...(data.field('addedEngineSettings').exists && { addedEngineSettings: data.field('addedEngineSettings').texts() }),
     ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').boolean() }),
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').boolean() }),
-    ...(data.field('usedIdsFile').exists && { usedIdsFile: data.field('usedIdsFile').text() }),
+    ...(data.field('recordDirectory').exists && { recordDirectory: data.field('recordDirectory').text() }),
     ...(data.optional('sharesSecret')?.boolean() === false && { sharesSecret: false }),
     ...(data.field('remoteAccess').exists && {
       remoteAccess: data

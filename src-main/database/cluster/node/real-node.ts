@@ -7,7 +7,7 @@ import { realUserModules } from '../engines/load-upper-engine'
 import { openRawEngine } from '../engines/open-raw-engine'
 import { claimFolder } from './claim-folder'
 import { FileChecks } from './file-checks'
-import { usedIdsPathOf } from './node-config'
+import { recordPathOf, usedIdsNameOf } from './node-config'
 import { createNodeFactory } from './node-runtime'
 import type { CreateNode } from './runnable-node'
 
@@ -23,5 +23,6 @@ export const createRealNode = (env: Env): CreateNode =>
     userModules: realUserModules,
     claimFolder,
     checkFiles: (parts) => new FileChecks(parts, machineBootTimeMs()),
-    openUsedIds: (disk, config, onWarning) => new UsedIdsFile(disk, usedIdsPathOf(config), onWarning),
+    openUsedIds: (disk, config, onWarning) =>
+      new UsedIdsFile(disk, recordPathOf(config, usedIdsNameOf(config.clusterId)), onWarning),
   })

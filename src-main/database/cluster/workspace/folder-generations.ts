@@ -1,12 +1,14 @@
-// A node cannot see that its folder is an old copy, but its workspace can. Each folder has a generation in its file `started`,
-// which grows before each start and after each end of the node. `workspace.json` repeats it. A folder with a lower generation has
-// been restored, and a folder without the file and without a log has been wiped.
+// A folder does not show that it is an old copy. So each folder has a generation in its file `started`, which grows before each
+// start and after each end of the node. A record outside the folder repeats it: `workspace.json`, or the file of a node that is
+// started by hand. A folder with a lower generation has been restored, and one without the file and without a log has been wiped.
 //
 // The folder always gets a new generation first. So a crash can leave the record behind the folder, but never ahead of it.
 
 import { makeDurableDirectory, type Disk } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { shortNodeName } from '#database/model/node-number'
+import { text } from '#locales/database/text'
 import type { NodeConfig } from '../node/node-config'
 import { markOutdated } from '../node/outdated-folder'
 import { joinDiskPath } from './disk-path'
@@ -21,13 +23,13 @@ type NodeFolder = Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>
 
 export interface FolderGenerationsParts {
   readonly nodeDisk: (name: string) => Disk
-  /** Returns a node's generation in the workspace's record, or 0 if the node has never run. */
+  /** Returns a node's generation in the record, or 0 if the node has never run. */
   readonly recorded: (nodeId: number) => number
-  /** Saves a node's generation durably in the workspace's record. */
+  /** Saves a node's generation durably in the record. */
   readonly record: (nodeId: number, generation: number) => Promise<void>
 }
 
-/** Finds the folders of a workspace that were restored or wiped. Calls for one node must not overlap. */
+/** Finds the folders that were restored or wiped. Calls for one node must not overlap. */
 export class FolderGenerations {
   readonly #parts: FolderGenerationsParts
 
@@ -65,9 +67,11 @@ export class FolderGenerations {
    */
   async afterStart(node: NodeFolder): Promise<void> {
     const recorded = this.#parts.recorded(node.nodeId)
-    if (recorded > 0 && (await this.#read(node)) !== undefined) return
+    const generation = await this.#read(node)
+    if (recorded > 0 && generation !== undefined) return
     await makeDurableDirectory(this.#parts.nodeDisk(node.name), node.directory)
-    await this.#write(node, recorded + 1)
+    // A folder that has moved away from its record must stay ahead of its own backups.
+    await this.#write(node, (generation ?? recorded) + 1)
   }
 
   /**
@@ -98,6 +102,14 @@ export class FolderGenerations {
       .nodeDisk(name)
       .replaceFile(joinDiskPath(directory, GENERATION_FILE_NAME), new TextEncoder().encode(content))
   }
+}
+
+/** Returns the warning that a node's folder has been wiped or restored. */
+export function folderWarning(state: 'lost' | 'outdated', { name, directory }: NodeFolder): SandboxError {
+  const folder = { node: shortNodeName(name), directory }
+  return state === 'lost'
+    ? new SandboxError('NODE_DATA_LOST', [text('clusterErrors.dataLost', folder), text('clusterErrors.copiesData')])
+    : new SandboxError('NODE_FOLDER_OUTDATED', text('clusterErrors.folderOutdated', folder))
 }
 
 /** Returns the generation in the content of its file. It is 0 for a damaged file, whose folder may be of any age. */

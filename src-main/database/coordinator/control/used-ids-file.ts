@@ -58,7 +58,7 @@ export class UsedIdsFile {
     this.#hasWarned = true
     const cause = SandboxError.from(thrown, 'DISK_IO')
     const message = text('dataErrors.usedIdsFailed', { file: this.#path, reason: cause.fullText })
-    this.#onWarning(new SandboxError(cause.code, message, { advice: text('advice.usedIdsFile'), cause }))
+    this.#onWarning(new SandboxError(cause.code, message, { advice: text('advice.recordDirectory'), cause }))
   }
 }
 

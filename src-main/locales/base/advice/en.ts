@@ -120,7 +120,7 @@ export const en = {
   sameProgramOrNew: 'Create a new cluster in another folder, or open this one with the version that wrote it.',
   sameProgram: 'Open it with the program that wrote it.',
   restoreOrNew:
-    'Restore all nodes from the same backup, or create a new cluster in another folder. A coordinator that is restored alone does not know about later tables, splits and merges.',
+    'Restore all nodes from the same backup, or create a new cluster in another folder; nodes that you start by hand also need another clusterId. A coordinator that is restored alone does not know about later tables, splits and merges.',
   soonOrOther: 'Try again soon, or ask another replica.',
   lookUp: 'Look up the region again.',
   laterTimestamp: 'Read at a later timestamp.',
@@ -133,8 +133,8 @@ export const en = {
     'Check the cluster for problems. If a table has keys that cannot be read, keep a copy of the cluster, and restore all nodes from the same backup.',
   afterOlderLog:
     'If the folder of this node was restored from a backup, stop all nodes and start them again: it then catches up with the others.',
-  usedIdsFile:
-    'Check the disk. If the coordinator has its own configuration file, you can set "usedIdsFile" there to another path.',
+  recordDirectory:
+    'Check the disk. If the node has its own configuration file, you can set "recordDirectory" there to a writable folder that is not restored with the node.',
   ownFolder:
     "Put this node's own folder back. If it is lost and two other nodes have the same data, move this folder away: the node copies the data from them.",
   damagedOwner: "If this is the node's own folder, delete owner.json in it and start the node again.",

@@ -117,7 +117,7 @@ export const zhCN: Texts<typeof en> = {
   sameProgramOrNew: '请在其他文件夹中新建集群，或用写入此集群的版本打开它。',
   sameProgram: '请用写入它的程序打开。',
   restoreOrNew:
-    '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群。单独恢复的 Coordinator 不知道此后创建的表以及发生的分裂与合并。',
+    '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群；手动启动的节点还需要改用另一个 clusterId。单独恢复的 Coordinator 不知道此后创建的表以及发生的分裂与合并。',
   soonOrOther: '请稍后重试，或向其他副本发送请求。',
   lookUp: '请重新查询该 Region。',
   laterTimestamp: '请在较晚的时间戳处读取。',
@@ -129,7 +129,8 @@ export const zhCN: Texts<typeof en> = {
   afterOlderMetadata:
     '请检查集群是否有问题。如果某个表有无法读取的 key，请先保留集群的副本，再从同一份备份恢复所有节点的文件夹。',
   afterOlderLog: '如果该节点的文件夹是从备份恢复的，请停止所有节点后重新启动：它随后会追上其他节点。',
-  usedIdsFile: '请检查磁盘。如果 Coordinator 有自己的配置文件，可用其中的 "usedIdsFile" 指定其他位置。',
+  recordDirectory:
+    '请检查磁盘。如果节点有自己的配置文件，可用其中的 "recordDirectory" 指定一个可写且不随节点一起恢复的文件夹。',
   damagedOwner: '如果这是该节点自己的文件夹，请删除其中的 owner.json，然后重新启动节点。',
   ownFolder:
     '请放回该节点自己的文件夹。如果它已丢失，且另外两个节点有相同的数据，请移走此文件夹：节点会从它们那里复制数据。',

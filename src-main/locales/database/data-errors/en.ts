@@ -60,6 +60,7 @@ export const en = {
   metadataOutdated:
     'The metadata of the coordinators is older than {file}, probably because their folders were restored. They do not know about later tables, splits and merges. The stores keep those rows, and their ids are not reused.',
   usedIdsFailed: 'The coordinator cannot use {file}, which keeps it from reusing ids after a restore: {reason}',
+  startRecordFailed: 'The node cannot use {file}, without which it does not notice a restore of its folder: {reason}',
   foreignFolder:
     '{directory} belongs to node {ownerNode} of cluster {ownerCluster}, but this is node {node} of cluster {cluster}.',
   coordinatorLost:

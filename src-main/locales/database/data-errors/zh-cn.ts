@@ -55,6 +55,7 @@ export const zhCN: Texts<typeof en> = {
   metadataOutdated:
     'Coordinator 的元数据比 {file} 旧，可能是因为其文件夹是从备份恢复的。它们不知道此后创建的表以及发生的分裂与合并。Store 会保留这些行，其 ID 不会被再次使用。',
   usedIdsFailed: 'Coordinator 无法使用 {file}，该文件用于防止从备份恢复后重复使用 ID：{reason}',
+  startRecordFailed: '节点无法使用 {file}，缺少该文件就无法发现其文件夹是从备份恢复的：{reason}',
   foreignFolder: '{directory} 属于集群 {ownerCluster} 的节点 {ownerNode}，但这是集群 {cluster} 的节点 {node}。',
   coordinatorLost: '此 Coordinator 的数据已丢失。其他 Coordinator 未过半数，因此无法恢复它。',
   replicaLost: '此 Store 丢失了 Region {region} 的副本。其他副本未过半数，因此无法恢复它。',

@@ -161,7 +161,7 @@ export class SimulatedCluster {
     machine.disk.crashAt({ mutation, operation: 'sync', moment: 'before', options, onCrash })
   }
 
-  /** Makes the restored folder of a stopped node look current, as that of a node which is started by hand always does. */
+  /** Makes the restored folder of a stopped node look current, as it does if the record of its generation is restored with it. */
   hideRestore(nodeId: NodeId): Promise<void> {
     const { directory = '' } = this.host.nodes().find((node) => node.nodeId === nodeId) ?? {}
     const generation = new TextEncoder().encode(String(Math.floor(this.env.clock.wallTimeMs())))

@@ -4,10 +4,13 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { folderWarning } from '#database/cluster/workspace/folder-generations'
 import { text } from '#locales/database/text'
+import { claimFolder } from '../claim-folder'
 import { parseNodeConfig, type NodeConfig } from '../node-config'
 import { createRealNode } from '../real-node'
 import { needsRestart, type NodeListener } from '../runnable-node'
+import { standaloneGenerations } from '../standalone-generations'
 import { withFolderLock } from './leftover-process'
 import { NodeMessageHandler } from './node-message-handler'
 
@@ -35,10 +38,17 @@ export async function runNode(
   })
   // Avoids an unhandled rejection; later callers still get the error.
   ended.catch(() => undefined)
+  // The folder of another node must keep its generation.
+  if ((await env.disk.status(config.directory)) !== undefined) await claimFolder(env.disk, config)
+  const generations = await standaloneGenerations(env.disk, config, onWarning)
+  const warnOfGeneration = (thrown: unknown) => onWarning(SandboxError.from(thrown))
+  const folderState = await generations.beforeStart(config, onWarning)
+  if (folderState !== 'current') onWarning(folderWarning(folderState, config))
   let isStopping = false
   const stop = () => {
+    if (!isStopping)
+      resolveEnded(node.stop({ handOver: true }).finally(() => generations.advance(config).catch(warnOfGeneration)))
     isStopping = true
-    resolveEnded(node.stop({ handOver: true }))
     return ended
   }
   const restart = async (damage: SandboxError) => {
@@ -62,8 +72,9 @@ export async function runNode(
     onReport: () => undefined,
   }
   const createNode = createRealNode(env)
-  let node = createNode(config, [], listener)
+  let node = createNode(folderState === 'lost' ? { ...config, hasLostData: true } : config, [], listener)
   await node.start()
+  await generations.afterStart(config).catch(warnOfGeneration)
   return { stop, ended }
 }
 
@@ -79,13 +90,13 @@ const noHostError = () =>
 export async function readNodeConfigFile(env: Pick<Env, 'disk'>, file: string): Promise<NodeConfig> {
   const path = resolve(file)
   const config = parseNodeConfig(new TextDecoder().decode(await env.disk.readFile(toDiskPath(path))))
-  const { directory, usedIdsFile, addedEngines } = config
+  const { directory, recordDirectory, addedEngines } = config
   const toAbsolutePath = (relativePath: string) => toDiskPath(resolve(dirname(path), relativePath))
   return {
     ...config,
     directory: toAbsolutePath(directory),
     ...(addedEngines && { addedEngines: addedEngines.map((module) => resolve(dirname(path), module)) }),
-    ...(usedIdsFile !== undefined && { usedIdsFile: toAbsolutePath(usedIdsFile) }),
+    ...(recordDirectory !== undefined && { recordDirectory: toAbsolutePath(recordDirectory) }),
   }
 }
 
