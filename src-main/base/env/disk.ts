@@ -58,8 +58,11 @@ export interface DiskFile {
   close(): Promise<void>
 }
 
-/** The name of the lock file in a locked directory. */
+/** The name of the lock in a locked directory. On a real disk, it is a folder. */
 export const LOCK_FILE_NAME = '.sandbox-lock'
+
+/** Whether a path is a lock, a lock that is being prepared, or a file in one of them. */
+export const isPartOfLock = (path: string): boolean => `/${path}`.includes(`/${LOCK_FILE_NAME}`)
 
 /** The lock of a directory, from {@link Disk.lock}. */
 export interface DiskLock {

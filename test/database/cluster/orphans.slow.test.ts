@@ -6,6 +6,7 @@ import { realEnv } from '#base/env/real'
 import { connectToCluster } from '#database/client/connect'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
 import { startCluster, type ClusterProcess } from '#test/support/cluster-process'
+import { holderFile } from '#test/support/holder-file'
 import { needsLinux } from '#test/support/skip'
 
 let root: string
@@ -25,8 +26,8 @@ const start = async () => {
 
 /** The id of the process that has locked a node's folder. */
 async function processOf(name: string): Promise<number> {
-  const text = await readFile(join(root, 'cluster', name, '.sandbox-lock'), 'utf8')
-  return (JSON.parse(text) as { process: { pid: number } }).process.pid
+  const text = await readFile(holderFile(join(root, 'cluster', name)), 'utf8')
+  return (JSON.parse(text) as { pid: number }).pid
 }
 
 /** The process state on Linux, such as R, S or T; undefined after its end. */

@@ -1,25 +1,22 @@
 import { randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import * as fs from 'node:fs/promises'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/base/text'
 import { LOCK_FILE_NAME, type DiskLock } from '../disk'
-import { diskError } from '../disk-error'
 import { joinPath } from '../disk-path'
 import { diskIoError, systemErrorName } from './disk-io-error'
-import { releaseLock, lockedError, acquireLock, type LockRecord, type LockBackend } from './lock-protocol'
-import { PRIVATE_FILE_MODE, belongsTo, isTrustedDirectory, ownAccount } from './ownership'
+import { releaseLock, lockedError, acquireLock, type LockBackend } from './lock-protocol'
+import { PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE, belongsTo, isTrustedDirectory, ownAccount } from './ownership'
 import { isAliveForCertain, mayBeAlive, ownIdentity, type ProcessIdentity } from './processes/process-identity'
 import { retryWhileBusy } from './retry-while-busy'
 
-/** The delays between attempts to read a lock file. Without hard links, a new one is empty until its holder has written it. */
-const REREAD_PAUSES_MS = [10, 50, 200, 800, 0]
+/** The prefix of a holder's token. No other file is removed from a lock, which may be a link to any folder. */
+const TOKEN_PREFIX = 'holder-'
 
-/** Detects a second holder here even if the user has deleted the lock file. */
+/** Detects a second holder here even if the user has deleted the lock. */
 const lockedDirectories = new Set<string>()
 
 /**
- * Locks a directory with a lock file. Node has no lock that ends with the process, so the file names its holder, and
+ * Locks a directory with a lock folder. Node has no lock that ends with the process, so the folder names its holder, and
  * {@link acquireLock} replaces that of a dead one. A holder on another machine or in another container counts as alive.
  * @throws SandboxError DISK_LOCKED, DISK_IO
  */
@@ -29,10 +26,10 @@ export async function lockDirectory(directory: string): Promise<DiskLock> {
   if (lockedDirectories.has(realPath)) throw lockedError(lockFile, `this program (process ${process.pid})`)
   lockedDirectories.add(realPath)
   const ownProcess = await ownIdentity()
-  const ownRecord: LockRecord<ProcessIdentity> = { token: randomUUID(), process: ownProcess }
+  const token = TOKEN_PREFIX + randomUUID()
   const backend = fileLockBackend(lockFile, ownProcess)
   try {
-    await acquireLock(backend, lockFile, ownRecord)
+    await acquireLock(backend, lockFile, token)
   } catch (error) {
     lockedDirectories.delete(realPath)
     throw error
@@ -40,7 +37,7 @@ export async function lockDirectory(directory: string): Promise<DiskLock> {
   let releasePromise: Promise<void> | undefined
   return {
     release: () => {
-      releasePromise ??= releaseLock(backend, lockFile, ownRecord).finally(() => lockedDirectories.delete(realPath))
+      releasePromise ??= releaseLock(backend, token).finally(() => lockedDirectories.delete(realPath))
       return releasePromise
     },
   }
@@ -56,73 +53,65 @@ export interface LockingProcess {
 /**
  * Returns the holder of a directory's lock, or undefined if the lock is free or its holder is dead.
  * @param account the account that must own the directory and the process for the result to be certain
- * @throws SandboxError DISK_LOCKED, DISK_IO
+ * @throws SandboxError DISK_IO
  */
 export async function lockHolder(directory: string, account = ownAccount()): Promise<LockingProcess | undefined> {
   const lockFile = joinPath(directory, LOCK_FILE_NAME)
   const ownProcess = await ownIdentity()
-  const holder = (await fileLockBackend(lockFile, ownProcess).read(lockFile))?.process
+  const holder = (await fileLockBackend(lockFile, ownProcess).read())[0]?.process
   if (holder === undefined || !(await mayBeAlive(holder, ownProcess))) return undefined
   const isOurs = (await isTrustedDirectory(account, directory)) && (await belongsTo(account, `/proc/${holder.pid}`))
   return { pid: holder.pid, isCertain: isOurs && (await isAliveForCertain(holder, ownProcess)) }
 }
 
 function fileLockBackend(lockFile: string, ownProcess: ProcessIdentity): LockBackend<ProcessIdentity> {
-  const toLockError = (error: unknown): SandboxError => diskIoError('lock', lockFile, error)
+  /** Runs a file operation, and returns undefined if it fails with one of the `expected` system errors. */
+  const attempt = <Result>(work: () => Promise<Result>, ...expected: readonly string[]) =>
+    retryWhileBusy(work).catch((error: unknown) => {
+      if (expected.includes(systemErrorName(error) ?? '')) return undefined
+      throw diskIoError('lock', lockFile, error)
+    })
+  const moveIntoPlace = (draft: string) =>
+    fs.rename(draft, lockFile).then(
+      () => true,
+      (error: unknown) => {
+        // Windows reports an existing folder like a busy one, and each file system has its own error.
+        if (existsSync(lockFile)) return false
+        throw error
+      },
+    )
   return {
-    async createExclusively(name, record) {
-      const tempPath = `${lockFile}.${record.token}.new`
-      const content = JSON.stringify(record)
+    async create(token) {
+      const draft = `${lockFile}.${token}`
       try {
-        await createDurably(tempPath, content)
-        // With a link, the file appears with its content, so that a crash cannot leave an empty one.
-        await fs.link(tempPath, name).catch((error: unknown) => {
-          if (systemErrorName(error) === 'EEXIST') throw error
-          // exFAT and some network drives have no hard links. Each system reports that with a different error.
-          return retryWhileBusy(() => createDurably(name, content))
-        })
-        return true
-      } catch (error) {
-        if (systemErrorName(error) === 'EEXIST') return false
-        throw toLockError(error)
+        await attempt(() => fs.mkdir(draft, PRIVATE_DIRECTORY_MODE))
+        await attempt(() => writeDurably(joinPath(draft, token), JSON.stringify(ownProcess)))
+        return (await attempt(() => moveIntoPlace(draft), 'ENOTEMPTY', 'EEXIST')) ?? false
       } finally {
-        await removeFile(tempPath)
+        await attempt(() => fs.rm(draft, { recursive: true, force: true }))
       }
     },
-    async read(name) {
-      for (const pauseMs of REREAD_PAUSES_MS) {
-        try {
-          const record = parseRecord(await retryWhileBusy(() => fs.readFile(name, 'utf8')))
-          if (record !== undefined) return record
-        } catch (error) {
-          if (systemErrorName(error) === 'ENOENT') return undefined
-          throw toLockError(error)
-        }
-        await sleep(pauseMs)
+    async read() {
+      const names = (await attempt(() => fs.readdir(lockFile), 'ENOENT', 'ENOTDIR')) ?? []
+      const readRecord = async (token: string) => {
+        const content = await attempt(() => fs.readFile(joinPath(lockFile, token), 'utf8'), 'ENOENT')
+        return { token, process: parseHolder(content ?? '') }
       }
-      return throwDamagedLock(name)
+      return Promise.all(names.filter((name) => name.startsWith(TOKEN_PREFIX)).map(readRecord))
     },
-    rename: (from, to) =>
-      retryWhileBusy(() => fs.rename(from, to)).catch((error: unknown) => {
-        throw toLockError(error)
-      }),
-    remove: removeFile,
+    removeFile: (token) => attempt(() => fs.unlink(joinPath(lockFile, token)), 'ENOENT'),
+    removeIfEmpty: () => attempt(() => fs.rmdir(lockFile), 'ENOENT', 'ENOTDIR', 'ENOTEMPTY', 'EEXIST'),
     mayBeAlive: (holder) => mayBeAlive(holder, ownProcess),
     describe: ({ pid, host }) => `process ${pid} on ${host}`,
   }
 }
 
-const removeFile = (path: string): Promise<void> => retryWhileBusy(() => fs.rm(path, { force: true }))
-
-/** Creates and syncs a file, or fails with EEXIST. It leaves no file behind if the write fails, as on a full disk. */
-async function createDurably(path: string, text: string): Promise<void> {
-  const handle = await fs.open(path, 'wx', PRIVATE_FILE_MODE)
+/** Writes and syncs a file, so that another machine which shares the disk reads all of it. */
+async function writeDurably(path: string, content: string): Promise<void> {
+  const handle = await fs.open(path, 'w', PRIVATE_FILE_MODE)
   try {
-    await handle.writeFile(text)
+    await handle.writeFile(content)
     await handle.sync()
-  } catch (error) {
-    await removeFile(path)
-    throw error
   } finally {
     await handle.close()
   }
@@ -130,29 +119,14 @@ async function createDurably(path: string, text: string): Promise<void> {
 
 const IDENTITY_STRING_FIELDS = ['host', 'machineId', 'bootId', 'pidNamespace', 'startTicks', 'pipeId'] as const
 
-function parseRecord(text: string): LockRecord<ProcessIdentity> | undefined {
-  let value: unknown
+function parseHolder(content: string): ProcessIdentity | undefined {
   try {
-    value = JSON.parse(text)
+    const holder = JSON.parse(content) as ProcessIdentity
+    const isValid =
+      typeof holder.pid === 'number' && IDENTITY_STRING_FIELDS.every((name) => typeof holder[name] === 'string')
+    return isValid ? holder : undefined
   } catch {
-    // The caller treats an unreadable record as a living holder.
+    // A power loss has damaged the file, or its holder has just removed it.
     return undefined
   }
-  if (!isObject(value) || typeof value['token'] !== 'string') return undefined
-  const holder = value['process']
-  if (!isObject(holder) || typeof holder['pid'] !== 'number') return undefined
-  if (IDENTITY_STRING_FIELDS.some((name) => typeof holder[name] !== 'string')) return undefined
-  return { token: value['token'], process: holder as unknown as ProcessIdentity }
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null
-}
-
-function throwDamagedLock(name: string): never {
-  const { details } = diskError('DISK_LOCKED', 'lock', name)
-  throw new SandboxError('DISK_LOCKED', text('diskErrors.damagedLock', { file: name }), {
-    advice: text('diskErrors.deleteLock'),
-    details,
-  })
 }

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os'
 import type { Disk, Env } from '#base/env'
+import { isPartOfLock } from '#base/env/disk'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { CLUSTER_RECORD_NAME } from '../cluster-record'
@@ -55,10 +56,14 @@ export async function sweepEphemeralWorkspaces(
  * @throws SandboxError DISK_*
  */
 export async function removeEphemeralWorkspace(disk: Disk, directory: string): Promise<void> {
-  for (const { name, kind } of await disk.list(directory)) {
-    if (kind === 'directory') await disk.remove(joinDiskPath(directory, name))
-  }
+  for (const folder of await nodeFoldersIn(disk, directory)) await disk.remove(folder)
   await disk.remove(directory)
+}
+
+async function nodeFoldersIn(disk: Disk, directory: string): Promise<readonly string[]> {
+  return (await disk.list(directory))
+    .filter(({ name, kind }) => kind === 'directory' && !isPartOfLock(name))
+    .map(({ name }) => joinDiskPath(directory, name))
 }
 
 async function sweep(disk: Disk, directory: string, killLeftoverProcesses: KillLeftoverProcesses): Promise<void> {
@@ -67,8 +72,7 @@ async function sweep(disk: Disk, directory: string, killLeftoverProcesses: KillL
     if ((await disk.status(joinDiskPath(directory, CLUSTER_RECORD_NAME))) === undefined) return
     const lock = await disk.lock(directory)
     try {
-      const nodeFolders = (await disk.list(directory)).filter(({ kind }) => kind === 'directory')
-      await killLeftoverProcesses(nodeFolders.map(({ name }) => joinDiskPath(directory, name)))
+      await killLeftoverProcesses(await nodeFoldersIn(disk, directory))
       await removeEphemeralWorkspace(disk, directory)
     } finally {
       await lock.release()

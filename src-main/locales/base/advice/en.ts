@@ -74,7 +74,7 @@ export const en = {
   quoteOperator:
     'No shell runs this command, so it cannot contain {operator}. If that is part of a word, quote the word.',
   allowOthers: 'To allow them, start it with "dingo-sandbox cluster --host ADDRESS".',
-  endProcess: 'If it is a node of an earlier start, end it; otherwise delete the file {file} there. Then start again.',
+  endProcess: 'If it is a node of an earlier start, end it; otherwise delete {file} there. Then start again.',
   giveKey: 'Give the key at which to split it.',
 
   copyFile: 'Copy the file.',

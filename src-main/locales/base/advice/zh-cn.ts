@@ -71,7 +71,7 @@ export const zhCN: Texts<typeof en> = {
   closeQuote: `命令中有引号没有闭合。请闭合它，或用另一种引号括起这个词，例如 "o'brien"。`,
   quoteOperator: '这条命令不经过 shell 运行，因此不能包含 {operator}。如果它是词的一部分，请给这个词加上引号。',
   allowOthers: '如需允许它们连接，请用 "dingo-sandbox cluster --host ADDRESS" 启动。',
-  endProcess: '如果它是之前启动的节点，请结束它；否则请删除那里的 {file} 文件。然后重新启动。',
+  endProcess: '如果它是之前启动的节点，请结束它；否则请删除那里的 {file}。然后重新启动。',
   giveKey: '请指定在哪个 key 处分裂。',
 
   copyFile: '请复制该文件。',

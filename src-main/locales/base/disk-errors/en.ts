@@ -11,7 +11,6 @@ export const en = {
   DISK_LOCKED: 'the directory is in use by another holder',
 
   inUse: 'The directory is in use by {holder}.',
-  damagedLock: 'The lock file {file} is damaged and names no holder.',
 
   usedByTab: 'Another tab uses the data that this browser keeps for the page.',
   nothingKept:
@@ -32,7 +31,6 @@ export const en = {
   checkPermissions: 'Check the permissions, or choose another folder.',
   writableDisk: 'Choose a folder on a writable disk.',
   stopHolder: 'Stop that program first. If it no longer runs, delete {file}.',
-  deleteLock: 'If no other program uses the directory, delete the file.',
   otherAddress: 'Use another one.',
   higherPort: 'Use a port from 1024.',
   otherPort: 'Choose another port.',

@@ -13,7 +13,6 @@ export const zhCN: Texts<typeof en> = {
   DISK_LOCKED: '该文件夹正被其他程序使用',
 
   inUse: '该文件夹正被 {holder} 使用。',
-  damagedLock: '锁文件 {file} 已损坏，没有写明持有者。',
 
   usedByTab: '另一个标签页正在使用此浏览器为本页保留的数据。',
   nothingKept: '此浏览器不为本页保留数据。窗口可能是隐私窗口，或者地址不以 https 开头。',
@@ -31,7 +30,6 @@ export const zhCN: Texts<typeof en> = {
   checkPermissions: '请检查权限，或选择其他文件夹。',
   writableDisk: '请选择可写磁盘上的文件夹。',
   stopHolder: '请先停止该程序。如果它已不再运行，请删除 {file}。',
-  deleteLock: '如果没有其他程序使用该文件夹，请删除此文件。',
   otherAddress: '请使用其他地址。',
   higherPort: '请使用 1024 及以上的端口。',
   otherPort: '请选择其他端口。',

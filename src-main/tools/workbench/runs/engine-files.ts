@@ -1,4 +1,5 @@
-import { LOCK_FILE_NAME, type Random } from '#base/env'
+import type { Random } from '#base/env'
+import { isPartOfLock } from '#base/env/disk'
 import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { OperationList } from '#database/raw-engines/operations/operation'
@@ -66,9 +67,8 @@ export class RealFiles implements EngineFiles {
 
   async copy(): Promise<SimulatedDisk> {
     const copy = new SimulatedDisk({ random: this.#random })
-    const tree = new Map(await this.#readStableTree())
     // The lock of an open engine names this process, which is still alive, so no engine could open the copy.
-    tree.delete(LOCK_FILE_NAME)
+    const tree = new Map([...(await this.#readStableTree())].filter(([path]) => !isPartOfLock(path)))
     await writeTree(copy, SIMULATED_DIRECTORY, tree)
     return copy
   }

@@ -1,3 +1,4 @@
+import { isPartOfLock } from '#base/env/disk'
 import { parentPath } from '#base/env/disk-path'
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
 import type { Text } from '#locales/text'
@@ -57,7 +58,7 @@ async function compareWithExt4(run: WorkbenchRun, context: RunContext, finding: 
 }
 
 function describeMissingSyncs(lostNames: readonly string[]): readonly Text[] {
-  const paths = [...new Set(lostNames)].sort()
+  const paths = [...new Set(lostNames)].filter((path) => !isPartOfLock(path)).sort()
   const directories = [...new Set(paths.map(parentPath))]
   const missingSyncs = directories.map((directory) => {
     const names = paths.filter((path) => parentPath(path) === directory).map((path) => path.split('/').at(-1))

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -10,6 +10,7 @@ import { LOCK_FILE_NAME } from '#base/env'
 import { RealDisk } from '#base/env/real'
 import { lockHolder } from '#base/env/real/directory-lock'
 import { mayBeAlive, ownIdentity, type ProcessIdentity } from '#base/env/real/processes/process-identity'
+import { holderFile } from '#test/support/holder-file'
 import { pretendPlatform } from '#test/support/pretend-platform'
 import { needsLinux, needsUnix } from '#test/support/skip'
 
@@ -42,18 +43,21 @@ class Holder {
   }
 }
 
-/** Makes `link` fail as it does on exFAT. */
-const WITHOUT_LINKS = `
+/** Makes `rename` refuse an existing folder, even an empty one, as it does on Windows. */
+const WINDOWS_RENAME = `
+import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
-fs.link = () => Promise.reject(Object.assign(new Error('operation not permitted'), { code: 'EPERM' }))
+const { rename } = fs
+fs.rename = (from, to) =>
+  existsSync(to) ? Promise.reject(Object.assign(new Error('not empty'), { code: 'ENOTEMPTY' })) : rename(from, to)
 syncBuiltinESMExports()
 `
 
 describe.each([
-  ['with', ''],
-  ['without', WITHOUT_LINKS],
-])('directory lock between processes, %s hard links', (_, preparation) => {
+  ['as on this system', ''],
+  ['as on Windows', WINDOWS_RENAME],
+])('directory lock between processes, with renames %s', (_, preparation) => {
   let scripts: string
   let script: string
   let directory: string
@@ -114,7 +118,7 @@ describe.each([
     const holder = await startHolder()
     expect(await holder.asked(`take ${directory}`)).toBe('held')
     await holder.kill()
-    const file = join(directory, LOCK_FILE_NAME)
+    const file = holderFile(directory)
     await writeFile(file, (await readFile(file, 'utf8')).replace(/"pid":\d+/, `"pid":${process.ppid}`))
     expect(await lockHolder(directory)).toBeUndefined()
     await (await disk.lock(directory)).release()
@@ -144,27 +148,34 @@ describe.each([
     const victim = await startHolder()
     await victim.asked(`take ${directory}`)
     await victim.kill()
-    const stale = await readFile(join(directory, LOCK_FILE_NAME))
+    const stale = join(directory, 'stale')
+    await cp(join(directory, LOCK_FILE_NAME), stale, { recursive: true })
     for (let round = 0; round < 25; round++) {
       const answers = await Promise.all(contenders.map((contender) => contender.asked(`take ${directory}`)))
       const winners = contenders.filter((_, index) => answers[index] === 'held')
       expect(winners).toHaveLength(1)
       expect(await winners[0]?.asked('release')).toBe('released')
-      await writeFile(join(directory, LOCK_FILE_NAME), stale)
+      await cp(stale, join(directory, LOCK_FILE_NAME), { recursive: true })
     }
   })
 
-  it('refuses the lock and advises to delete the lock file if that is damaged', async () => {
-    await writeFile(join(directory, LOCK_FILE_NAME), '')
-    await expect(disk.lock(directory)).rejects.toMatchObject({
-      code: 'DISK_LOCKED',
-      message: expect.stringContaining('delete the file') as string,
-    })
+  it.each([[[]], [['holder-1']]])('gives the lock if a crash has left it with the empty files %j', async (names) => {
+    await mkdir(join(directory, LOCK_FILE_NAME))
+    for (const name of names) await writeFile(join(directory, LOCK_FILE_NAME, name), '')
+    const holder = await startHolder()
+    expect(await holder.asked(`take ${directory}`)).toBe('held')
+  })
+
+  it('leaves a foreign file in the lock as it is, and advises to delete the lock', async () => {
+    await mkdir(join(directory, LOCK_FILE_NAME))
+    await writeFile(join(directory, LOCK_FILE_NAME, 'notes'), '')
+    await expect(disk.lock(directory)).rejects.toThrow(/delete .*\.sandbox-lock/)
+    expect(await readdir(join(directory, LOCK_FILE_NAME))).toEqual(['notes'])
   })
 
   it('keeps the lock even if its file is deleted', async () => {
     const lock = await disk.lock(directory)
-    await rm(join(directory, LOCK_FILE_NAME))
+    await rm(join(directory, LOCK_FILE_NAME), { recursive: true })
     await expect(new RealDisk().lock(directory)).rejects.toMatchObject({ code: 'DISK_LOCKED' })
     await lock.release()
     await (await disk.lock(directory)).release()

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { releaseLock, acquireLock, type LockRecord, type LockBackend } from '#base/env/real/lock-protocol'
+import { releaseLock, acquireLock, type LockBackend } from '#base/env/real/lock-protocol'
 import { SandboxError } from '#base/errors/sandbox-error'
 
 const LOCK = 'lock'
@@ -10,10 +10,11 @@ const LOCK = 'lock'
  * them.
  */
 class SharedDirectory {
-  readonly files = new Map<string, LockRecord<number>>()
+  /** The holders in the lock's folder by token, or undefined if there is no such folder. */
+  files: Map<string, number> | undefined
   readonly dead = new Set<number>()
 
-  world(process: number, pause: () => Promise<void>): LockBackend<number> {
+  world(process: number, pause: () => Promise<void>, replacesEmpty = false): LockBackend<number> {
     const step = async <T>(run: () => T): Promise<T> => {
       await pause()
       if (this.dead.has(process)) throw new Error('a dead process takes no steps')
@@ -23,23 +24,17 @@ class SharedDirectory {
       return result
     }
     return {
-      createExclusively: (name, record) =>
+      create: (token) =>
         step(() => {
-          if (this.files.has(name)) return false
-          this.files.set(name, record)
+          if (this.files !== undefined && !(replacesEmpty && this.files.size === 0)) return false
+          this.files = new Map([[token, process]])
           return true
         }),
-      read: (name) => step(() => this.files.get(name)),
-      rename: (from, to) =>
+      read: () => step(() => [...(this.files ?? [])].map(([token, holder]) => ({ token, process: holder }))),
+      removeFile: (token) => step(() => void this.files?.delete(token)),
+      removeIfEmpty: () =>
         step(() => {
-          const record = this.files.get(from)
-          if (record === undefined) throw new Error(`there is no ${from}`)
-          this.files.delete(from)
-          this.files.set(to, record)
-        }),
-      remove: (name) =>
-        step(() => {
-          this.files.delete(name)
+          if (this.files?.size === 0) this.files = undefined
         }),
       mayBeAlive: (other) => step(() => !this.dead.has(other)),
       describe: (other) => `process ${other}`,
@@ -58,11 +53,12 @@ describe('lock protocol', () => {
         fc.integer({ min: 2, max: 5 }),
         fc.array(fc.nat(4), { maxLength: 3 }),
         fc.boolean(),
-        async (scheduler, processCount, mortals, startsStale) => {
+        fc.boolean(),
+        async (scheduler, processCount, mortals, startsStale, replacesEmpty) => {
           const directory = new SharedDirectory()
           if (startsStale) {
             directory.dead.add(100)
-            directory.files.set(LOCK, { token: 'stale', process: 100 })
+            directory.files = new Map([['stale', 100]])
           }
           const holders = new Set<number>()
           let wins = 0
@@ -71,8 +67,8 @@ describe('lock protocol', () => {
           }
           const live = async (process: number): Promise<void> => {
             for (let attempt = 0; attempt < 2; attempt++) {
-              const world = directory.world(process, pause)
-              const mine = { token: `${process}/${attempt}`, process }
+              const world = directory.world(process, pause, replacesEmpty)
+              const mine = `${process}/${attempt}`
               try {
                 await acquireLock(world, LOCK, mine)
               } catch (error) {
@@ -87,7 +83,7 @@ describe('lock protocol', () => {
               await pause()
               if (directory.dead.has(process)) return
               holders.delete(process)
-              await releaseLock(world, LOCK, mine).catch((error: unknown) => {
+              await releaseLock(world, mine).catch((error: unknown) => {
                 if (!directory.dead.has(process)) throw error
               })
             }
@@ -102,16 +98,16 @@ describe('lock protocol', () => {
             })
           await scheduler.waitFor(Promise.all([...processes, ...deaths]))
           if (startsStale && wins > 0) broken++
-          if (directory.dead.size === (startsStale ? 1 : 0)) expect([...directory.files]).toEqual([])
+          if (directory.dead.size === (startsStale ? 1 : 0)) expect(directory.files).toBeUndefined()
 
           // The next process gets the lock, regardless of what dead ones left.
           for (let process = 0; process < processCount; process++) directory.dead.add(process)
           await acquireLock(
             directory.world(200, () => Promise.resolve()),
             LOCK,
-            { token: 'last', process: 200 },
+            'last',
           )
-          expect(directory.files.get(LOCK)?.process).toBe(200)
+          expect(directory.files).toEqual(new Map([['last', 200]]))
         },
       ),
       { numRuns: 2000 },
@@ -123,41 +119,27 @@ describe('lock protocol', () => {
     const directory = new SharedDirectory()
     const world = directory.world(1, () => Promise.resolve())
     for (const token of ['1', '2', '3']) {
-      await acquireLock(world, LOCK, { token, process: 1 })
-      await releaseLock(world, LOCK, { token, process: 1 })
+      await acquireLock(world, LOCK, token)
+      await releaseLock(world, token)
     }
-    expect(directory.files.size).toBe(0)
+    expect(directory.files).toBeUndefined()
   })
 
   it('names the living holder in the error', async () => {
     const directory = new SharedDirectory()
     const pause = (): Promise<void> => Promise.resolve()
-    await acquireLock(directory.world(1, pause), LOCK, { token: 'a', process: 1 })
-    await expect(acquireLock(directory.world(2, pause), LOCK, { token: 'b', process: 2 })).rejects.toMatchObject({
+    await acquireLock(directory.world(1, pause), LOCK, 'a')
+    await expect(acquireLock(directory.world(2, pause), LOCK, 'b')).rejects.toMatchObject({
       code: 'DISK_LOCKED',
       details: { holder: 'process 1' },
     })
   })
 
-  it('replaces dead claimers too, and removes all claims', async () => {
-    const directory = new SharedDirectory()
-    for (const process of [1, 2, 3]) directory.dead.add(process)
-    directory.files.set(LOCK, { token: 'a', process: 1 })
-    directory.files.set(`${LOCK}.a`, { token: 'b', process: 2 })
-    directory.files.set(`${LOCK}.b`, { token: 'c', process: 3 })
-    await acquireLock(
-      directory.world(4, () => Promise.resolve()),
-      LOCK,
-      { token: 'd', process: 4 },
-    )
-    expect([...directory.files]).toEqual([[LOCK, { token: 'd', process: 4 }]])
-  })
-
   it('does not release a lock that another process holds by now', async () => {
     const directory = new SharedDirectory()
     const world = directory.world(1, () => Promise.resolve())
-    directory.files.set(LOCK, { token: 'other', process: 2 })
-    await releaseLock(world, LOCK, { token: 'mine', process: 1 })
-    expect(directory.files.has(LOCK)).toBe(true)
+    directory.files = new Map([['other', 2]])
+    await releaseLock(world, 'mine')
+    expect(directory.files).toEqual(new Map([['other', 2]]))
   })
 })

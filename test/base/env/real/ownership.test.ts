@@ -1,9 +1,10 @@
-import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, rm, stat, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { ownAccount } from '#base/env/real/ownership'
+import { holderFile } from '#test/support/holder-file'
 import { needsUnix } from '#test/support/skip'
 
 const disk = new RealDisk()
@@ -31,10 +32,8 @@ describe('access by other accounts', needsUnix('file modes'), () => {
     await disk.replaceFile(at('a/replaced'), new Uint8Array())
     await (await disk.open(at('a/opened'), { mode: 'create' })).close()
     const lock = await disk.lock(at('a'))
-    for (const directory of ['a', 'a/b', 'a/b/c']) expect(await modeOf(at(directory))).toBe('700')
-    const files = (await readdir(at('a'))).filter((name) => name !== 'b')
-    expect(files).toHaveLength(3)
-    for (const file of files) expect(await modeOf(at('a', file))).toBe('600')
+    for (const directory of ['a', 'a/b', 'a/b/c', 'a/.sandbox-lock']) expect(await modeOf(at(directory))).toBe('700')
+    for (const file of [at('a/replaced'), at('a/opened'), holderFile(at('a'))]) expect(await modeOf(file)).toBe('600')
     await lock.release()
   })
 

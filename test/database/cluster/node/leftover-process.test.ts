@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process'
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { LOCK_FILE_NAME, makeDurableDirectory, type Env } from '#base/env'
+import { makeDurableDirectory, type Env } from '#base/env'
 import { realEnv } from '#base/env/real'
 import { lockHolder } from '#base/env/real/directory-lock'
 import { simulatedEnv, type SimulatedClock } from '#base/env/simulated'
 import { withFolderLock, endLeftoverProcess } from '#database/cluster/node/containers/leftover-process'
 import type { NodeConfig } from '#database/cluster/node/node-config'
 import type { RunnableNode } from '#database/cluster/node/runnable-node'
+import { holderFile } from '#test/support/holder-file'
 import { needsLinux } from '#test/support/skip'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { silentListener } from './silent-listener'
@@ -74,7 +74,7 @@ describe('the lock of a real folder', () => {
       expect(await lockHolder(directory)).toBeUndefined()
       const lock = await realEnv().disk.lock(directory)
       expect(await lockHolder(directory)).toEqual({ pid: process.pid, isCertain: process.platform === 'linux' })
-      const file = join(directory, LOCK_FILE_NAME)
+      const file = holderFile(directory)
       const record = await readFile(file, 'utf8')
       const dead = spawnSync(process.execPath, ['--version']).pid
       await writeFile(file, record.replace(`"pid":${process.pid}`, `"pid":${dead}`))

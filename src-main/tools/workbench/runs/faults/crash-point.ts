@@ -1,4 +1,5 @@
 import type { Random } from '#base/env'
+import { isPartOfLock } from '#base/env/disk'
 import type { CrashOptions, DiskEvent, SimulatedDisk, UnsyncedFile } from '#base/env/simulated'
 import { rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import type { OperationList } from '#database/raw-engines/operations/operation'
@@ -107,7 +108,8 @@ export function describeCrashPoint(
       ? text('engines.after', { moment })
       : text('engines.beforeOperation', { moment, operation: `${nextEvent.operation} ${nextEvent.path}` })
   if (isProcessCrash) return [text('engines.killed', { when }), text('engines.nothingLost')]
-  const [firstFile = text('engines.nothing'), ...otherFiles] = disk.unsyncedFiles().map(describeUnsyncedFile)
+  const unsyncedFiles = disk.unsyncedFiles().filter(({ path }) => !isPartOfLock(path))
+  const [firstFile = text('engines.nothing'), ...otherFiles] = unsyncedFiles.map(describeUnsyncedFile)
   const files = otherFiles.reduce((list, file) => text('engines.list', { list, file }), firstFile)
   return [text('engines.powerLost', { when }), text('engines.notSynced', { files })]
 }
