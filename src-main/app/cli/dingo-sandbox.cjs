@@ -40,7 +40,4 @@ async function runCommand() {
 }
 
 const completion = opensScreens ? openScreens() : runCommand()
-completion.catch((error) => {
-  console.error(error.stack)
-  process.exitCode = 1
-})
+completion.catch((error) => import('../launcher/print.mjs').then(({ printFailure }) => printFailure(error)))

@@ -3,8 +3,10 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { withLock } from './lock.mjs'
+import { printNote, printsJson } from './print.mjs'
 
 export const projectDir = resolve(fileURLToPath(import.meta.url), '../../../..')
 
@@ -39,6 +41,8 @@ const stampPath = join(outDir, '.build-stamp')
 
 /** A failure that the user can fix. It has no stack trace, so that only the message is printed. `SandboxError` is not built yet. */
 export class UserError extends Error {
+  code = 'BUILD_FAILED'
+
   /** @param {string} message what failed and what to do */
   constructor(message) {
     super(message)
@@ -77,7 +81,7 @@ const needsInstall = () =>
   (existsSync(unfinishedInstallPath) && !existsSync(join(projectDir, INSTALLED_LOCK_FILE)))
 
 async function installPackages() {
-  console.error('Installing the packages with "npm ci". This is needed only once, and can take a few minutes.')
+  printNote('Installing the packages with "npm ci". This is needed only once, and can take a few minutes.')
   writeFileSync(unfinishedInstallPath, '')
   // The options override NODE_ENV=production, which would leave out the compiler, and the --silent of a calling npm.
   // On Windows, npm is a script that only a shell can run.
@@ -137,7 +141,7 @@ export async function buildWhenStale({ anyBuildWillDo = false } = {}) {
 }
 
 async function build() {
-  console.error('Building the program.')
+  printNote('Building the program.')
   invalidateBuild()
   // Take the fingerprint before the build, so that a file that changes meanwhile causes another build.
   const sourceFingerprint = fingerprint()
@@ -166,17 +170,19 @@ export const generate = () => runStep(['src-main/app/launcher/generate.mjs'], 'G
 export const runStep = (command, failureMessage) =>
   waitForStep(spawn(process.execPath, command, stepOptions), failureMessage)
 
+const stepOutput = printsJson ? 'pipe' : process.stderr
 /**
  * Steps print to standard error, because standard output belongs to the program that is started afterwards.
  * @type {import('node:child_process').SpawnOptions}
  */
-const stepOptions = { cwd: projectDir, stdio: ['ignore', process.stderr, process.stderr] }
+const stepOptions = { cwd: projectDir, stdio: ['ignore', stepOutput, stepOutput] }
 
 /**
  * @param {import('node:child_process').ChildProcess} child
  * @param {string} failureMessage
  */
 async function waitForStep(child, failureMessage) {
+  for (const input of [child.stdout, child.stderr]) if (input) createInterface({ input }).on('line', printNote)
   const [status] = await once(child, 'close')
   if (status !== 0) throw new UserError(failureMessage)
 }

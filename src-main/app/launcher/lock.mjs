@@ -5,6 +5,7 @@ import { createServer } from 'node:net'
 import { hostname } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { printNote } from './print.mjs'
 
 const HEARTBEAT_MS = 2_000
 const STALE_AFTER_MS = 30_000
@@ -24,7 +25,7 @@ export async function withLock(path, work) {
   const address = /** @type {import('node:net').AddressInfo | undefined} */ (listener?.address())
   const holder = `${hostname()} ${process.pid} ${address?.port ?? 0}`
   for (let hasWaited = false; !(await tryLock(path, ownLockFile, holder)); hasWaited = true) {
-    if (!hasWaited) console.error('Waiting for another start of this program, which is doing the same work.')
+    if (!hasWaited) printNote('Waiting for another start of this program, which is doing the same work.')
     // The random delay keeps two processes that both backed off from colliding again.
     await setTimeout(50 + Math.random() * 100)
   }

@@ -6,7 +6,4 @@ import('./launch.mjs')
   .then((status) => {
     process.exitCode = status
   })
-  .catch((error) => {
-    console.error(error.stack)
-    process.exitCode = 1
-  })
+  .catch((error) => import('./print.mjs').then(({ printFailure }) => printFailure(error)))

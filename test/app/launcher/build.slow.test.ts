@@ -176,6 +176,25 @@ describe('npm start in a fresh clone', needsUnix('a script in place of npm'), ()
     expect(project.read('npm-runs')).toBe('ci\n')
   })
 
+  it('prints only JSON with --json, also if the installation fails', async () => {
+    const { setNpm, start } = freshClone('echo npm error code ENOTFOUND >&2; exit 1')
+    const printed = async () => {
+      const { stderr } = await start(['--json'])
+      return stderr
+        .trimEnd()
+        .split('\n')
+        .map((line): unknown => JSON.parse(line))
+    }
+    const installing = { note: expect.stringContaining('Installing the packages') as string }
+    expect(await printed()).toMatchObject([
+      installing,
+      { note: 'npm error code ENOTFOUND' },
+      { error: { code: 'BUILD_FAILED', message: expect.stringContaining('"npm ci" failed') as string } },
+    ])
+    setNpm('echo; echo added 9 packages')
+    expect(await printed()).toEqual([installing, { note: 'added 9 packages' }, { note: 'Building the program.' }])
+  })
+
   it('installs once if two starts run at the same time', async () => {
     const { project, start } = freshClone()
     expect(await Promise.all([start(), start()])).toMatchObject([{ status: 0 }, { status: 0 }])
