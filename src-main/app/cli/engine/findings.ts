@@ -12,6 +12,7 @@ import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { formatUnsyncedCalls, unpackCrashImage, crashImageNames, type CrashImage } from '#tools/workbench/crash-image'
 import { formatFindingFile, formatSettings } from '#tools/workbench/finding-file'
 import { withoutOriginalList } from '#tools/workbench/original-list'
+import { withRowKeys } from '#tools/workbench/row-keys'
 import { findingInEnglish, type Finding, type RunResult } from '#tools/workbench/run-events'
 import { ENGINE_FAILURES_FOLDER, withEngineName } from '#tools/workbench/saved-failures'
 import { writeWhole } from '../../files/file-writer'
@@ -175,7 +176,9 @@ export function formatFinding({
     ...(file === undefined ? [] : [`saved as ${file}`]),
     ...(outputFile === undefined ? [] : [`full output of the engine: ${outputFile}`]),
   ]
-  const indentedLines = lines.flatMap((line) => line.split('\n')).map((line) => `  ${truncateLine(line)}`.trimEnd())
+  const indentedLines = withRowKeys(lines.flatMap((line) => line.split('\n'))).map((line) =>
+    `  ${truncateLine(line)}`.trimEnd(),
+  )
   return `\n${indentedLines.join('\n')}\n`
 }
 

@@ -2,6 +2,7 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { english } from '#locales/app/text'
 import { withoutLastMessages } from '#tools/workbench/common/engine-output'
 import type { FindingStep } from '#tools/workbench/common/finding-steps'
+import { withRowKeys } from '#tools/workbench/row-keys'
 import type { ProcessEvent, ReplayStep } from '#tools/workbench/run-events'
 import { quitKeys, type CommandContext } from '../command'
 import { attachCommands } from './debugger'
@@ -95,7 +96,12 @@ export class ReplayStepper {
 
   #note(lines: readonly string[]): void {
     this.#live.flush()
-    if (lines.length > 0) this.#context.output.note(lines.map((line) => truncateLine(line)).join('\n'))
+    if (lines.length > 0)
+      this.#context.output.note(
+        withRowKeys(lines)
+          .map((line) => truncateLine(line))
+          .join('\n'),
+      )
   }
 
   /** Waits until the user asks for the next step, continues or quits. */

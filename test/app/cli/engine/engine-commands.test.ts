@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { exitStatus, type CommandContext } from '#app/cli/command'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { encodeVersionKey } from '#database/engine/mvcc/version-codec'
+import { bytesLiteral } from '#database/raw-engines/operations/operation-text'
 import { text } from '#locales/tools/workbench-text'
 import { withFailureRate } from '#tools/workbench/common/failure-rate'
 import { runNames, type Finding, type ProcessEvent } from '#tools/workbench/run-events'
@@ -545,6 +547,21 @@ describe('engine replay', () => {
     const { status, stderr } = await stepping('\r\r').run('engine', 'replay', 'case.ops', '--engine', 'level', '--step')
     expect(status).toBe(0)
     expect(stderr).toMatch(/put default 'a' 'x'\n +log: new, 40 bytes\nget default 'a'/)
+  })
+
+  it.each([[[]], [['--step']]])("also shows a stored key as a row's key, with the options %j", async (options) => {
+    const key = bytesLiteral(encodeVersionKey(Buffer.from('r\0\0\0\0\0\0\0\x07ada', 'latin1'), 15n))
+    const operation = `put default ${key} 0x7200ff`
+    const commands = stepping('\r')
+    commands.runEngine = ({ onEvent }) => {
+      onEvent({
+        kind: 'step',
+        step: { operation, answer: '', expected: undefined, files: [], contents: [], rows: undefined },
+      })
+      return Promise.resolve(result(options.length > 0 ? [] : [{ ...lostWrite, operations: operation }]))
+    }
+    const { stdout, stderr } = await commands.run('engine', 'replay', 'case.ops', '--engine', 'level', ...options)
+    expect(stdout + stderr).toMatch(new RegExp(`${operation}\\n +# r/7/ada @ 15$`, 'm'))
   })
 
   it('stops when the user quits, and does not report that as a success', async () => {
