@@ -14,6 +14,7 @@ import type { Text } from '#locales/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
 import { type PossibleKeys, storeKeysOf, typedKeys, typedBoundary } from '#tools/inspection/keys/typed-key'
+import { expectNoRecreatedRegion, readRegionIds } from '#tools/inspection/regions/recreated-regions'
 import { lacksKeys } from '#tools/inspection/regions/region-map'
 import {
   type CatalogueTable,
@@ -91,10 +92,13 @@ export class LibraryTable implements Table {
   async *scan(options?: ScanOptions): AsyncIterableIterator<Row> {
     const client = this.#reader.client()
     const snapshot = client.snapshot('copy')
+    const ranges = rangesOfTables([this.definition])
+    const regionIds = await readRegionIds(client, ranges)
     yield* this.scanWith(options, (range, required) =>
       scanPairs(client, this.#catalogue, range, { snapshot, required }),
     )
     await snapshot.verify()
+    await expectNoRecreatedRegion(client, ranges, regionIds)
   }
 
   async regions(): Promise<readonly Region[]> {

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { MAX_REGIONS } from '#base/budget'
 import { resolveEngineAlias, MAX_PARTITIONS, type TableDescription } from '#database/model/rows/table-description'
 import { countRegionRows } from '#tools/inspection/keys/count-rows'
 import { rowTextOf } from '#tools/inspection/keys/row-text'
@@ -56,7 +57,11 @@ const MAX_VALUE_BYTES = 8 * 1024 * 1024
 const value = bytesUpTo(MAX_VALUE_BYTES)
 /** Accepts a value that is already stored, which can be larger than a request can write. */
 const storedValue = bytesUpTo(8 * MAX_VALUE_BYTES)
-const exportPosition = z.strictObject({ key: keyBytes, timestamp: z.int64().min(0n).optional() })
+const exportPosition = z.strictObject({
+  key: keyBytes,
+  timestamp: z.int64().min(0n).optional(),
+  regionIds: z.array(id).max(MAX_REGIONS).readonly(),
+})
 
 /** The procedures that browse, edit, import and export keys and rows. */
 export const keyspaceRouter = router({

@@ -2,6 +2,7 @@ import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { KeyRange } from '#database/model/key-range'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
+import { expectNoRecreatedRegion, readRegionIds } from '#tools/inspection/regions/recreated-regions'
 import { readTableRegions, sizeOfRegions } from '#tools/inspection/tables/tables'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
@@ -55,7 +56,9 @@ export async function exportFile(
   let timer = context.clock.setTimer(FIRST_ESTIMATE_DELAY_MS, updateEstimate)
   const removeBar = showProgressBar(context, options, () => ({ rows: rowCount, done: rowCount, total }))
   let check: ReadCheck | undefined
+  const { signal } = context
   try {
+    const regionIds = await readRegionIds(reader.client(), source.ranges, { signal })
     await source.read(
       async (row) => {
         rowCount += 1
@@ -65,11 +68,12 @@ export async function exportFile(
       (head) => (bufferedText = head),
     )
     await flush()
-    check = await checkCommandRead(reader, source.ranges, options, context.signal)
+    await expectNoRecreatedRegion(reader.client(), source.ranges, regionIds, { signal })
+    check = await checkCommandRead(reader, source.ranges, options, signal)
     await file?.finish()
   } catch (thrown) {
     // A failure of this flush is ignored, so that the original error is reported.
-    if (file !== undefined || !context.signal.aborted) await flush().catch(() => undefined)
+    if (file !== undefined || !signal.aborted) await flush().catch(() => undefined)
     const partialPath = await file?.abandon()
     if (partialPath !== undefined) context.output.note(`The rows so far are in ${partialPath}.`)
     throw thrown

@@ -5,6 +5,7 @@ import { rangeContains } from '#database/model/key-range'
 import { isUnreadable } from '#database/model/rows/cells'
 import { checkRead, type ReadCheck, type ReadCheckOptions } from '../comparison/check-read'
 import { scanPairs } from '../keys/scan-pairs'
+import { expectNoRecreatedRegion, readRegionIds } from '../regions/recreated-regions'
 import { expectDefinition, rangesOfTables, type Catalogue, type CatalogueTable } from '../tables/catalogue'
 import type { ExtraColumn } from './common/extra-columns'
 import type { RowFileFormat } from './common/file-table'
@@ -22,6 +23,8 @@ export interface ExportPosition {
   readonly key: Uint8Array
   /** The snapshot timestamp of the first part, at which all later parts are read. */
   readonly timestamp?: bigint | undefined
+  /** The regions that the table had before the first part. */
+  readonly regionIds: readonly number[]
 }
 
 /** One chunk of a table's export file. */
@@ -68,10 +71,12 @@ export async function exportRows(
   const remainingRange = { start: from?.key ?? partition.start, end: partition.end }
   const snapshot = client.snapshot('copy', from?.timestamp)
   expectDefinition(client, table)
+  const regionIds = from?.regionIds ?? (await readRegionIds(client, partitions))
   const endPartBefore = async (key: Uint8Array | undefined) => {
     await snapshot.verify()
+    if (key === undefined) await expectNoRecreatedRegion(client, partitions, regionIds)
     const check = key === undefined ? await checkRead(client, partitions, { ...checkOptions, names }) : undefined
-    return { ...part, check, next: key && { key, timestamp: snapshot.timestamp } }
+    return { ...part, check, next: key && { key, timestamp: snapshot.timestamp, regionIds } }
   }
   const required = rangesOfTables([table])
   for await (const pair of scanPairs(client, names, remainingRange, { snapshot, required, pageSize: PAGE_SIZE })) {

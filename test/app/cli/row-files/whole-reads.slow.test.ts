@@ -76,6 +76,14 @@ async function dropRegionOf(key: Uint8Array): Promise<void> {
   await cluster.client.clock.sleep(2_000)
 }
 
+async function recreateRegionOf(key: Uint8Array): Promise<void> {
+  const { regions } = cluster.client
+  const [route] = await regions.scan({ start: key, end: keyAfter(key) })
+  const { entry } = await regions.get(route?.id ?? 0)
+  await dropRegionOf(key)
+  await regions.create({ name: 'again', range: entry.range })
+}
+
 const transfer = () =>
   cluster.client.transactions.run(async (transaction) => {
     await transaction.put(ada, bytes('90'))
@@ -140,6 +148,24 @@ describe.each(['r', 'x'] as const)('a range without a region (namespace %s)', (n
     await expect(readPage()).rejects.toMatchObject(incomplete)
     line.standardInput = bytes('begin\nscan\n')
     if (namespace === 'x') expect(await run('txn --table bank')).toMatchObject(failure('no region'))
+  })
+
+  it('fails an export if a region is dropped and created again meanwhile', async () => {
+    afterFirstPage(() => recreateRegionOf(zoe))
+    expect(await run('table export bank --format json --output bank.csv')).toMatchObject(failure('was dropped'))
+    expect(textOf(line.files.get('bank.csv'))).toBe('the good file')
+    await expect(saveInWindow(() => cluster.run(recreateRegionOf(zoe)))).rejects.toMatchObject(incomplete)
+  })
+
+  it('does not fail an export if regions split or merge meanwhile', async () => {
+    const { regions } = cluster.client
+    const regionIds = async () =>
+      (await regions.scan({ start: zoe.subarray(0, -3), end: keyAfter(zoe) })).map(({ id }) => id)
+    const split = () => regions.split(zoe, { wait: true })
+    expect(valuesIn(await saveInWindow(() => cluster.run(split())))).toEqual(['100', '100'])
+    const [child = 0, parent = 0] = await cluster.run(regionIds())
+    const merge = () => regions.merge(parent, child, { wait: true })
+    expect(valuesIn(await saveInWindow(() => cluster.run(merge())))).toEqual(['100', '100'])
   })
 
   it("fails the client's scan if its region disappears", async () => {
