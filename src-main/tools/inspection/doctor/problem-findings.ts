@@ -108,8 +108,8 @@ function storeFacts(problem: ProblemAbout<'stores'>, { overview, comparison, nod
       (store) => `${nameOf(store, nodes)} at ${store.serverAddress || 'no address'}: ${describeState(store) ?? ''}`,
     ),
     storeIds,
-    places: storeIds.map((storeId) => ({ storeId })),
-    usualAdvice: mayBeDown ? english(text('repairs.mayBeDown')) : timeoutAdvice,
+    places: storeIds.map((storeId) => ({ storeId, mayBeDown })),
+    usualAdvice: timeoutAdvice,
   }
 }
 

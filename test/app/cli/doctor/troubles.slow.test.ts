@@ -127,6 +127,12 @@ describe('an operator who is called at night', () => {
       const output = await run('status')
       expect(output).toContain('It may have just stopped')
       expect(output).not.toMatch(/tunnel|sends heartbeats/)
+      const { run: runAgain } = await commandsAfter(trouble)
+      expect(JSON.parse(await runAgain('status', '--json'))).toMatchObject({
+        findings: expect.arrayContaining([
+          expect.objectContaining({ problem: 'store-not-reached', steps: [] }),
+        ]) as unknown,
+      })
     },
   )
 

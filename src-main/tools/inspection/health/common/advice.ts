@@ -30,6 +30,8 @@ export interface Advice {
 export interface ProblemPlace {
   readonly regionId?: number | undefined
   readonly storeId?: number | undefined
+  /** Whether the store may have stopped since its last heartbeat. */
+  readonly mayBeDown?: boolean
   /** The `host:port` of a coordinator. */
   readonly address?: string | undefined
   /** A locked key, in hex. */
@@ -320,8 +322,10 @@ const rules: Readonly<Record<ProblemKind, Rule>> = {
   'store-offline': reviveStore,
   'store-stopped': reviveStore,
   'store-silent': onNode('start-node'),
-  'store-not-reached': (place, context) =>
-    (hasLeft(place.storeId, context) ? reviveStore : onNode('give-address'))(place, context),
+  'store-not-reached': (place, context) => {
+    if (hasLeft(place.storeId, context)) return reviveStore(place, context)
+    return place.mayBeDown === true ? say(text('repairs.mayBeDown')) : onNode('give-address')(place, context)
+  },
   'other-node': onNode('give-address'),
   'stores-alone': onNode('give-address'),
   'coordinator-offline': onNode('start-node'),
