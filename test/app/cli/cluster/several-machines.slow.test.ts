@@ -99,20 +99,28 @@ describe('nodes on several machines', () => {
 })
 
 it(
-  'says that a node is still stopping if its disk hangs, and ends at a second signal',
+  'says that a node or a command is still stopping if its disk hangs, and ends at a second signal',
   needsUnix('mkfifo'),
   async () => {
     const file = join(root, 'hanging.json')
     execFileSync('mkfifo', [file])
-    const saysWhenListening = "process.on('newListener', (name) => name === 'SIGTERM' && setImmediate(console.log))"
-    const preload = ['--import', `data:text/javascript,${saysWhenListening}`]
     // Opening a pipe that has no writer blocks a thread, as a hung disk does.
-    const child = spawn(process.execPath, [...preload, BIN, 'store', '--config', file])
-    onTestFinished(() => void child.kill('SIGKILL'))
-    await once(child.stdout, 'data')
-    child.kill('SIGTERM')
-    expect(String(await once(child.stderr, 'data'))).toMatch(/^Still stopping; a disk may hang/)
-    child.kill('SIGTERM')
-    expect(await once(child, 'exit')).toEqual([null, 'SIGINT'])
+    const opensWhenListening = `import { open } from 'node:fs'; process.on('newListener', (name) =>
+      name === 'SIGTERM' && setImmediate(() => (open(${JSON.stringify(file)}, () => {}), console.log())))`
+    const preload = ['--import', `data:text/javascript,${encodeURIComponent(opensWhenListening)}`]
+    const stopWhileOpening = async (args: readonly string[]) => {
+      const child = spawn(process.execPath, [...preload, BIN, ...args])
+      onTestFinished(() => void child.kill('SIGKILL'))
+      let stderr = ''
+      child.stderr.on('data', (chunk) => (stderr += String(chunk)))
+      await once(child.stdout, 'data')
+      child.kill('SIGTERM')
+      while (!stderr.includes('Still stopping; a disk may hang')) await once(child.stderr, 'data')
+      child.kill('SIGTERM')
+      return once(child, 'exit')
+    }
+    // The node still waits for the file, whereas the command has given up and wants to exit.
+    const commands = [['store', '--config', file], ['mcp']]
+    expect(await Promise.all(commands.map(stopWhileOpening))).toEqual(commands.map(() => [null, 'SIGINT']))
   },
 )
