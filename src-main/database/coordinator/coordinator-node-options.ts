@@ -91,6 +91,8 @@ export interface ReplicaReports {
   readonly mayHave: (storeId: number, regionId: number) => boolean
   /** Returns the id of the store that leads a region, or 0 if it is unknown. */
   readonly leaderOf: (regionId: number) => number
+  /** Returns the latest report of each region's leader. */
+  readonly leaderReports: () => readonly ReplicaReport[]
   /** Returns the number of regions that a store leads. */
   readonly leaderCount: (storeId: number) => number
 }

@@ -86,6 +86,46 @@ class Cluster extends TestCluster {
   }
 }
 
+describe('coordinators that are all restored', () => {
+  const split = (cluster: Cluster, name: string) =>
+    cluster.run(cluster.client.regions.split(keyOf(name), { wait: true }))
+  const merge = (cluster: Cluster, source = 0, target = 0) =>
+    cluster.run(cluster.client.regions.merge(source, target, { wait: true }))
+  const regionIds = async (cluster: Cluster) =>
+    (await cluster.run(cluster.client.regions.scan({ start: keyOf('a'), end: keyOf('z') }))).map(({ id }) => id)
+
+  it('learn of later splits and merges, so that all keys can be read and written', async () => {
+    const cluster = await Cluster.withRow()
+    await split(cluster, 'g')
+    const [source, target] = await regionIds(cluster)
+    const restore = await cluster.changeAfterBackup()
+    await merge(cluster, source, target)
+    for (const name of ['m', 'c']) await split(cluster, name)
+    const latestIds = await regionIds(cluster)
+    await restore(...COORDINATORS)
+    await cluster.startExcept()
+    expect(await regionIds(cluster)).toEqual(latestIds)
+    expect(await cluster.get('ada')).toBe('new')
+    for (const name of ['ada', 'hal', 'zoe']) await cluster.put(name, 'newer')
+    await split(cluster, 'b')
+    expect((await cluster.doctor()).problems).toEqual(['node-was-outdated'])
+  })
+
+  it('fail an export if no region that they know is left, and doctor says how to get the rows', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup()
+    await split(cluster, 'g')
+    const [child, parent] = await regionIds(cluster)
+    await merge(cluster, parent, child)
+    await restore(...COORDINATORS)
+    await cluster.startExcept()
+    expect((await cluster.doctor()).text).toMatch(/table export NAME --folder/)
+    const range = { start: keyOf('a'), end: keyOf('y') }
+    const rows = cluster.client.snapshot('copy').scanRaw(range, { required: [range] })
+    await expect(cluster.run(rows.next())).rejects.toMatchObject({ code: expect.stringMatching(/^CLIENT_/) as string })
+  })
+})
+
 describe('a restored store', () => {
   it('elects no leader with a store that is behind, and catches up when the newer one returns', async () => {
     const cluster = await Cluster.withRow()

@@ -151,30 +151,6 @@ test('an export after a restore has the rows whose timestamps are ahead of the c
   expect(keys).toHaveLength(1)
 })
 
-test('an export fails if the restored coordinator does not know a split', async () => {
-  const { cluster, client, backUp, restore } = await start(1, 1)
-  await cluster.createRegion()
-  for (const name of ['a', 'x']) await cluster.put(name, '1')
-  await backUp('before')
-  await until(() =>
-    client.regions.split(keyOf('m'), { wait: true }).then(
-      () => true,
-      () => false,
-    ),
-  )
-  await restore('before')
-  await cluster.close()
-  await cluster.start()
-  const range = { start: keyOf('a'), end: keyOf('y') }
-  const read = async () => {
-    const keys = []
-    for await (const { key } of cluster.client.snapshot('copy').scanRaw(range, { required: [range], timeoutMs: 4_000 }))
-      keys.push(key)
-    return keys
-  }
-  await expect(read()).rejects.toMatchObject({ code: expect.stringMatching(/^CLIENT_/) as string })
-})
-
 test("a node says how to keep its data if it cannot read its folder's owner", async () => {
   const { whileStopped } = await start(1, 1)
   const starting = whileStopped([S1], (folder) => writeFile(join(folder, 'owner.json'), ''))

@@ -90,6 +90,10 @@ export class RegionReports implements ReplicaReports {
     return this.#leaders.get(regionId)?.replica
   }
 
+  leaderReports(): readonly ReplicaReport[] {
+    return [...this.#leaders.values()].map(({ replica }) => replica)
+  }
+
   leaderCount(storeId: number): number {
     let count = 0
     for (const leader of this.#leaders.values()) if (leader.storeId === storeId) count += 1

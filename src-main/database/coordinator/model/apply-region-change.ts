@@ -4,7 +4,7 @@ import { assert } from '#base/errors/assert'
 import type { Epoch } from '#database/model/epoch'
 import { commandsOf } from '#database/model/job'
 import type { KeyRange } from '#database/model/key-range'
-import type { RegionEntry } from '#database/model/region'
+import type { Region, RegionEntry } from '#database/model/region'
 import type { CommandOf } from '#database/model/region-command'
 import { NO_DEFINITION } from '#database/rpc/messages/region'
 import type { ReplicaReport } from '#database/rpc/messages/replica-report'
@@ -95,7 +95,11 @@ function withRange(region: RegionEntry, range: KeyRange, version: number): Regio
  * Replaces regions with others that cover the same keys. No other code changes the ranges of regions.
  * @throws SandboxError INTERNAL if the keys differ.
  */
-function replaceRegions(draft: MetaDraft, oldRegions: readonly RegionEntry[], after: readonly RegionEntry[]): void {
+export function replaceRegions(
+  draft: MetaDraft,
+  oldRegions: readonly RegionEntry[],
+  after: readonly RegionEntry[],
+): void {
   const covered = coveredRange(oldRegions)
   assert(covered !== undefined && covered === coveredRange(after), 'a change of regions leaves no gap and no overlap', {
     regionIds: [...oldRegions, ...after].map(({ id }) => id),
@@ -107,7 +111,7 @@ function replaceRegions(draft: MetaDraft, oldRegions: readonly RegionEntry[], af
 }
 
 /** Formats the range that the regions cover together, or returns undefined if they have a gap or an overlap. */
-function coveredRange(entries: readonly RegionEntry[]): string | undefined {
+export function coveredRange(entries: readonly Region[]): string | undefined {
   const ranges = entries.map(({ range }) => range).sort((left, right) => compareBytes(left.start, right.start))
   const hasGapOrOverlap = ranges.some(({ start }, position) => {
     const previous = ranges[position - 1]

@@ -1,6 +1,5 @@
 import { maxOf } from '#base/collections'
 import { markCovered } from '#base/coverage-points'
-import { isSameEpoch } from '#database/model/epoch'
 import { isSameRange } from '#database/model/key-range'
 import { peerOn, type Region, type RegionEntry, type RegionStateName } from '#database/model/region'
 import type { ReplicaReport } from '#database/rpc/messages/replica-report'
@@ -8,10 +7,11 @@ import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { deletedRegions, regions } from '../meta/meta-table'
 import type { DeletedRegion } from '../meta/row-codecs'
+import { adoptForgottenChanges, isAheadOfMap } from './adopt-forgotten-changes'
 import { applyRegionChange } from './apply-region-change'
 import { skipLostTargets } from './plan-merge'
 import { undoLostAdditions } from './plan-peer-change'
-import { setRegionState } from './regions'
+import { isNewer, setRegionState } from './regions'
 import { ReplicaDeletions } from './replica-deletions'
 import { repairMissingReplicas } from './replica-repair'
 import { skipIdsOfRegion } from './used-ids'
@@ -63,6 +63,8 @@ export function applyRegionReport(
       deletions.deleteFrom(storeId, knownRegion, incarnation)
     }
   }
+  if (replicas.some(({ region }) => region !== undefined && isAheadOfMap(draft, region)))
+    adoptForgottenChanges(draft, context)
   if (allRegionIds === undefined) return
   const storeRegionIds = new Set(allRegionIds)
   undoLostAdditions(draft, context, storeId, storeRegionIds)
@@ -81,7 +83,7 @@ function applyReplica(
   { region: reported, state: replicaState, leaderStoreId }: ReplicaReport,
 ): void {
   let updatedRegion = region
-  // A new range is ignored here: only `applyRegionChange` can change ranges without leaving a gap or an overlap.
+  // A new range is ignored here: one report alone would leave a gap or an overlap.
   if (reported !== undefined && isNewer(reported, region) && isSameRange(reported.range, region.range)) {
     const peers = reported.peers.length > 0 ? reported.peers : region.peers
     // Incarnations come from this count, and restored metadata has not counted the latest ones.
@@ -102,15 +104,6 @@ function applyReplica(
 export function mayLead(region: RegionEntry, storeId: number, reported: Region | undefined): boolean {
   if (peerOn(region, storeId) !== undefined) return true
   return reported !== undefined && isNewer(reported, region) && peerOn(reported, storeId) !== undefined
-}
-
-/** No region changes this often between two reports. An epoch never goes back, so an absurd one would stay in the map. */
-const MAX_EPOCH_STEP = 1_000_000
-
-/** Both numbers of an epoch only grow. */
-function isNewer({ epoch }: Region, { epoch: known }: Region): boolean {
-  const steps = [epoch.confVersion - known.confVersion, epoch.version - known.version]
-  return steps.every((step) => step >= 0 && step <= MAX_EPOCH_STEP) && !isSameEpoch(epoch, known)
 }
 
 /**

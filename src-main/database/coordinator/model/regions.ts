@@ -1,5 +1,6 @@
 import { checkRegionSize, limitsOfStores } from '#database/engine/cluster-limits'
 import { checkOpenFileLimit } from '#database/engine/open-files'
+import { isSameEpoch } from '#database/model/epoch'
 import { commandsOf } from '#database/model/job'
 import type { Region, RegionEntry, RegionStateName } from '#database/model/region'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -110,4 +111,13 @@ export function setRegionState(draft: MetaDraft, region: RegionEntry, state: Reg
 /** Returns the row that represents a region in the table of deleted regions. */
 export function asDeleted(region: RegionEntry, context: ControlContext): DeletedRegion {
   return { ...region, state: 'REGION_DELETED', changeCount: region.changeCount + 1, deletedAtMs: context.wallTimeMs() }
+}
+
+/** No region changes this often between two reports. An epoch never goes back, so an absurd one would stay in the map. */
+const MAX_EPOCH_STEP = 1_000_000
+
+/** Whether a reported epoch follows a known one. Both numbers of an epoch only grow. */
+export function isNewer({ epoch }: Region, { epoch: known }: Region): boolean {
+  const steps = [epoch.confVersion - known.confVersion, epoch.version - known.version]
+  return steps.every((step) => step >= 0 && step <= MAX_EPOCH_STEP) && !isSameEpoch(epoch, known)
 }

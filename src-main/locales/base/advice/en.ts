@@ -120,7 +120,7 @@ export const en = {
   sameProgramOrNew: 'Create a new cluster in another folder, or open this one with the version that wrote it.',
   sameProgram: 'Open it with the program that wrote it.',
   restoreOrNew:
-    'Restore all nodes from the same backup, or create a new cluster in another folder; nodes that you start by hand also need another clusterId. A coordinator that is restored alone does not know about later tables, splits and merges.',
+    'Restore all nodes from the same backup, or create a new cluster in another folder; nodes that you start by hand also need another clusterId. A coordinator that is restored alone does not know about later tables.',
   soonOrOther: 'Try again soon, or ask another replica.',
   lookUp: 'Look up the region again.',
   laterTimestamp: 'Read at a later timestamp.',

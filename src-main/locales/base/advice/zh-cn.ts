@@ -117,7 +117,7 @@ export const zhCN: Texts<typeof en> = {
   sameProgramOrNew: '请在其他文件夹中新建集群，或用写入此集群的版本打开它。',
   sameProgram: '请用写入它的程序打开。',
   restoreOrNew:
-    '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群；手动启动的节点还需要改用另一个 clusterId。单独恢复的 Coordinator 不知道此后创建的表以及发生的分裂与合并。',
+    '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群；手动启动的节点还需要改用另一个 clusterId。单独恢复的 Coordinator 不知道此后创建的表。',
   soonOrOther: '请稍后重试，或向其他副本发送请求。',
   lookUp: '请重新查询该 Region。',
   laterTimestamp: '请在较晚的时间戳处读取。',

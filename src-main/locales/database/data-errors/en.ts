@@ -58,7 +58,7 @@ export const en = {
   noNewLeader:
     'This node cannot restore its replica of {name} yet: the other voters had no new leader within {time} ms. It will try again.',
   metadataOutdated:
-    'The metadata of the coordinators is older than {file}, probably because their folders were restored. They do not know about later tables, splits and merges. The stores keep those rows, and their ids are not reused.',
+    'The metadata of the coordinators is older than {file}, probably because their folders were restored. They do not know about later tables. The stores keep those rows, and their ids are not reused.',
   usedIdsFailed: 'The coordinator cannot use {file}, which keeps it from reusing ids after a restore: {reason}',
   startRecordFailed: 'The node cannot use {file}, without which it does not notice a restore of its folder: {reason}',
   foreignFolder:

@@ -53,7 +53,7 @@ export const zhCN: Texts<typeof en> = {
     '此节点丢失了 {name} 的副本，需要另外 {majority} 个有投票权的副本才能恢复，但只有 {answered} 个应答且持有副本。它会重试。',
   noNewLeader: '此节点尚不能恢复 {name} 的副本：其他有投票权的副本在 {time} ms 内没有选出新的 leader。它会重试。',
   metadataOutdated:
-    'Coordinator 的元数据比 {file} 旧，可能是因为其文件夹是从备份恢复的。它们不知道此后创建的表以及发生的分裂与合并。Store 会保留这些行，其 ID 不会被再次使用。',
+    'Coordinator 的元数据比 {file} 旧，可能是因为其文件夹是从备份恢复的。它们不知道此后创建的表。Store 会保留这些行，其 ID 不会被再次使用。',
   usedIdsFailed: 'Coordinator 无法使用 {file}，该文件用于防止从备份恢复后重复使用 ID：{reason}',
   startRecordFailed: '节点无法使用 {file}，缺少该文件就无法发现其文件夹是从备份恢复的：{reason}',
   foreignFolder: '{directory} 属于集群 {ownerCluster} 的节点 {ownerNode}，但这是集群 {cluster} 的节点 {node}。',

@@ -1,0 +1,76 @@
+// Metadata from a backup lacks the jobs of later splits and merges, so only the leaders' reports can explain them. As in PD,
+// a greater version wins, because each split and merge raises the version of all its keys. Three rules keep the map safe:
+//
+// 1. The reported regions must cover exactly the keys of those that they replace, so that no gap or overlap arises.
+// 2. One of them must be in the map. An unknown region alone may be a leftover of one that was dropped long ago.
+// 3. A replaced region is only forgotten, never deleted: it may have other keys by now, and not have reported yet.
+
+import { areSameBytes, compareBytes } from '#base/bytes/bytes'
+import { maxOf } from '#base/collections'
+import { isSameRange, rangesOverlap } from '#database/model/key-range'
+import type { Region, RegionEntry } from '#database/model/region'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { deletedRegions, regions } from '../meta/meta-table'
+import { coveredRange, replaceRegions } from './apply-region-change'
+import { isNewer } from './regions'
+
+/** Whether a store reports keys for a region that the map does not give it, or a region that the coordinators do not know. */
+export function isAheadOfMap(draft: MetaDraft, reported: Region): boolean {
+  const known = draft.get(regions, reported.id)
+  if (known === undefined) return draft.get(deletedRegions, reported.id) === undefined
+  return isNewer(reported, known) && !isSameRange(reported.range, known.range)
+}
+
+/** Updates the map with the splits and merges that the leaders report, and that no job explains. */
+export function adoptForgottenChanges(draft: MetaDraft, { reports }: ControlContext): void {
+  const ahead = reports
+    .leaderReports()
+    .flatMap(({ state, region }) =>
+      state === 'NORMAL' && region !== undefined && isAheadOfMap(draft, region) ? region : [],
+    )
+  const partitionIds = new Set(ahead.flatMap(({ id }) => draft.get(regions, id)?.partitionId ?? []))
+  for (const partitionId of partitionIds) {
+    const mapped = draft.list(regions).filter((region) => region.partitionId === partitionId)
+    const overlapped = ({ range }: Region) => mapped.filter((region) => rangesOverlap(region.range, range))
+    const successors = ahead.filter(
+      (region) => region.partitionId === partitionId && succeeds(region, overlapped(region)),
+    )
+    for (const run of adjacentRuns(successors)) adoptRun(draft, run, [...new Set(run.flatMap(overlapped))])
+  }
+}
+
+const succeeds = ({ epoch }: Region, overlapped: readonly RegionEntry[]): boolean =>
+  overlapped.length > 0 &&
+  overlapped.every((old) => old.epoch.version < epoch.version && old.state !== 'REGION_DELETING')
+
+/** Sorts regions by key, and groups those that follow each other without a gap. */
+function adjacentRuns(unsorted: readonly Region[]): ReadonlyArray<readonly Region[]> {
+  const runs: Region[][] = []
+  for (const region of unsorted.toSorted((left, right) => compareBytes(left.range.start, right.range.start))) {
+    const run = runs.findLast((each) => areSameBytes((each.at(-1) as Region).range.end, region.range.start))
+    if (run === undefined) runs.push([region])
+    else run.push(region)
+  }
+  return runs
+}
+
+function adoptRun(draft: MetaDraft, run: readonly Region[], replaced: readonly RegionEntry[]): void {
+  const known = run.flatMap(({ id }) => draft.get(regions, id) ?? [])
+  const [relative] = known
+  if (relative === undefined || coveredRange(run) !== coveredRange(replaced)) return
+  // An earlier run may have replaced these regions, and an entry with other keys would leave a gap there.
+  if (!replaced.every((old) => draft.get(regions, old.id) === old) || !known.every((old) => replaced.includes(old)))
+    return
+  const entries = run.map((region): RegionEntry => {
+    const entry = draft.get(regions, region.id) ?? relative
+    // Incarnations come from this count.
+    const changeCount = maxOf(
+      region.peers.map(({ incarnation }) => incarnation),
+      entry.changeCount,
+    )
+    const { id, name, epoch, range, peers } = region
+    return { ...entry, id, name, epoch, range, peers, changeCount, state: 'REGION_NORMAL' }
+  })
+  replaceRegions(draft, replaced, entries)
+}
