@@ -1,6 +1,8 @@
+import type { DescMethodUnary } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { CallContext } from '#database/rpc/call'
 import type { ControlFunction } from '../control/meta-control'
+import type { MetaCall } from '../control/meta-tracer'
 import { stores } from '../meta/meta-table'
 import { isOnline } from '../model/region-checks'
 import type { CoordinatorServiceContext } from './service-context'
@@ -14,7 +16,7 @@ const FIRST_HEARTBEAT_TIMEOUT_MS = 8_000
  *
  * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER; CANCELLED
  */
-export async function untilStoresReported(service: CoordinatorServiceContext, call: CallContext): Promise<void> {
+async function untilStoresReported(service: CoordinatorServiceContext, call: CallContext): Promise<void> {
   const { node, clock, control, reports, startedAtMs, waitingCalls } = service
   const remainingMs = startedAtMs + FIRST_HEARTBEAT_TIMEOUT_MS - clock.monotonicMs()
   // A coordinator without that file has no folder that users could restore.
@@ -25,7 +27,7 @@ export async function untilStoresReported(service: CoordinatorServiceContext, ca
   if (call.signal.aborted) throw SandboxError.from(call.signal.reason, 'CANCELLED')
 }
 
-/** Runs a control function that hands out ids of tables or regions, after {@link untilStoresReported}. */
+/** Runs a control function that hands out ids, after {@link untilStoresReported}. */
 export async function allocateIds<Result>(
   service: CoordinatorServiceContext,
   call: CallContext,
@@ -33,4 +35,17 @@ export async function allocateIds<Result>(
 ): Promise<Result> {
   await untilStoresReported(service, call)
   return service.control.run(allocate)
+}
+
+/**
+ * Plans the jobs of a call, and traces it, after {@link untilStoresReported}. A store would take a new command with an
+ * old id for a repeat, and its job would never end.
+ */
+export async function planJobs<Method extends DescMethodUnary, Result>(
+  service: CoordinatorServiceContext,
+  metaCall: MetaCall<Method>,
+  plan: ControlFunction<Result>,
+): Promise<Result> {
+  await untilStoresReported(service, metaCall.call)
+  return service.tracer.run(metaCall, plan)
 }

@@ -33,7 +33,7 @@ import {
 } from '../model/indexes'
 import { listSchemas, requireSchema } from '../model/schemas'
 import { nextTableId } from '../model/tables'
-import { allocateIds } from './allocate-ids'
+import { allocateIds, planJobs } from './allocate-ids'
 import { commonIdMessage, requireSchemaId } from './request-fields'
 import type { GetServiceContext } from './service-context'
 
@@ -111,9 +111,9 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
       })),
 
     async createIndex(request, call) {
-      const { context, control, tracer, waitingCalls } = service()
+      const { context, control, waitingCalls } = service()
       const metaCall = { operation: 'CreateTable', method: MetaService.method.createIndex, request, call } as const
-      const index = await tracer.run(metaCall, (draft) => {
+      const index = await planJobs(service(), metaCall, (draft) => {
         requireRoomForIndex(draft)
         const schema = requireIndexSchema(draft, requireSchemaId(request.schemaId))
         return createIndex(draft, context, schema, idsOf(request.indexId).id, request.indexDefinition)
@@ -128,10 +128,10 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
     },
 
     async dropIndex(request, call) {
-      const { context, tracer } = service()
+      const { context } = service()
       const metaCall = { operation: 'DropTable', method: MetaService.method.dropIndex, request, call } as const
       const { id, schemaId } = idsOf(request.indexId)
-      await tracer.run(metaCall, (draft) => {
+      await planJobs(service(), metaCall, (draft) => {
         const schema = requireIndexSchema(draft, schemaId)
         const index = requireVectorTable(draft, id)
         if (index.schemaId !== schema.id) {

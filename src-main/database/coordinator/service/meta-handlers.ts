@@ -32,7 +32,7 @@ import {
   requireTableSchema,
 } from '../model/schemas'
 import { createTable, dropTable, nextTableId, regionsOfTable, requireTable, tablesOf } from '../model/tables'
-import { allocateIds } from './allocate-ids'
+import { allocateIds, planJobs } from './allocate-ids'
 import { indexIdMessage } from './index-handlers'
 import { commonIdMessage, requestFields, requireField, requireSchemaId, requireTableId } from './request-fields'
 import { memoryInfoOf, type GetServiceContext } from './service-context'
@@ -64,9 +64,9 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       }))
     },
 
-    createSchema(request) {
+    createSchema(request, call) {
       const { schemaId: id, schemaName: name, tenantId } = requestFields(request)
-      return service().control.run((draft) => ({
+      return allocateIds(service(), call, (draft) => ({
         schema: schemaMessage(draft, createSchema(draft, { id, name, tenantId })),
       }))
     },
@@ -184,19 +184,19 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     async createTable(request, call) {
-      const { context, tracer } = service()
+      const { context } = service()
       const metaCall = { operation: 'CreateTable', method: MetaService.method.createTable, request, call } as const
       const tableRequest = { tenantId: 0n, ...request }
-      const table = await tracer.run(metaCall, (draft) =>
+      const table = await planJobs(service(), metaCall, (draft) =>
         createRequestedTable(draft, context, request.schemaId, tableRequest),
       )
       return { tableId: tableId(table) }
     },
 
     async createTables(request, call) {
-      const { context, tracer } = service()
+      const { context } = service()
       const metaCall = { operation: 'CreateTable', method: MetaService.method.createTables, request, call } as const
-      const createdTables = await tracer.run(metaCall, (draft) => {
+      const createdTables = await planJobs(service(), metaCall, (draft) => {
         // Unlike the other calls that create tables, this one reports an unknown schema as ESCHEMA_NOT_FOUND.
         requireSchema(draft, requireSchemaId(request.schemaId))
         return requireOneTable(request.tableDefinitionWithIds).map((tableRequest) =>
@@ -215,9 +215,9 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     async dropTables(request, call) {
-      const { context, tracer } = service()
+      const { context } = service()
       const metaCall = { operation: 'DropTable', method: MetaService.method.dropTables, request, call } as const
-      await tracer.run(metaCall, (draft) =>
+      await planJobs(service(), metaCall, (draft) =>
         request.tableIds.map((id) => dropTable(draft, context, requestedTable(draft, requireTableOrIndexId(id)).id)),
       )
       return {}

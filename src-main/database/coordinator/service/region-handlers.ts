@@ -40,7 +40,7 @@ import {
 import { ReplicaDeletions } from '../model/replica-deletions'
 import { replicaCount, requireCount, requireKnown } from '../model/request-checks'
 import { LeaderOrder, requireAddedEngine, selectStores } from '../model/stores'
-import { allocateIds, untilStoresReported } from './allocate-ids'
+import { allocateIds, planJobs } from './allocate-ids'
 import { requestFields, requireField } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
 
@@ -91,18 +91,17 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     async createRegion(request, call) {
-      await untilStoresReported(service(), call)
-      const { context, tracer } = service()
+      const { context } = service()
       const { createRegion: method } = CoordinatorService.method
       const metaCall = { operation: 'CreateRegion', method, request, call } as const
-      return tracer.run(metaCall, (draft) => ({ regionId: BigInt(createRegion(draft, context, request)) }))
+      return planJobs(service(), metaCall, (draft) => ({ regionId: BigInt(createRegion(draft, context, request)) }))
     },
 
     async dropRegion(request, call) {
-      const { context, tracer } = service()
+      const { context } = service()
       const { regionId } = requestFields(request)
       const metaCall = { operation: 'DropRegion', method: CoordinatorService.method.dropRegion, request, call } as const
-      await tracer.run(metaCall, (draft) => {
+      await planJobs(service(), metaCall, (draft) => {
         const region = requireRegion(draft, regionId)
         dropRegions(draft, context, [region])
         return region
@@ -110,10 +109,10 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       return {}
     },
 
-    dropRegionPermanently(request) {
-      const { control, context } = service()
+    dropRegionPermanently(request, call) {
+      const { context } = service()
       const { regionId } = requestFields(request)
-      return control.run((draft) => {
+      return allocateIds(service(), call, (draft) => {
         const deletedRegion = draft.get(deletedRegions, regionId)
         if (deletedRegion === undefined) dropRegions(draft, context, [requireRegion(draft, regionId)])
         else forgetDeleted(draft, context, deletedRegion)
@@ -154,7 +153,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     async splitRegion(request, call) {
-      const { tracer, context } = service()
+      const { context } = service()
       const { splitRequest } = requestFields(request)
       const {
         splitFromRegionId: regionId,
@@ -165,27 +164,29 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
         throw dingoError(Errno.EREGION_NOT_FOUND, text('coordinatorRequests.noSplitRegion', { childId }))
       }
       const { splitRegion: method } = CoordinatorService.method
-      await tracer.run({ operation: 'SplitRegion', regionId, method, request, call }, (draft) =>
+      await planJobs(service(), { operation: 'SplitRegion', regionId, method, request, call }, (draft) =>
         planSplit(draft, context, regionId, splitWatershedKey),
       )
       return {}
     },
 
     async mergeRegion(request, call) {
-      const { tracer, context } = service()
+      const { context } = service()
       const { sourceRegionId: sourceId, targetRegionId: targetId } = requireField(
         requestFields(request).mergeRequest,
         'merge_request',
       )
       const { mergeRegion: method } = CoordinatorService.method
-      await tracer.run({ operation: 'MergeRegion', regionId: sourceId, targetId, method, request, call }, (draft) =>
-        planMerge(draft, context, sourceId, targetId),
+      await planJobs(
+        service(),
+        { operation: 'MergeRegion', regionId: sourceId, targetId, method, request, call },
+        (draft) => planMerge(draft, context, sourceId, targetId),
       )
       return {}
     },
 
     async changePeerRegion(request, call) {
-      const { control, tracer, context } = service()
+      const { control, context } = service()
       const definition = request.changePeerRequest?.regionDefinition
       const requestedRegion = regionOf(requireField(definition, 'region_definition'))
       const regionId = requestedRegion.id
@@ -193,7 +194,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const { changePeerRegion: method } = CoordinatorService.method
       const currentPeers = control.state.get(regions, regionId)?.peers ?? []
       const operation = peerOperation(currentPeers.length, storeIds.length)
-      await tracer.run({ operation, regionId, method, request, call }, (draft) => {
+      await planJobs(service(), { operation, regionId, method, request, call }, (draft) => {
         if (!request.sandbox && requireRegion(draft, regionId).peers.length === storeIds.length) {
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.severalPeers'))
         }
@@ -208,10 +209,10 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     async transferLeaderRegion(request, call) {
-      const { tracer, context } = service()
+      const { context } = service()
       const { regionId, leaderStoreId: storeId, isForce } = requestFields(request)
       const { transferLeaderRegion: method } = CoordinatorService.method
-      await tracer.run({ operation: 'TransferLeaderRegion', regionId, method, request, call }, (draft) =>
+      await planJobs(service(), { operation: 'TransferLeaderRegion', regionId, method, request, call }, (draft) =>
         planTransfer(
           draft,
           context,
