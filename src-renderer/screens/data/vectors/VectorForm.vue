@@ -59,6 +59,8 @@ const parsedValues = computed(() => messages.tryParse(() => parsePastedVector(ta
 const parsedScalars = computed(() => messages.tryParse(() => parseScalarCells(form.others.trim() || '{}')))
 const visibleProblem = (problem: string | undefined) => (wasSubmitted.value ? problem : undefined)
 
+const contentOf = ({ values, scalars = {} }: VectorRow) => formatVector(values) + scalarCellsJson(scalars)
+
 onMounted(() => nameField.value?.focus())
 
 /** Builds a row from the form and passes it to `write`, unless a field is invalid or a save is running. */
@@ -73,6 +75,8 @@ async function submit(write: (newRow: VectorRow) => Promise<void>): Promise<void
   isSaving.value = true
   error.value = undefined
   try {
+    if (!isNew)
+      await vectorRows.readUnchanged(table.tableId, rowId, (stored) => contentOf(stored) === contentOf(originalRow))
     await write({ ...originalRow, id: rowId, values: numbers, scalars })
     reportLosses((reporter) => {
       parsePastedVector(table, form.numbers, reporter)

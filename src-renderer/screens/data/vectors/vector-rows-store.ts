@@ -118,8 +118,19 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   /**
-   * Sets or removes one scalar value, and returns the written row. The protocol only writes whole rows, so it reads the row first.
-   * @throws API errors; CLIENT_CONFLICT if the row is gone or no longer has the value `expected`.
+   * Reads a row just before it is replaced, because the protocol has no conditional write.
+   * @throws API errors; CLIENT_CONFLICT if the row is gone, or `isExpected` is false for it.
+   */
+  async function readUnchanged(tableId: number, id: bigint, isExpected: (row: VectorRow) => boolean) {
+    const { row } = await vectors.row.query({ tableId, id })
+    if (row !== undefined && isExpected(row)) return row
+    applyChange(tableId, id, row)
+    throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: String(id) }))
+  }
+
+  /**
+   * Sets or removes one scalar value, and returns the written row. The other values stay as they are stored now.
+   * @throws as {@link readUnchanged}, if the row no longer has the value `expected`.
    */
   async function replaceScalar(
     tableId: number,
@@ -128,12 +139,12 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     expected: ScalarCells[string] | undefined,
     value: ScalarCells[string] | undefined,
   ): Promise<VectorRow> {
-    const { row } = await vectors.row.query({ tableId, id })
-    const { [key]: stored, ...others } = row?.scalars ?? {}
-    if (row === undefined || formatScalar(stored) !== formatScalar(expected)) {
-      applyChange(tableId, id, row)
-      throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: String(id) }))
-    }
+    const row = await readUnchanged(
+      tableId,
+      id,
+      ({ scalars }) => formatScalar(scalars?.[key]) === formatScalar(expected),
+    )
+    const others = Object.fromEntries(Object.entries(row.scalars ?? {}).filter(([name]) => name !== key))
     const changedRow = { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }
     await put(tableId, changedRow, true)
     // The store may round the value, and the next edit must expect the stored one.
@@ -173,6 +184,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     loadNextPage,
     select,
     put,
+    readUnchanged,
     replaceScalar,
     watchPut,
     remove,

@@ -168,6 +168,19 @@ describe('the rows of a vector table', () => {
     expect([asked['vectors.put'], notice.value]).toMatchObject([undefined, { error: { code: 'CLIENT_CONFLICT' } }])
   })
 
+  it.each([
+    ['scalar values', { scalars: { name: 'theirs' } }],
+    ['vector', { values: rows[1]?.values }],
+  ])('keep the %s that another client has written since the form opened', async (_what, change) => {
+    await open('/data/1?id=1')
+    await runCommand('data.edit')
+    await flushPromises()
+    answer('vectors.row', { row: { ...rows[0], ...change } })
+    await submit()
+    expect(asked['vectors.put']).toBeUndefined()
+    expect(screen.get('form').text()).toContain('Another client has changed')
+  })
+
   it('keep an empty name and their expiry time, without a warning', async () => {
     const kept = { scalars: { name: '', weight: NaN }, expiresAtMs: Date.UTC(2031, 5, 5) }
     answer('vectors.row', { row: { ...rows[0], ...kept }, isPartial: false })
