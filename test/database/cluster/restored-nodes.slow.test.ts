@@ -6,6 +6,7 @@ import type { Disk } from '#base/env'
 import type { DefinedTable } from '#database/client/table-client'
 import { usedIdsNameOf } from '#database/cluster/node/node-config'
 import * as runtime from '#database/cluster/node/node-runtime'
+import { TracedJobs } from '#database/coordinator/control/traced-jobs'
 import { UsedIdsFile } from '#database/coordinator/control/used-ids-file'
 import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
@@ -208,6 +209,68 @@ test(
       expect(await client.kv.get(key)).toEqual(bytes('1'))
       await client.kv.put(key, bytes('2'))
     }
+  }),
+)
+
+test(
+  'a restored coordinator learns of a split although a part of its neighbour is gone',
+  withStores(1, async ({ host, client, backUp, restore, succeeds, until }) => {
+    await createRegion(host, client)
+    const regionIds = async () =>
+      (await client.regions.scan({ start: keyOf('a'), end: keyOf('z') })).map(({ id }) => id)
+    const split = (name: string) => succeeds(() => client.regions.split(keyOf(name), { wait: true }))
+    await client.kv.put(keyOf('b'), bytes('1'))
+    await split('m')
+    await backUp('before')
+    await split('f')
+    await split('t')
+    const [first = 0, , , last = 0] = await regionIds()
+    await client.regions.drop(last)
+    await until(async () => (await host.nodeStatus(S1)).regionCount === 3)
+    await restore('before')
+    await until(async () => (await regionIds()).includes(first))
+    expect(await client.kv.get(keyOf('b'))).toEqual(bytes('1'))
+  }),
+)
+
+test(
+  'a restored coordinator leaves a new merge to its job, which records the source as deleted',
+  withStores(2, async ({ simulated, host, client, backUp, restore, succeeds, until }) => {
+    const range = { start: keyOf('a'), end: keyOf('z') }
+    const regionIds = async () => (await client.regions.scan(range)).map(({ id }) => id)
+    const regionId = await client.regions.create({ name: 'merged', range, replicas: 1 })
+    await succeeds(() => client.regions.split(keyOf('g'), { wait: true }))
+    await backUp('before')
+    // Each heartbeat with this unknown region makes the coordinator look for forgotten changes.
+    const isOnFirst = (await client.regions.get(regionId)).entry.peers[0]?.storeId === S1
+    await client.tables.create({ name: 'T', replicas: 1, storeId: isOnFirst ? S2 : S1 })
+    await restore('before')
+    const [source = 0, target = 0] = await regionIds()
+    const { version } = (await client.regions.get(target)).entry.epoch
+    const { applyReport } = TracedJobs.prototype
+    // As a pause at the stage coordinator.applyReport does, this holds the report of the merge after it was recorded.
+    const spy = vi.spyOn(TracedJobs.prototype, 'applyReport').mockImplementation(async function (
+      this: TracedJobs,
+      plan,
+      storeId,
+      replicas,
+    ) {
+      if (replicas.some(({ region }) => region?.id === target && region.epoch.version > version))
+        await simulated.env.clock.sleep(70_000)
+      return applyReport.call(this, plan, storeId, replicas)
+    })
+    onTestFinished(() => spy.mockRestore())
+    await succeeds(() => client.regions.merge(source, target))
+    await simulated.env.clock.sleep(65_000)
+    spy.mockRestore()
+    await until(async () => (await regionIds()).length === 1)
+    const coordinator = simulated.createChannels().to(host.addresses().coordinators[0] ?? '')
+    const { regionmap } = await coordinator.unary(
+      CoordinatorService.method.getDeletedRegionMap,
+      {},
+      { timeoutMs: 30_000 },
+    )
+    expect(regionmap?.regions.map(({ id }) => Number(id))).toEqual([source])
   }),
 )
 

@@ -11,7 +11,7 @@ import { isSameRange, rangesOverlap } from '#database/model/key-range'
 import type { Region, RegionEntry } from '#database/model/region'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
-import { deletedRegions, regions } from '../meta/meta-table'
+import { archivedJobs, deletedRegions, jobs, regions } from '../meta/meta-table'
 import { coveredRange, replaceRegions } from './apply-region-change'
 import { isNewer } from './regions'
 
@@ -26,6 +26,8 @@ export function isAheadOfMap(draft: MetaDraft, reported: Region): boolean {
 export function adoptForgottenChanges(draft: MetaDraft, { reports }: ControlContext): void {
   const ahead = reports
     .leaderReports()
+    // A report is recorded before it is applied. If a job explains it, that job must record the source of a merge as deleted.
+    .filter(({ lastChangeJobId: id }) => (draft.get(jobs, id) ?? draft.get(archivedJobs, id)) === undefined)
     .flatMap(({ state, region }) =>
       state === 'NORMAL' && region !== undefined && isAheadOfMap(draft, region) ? region : [],
     )
@@ -36,7 +38,7 @@ export function adoptForgottenChanges(draft: MetaDraft, { reports }: ControlCont
     const successors = ahead.filter(
       (region) => region.partitionId === partitionId && succeeds(region, overlapped(region)),
     )
-    for (const run of adjacentRuns(successors)) adoptRun(draft, run, [...new Set(run.flatMap(overlapped))])
+    for (const run of adjacentRuns(successors, mapped)) adoptRun(draft, run, [...new Set(run.flatMap(overlapped))])
   }
 }
 
@@ -44,12 +46,16 @@ const succeeds = ({ epoch }: Region, overlapped: readonly RegionEntry[]): boolea
   overlapped.length > 0 &&
   overlapped.every((old) => old.epoch.version < epoch.version && old.state !== 'REGION_DELETING')
 
-/** Sorts regions by key, and groups those that follow each other without a gap. */
-function adjacentRuns(unsorted: readonly Region[]): ReadonlyArray<readonly Region[]> {
+/**
+ * Sorts regions by key, and groups those that follow each other without a gap. A run ends at a bound of the map, so that
+ * missing reports on one side of it do not hold up the other.
+ */
+function adjacentRuns(unsorted: readonly Region[], mapped: readonly RegionEntry[]): ReadonlyArray<readonly Region[]> {
   const runs: Region[][] = []
   for (const region of unsorted.toSorted((left, right) => compareBytes(left.range.start, right.range.start))) {
     const run = runs.findLast((each) => areSameBytes((each.at(-1) as Region).range.end, region.range.start))
-    if (run === undefined) runs.push([region])
+    if (run === undefined || mapped.some(({ range }) => areSameBytes(range.start, region.range.start)))
+      runs.push([region])
     else run.push(region)
   }
   return runs
