@@ -306,8 +306,8 @@ export const en = {
       next: 'Ask for less, such as one table or range of keys. If the cluster is not that large, one of its nodes is defective.',
     },
     CLIENT_CONFLICT: {
-      what: 'Another transaction has changed the same rows',
-      next: 'Nothing was written. Begin the transaction again.',
+      what: 'Another client has changed the same rows',
+      next: 'Nothing was written. Open the rows again, and repeat your change.',
     },
     CLIENT_KEY_EXISTS: {
       what: 'This row exists already',

@@ -203,7 +203,7 @@ export const zhCN: Texts<typeof en> = {
       what: '集群返回的数据超出了本程序的读取上限',
       next: '请缩小范围，例如只读一张表或一段 key。如果集群并没有这么大，说明某个节点有故障。',
     },
-    CLIENT_CONFLICT: { what: '另一个事务已修改了相同的行', next: '没有写入任何数据。请重新开始事务。' },
+    CLIENT_CONFLICT: { what: '其他客户端已修改了相同的行', next: '没有写入任何数据。请重新打开这些行，再修改一次。' },
     CLIENT_KEY_EXISTS: { what: '该行已存在', next: '没有写入任何数据。请换一个 key，或修改现有的行。' },
     CLIENT_STILL_LOCKED: { what: '一些行仍被锁定', next: '事务已提交。请清除它的锁。' },
     CLIENT_ROWS_LOST: { what: '已导入的行可能丢失', next: '请重新导入整个文件。' },

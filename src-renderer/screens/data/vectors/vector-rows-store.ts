@@ -108,13 +108,16 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   /**
-   * Writes a row and updates the list.
+   * Writes a row, updates the list, and returns the row as it is stored.
    * @throws API errors; CLIENT_KEY_EXISTS if the id is taken and `replaces` is false.
    */
-  async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
+  async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<VectorRow> {
     await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
     undo.value = undefined
-    applyChange(tableId, row.id, row)
+    // The store may convert a value, and the next edit must expect the stored one. If this read fails, the write still counts.
+    const { row: storedRow = row } = await vectors.row.query({ tableId, id: row.id }).catch(() => ({ row: undefined }))
+    applyChange(tableId, row.id, storedRow)
+    return storedRow
   }
 
   /**
@@ -145,12 +148,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       ({ scalars }) => formatScalar(scalars?.[key]) === formatScalar(expected),
     )
     const others = Object.fromEntries(Object.entries(row.scalars ?? {}).filter(([name]) => name !== key))
-    const changedRow = { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }
-    await put(tableId, changedRow, true)
-    // The store may round the value, and the next edit must expect the stored one.
-    const { row: writtenRow = changedRow } = await vectors.row.query({ tableId, id }).catch(() => ({ row: undefined }))
-    applyChange(tableId, id, writtenRow)
-    return writtenRow
+    return put(tableId, { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }, true)
   }
 
   /** Starts a {@link put} that pauses at each stage, and returns its trace id. */

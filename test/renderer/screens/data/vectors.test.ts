@@ -181,6 +181,22 @@ describe('the rows of a vector table', () => {
     expect(screen.get('form').text()).toContain('Another client has changed')
   })
 
+  it('can be saved twice in the form if the store converts a value', async () => {
+    let stored = { ...rows[0], scalars: { price: 1.5 } }
+    api.answers.set('vectors.row', () => ({ row: stored }))
+    api.answers.set('vectors.put', ({ scalars }: typeof stored) => {
+      stored = { ...stored, scalars: { price: Number(scalars.price) } }
+    })
+    await open('/data/1?id=1')
+    for (const price of [5, 6]) {
+      await runCommand('data.edit')
+      await flushPromises()
+      await screen.findAll('form textarea').at(-1)?.setValue(`{"price": ${price}}`)
+      await submit()
+      expect(stored.scalars).toEqual({ price })
+    }
+  })
+
   it('keep an empty name and their expiry time, without a warning', async () => {
     const kept = { scalars: { name: '', weight: NaN }, expiresAtMs: Date.UTC(2031, 5, 5) }
     answer('vectors.row', { row: { ...rows[0], ...kept }, isPartial: false })
