@@ -92,7 +92,7 @@ export class LibraryTable implements Table {
   async *scan(options?: ScanOptions): AsyncIterableIterator<Row> {
     const client = this.#reader.client()
     const snapshot = client.snapshot('copy')
-    const ranges = rangesOfTables([this.definition])
+    const ranges = this.#rangesToScan(options)
     const regionIds = await readRegionIds(client, ranges)
     yield* this.scanWith(options, (range, required) =>
       scanPairs(client, this.#catalogue, range, { snapshot, required }),
@@ -198,9 +198,23 @@ export class LibraryTable implements Table {
 
   /** Yields the rows that `read` finds in the ranges of the store which the options select. */
   async *scanWith(
-    options: ScanOptions = {},
+    options: ScanOptions | undefined,
     read: (range: KeyRange, required: readonly KeyRange[]) => AsyncIterable<KeyValue>,
   ): AsyncIterableIterator<Row> {
+    const ranges = this.#rangesToScan(options)
+    const table = this.definition
+    const keys = this.#reader.client().tables.keys(table)
+    try {
+      for (const range of ranges) {
+        for await (const { key, value } of read(range, rangesOfTables([table])))
+          yield { key: Buffer.from(keys.decode(key) ?? key), value: Buffer.from(value) }
+      }
+    } catch (thrown) {
+      await this.#explainMissingRegion(thrown)
+    }
+  }
+
+  #rangesToScan(options: ScanOptions = {}): readonly KeyRange[] {
     readOptions(options, 'scan', ['start', 'end'])
     const [start, end] = [options.start, options.end].map((key) =>
       typeof key === 'string' ? typedBoundary(this.definition, key) : key === undefined ? undefined : readBytes(key),
@@ -208,15 +222,10 @@ export class LibraryTable implements Table {
     const table = this.definition
     expectDefinition(this.#reader.client(), table)
     expectNoDocuments(table)
-    const keys = this.#reader.client().tables.keys(table)
-    try {
-      for (const range of keys.ranges(start ?? noBytes, end)) {
-        for await (const { key, value } of read(range, rangesOfTables([table])))
-          yield { key: Buffer.from(keys.decode(key) ?? key), value: Buffer.from(value) }
-      }
-    } catch (thrown) {
-      await this.#explainMissingRegion(thrown)
-    }
+    return this.#reader
+      .client()
+      .tables.keys(table)
+      .ranges(start ?? noBytes, end)
   }
 
   /** The cluster with the tables that are known already, so that reading a row needs no coordinator. */
