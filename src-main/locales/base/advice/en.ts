@@ -111,7 +111,7 @@ export const en = {
   enterRule: 'Give HOST:PORT, HOST or HOST:FIRST-LAST. Put an IPv6 address in brackets: [fd00::1].',
   restartNode: 'Restart the node.',
   rebuild:
-    'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, stop the cluster and restore the folder from a backup: it may be the only copy.',
+    'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. Otherwise, stop the cluster and restore the folder from a backup: it may be the only copy.',
   acceptLoss:
     'To continue without the lost rows of the only copy, delete known-damage.json in the folder of the node, beside "data", and restart the node.',
   findDamage: 'Restart the node: it then finds the damaged blocks, and reads the others again.',

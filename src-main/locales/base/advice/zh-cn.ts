@@ -108,7 +108,7 @@ export const zhCN: Texts<typeof en> = {
   enterRule: '请输入 HOST:PORT、HOST 或 HOST:FIRST-LAST。IPv6 地址要放在方括号中：[fd00::1]。',
   restartNode: '请重启该节点。',
   rebuild:
-    '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。如果 Coordinator 有自己的配置文件，请先在其中设置 "hasLostData": true。否则，请停止集群并从备份恢复该文件夹：它可能是唯一的副本。',
+    '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。否则，请停止集群并从备份恢复该文件夹：它可能是唯一的副本。',
   acceptLoss:
     '如果这是唯一的副本，且要放弃丢失的行继续使用，请删除节点文件夹中（与“data”同级）的 known-damage.json，然后重启节点。',
   findDamage: '请重启节点：它会找出已损坏的数据块，并恢复读取其余数据块。',
