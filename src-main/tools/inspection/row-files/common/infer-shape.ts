@@ -4,7 +4,7 @@
 // so the import reports the lines that it skips, and the user can choose another header.
 import Papa, { type ParseResult } from 'papaparse'
 import { minOf } from '#base/collections'
-import { beginsWithData } from './infer-header'
+import { beginsWithData, beginsWithHeader } from './infer-header'
 
 /** The place and form of the table in a CSV file. */
 export interface CsvShape {
@@ -129,7 +129,9 @@ function findStart(rows: readonly SampleRow[], width: number, hints: ShapeHints)
     )
   // Spreadsheets pad a title with empty fields, while pandas gives only the first column no name.
   const start = findFirst((fields) => fields.length >= width && 1 + fields.slice(1).filter(Boolean).length > width / 2)
-  // Directly above data, a line that is only a little narrower is a short header or a short row.
-  const isData = beginsWithData(rows.slice(start).map(({ fields }) => fields.map((field) => field || null)))
-  return isData ? findFirst((fields) => fields.length > width / 2) : start
+  const table = rows.slice(start).map(({ fields }) => fields.map((field) => field || null))
+  // A line of another width is the header of short or long rows, unless they have a header of their own.
+  if (beginsWithData(table)) return findFirst((fields) => fields.length > width / 2)
+  const [first = [], ...below] = table
+  return below.every(({ length }) => length < first.length) && beginsWithHeader(below) ? start + 1 : start
 }
