@@ -212,6 +212,30 @@ test(
   }),
 )
 
+test.each(['kept', 'dropped'])(
+  'a restored coordinator learns of a merge and a new split at the same key, if a part of their neighbour is %s',
+  (part) =>
+    withStores(1, async ({ host, client, backUp, restore, succeeds, until }) => {
+      await createRegion(host, client)
+      const regionIds = async () =>
+        (await client.regions.scan({ start: keyOf('a'), end: keyOf('z') })).map(({ id }) => id)
+      const split = (name: string) => succeeds(() => client.regions.split(keyOf(name), { wait: true }))
+      const keys = ['b', 'h'].map(keyOf)
+      for (const key of keys) await client.kv.put(key, bytes('1'))
+      for (const name of ['g', 'm']) await split(name)
+      await backUp('before')
+      const [left = 0, right = 0] = await regionIds()
+      await succeeds(() => client.regions.merge(right, left, { wait: true }))
+      for (const name of ['g', 't']) await split(name)
+      const [first = 0, , , last = 0] = await regionIds()
+      if (part === 'dropped') await client.regions.drop(last)
+      await until(async () => (await host.nodeStatus(S1)).regionCount === (part === 'dropped' ? 3 : 4))
+      await restore('before')
+      await until(async () => (await regionIds()).includes(first))
+      for (const key of keys) expect(await client.kv.get(key)).toEqual(bytes('1'))
+    })(),
+)
+
 test(
   'a restored coordinator learns of a split although a part of its neighbour is gone',
   withStores(1, async ({ host, client, backUp, restore, succeeds, until }) => {

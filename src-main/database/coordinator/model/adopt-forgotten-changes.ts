@@ -38,7 +38,8 @@ export function adoptForgottenChanges(draft: MetaDraft, { reports }: ControlCont
     const successors = ahead.filter(
       (region) => region.partitionId === partitionId && succeeds(region, overlapped(region)),
     )
-    for (const run of adjacentRuns(successors, mapped)) adoptRun(draft, run, [...new Set(run.flatMap(overlapped))])
+    for (const run of adjacentRuns(successors))
+      adoptParts(run, mapped, (part) => adoptRun(draft, part, [...new Set(part.flatMap(overlapped))]))
   }
 }
 
@@ -46,28 +47,43 @@ const succeeds = ({ epoch }: Region, overlapped: readonly RegionEntry[]): boolea
   overlapped.length > 0 &&
   overlapped.every((old) => old.epoch.version < epoch.version && old.state !== 'REGION_DELETING')
 
-/**
- * Sorts regions by key, and groups those that follow each other without a gap. A run ends at a bound of the map, so that
- * missing reports on one side of it do not hold up the other.
- */
-function adjacentRuns(unsorted: readonly Region[], mapped: readonly RegionEntry[]): ReadonlyArray<readonly Region[]> {
+/** Sorts regions by key, and groups those that follow each other without a gap. */
+function adjacentRuns(unsorted: readonly Region[]): ReadonlyArray<readonly Region[]> {
   const runs: Region[][] = []
   for (const region of unsorted.toSorted((left, right) => compareBytes(left.range.start, right.range.start))) {
     const run = runs.findLast((each) => areSameBytes((each.at(-1) as Region).range.end, region.range.start))
-    if (run === undefined || mapped.some(({ range }) => areSameBytes(range.start, region.range.start)))
-      runs.push([region])
+    if (run === undefined) runs.push([region])
     else run.push(region)
   }
   return runs
 }
 
-function adoptRun(draft: MetaDraft, run: readonly Region[], replaced: readonly RegionEntry[]): void {
+/**
+ * Offers the parts of a run between the bounds of the map to `adopt`, the longest first. A region may have crossed a bound, and
+ * both sides must then change together. Otherwise, missing reports on one side must not hold up the other.
+ */
+function adoptParts(
+  run: readonly Region[],
+  mapped: readonly RegionEntry[],
+  adopt: (part: readonly Region[]) => boolean,
+): void {
+  const beginsAtBound = ({ range }: Region) => mapped.some((old) => areSameBytes(old.range.start, range.start))
+  const cuts = [...run.flatMap((region, index) => (beginsAtBound(region) ? index : [])), run.length]
+  let adoptedUntil = 0
+  for (const start of cuts) {
+    if (start >= adoptedUntil)
+      adoptedUntil = cuts.findLast((end) => end > start && adopt(run.slice(start, end))) ?? start
+  }
+}
+
+/** Replaces regions of the map if the rules allow it, and returns whether it did. */
+function adoptRun(draft: MetaDraft, run: readonly Region[], replaced: readonly RegionEntry[]): boolean {
   const known = run.flatMap(({ id }) => draft.get(regions, id) ?? [])
   const [relative] = known
-  if (relative === undefined || coveredRange(run) !== coveredRange(replaced)) return
+  if (relative === undefined || coveredRange(run) !== coveredRange(replaced)) return false
   // An earlier run may have replaced these regions, and an entry with other keys would leave a gap there.
   if (!replaced.every((old) => draft.get(regions, old.id) === old) || !known.every((old) => replaced.includes(old)))
-    return
+    return false
   const entries = run.map((region): RegionEntry => {
     const entry = draft.get(regions, region.id) ?? relative
     // Incarnations come from this count.
@@ -79,4 +95,5 @@ function adoptRun(draft: MetaDraft, run: readonly Region[], replaced: readonly R
     return { ...entry, id, name, epoch, range, peers, changeCount, state: 'REGION_NORMAL' }
   })
   replaceRegions(draft, replaced, entries)
+  return true
 }
