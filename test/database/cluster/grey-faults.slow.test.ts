@@ -270,6 +270,25 @@ it('names a lock that blocks others for 30 s, but not one that has expired', asy
   expect(await cluster.doctor()).toEqual([])
 })
 
+it('keeps the lock of a running transaction through a long outage of the coordinators', async () => {
+  const cluster = await Cluster.start({ coordinators: 1, stores: 3 })
+  const key = await cluster.lockableKey()
+  const [nodeId = 0] = cluster.idsOf('coordinator')
+  const rival = cluster.newClient()
+  // The rival comes at different moments between two heartbeats.
+  for (const outageMs of [60_000, 61_500, 63_000, 64_500, 66_000]) {
+    const transaction = await cluster.run(cluster.client.transactions.begin({ isPessimistic: true }))
+    await cluster.run(transaction.put(key, value))
+    await cluster.run(cluster.host.stopNode(nodeId))
+    await cluster.pass(outageMs)
+    await cluster.run(cluster.host.startNode(nodeId))
+    const rivalWrite = rival.transactions.run((other) => other.put(key, value), { isPessimistic: true })
+    const commit = cluster.env.clock.sleep(8_000).then(() => transaction.commit())
+    const [outcome] = await cluster.run(Promise.allSettled([commit, rivalWrite]))
+    expect(outcome, `after ${outageMs} ms`).toMatchObject({ status: 'fulfilled' })
+  }
+})
+
 describe('after the clock was an hour ahead', () => {
   it.each([false, true])('the lock of a dead client expires (new leader: %s)', async (changesLeader) => {
     const cluster = await Cluster.withRegion()

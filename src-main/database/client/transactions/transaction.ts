@@ -5,6 +5,7 @@ import { pushAll } from '#base/collections'
 import type { Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
+import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { text } from '#locales/database/text'
 import { MutationSchema, Op, StoreService, type Mutation } from '#proto/dingodb/store_pb'
 import type { Deadline, OperationOptions } from '../calls/deadline'
@@ -239,12 +240,15 @@ export class Transaction {
   }
 
   /**
-   * An estimate of the coordinators' time, in ms since the epoch of timestamps. It stops one lock life after the last reading.
-   * Their time may not advance while they are down, and the locks would then outlive a dead client by the length of the outage.
+   * An estimate of the coordinators' time, in ms since the epoch of timestamps. Time that is ahead of the wall clock does not
+   * advance while the coordinators are down. So the estimate then stops one lock life after the last reading, or the locks
+   * would outlive a dead client by the length of the outage.
    */
   get #clusterNowMs(): number {
     const { clusterMs, atMs } = this.#lastReading
-    return clusterMs + Math.min(Math.round(this.#core.clock.monotonicMs() - atMs), this.#lockLifeMs)
+    const { clock } = this.#core
+    const limitMs = Math.max(clusterMs + this.#lockLifeMs, clock.wallTimeMs() - TIMESTAMP_EPOCH_MS)
+    return Math.round(Math.min(clusterMs + clock.monotonicMs() - atMs, limitMs))
   }
 
   get #isReadingStale(): boolean {
