@@ -5,6 +5,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { isUnreadable } from '#database/model/rows/cells'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
+import { useHostNowMs } from '#renderer/services/host-age'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { KeyInput, RestoreView, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import type { PairView } from '#tools/inspection/keys/pair-page'
@@ -61,6 +62,7 @@ export const rawKey = (key: Uint8Array): KeyInput => ({ kind: 'raw', hex: bytesT
 export const useRowStore = defineStore('row', () => {
   const client = useApiClient()
   const rowList = useRowsStore()
+  const nowMs = useHostNowMs()
   const selectedKey = shallowRef<Uint8Array>()
   const rowQuery = useCustomQuery(['keyspace.page', 'keyspace.expiry'], readRow, {
     input: () => selectedKey.value,
@@ -169,18 +171,31 @@ export const useRowStore = defineStore('row', () => {
   const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : rowQuery.loadOther(key))
 
   /** Writes or deletes a row without selecting it, and resolves to false if it no longer has the expected value. */
-  async function replace(key: Uint8Array, expected: Uint8Array, value: Uint8Array | undefined): Promise<boolean> {
-    const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected, value })
+  async function replace(
+    key: Uint8Array,
+    expected: Uint8Array,
+    value: Uint8Array | undefined,
+    expiry?: ExpiryOptions,
+  ): Promise<boolean> {
+    const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected, value, ...expiry })
     await reread(key)
     return isSet
   }
 
-  /** Undoes a write, unless the row has changed since. It deletes a row that had no value `before`. */
-  const revert = async (
+  /**
+   * Undoes a write, unless the row has changed since. It deletes a row that had no value `before`.
+   * @param expiresAtMs the earlier expiry, or null for none, if the write has changed it
+   */
+  async function revert(
     key: Uint8Array,
     written: Uint8Array,
     before: Uint8Array | undefined,
-  ): Promise<'restored' | 'changed'> => ((await replace(key, written, before)) ? 'restored' : 'changed')
+    expiresAtMs?: number | null,
+  ): Promise<'restored' | 'changed' | 'expired'> {
+    if ((expiresAtMs ?? Infinity) <= nowMs.value) return 'expired'
+    const expiry = expiresAtMs === null ? { timeToLiveMs: null } : { expiresAtMs }
+    return (await replace(key, written, before, expiry)) ? 'restored' : 'changed'
+  }
 
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
   async function remove(key: Uint8Array) {
@@ -210,6 +225,7 @@ export const useRowStore = defineStore('row', () => {
     loadFullValue,
     readStoredValue,
     wholeValueOf,
+    reread,
     write,
     replace,
     revert,

@@ -1,11 +1,13 @@
 import Papa from 'papaparse'
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { areSameBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { bytesOfEscapedText } from '#base/strings/visible-text'
+import { bytesOfEscapedText, decodeText } from '#base/strings/visible-text'
+import { cellText, type Cell } from '#database/model/rows/cells'
 import { text } from '#renderer/locales/text'
 import { valueOfInput } from '#renderer/parts/tables/cell-input'
-import { isTransactionalKeyView } from '#renderer/parts/tables/key-ranges'
+import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
 import { lineBreaksOf, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
 import { hasOnlyReadableCells, rawKey, useRowStore } from '#renderer/parts/tables/row-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
@@ -24,9 +26,25 @@ export type CellBlock = ReadonlyArray<readonly string[]>
 /** Parses the text that a spreadsheet copies. Quotes that no spreadsheet would write stay in the text. */
 export function parseCellBlock(copied: string): CellBlock {
   const source = copied.replace(/\r?\n$/, '')
-  const { data, errors } = Papa.parse<string[]>(source, { delimiter: '\t' })
+  // The parser's own guess of the line break takes an inch mark for an opening quote.
+  const lines = source.replace(/(?<=^|[\t\r\n])("[^"]*(?:""[^"]*)*")|\r\n?/g, (_, quoted?: string) => quoted ?? '\n')
+  const { data, errors } = Papa.parse<string[]>(lines, { delimiter: '\t', newline: '\n' })
   return errors.length === 0 && data.length > 0 ? data : source.split(/\r?\n/).map((line) => line.split('\t'))
 }
+
+/** Returns the value that a pasted text stands for. Only a value that is not text is copied as `\x` and hex. */
+function bytesOfPasted(typed: string): Uint8Array {
+  const bytes = typed.startsWith('\\x') ? bytesOfEscapedText(typed) : undefined
+  return bytes !== undefined && decodeText(bytes) === undefined ? bytes : new TextEncoder().encode(typed)
+}
+
+/** Returns whether a whole value agrees with all that the list shows of it. */
+const isAsListed = (whole: Uint8Array, cells: readonly Cell[] | undefined, { value, valueBytes, row }: PairView) =>
+  whole.length === valueBytes &&
+  areSameBytes(whole.subarray(0, value.length), value) &&
+  (row?.cells ?? []).every(
+    (cell, at) => row?.shortened.includes(at) || cellText(cell) === cellText(cells?.[at] ?? null),
+  )
 
 export type CellFill = ReturnType<typeof useCellFill>
 
@@ -52,13 +70,14 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
 
   async function encode(pair: PairView, cells: ReturnType<typeof cellsOf>, typed = '') {
     const key = pair.key.bytes
-    const { value: before } = await rowStore.wholeValueOf(pair)
+    const { value: before, row } = await rowStore.wholeValueOf(pair)
     if (before === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
-    if (pair.row === undefined) {
-      // A copy has this form for a value that is not text.
-      const bytes = typed.startsWith('\\x') ? bytesOfEscapedText(typed) : undefined
-      return { before, value: bytes ?? new TextEncoder().encode(typed) }
+    // A shortened value has just been read again, so the compare-and-set would not notice a change since the listing.
+    if (!isAsListed(before, row?.cells, pair)) {
+      await rowStore.reread(key)
+      throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: keyName(pair.key) }))
     }
+    if (pair.row === undefined) return { before, value: bytesOfPasted(typed) }
     const request = { tableId: pair.row.tableId, cells, replaced: { key, value: before } }
     return { before, value: (await client.keyspace.encodeRow.query(request)).value }
   }

@@ -267,11 +267,13 @@ function useStoredValue(): void {
 const save = () =>
   submitWith(async ({ input, bytes }) => {
     const writeOptions = { value: bytes, expected: seen.value?.value, ...expiryOptions() }
+    const changesExpiry = writeOptions.expected !== undefined && writeOptions.timeToLiveMs !== undefined
+    const earlierExpiry = changesExpiry ? expiresAtMs.value : undefined
     const { key: writtenKey, present } = await rowStore.write(input, writeOptions)
     if (present !== undefined) return showConflict(present, bytes)
     reportRowLosses(columns ?? [], [cellValues()])
     const before = writeOptions.expected
-    const putBack = () => rowStore.revert(writtenKey.bytes, bytes, before)
+    const putBack = () => rowStore.revert(writtenKey.bytes, bytes, before, earlierExpiry)
     emit('edited', { key: writtenKey, putBack, isAddition: before === undefined })
     emit('saved', bytesToHex(writtenKey.bytes))
   })

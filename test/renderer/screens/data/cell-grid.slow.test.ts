@@ -374,6 +374,14 @@ describe('pasting', () => {
     }
   })
 
+  it.each([
+    ['5" pipe\r\n6" pipe\r\n', '6" pipe'],
+    ['5" pipe\n"a\r\nb"', 'a\r\nb'],
+  ])('finds the end of each row in %j, although a value has a quote', async (copied, second) => {
+    await paste(copied)
+    expect(both()).toEqual(['5" pipe', 2, second, 3])
+  })
+
   it('keeps a row that another client has changed, and says so', async () => {
     keyspace.addRow(1, 2n, 'theirs', 3)
     await paste('a\nb')
@@ -391,6 +399,41 @@ it('pastes text or copied bytes into the value of a pair, which Delete does not 
   expect(value()).toEqual([97, 98])
   await paste('\\x00ff')
   expect(value()).toEqual([0, 255])
+  // The bytes 41 and 42 would be copied as AB.
+  await paste('\\x4142')
+  expect(String.fromCharCode(...value())).toBe('\\x4142')
+})
+
+it.each([
+  ['xxx', 5, 'mine'],
+  ['xyz', 5, 'xyz'],
+  ['xxx', 6, 'xxx'],
+])('pastes into a shortened value only if it is still the listed one (now %s, %i bytes)', async (start, size, end) => {
+  keyspace.add(pair(200, 'ada', 'xxx', 5))
+  await open(2)
+  keyspace.add(pair(200, 'ada', start, size))
+  await paste('mine')
+  expect(new TextDecoder().decode(keyspace.at(keyBytes(200, 'ada'))?.value)).toBe(end)
+})
+
+it.each([
+  ['none', null, [{ timeToLiveMs: null }], 'Restored'],
+  ['a later one', 4e12, [{ expiresAtMs: 4e12 }], 'Restored'],
+  ['one that has run out', 0, [], 'not restored'],
+])('undoes a new time to live if the row had %s', async (_what, expiresAtMs, undoWrites, title) => {
+  if (expiresAtMs !== null) keyspace.expiries.set(bytesToHex(lamp), expiresAtMs)
+  await open()
+  await runCommand('data.edit')
+  await flushPromises()
+  const seconds = screen.get('form [role=spinbutton]')
+  await seconds.setValue('60')
+  await seconds.trigger('blur')
+  await seconds.trigger('submit')
+  await flushPromises()
+  await runCommand('data.undo')
+  const writes = api.calls.filter(({ procedure }) => procedure === 'keyspace.compareAndSet')
+  expect(writes.map(({ input }) => input)).toMatchObject([{ timeToLiveMs: 60_000 }, ...undoWrites])
+  expect(notice.value?.title).toContain(title)
 })
 
 it('undoes an edit in the form before an earlier edit of a cell', async () => {
