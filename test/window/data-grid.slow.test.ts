@@ -92,6 +92,20 @@ it(
     await press(page, 'ControlOrMeta+z')
     await page.getByText('Restored 2 rows.').waitFor()
 
+    // An open editor takes a copied cell without its quotes, but keeps the quotes of other text.
+    await cell('Ann').dblclick()
+    const editor = page.locator('.cell-editor textarea:focus')
+    for (const [copied, value] of [
+      ['"a\tb"', 'a\tb'],
+      ['"c"', 'a\tb"c"'],
+    ] as const) {
+      await editor.waitFor()
+      await program.app.evaluate(({ clipboard }, text) => clipboard.writeText(text), copied)
+      await press(page, 'ControlOrMeta+v')
+      await expect.poll(() => editor.inputValue()).toBe(value)
+    }
+    await press(page, 'Escape')
+
     await cell('Ben').click()
     await page.getByRole('heading', { name: 'id = 2' }).waitFor()
     const inputMethod = await page.context().newCDPSession(page)

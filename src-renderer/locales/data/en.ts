@@ -121,7 +121,7 @@ export const en = {
     paste: 'Paste',
     doesNotFit: 'The copied cells reach beyond the listed rows or the last column. Pasting adds no rows.',
     clear: 'Clear cells',
-    notNull: '{column} cannot be NULL. To delete the row, select it with Shift+Space first.',
+    notNull: '{column} cannot be NULL. To delete the row, select it with Shift+Space and press Delete.',
     notScalar: 'The value of {key} is not valid. Enter a number, true, false or a JSON list, or nothing to remove it.',
     changedMeanwhile: 'Another client has changed the row {key} since it was listed.',
     formIsOpen: 'The form of a row is open. Save or cancel it first.',

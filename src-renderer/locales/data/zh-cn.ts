@@ -121,7 +121,7 @@ export const zhCN: Texts<typeof en> = {
     paste: '粘贴',
     doesNotFit: '复制的单元格超出了已列出的行或最后一列。粘贴不会添加新行。',
     clear: '清空单元格',
-    notNull: '{column} 不能为 NULL。如要删除这一行，请先按 Shift+Space 选中整行。',
+    notNull: '{column} 不能为 NULL。如要删除这一行，请按 Shift+Space 选中整行，再按 Delete。',
     notScalar: '{key} 的值无效。请输入数字、true、false 或 JSON 列表，留空则删除该值。',
     changedMeanwhile: '行 {key} 列出之后已被其他客户端修改。',
     formIsOpen: '行的表单已打开，请先保存或取消。',

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { clamp, useElementSize } from '@vueuse/core'
-import { computed, onMounted, useId, useTemplateRef } from 'vue'
+import { computed, onMounted, ref, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf } from '#database/model/rows/row-columns'
 import { withTypedText } from '#renderer/parts/tables/cell-input'
@@ -11,7 +11,9 @@ import { onMac } from '#renderer/services/commands/platform'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import WriteConflictNote from '../rows/WriteConflictNote.vue'
+import { quoteForSpreadsheet } from './use-cell-copy'
 import type { CellEdit, EditedCell } from './use-cell-edit'
+import { parseCellBlock } from './use-cell-fill'
 
 /** The field that covers a cell while it is edited. It stays in view when its row scrolls away or is deleted. */
 const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = defineProps<{
@@ -23,8 +25,8 @@ const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = de
   viewHeightPx: number
   rowHeightPx: number
 }>()
-/** `step` is the direction of the next cell to edit, or 0 to edit no other. */
-const emit = defineEmits<{ save: [step: number]; cancel: [] }>()
+/** `step` is the direction of the next cell to edit, or 0 to edit no other. `arrow` is the key that has left the cell. */
+const emit = defineEmits<{ save: [step: number, arrow?: KeyboardEvent]; cancel: [] }>()
 
 const MIN_FIELD_PX = 120
 const NULL_KEY = 'Mod+Shift+L'
@@ -70,12 +72,32 @@ function change(newText: string, wantsNull: boolean): void {
 
 const toggleNull = () => change('', !cell.input.isNull)
 
+/** Whether the user has asked for the caret, with a click or F2. */
+const usesCaret = ref(false)
+
+/** As in a spreadsheet, all arrows leave a value that was just typed. Up and Down also leave any single line. */
+function leavesCell({ key, shiftKey, ctrlKey, altKey, metaKey }: KeyboardEvent): boolean {
+  if (shiftKey || ctrlKey || altKey || metaKey || cell.error !== undefined || text.value.includes('\n')) return false
+  return /^Arrow(?:Up|Down)$/.test(key) || (key.startsWith('Arrow') && cell.isTyped && !usesCaret.value)
+}
+
+/** Removes the quotes that a copy puts around a cell. Tab opens the editor, so users often paste a cell into it. */
+function onPaste(event: ClipboardEvent): void {
+  const copied = event.clipboardData?.getData('text/plain').replace(/\r?\n$/, '') ?? ''
+  const value = parseCellBlock(copied)[0]?.[0] ?? ''
+  if (event.defaultPrevented || value === copied || quoteForSpreadsheet(value) !== copied) return
+  event.preventDefault()
+  document.execCommand('insertText', false, value)
+}
+
 function onKey(event: KeyboardEvent): void {
   if (belongsToInputMethod(event)) return event.stopPropagation()
   // After a conflict, only the button overwrites, because a fast typist may not have seen the note.
   const maySave = cell.conflict === undefined
   if (event.key === 'Escape') emit('cancel')
   else if (event.key === 'Tab' && maySave) emit('save', event.shiftKey ? -1 : 1)
+  else if (leavesCell(event) && maySave) emit('save', 0, event)
+  else if (event.key === 'F2') usesCaret.value = true
   else if (canBeNull.value && matchesBinding(event, NULL_KEY, onMac)) toggleNull()
   else if (event.key !== 'Enter' || event.shiftKey) return
   else if (maySave) emit('save', 0)
@@ -111,6 +133,8 @@ onMounted(() => {
       :aria-invalid="cell.error ? true : undefined"
       :aria-describedby="id"
       @keydown="onKey"
+      @mousedown="usesCaret = true"
+      @paste="onPaste"
       @blur="onBlur"
     />
     <div :id class="notes scroll stack gap-2 one-column" @mousedown="cell.conflict || $event.preventDefault()">

@@ -9,7 +9,8 @@ import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { ListColumn } from './grid-columns'
 
 /** Adds quotes only where a spreadsheet needs them, so that a JSON value can also be pasted into an editor. */
-const quoteForSpreadsheet = (text: string) => (/^"|[\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text)
+export const quoteForSpreadsheet = (text: string) =>
+  /^"|[\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 
 const exactText = (bytes: Uint8Array) => decodeText(bytes) ?? textOfBytes(bytes)
 

@@ -80,8 +80,9 @@ export function useCellCursor(options: CursorOptions) {
   function moveByKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): number | undefined {
     const step = ctrlKey || metaKey ? Infinity : 1
     const page = pageSize()
-    const down = { ArrowDown: step, ArrowUp: -step, PageDown: page, PageUp: -page, End: Infinity, Home: -Infinity }[key]
-    const right = { ArrowRight: step, ArrowLeft: -step }[key]
+    const toCorner = step === Infinity ? step : 0
+    const down = { ArrowDown: step, ArrowUp: -step, PageDown: page, PageUp: -page, End: toCorner, Home: -toCorner }[key]
+    const right = { ArrowRight: step, ArrowLeft: -step, End: Infinity, Home: -Infinity }[key]
     if (down === undefined && right === undefined) return undefined
     const index = rowAfter(down ?? 0)
     moveTo(index, activePlace.value + (right ?? 0), shiftKey)

@@ -32,7 +32,7 @@ export function parseCellBlock(copied: string): CellBlock {
   return errors.length === 0 && data.length > 0 ? data : source.split(/\r?\n/).map((line) => line.split('\t'))
 }
 
-/** Returns the value that a pasted text stands for. Only a value that is not text is copied as `\x` and hex. */
+/** Converts pasted text to a value. Only a value that is not text is copied as `\x` and hex. */
 function bytesOfPasted(typed: string): Uint8Array {
   const bytes = typed.startsWith('\\x') ? bytesOfEscapedText(typed) : undefined
   return bytes !== undefined && decodeText(bytes) === undefined ? bytes : new TextEncoder().encode(typed)

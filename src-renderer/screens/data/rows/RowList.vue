@@ -169,15 +169,16 @@ async function editCell(index: number, place: number, typed?: string): Promise<v
 
 /**
  * Saves the edited cell. With a `step` of 1 or -1, it then edits the next or the previous cell that is not a key. With 0, it
- * selects the cell below.
+ * selects the cell below, or the cell to which `arrow` points.
  */
-async function saveCell(step: number): Promise<void> {
+async function saveCell(step: number, arrow?: KeyboardEvent): Promise<void> {
   const place = (edit.cell.value?.column.place ?? 0) + step
   const editedRows = marked.value
   if (!(await edit.save())) return
   focus()
   // The user may have clicked another row meanwhile.
   if (marked.value !== editedRows) return
+  if (arrow !== undefined) return reveal(cursor.moveByKey(arrow) ?? -1)
   if (step === 0) {
     const indexBelow = cursor.rowAfter(1)
     cursor.moveTo(indexBelow, activePlace.value)

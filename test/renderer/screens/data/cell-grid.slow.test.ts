@@ -94,6 +94,26 @@ describe('editing a cell', () => {
     expect([stored()?.[1], focusedCell()?.textContent, field().exists()]).toEqual(['a', 'desk', false])
   })
 
+  it('saves a typed value with an arrow, and moves that way', async () => {
+    const desk = keyspace.addRow(1, 2n, 'desk', 3)
+    await open()
+    for (const key of ['a', 'ArrowDown', 'b', 'ArrowRight', '9', 'ArrowUp']) await press(key)
+    expect([stored(), keyspace.at(desk)?.row?.cells]).toEqual([
+      [1n, 'a', 2],
+      [2n, 'b', 9],
+    ])
+  })
+
+  it.each([
+    ['ArrowLeft', 'one line'],
+    ['ArrowDown', 'two\nlines'],
+  ])('leaves %s to the caret after Enter, in %j', async (key, text) => {
+    await open()
+    await type(text)
+    await press(key)
+    expect([field().element.value, stored()?.[1]]).toEqual([text, 'lamp'])
+  })
+
   it('is never open together with the form', async () => {
     await open()
     await type('desk')
@@ -482,9 +502,25 @@ it('copies the selected cells with the quotes that a spreadsheet needs', async (
   for (const [at, item] of ['a\tb', 'a\n"b"', '"a"', '{"a":1}'].entries())
     keyspace.addRow(1, BigInt(at + 2), item, null)
   await open()
-  for (const key of ['ArrowRight', 'End']) await press(key, { shiftKey: true })
+  await press('End', { shiftKey: true, ctrlKey: true })
   await press('c', { ctrlKey: true })
   expect(copied).toEqual(['lamp\t2\n"a\tb"\t\n"a\n""b"""\t\n"""a"""\t\n{"a":1}\t'])
+})
+
+it('stays in the row with Home and End, and goes to a corner with Ctrl', async () => {
+  keyspace.addRow(1, 2n, 'desk', 3)
+  await open()
+  const reached = []
+  for (const [key, ctrlKey] of [
+    ['End', false],
+    ['End', true],
+    ['Home', false],
+    ['Home', true],
+  ] as const) {
+    await press(key, { ctrlKey })
+    reached.push(focusedCell()?.textContent.trim())
+  }
+  expect(reached).toEqual(['2', '3', '2', '1'])
 })
 
 it('draws only the columns near the view, and reaches the last of 501', async () => {
