@@ -63,7 +63,7 @@ export const en = {
     append: 'Each new key comes after the last one',
   },
   onAverage: 'per second on average',
-  median: 'median',
+  median: 'median over time',
   /** Why the steady load makes fewer writes. */
   fewer: {
     now: 'Fewer than {wanted} writes per second get through: each writer waits for its answer before it writes again. {cause}',

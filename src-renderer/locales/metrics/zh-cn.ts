@@ -59,7 +59,7 @@ export const zhCN: Texts<typeof en> = {
     append: '每个新 key 都排在最后',
   },
   onAverage: '每秒（平均）',
-  median: '中位数',
+  median: '时段内的中位数',
   fewer: {
     now: '每秒完成的写入不到 {wanted} 次：每个写入方都要等到应答才会再次写入。{cause}',
     before: '平均值包含了写入较少的一段时间。现在是每秒 {writes} 次。',

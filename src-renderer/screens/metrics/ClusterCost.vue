@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useWriteLoad } from '#renderer/parts/requests/write-load'
 import WriteLoadMenu from '#renderer/parts/requests/WriteLoadMenu.vue'
 import { useStoreFaults } from '#renderer/services/store-faults'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -33,6 +34,7 @@ const messages = useCostMessages()
 const writeLoad = useWriteLoad()
 const shortfall = useShortfall()
 const session = useSessionStore()
+const overview = useOverviewStore()
 const { runningStoreIds, killItem, slowDiskItem, repair } = useStoreFaults()
 
 const isEmpty = computed(() => {
@@ -72,6 +74,12 @@ const periodText = computed(() => {
   if (selectedPeriod.value !== undefined) return range.value
   const isSinceLoad = cost.value === undefined && measuredPeriod.value.fromMs > shownPeriod.value.fromMs
   return t(isSinceLoad ? 'metrics.sinceLoad' : `metrics.last.${minutes}`)
+})
+/** Warns that the charts can show no errors during an outage. */
+const outageNote = computed(() => {
+  if (cost.value?.leaderless !== undefined) return t('metrics.onlyAnswers')
+  const lacksLeader = overview.overview?.tiles.some(({ concerns }) => concerns.includes('no-leader'))
+  return lacksLeader === true ? `${t('metrics.fewer.leaderless')} ${t('metrics.onlyAnswers')}` : ''
 })
 </script>
 
@@ -118,7 +126,7 @@ const periodText = computed(() => {
         </tbody>
       </table>
     </div>
-    <p class="shortfall small quiet">{{ shortfall ?? (cost?.leaderless ? t('metrics.onlyAnswers') : '') }}</p>
+    <p class="shortfall small quiet">{{ shortfall ?? outageNote }}</p>
     <div class="charts stack gap-4 relative">
       <TimeCursor />
       <ChartCard

@@ -2,6 +2,7 @@ import type { HistoryEvent, HistoryEventKind } from '#app/session/cluster-histor
 import type { ListedEvent } from '#app/session/list-events'
 import { maxOf } from '#base/collections'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
+import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { totalsOf } from './cluster-totals'
 
 /** A period of wall time, in ms. */
@@ -54,12 +55,14 @@ const BASELINE_MS = 20_000
  * Calculates the cost of the last fault in a period. Returns undefined if there was none.
  * @param events All events, oldest first, including those before the period.
  * @param loadStartedMs The start of the write load. The phase that contains it ignores the time before it.
+ * @param regions The cluster's regions. A region without Raft has no elections, so the events do not name it.
  */
 export function costOfLastFault(
   samples: readonly MetricsSample[],
   events: readonly HistoryEvent[],
   { fromMs, toMs }: Period,
   loadStartedMs = 0,
+  regions: readonly RegionTile[] = [],
 ): FaultCost | undefined {
   const pastEvents = events.filter(({ atMs }) => atMs <= toMs)
   const event = pastEvents.findLast(({ kind, atMs }) => repairs[kind] !== undefined && atMs >= fromMs)
@@ -67,7 +70,11 @@ export function costOfLastFault(
   const repair = pastEvents.find(
     ({ id, kind, nodeId }) => id > event.id && nodeId === event.nodeId && repairs[event.kind]?.includes(kind) === true,
   )
-  const leaderless = leaderlessAfter(event, pastEvents, repair?.atMs ?? toMs, toMs)
+  const stoppedNodeId = event.kind.startsWith('node-') ? event.nodeId : undefined
+  const strandedIds = regions.flatMap(({ regionId, hasRaft, storeIds }) =>
+    !hasRaft && storeIds[0] === stoppedNodeId ? regionId : [],
+  )
+  const leaderless = leaderlessAfter(event, pastEvents, strandedIds, repair?.atMs, toMs)
   const settledMs = leaderless?.toMs ?? event.atMs
   const clampToLoadStart = (period: Period): Period =>
     loadStartedMs < period.toMs ? { ...period, fromMs: Math.max(period.fromMs, loadStartedMs) } : period
@@ -86,17 +93,21 @@ export function costOfLastFault(
   }
 }
 
-/** Returns the period from a fault until all regions that it left without a leader have a new one. */
+/**
+ * Returns the period from a fault until all regions that it left without a leader have a new one.
+ * @param strandedIds The regions that have no leader until the fault is repaired.
+ */
 function leaderlessAfter(
   event: HistoryEvent,
   events: readonly HistoryEvent[],
-  repairedMs: number,
+  strandedIds: readonly number[],
+  repairedMs: number | undefined,
   toMs: number,
 ): FaultCost['leaderless'] {
-  const untilMs = Math.min(repairedMs, event.atMs + CAUSED_WITHIN_MS)
+  const untilMs = Math.min(repairedMs ?? toMs, event.atMs + CAUSED_WITHIN_MS)
   const previouslyLedRegions = new Set<number>()
   /** The time at which each affected region got a new leader, or undefined if it has none yet. */
-  const electedAtByRegion = new Map<number, number | undefined>()
+  const electedAtByRegion = new Map(strandedIds.map((regionId) => [regionId, repairedMs]))
   for (const { id, kind, atMs, regions } of events) {
     for (const { regionId } of regions) {
       if (regionId === COORDINATOR_REGION_ID) continue

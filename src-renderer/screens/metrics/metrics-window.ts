@@ -5,6 +5,7 @@ import type { ListedEvent } from '#app/session/list-events'
 import { useEvents } from '#renderer/parts/events/use-events'
 import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { afterPaint } from '#renderer/ui/after-paint'
 import { formatTime } from '#renderer/ui/format'
@@ -42,6 +43,7 @@ export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindo
   const { t, locale } = useI18n()
   const metrics = useMetricsStore()
   const history = useHistoryStore()
+  const overview = useOverviewStore()
   const session = useSessionStore()
   const isInView = useInView()
   const cursorAtMs = ref<number>()
@@ -83,7 +85,9 @@ export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindo
     selectedPeriod,
     isSelecting,
     events: useEvents().events,
-    cost: computed(() => costOfLastFault(samples.value, history.events, period.value, loadStartedMs.value)),
+    cost: computed(() =>
+      costOfLastFault(samples.value, history.events, period.value, loadStartedMs.value, overview.overview?.tiles),
+    ),
   }
   provide(metricsWindowKey, metricsWindow)
   return metricsWindow

@@ -101,7 +101,7 @@ describe('metrics screen', () => {
     expect(screen.get('h2').text()).toBe('100 writes per second, no errors')
     expect(screen.get('header p').text()).toBe('Since the write load started, whole cluster')
     expect(screen.findAll('.phases tbody td').map((cell) => cell.text())).toEqual(['100', '0', '1.50 ms'])
-    expect(screen.findAll('.charts strong')[1]?.text()).toBe('1.50 msmedian')
+    expect(screen.findAll('.charts strong')[1]?.text()).toBe('1.50 msmedian over time')
   })
 
   it('says why the steady load makes fewer writes, and later why the average is low', async () => {
@@ -139,6 +139,25 @@ describe('metrics screen', () => {
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Pausing S1 did not stop any writes')
     expect(screen.get('.phases').text()).toContain('Before')
+  })
+
+  it('counts a region without Raft as stopped until its store is back', async () => {
+    const screen = await open('/metrics', 10)
+    const alone = someTile(80_002, { hasRaft: false, storeIds: [20_001] })
+    useOverviewStore().receive(someOverview([someTile(80_001), alone]))
+    useHistoryStore().receive(someEvent(1, 'node-killed', START_MS + 8000))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions. No new leader for 10.0 seconds.')
+    useHistoryStore().receive(someEvent(2, 'node-started', START_MS + 12_000))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 4.0 seconds')
+  })
+
+  it('says that a region has no leader, although its fault is older than the charts', async () => {
+    const screen = await open()
+    useOverviewStore().receive(someOverview([someTile(80_001, { concerns: ['no-leader'] })]))
+    await flushPromises()
+    expect(screen.get('.shortfall').text()).toMatch(/^A region has no leader\. Only answers from stores count\./)
   })
 
   it('marks a split in each chart, and says that the errors came with it', async () => {
