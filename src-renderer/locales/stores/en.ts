@@ -30,7 +30,7 @@ export const en = {
     appliedIndex: 'Applied',
     firstIndex: 'First index',
     lastIndex: 'Last index',
-    listing: 'Coordinators',
+    listing: 'Region map',
     job: 'Job',
     command: 'Command',
     status: 'Status',

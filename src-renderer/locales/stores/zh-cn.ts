@@ -28,7 +28,7 @@ export const zhCN: Texts<typeof en> = {
     appliedIndex: '已应用',
     firstIndex: '首条日志',
     lastIndex: '末条日志',
-    listing: 'Coordinator',
+    listing: 'Region 映射',
     job: '任务',
     command: '命令',
     status: '状态',

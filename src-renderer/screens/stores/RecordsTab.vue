@@ -67,6 +67,9 @@ function rangeText({ tableName, range, keys, bounds }: StoreRecord): string {
 
 const earlierText = ({ earlierStates }: StoreRecord) => earlierStates.toReversed().join(' ← ')
 
+/** The last known role of a store that no longer answers would be false, because others elect a new leader. */
+const roleText = ({ role }: StoreRecord) => (error.value ? '–' : t(`storeView.role.${role}`))
+
 const columns = computed(() => {
   const indexColumns = (['appliedIndex', 'firstIndex', 'lastIndex'] as const).map((id) => ({
     id,
@@ -80,7 +83,7 @@ const columns = computed(() => {
     { id: 'state', width: 100, text: ({ state }) => state },
     { id: 'earlier', width: 110, grow: true, text: earlierText },
     { id: 'epoch', width: 56, text: ({ epoch }) => formatEpoch(epoch) },
-    { id: 'role', width: 100, text: ({ role }) => t(`storeView.role.${role}`) },
+    { id: 'role', width: 100, text: roleText },
     ...indexColumns,
     { id: 'listing', width: 116, text: ({ listing }) => t(`storeView.listing.${listing}`) },
   ]
@@ -147,7 +150,7 @@ function open({ regionId, listing }: StoreRecord): void {
           </template>
           <template #cell-role="{ row }">
             <span class="inline-row gap-1" :class="{ alarm: row.role === 'failed' }">
-              {{ t(`storeView.role.${row.role}`) }}<Crown v-if="row.role === 'leader'" :size="13" aria-hidden="true" />
+              {{ roleText(row) }}<Crown v-if="row.role === 'leader' && !error" :size="13" aria-hidden="true" />
             </span>
           </template>
           <template #cell-listing="{ row }">

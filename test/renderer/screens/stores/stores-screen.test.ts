@@ -4,11 +4,12 @@ import { beforeEach, expect, it } from 'vitest'
 import type { App } from 'vue'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import StoresScreen from '#renderer/screens/stores/StoresScreen.vue'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession } from '#test/renderer/support/cluster-scene'
-import { FakeApi } from '#test/renderer/support/fake-api'
+import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { keyBytes } from '#test/renderer/support/key-views'
 import { someSample } from '#test/renderer/support/metrics-samples'
 import { remoteSession } from '#test/renderer/support/remote-session'
@@ -49,6 +50,20 @@ it('Stores opens on the regions, and names their tables instead of stored bounds
   const text = (await open('/stores')).get('[role=grid]').text()
   expect(text).toMatch(/orders.*Unknown table, partition 1012/s)
   expect(text).not.toContain('r/1012')
+})
+
+it('Stores does not call a store a leader once it no longer answers', async () => {
+  const epoch = { confVersion: 1, version: 1 }
+  const records = [{ regionId: 1, epoch, state: 'NORMAL', earlierStates: [], role: 'leader', listing: 'listed' }]
+  api.answers.set('inspection.storeRecords', () => ({ ...noRecords, recordCount: 1, matchCount: 1, records }))
+  const screen = await open('/stores')
+  expect(screen.get('[role=grid]').text()).toContain('leader')
+  api.answers.set('inspection.storeRecords', () => {
+    throw apiError({ code: 'RPC_UNAVAILABLE', message: 'The store does not answer.', details: {} })
+  })
+  await runCommand('stores.refresh')
+  await flushPromises()
+  expect(screen.get('[role=grid]').text()).not.toContain('leader')
 })
 
 it('Stores has no Files for DingoDB, and says what is unknown without coordinators', async () => {
