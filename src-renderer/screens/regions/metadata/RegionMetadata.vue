@@ -69,6 +69,11 @@ const hasAdvice = computed(
 )
 /** Whether the headline names the silent stores. The advice then does not announce them again. */
 const namesSilentStores = computed(() => !isOutdated && metadata.value.headline.id === 'regionMetadata.headline.silent')
+/** The problem that the headline names already. */
+const announced = computed(() => {
+  if (namesSilentStores.value) return 'degraded'
+  return !isOutdated && metadata.value.headline.id === 'regionMetadata.headline.noLeader' ? 'no-leader' : undefined
+})
 /** The silent replicas for which the region's problems have no advice yet. */
 const otherSilent = computed(() => {
   const advised = regionProblems(detail, [], overview.downStoreIds).get('degraded')
@@ -104,7 +109,7 @@ const canMove = computed(() => {
     <details v-if="hasAdvice && !isGone" class="advice" open>
       <summary class="heavy">{{ t('regions.advice') }}</summary>
       <div class="stack gap-2 mt-2">
-        <RegionProblems class="problems" :detail :announced="namesSilentStores ? 'degraded' : undefined" />
+        <RegionProblems class="problems" :detail :announced />
         <SilentReplicas :replicas="otherSilent" :is-announced="namesSilentStores" />
       </div>
     </details>

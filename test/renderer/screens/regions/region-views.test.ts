@@ -98,6 +98,16 @@ describe('the tabs of a region', () => {
     expect(screen.get('.advice').text()).toMatch(/Start|Check/)
   })
 
+  it('says once that a region has no leader', async () => {
+    detail = { ...detail, row: { ...detail.row, leaderStoreId: undefined, concerns: ['no-leader'] } }
+    expect(
+      (await open())
+        .get('.metadata')
+        .text()
+        .match(/no leader/gi),
+    ).toHaveLength(1)
+  })
+
   it('shows a value once if all nodes share it, but not for a store that does not answer', async () => {
     const cellsOfEngine = async () => {
       const rows = (await open()).findAll('tbody tr')
