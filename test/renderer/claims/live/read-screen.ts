@@ -131,8 +131,8 @@ export function readScreen(
   function read(element: Element, outer: LivePlace): void {
     // Lines and arrows have no texts.
     if (element.tagName.toLowerCase() === 'svg') return
-    // The answers "Yes" and "No" of a lesson read like votes.
-    if (element.matches('.lesson .answers')) return
+    // The answers "Yes" and "No" of a lesson read like votes, and a name in source code can read like any short text.
+    if (element.matches('.lesson .answers, .code-lines')) return
     const hasPlace = PLACE_TAGS.has(element.tagName) || element.className.includes('message') || isNamed(element)
     const place = hasPlace ? { ...outer, ...placeOf(element) } : outer
     let text = element.getAttribute('aria-label') ?? element.getAttribute('title') ?? ''
