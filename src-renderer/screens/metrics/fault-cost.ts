@@ -71,8 +71,8 @@ export function costOfLastFault(
     ({ id, kind, nodeId }) => id > event.id && nodeId === event.nodeId && repairs[event.kind]?.includes(kind) === true,
   )
   const stoppedNodeId = event.kind.startsWith('node-') ? event.nodeId : undefined
-  const strandedIds = regions.flatMap(({ regionId, hasRaft, storeIds }) =>
-    !hasRaft && storeIds[0] === stoppedNodeId ? regionId : [],
+  const strandedIds = regions.flatMap(({ regionId, hasRaft, storeIds, createdAtMs = 0 }) =>
+    !hasRaft && storeIds[0] === stoppedNodeId && createdAtMs <= (repair?.atMs ?? toMs) ? regionId : [],
   )
   const leaderless = leaderlessAfter(event, pastEvents, strandedIds, repair?.atMs, toMs)
   const settledMs = leaderless?.toMs ?? event.atMs

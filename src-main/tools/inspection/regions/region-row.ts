@@ -70,7 +70,7 @@ export interface RegionRow extends MeasuredSize {
   /** The log index at which the leader last measured the size. */
   readonly metricsIndex: number | undefined
   /** The wall time at which the region was created, if the coordinators report it. */
-  readonly createdAtMs: number | undefined
+  readonly createdAtMs?: number | undefined
   /** Wall time of the last update of the region's status; undefined if there was none. */
   readonly updatedAtMs: number | undefined
 }
@@ -102,6 +102,7 @@ export type RegionTile = Pick<
   | 'term'
   | 'hasVectors'
   | 'index'
+  | 'createdAtMs'
 >
 
 /** Converts a region's facts to a row of the Regions grid. */
@@ -125,7 +126,6 @@ export function regionRow(facts: RegionFacts, names: Catalogue): RegionRow {
     sizeBytes: stats?.sizeBytes,
     keyCount: stats?.keyCount,
     metricsIndex: stats?.metricsIndex,
-    createdAtMs: entry.createdAtMs > 0 ? entry.createdAtMs : undefined,
     updatedAtMs: status.updatedAtMs,
   }
 }
@@ -146,6 +146,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     learnerStoreIds: facts.learnerStoreIds,
     hasRaft: usesRaft(entry),
     term: facts.stats?.raft?.term,
+    ...(entry.createdAtMs > 0 && { createdAtMs: entry.createdAtMs }),
     ...(entry.storeEngine === 'STORE_ENG_MEMORY' && { isInMemory: true }),
     ...(entry.addedEngine !== undefined && { addedEngine: entry.addedEngine }),
     ...(facts.isStepped === true && { isStepped: true }),

@@ -151,6 +151,10 @@ describe('metrics screen', () => {
     useHistoryStore().receive(someEvent(2, 'node-started', START_MS + 12_000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 4.0 seconds')
+    const later = someTile(80_003, { hasRaft: false, storeIds: [20_001], createdAtMs: START_MS + 13_000 })
+    useOverviewStore().receive(someOverview([someTile(80_001), alone, later]))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 3 regions for 4.0 seconds')
   })
 
   it('says that a region has no leader, although its fault is older than the charts', async () => {
