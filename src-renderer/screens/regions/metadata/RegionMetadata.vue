@@ -76,7 +76,8 @@ const announced = computed(() => {
 })
 /** The silent replicas for which the region's problems have no advice yet. */
 const otherSilent = computed(() => {
-  const advised = regionProblems(detail, [], overview.downStoreIds).get('degraded')
+  const problems = regionProblems(detail, [], overview.downStoreIds)
+  const advised = problems.has('no-leader') ? overview.downStoreIds : problems.get('degraded')
   return silent.value.filter(({ storeId }) => advised?.has(storeId) !== true)
 })
 const canWatch = computed(

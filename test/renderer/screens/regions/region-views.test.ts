@@ -5,7 +5,7 @@ import RegionsScreen from '#renderer/screens/regions/RegionsScreen.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { judged, someSession } from '#test/renderer/support/cluster-scene'
+import { judged, someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { answerEvents } from '#test/renderer/support/region-changes'
 import { overviewCoverage } from '#test/support/coverage'
@@ -106,6 +106,22 @@ describe('the tabs of a region', () => {
         .text()
         .match(/no leader/gi),
     ).toHaveLength(1)
+  })
+
+  it('advises once to start the dead store of a region without a leader', async () => {
+    detail = someDetail({}, [undefined])
+    detail = { ...detail, row: { ...detail.row, leaderStoreId: undefined, concerns: ['no-leader'], storeIds: [20001] } }
+    const screen = await open()
+    const overview = someOverview([someTile(80001)])
+    const stores = overview.stores.map((store) => ({ ...store, state: 'STORE_OFFLINE' }))
+    useOverviewStore().receive({ ...overview, stores })
+    await flushPromises()
+    expect(
+      screen
+        .get('.advice')
+        .text()
+        .match(/Start.*?\./g),
+    ).toEqual(['Start or resume S1, or repair the network.'])
   })
 
   it('shows a value once if all nodes share it, but not for a store that does not answer', async () => {
