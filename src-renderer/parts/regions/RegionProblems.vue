@@ -9,11 +9,11 @@ import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import StoreBadge from '../nodes/StoreBadge.vue'
 import AdviceText from '../notices/AdviceText.vue'
 import { useComparisonStore } from '../problems/comparison-store'
-import { useProblemMessages, type ProblemLocation } from '../problems/problem-messages'
+import { useProblemMessages } from '../problems/problem-messages'
 import { regionProblems } from './region-problems'
 
 /** Lists the problems of a region, each with its effect and advice. */
-const { detail } = defineProps<{
+const { detail, announced } = defineProps<{
   detail: RegionDetail
   /** The problem that a headline names already. It gets no label. */
   announced?: RegionProblem | undefined
@@ -33,8 +33,11 @@ const voters = computed(() =>
       return { storeId, state: fields === undefined ? 'silent' : voterStateOf(raft?.state) }
     }),
 )
-function locationOf([storeId]: Iterable<number>): ProblemLocation {
-  return { regionId: detail.row.regionId, region: detail.row, storeId, voters: voters.value }
+function textOf(kind: RegionProblem, [storeId]: Iterable<number>): string {
+  const location = { regionId: detail.row.regionId, region: detail.row, storeId, voters: voters.value }
+  const { advice, text } = describeProblem(kind, 1, location)
+  // The headline about a missing leader comes with the effect.
+  return kind === 'no-leader' && announced === kind ? advice : text
 }
 </script>
 
@@ -45,7 +48,7 @@ function locationOf([storeId]: Iterable<number>): ProblemLocation {
         <strong class="alarm">{{ t(`problem.${kind}.label`) }}</strong>
         <StoreBadge v-for="storeId in storeIds" :key="storeId" :store-id />
       </template>
-      <p><AdviceText :text="describeProblem(kind, 1, locationOf(storeIds)).text" /></p>
+      <p><AdviceText :text="textOf(kind, storeIds)" /></p>
     </li>
   </ul>
 </template>

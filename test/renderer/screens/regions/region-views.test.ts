@@ -100,12 +100,8 @@ describe('the tabs of a region', () => {
 
   it('says once that a region has no leader', async () => {
     detail = { ...detail, row: { ...detail.row, leaderStoreId: undefined, concerns: ['no-leader'] } }
-    expect(
-      (await open())
-        .get('.metadata')
-        .text()
-        .match(/no leader/gi),
-    ).toHaveLength(1)
+    const text = (await open()).get('.metadata').text()
+    expect(text.match(/no leader|keys fail/gi)).toEqual(['no leader', 'keys fail'])
   })
 
   it('advises once to start the dead store of a region without a leader', async () => {
