@@ -34,6 +34,13 @@ describe('the shape of an imported file', () => {
     [',capital\nFrance,Paris\nItaly,Rome\n', 'column_1,capital\nFrance,Paris\nItaly,Rome\n', ''],
     ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', 'id,a,b,c\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],
     ['Probe 4,taken on Monday, 3 May\nnm,share\n400,0.5\n410,0.7\n', 'nm,share\n400,0.5\n410,0.7\n', 'Line 1 is'],
+    ['name,age,note\nann,unknown\nbob,7\n', 'name,age,note\nann,unknown,\nbob,7,\n', '2 rows have fewer fields'],
+    ['name,score,\nann,absent\nbob,7\n', 'name,score,column_3\nann,absent,\nbob,7,\n', '2 rows have fewer fields'],
+    [
+      'name, age, note\nann, old\nbob, 7\n',
+      'name," age"," note"\nann," old",\nbob," 7",\n',
+      '2 rows have fewer fields',
+    ],
     ['name,age,note\nann,NA\nbob,7\n', 'name,age,note\nann,NA,\nbob,7,\n', '2 rows have fewer fields'],
     ['name,age,note\nann,old\nbob,7\ncy,8,new\n', 'name,age,note\nann,old,\nbob,7,\ncy,8,new\n', 'fewer fields'],
     ['Sales, 2024\nid,a,b\nx,y,z\n', 'id,a,b\nx,y,z\n', 'Line 1 is'],

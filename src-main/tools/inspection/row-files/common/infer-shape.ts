@@ -133,5 +133,9 @@ function findStart(rows: readonly SampleRow[], width: number, hints: ShapeHints)
   // A line of another width is the header of short or long rows, unless they have a header of their own.
   if (beginsWithData(table)) return findFirst((fields) => fields.length > width / 2)
   const [first = [], ...below] = table
-  return below.every(({ length }) => length < first.length) && beginsWithHeader(below) ? start + 1 : start
+  // A word above numbers can also be a value such as `unknown`, so a title must read like a sentence, too.
+  const isTitle = isSpaced(first) && below.every((fields) => fields.length < first.length && !isSpaced(fields))
+  return isTitle && beginsWithHeader(below) ? start + 1 : start
 }
+
+const isSpaced = (fields: ReadonlyArray<string | null>) => fields.slice(1).some((field) => field?.startsWith(' '))
