@@ -126,7 +126,9 @@ function leaderlessAfter(
   const electionTimes = [...electedAtByRegion.values()]
   const isOver = !electionTimes.includes(undefined)
   const endMs = isOver ? maxOf(electionTimes.map((atMs) => atMs ?? toMs)) : toMs
-  return { fromMs: event.atMs, toMs: endMs, regionCount: electedAtByRegion.size, isOver }
+  // If some regions had to wait for the repair, the period is theirs. The others have had a leader for most of it.
+  const waitingCount = electionTimes.filter((atMs = Infinity) => atMs >= (repairedMs ?? Infinity)).length
+  return { fromMs: event.atMs, toMs: endMs, regionCount: waitingCount || electionTimes.length, isOver }
 }
 
 const disturbingChanges = ['split', 'merge', 'move', 'leader'] as const

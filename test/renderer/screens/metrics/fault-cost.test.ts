@@ -70,7 +70,7 @@ describe('the cost of a disturbance', () => {
   it('counts a region as leaderless until the end if it has no new leader', () => {
     const events = history(['node-killed', 25], ['leader-lost', 25, [7, 8]], ['leader-elected', 27, [8]])
     const cost = costOfLastFault(samples(25, 60), events, minute)
-    expect(cost?.leaderless).toMatchObject({ toMs: minute.toMs, regionCount: 2, isOver: false })
+    expect(cost?.leaderless).toMatchObject({ toMs: minute.toMs, regionCount: 1, isOver: false })
     expect(cost?.phases.map(({ id }) => id)).toEqual(['before', 'leaderless'])
   })
 

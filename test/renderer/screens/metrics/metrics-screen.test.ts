@@ -157,6 +157,22 @@ describe('metrics screen', () => {
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 3 regions for 4.0 seconds')
   })
 
+  it('does not count a region that has elected a leader among those that wait for the repair', async () => {
+    const screen = await open('/metrics', 10)
+    useOverviewStore().receive(
+      someOverview([someTile(80_001), someTile(80_002, { hasRaft: false, storeIds: [20_001] })]),
+    )
+    const regions = [{ regionId: 80_001, term: 2 }]
+    useHistoryStore().receive(someEvent(1, 'node-killed', START_MS + 8000))
+    useHistoryStore().receive({ ...someEvent(2, 'leader-lost', START_MS + 8100), regions })
+    useHistoryStore().receive({ ...someEvent(3, 'leader-elected', START_MS + 9500), nodeId: 20002, regions })
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions. No new leader for 10.0 seconds.')
+    useHistoryStore().receive(someEvent(4, 'node-started', START_MS + 16_000))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 8.0 seconds')
+  })
+
   it('says that a region has no leader, although its fault is older than the charts', async () => {
     const screen = await open()
     useOverviewStore().receive(someOverview([someTile(80_001, { concerns: ['no-leader'] })]))
