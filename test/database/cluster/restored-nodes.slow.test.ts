@@ -258,6 +258,29 @@ test(
 )
 
 test(
+  'a restored coordinator gives the child of a forgotten split the table of its own parent',
+  withStores(1, async ({ simulated, host, client, backUp, restore, succeeds, until }) => {
+    const coordinator = simulated.createChannels().to(host.addresses().coordinators[0] ?? '')
+    await client.regions.create({ name: 'left', range: { start: keyOf('a'), end: keyOf('m') }, replicas: 1 })
+    const right = {
+      regionName: 'right',
+      replicaNum: 1n,
+      tableId: 77n,
+      range: { startKey: keyOf('m'), endKey: keyOf('z') },
+    }
+    await coordinator.unary(CoordinatorService.method.createRegion, right, { timeoutMs: 30_000 })
+    const list = () => client.regions.scan({ start: keyOf('a'), end: keyOf('z') })
+    await succeeds(() => client.kv.put(keyOf('n'), bytes('1')))
+    await backUp('before')
+    for (const name of ['g', 't']) await succeeds(() => client.regions.split(keyOf(name), { wait: true }))
+    await restore('before')
+    await until(async () => (await list()).length === 4)
+    const regions = await Promise.all((await list()).map(({ id }) => client.regions.get(id)))
+    expect(regions.map(({ entry }) => entry.tableId)).toEqual([0, 0, 77, 77])
+  }),
+)
+
+test(
   'a restored coordinator leaves a new merge to its job, which records the source as deleted',
   withStores(2, async ({ simulated, host, client, backUp, restore, succeeds, until }) => {
     const range = { start: keyOf('a'), end: keyOf('z') }

@@ -47,3 +47,14 @@ it('does not take a region for the child of a split if its epoch is not newer th
   await report(knownId, 2n, MIDDLE, END)
   expect(await report(900, 1n, START, MIDDLE)).toEqual([knownId])
 })
+
+it.each([
+  ['takes over a newer', 9_000, true],
+  ['does not take over an older', 800, false],
+])('%s unknown region together with the split of its neighbour', async (_what, id, isTakenOver) => {
+  await report(knownId, 2n, MIDDLE, END)
+  expect(await report(900, 2n, START, MIDDLE)).toEqual([900, knownId])
+  await report(id, 5n, START, MIDDLE)
+  await report(knownId, 3n, keyIn(5, 20), END)
+  expect(await report(901, 3n, MIDDLE, keyIn(5, 20))).toEqual([isTakenOver ? id : 900, 901, knownId])
+})

@@ -2,11 +2,13 @@
 // a greater version wins, because each split and merge raises the version of all its keys. Three rules keep the map safe:
 //
 // 1. The reported regions must cover exactly the keys of those that they replace, so that no gap or overlap arises.
-// 2. One of them must be in the map. An unknown region alone may be a leftover of one that was dropped long ago.
+// 2. One of them must be in the map. An unknown region alone may be a leftover of one that was dropped long ago. For the
+//    same reason, it never replaces a region with a greater id, unless that one reports other keys.
 // 3. A replaced region is only forgotten, never deleted: it may have other keys by now, and not have reported yet.
 
 import { areSameBytes, compareBytes } from '#base/bytes/bytes'
 import { maxOf } from '#base/collections'
+import { assert } from '#base/errors/assert'
 import { isSameRange, rangesOverlap } from '#database/model/key-range'
 import type { Region, RegionEntry } from '#database/model/region'
 import type { ControlContext } from '../coordinator-node-options'
@@ -79,13 +81,18 @@ function adoptParts(
 /** Replaces regions of the map if the rules allow it, and returns whether it did. */
 function adoptRun(draft: MetaDraft, run: readonly Region[], replaced: readonly RegionEntry[]): boolean {
   const known = run.flatMap(({ id }) => draft.get(regions, id) ?? [])
-  const [relative] = known
-  if (relative === undefined || coveredRange(run) !== coveredRange(replaced)) return false
+  if (known.length === 0 || coveredRange(run) !== coveredRange(replaced)) return false
+  const predecessorsOf = ({ range }: Region) => replaced.filter((old) => rangesOverlap(old.range, range))
+  const mayBeLeftover = (region: Region) =>
+    draft.get(regions, region.id) === undefined &&
+    predecessorsOf(region).some((old) => old.id > region.id && !known.includes(old))
+  if (run.some(mayBeLeftover)) return false
   // An earlier run may have replaced these regions, and an entry with other keys would leave a gap there.
   if (!replaced.every((old) => draft.get(regions, old.id) === old) || !known.every((old) => replaced.includes(old)))
     return false
   const entries = run.map((region): RegionEntry => {
-    const entry = draft.get(regions, region.id) ?? relative
+    const entry = draft.get(regions, region.id) ?? predecessorsOf(region)[0]
+    assert(entry !== undefined, 'a run covers the keys of the regions that it replaces')
     // Incarnations come from this count.
     const changeCount = maxOf(
       region.peers.map(({ incarnation }) => incarnation),
