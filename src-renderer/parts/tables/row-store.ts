@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
+import { crc32c } from '#base/bytes/crc32c'
 import { bytesToHex } from '#base/bytes/hex'
 import { isUnreadable } from '#database/model/rows/cells'
 import { useApiClient } from '#renderer/services/connection/api-client'
@@ -50,6 +51,13 @@ export interface StoredValue {
 /** Whether a row's value and all its columns are loaded without truncation. */
 export const isFullyLoaded = ({ value, valueBytes, row }: Pick<ShownRow, 'value' | 'valueBytes' | 'row'>): boolean =>
   value?.length === valueBytes && (row?.shortened.length ?? 0) === 0
+
+/**
+ * Whether the result of `wholeValueOf` is the value that the list shows. A shortened value is read again, so a
+ * compare-and-set would not notice a change since the listing.
+ */
+export const isAsListed = ({ value }: StoredValue, pair: PairView): boolean =>
+  isFullyLoaded(pair) || (value !== undefined && crc32c(value) === pair.checksum)
 
 /** Whether a row can be edited by column. Unreadable parts would be lost. */
 export const hasOnlyReadableCells = (row: RowView | undefined): boolean =>

@@ -1,5 +1,6 @@
 import type { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
+import { crc32c } from '#base/bytes/crc32c'
 import { bytesToHex, hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { RowValue } from '#database/model/rows/cells'
@@ -164,7 +165,7 @@ export class FakeKeyspace {
       .filter(({ key: { bytes } }) => rangeEnd.length === 0 || compareBytes(bytes, rangeEnd) < 0)
       .sort((one, other) => compareBytes(one.key.bytes, other.key.bytes))
     return {
-      pairs: found.slice(0, limit),
+      pairs: found.slice(0, limit).map((pair) => ({ ...pair, checksum: crc32c(wholeOf(pair)) })),
       tables: [...this.tables.values()],
       nextKey: found[limit]?.key.bytes,
     }

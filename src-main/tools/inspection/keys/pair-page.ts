@@ -1,5 +1,6 @@
 import { Budget } from '#base/budget'
 import { keyAfter, largerKey } from '#base/bytes/bytes'
+import { crc32c } from '#base/bytes/crc32c'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
@@ -18,6 +19,8 @@ export interface PairView {
   readonly value: Uint8Array
   /** Length of the whole value. */
   readonly valueBytes: number
+  /** The CRC-32C of the whole value, if the value or a cell is shortened. It reveals a later change of the hidden part. */
+  readonly checksum?: number | undefined
   /** The decoded row with long cells truncated, or undefined for a pair without columns. */
   readonly row?: RowView | undefined
   /** The wall time in ms at which the pair expires, if the store reports one. */
@@ -127,6 +130,7 @@ async function readUnverifiedPage(
         value: preview,
         valueBytes: value.length,
         row,
+        ...((preview !== value || (row?.shortened.length ?? 0) > 0) && { checksum: crc32c(value) }),
         ...(expiresAtMs !== undefined && { expiresAtMs }),
       })
       if (row !== undefined && table !== undefined && !rowTables.has(table.tableId))

@@ -10,7 +10,13 @@ import {
   withTypedText,
   type CellInput,
 } from '#renderer/parts/tables/cell-input'
-import { hasOnlyReadableCells, rawKey, useRowStore, type StoredValue } from '#renderer/parts/tables/row-store'
+import {
+  hasOnlyReadableCells,
+  isAsListed,
+  rawKey,
+  useRowStore,
+  type StoredValue,
+} from '#renderer/parts/tables/row-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
@@ -117,7 +123,7 @@ export function useCellEdit(
   }
 
   /** Writes the cell, and returns what prevented that, if anything. @throws API errors */
-  async function write({ pair, column, definition, format, input, base, conflict }: EditedCell) {
+  async function write({ pair, column, definition, format, input, isTyped, base, conflict }: EditedCell) {
     const key = pair.key.bytes
     const inputs = base.row?.cells.map((stored, index) => (index === column.source ? input : inputOfCell(stored)))
     let value: Uint8Array
@@ -134,19 +140,20 @@ export function useCellEdit(
     // A deleted row has no stored expiry to keep.
     const { expiresAtMs = 0 } = pair
     const expiry = isDeleted && expiresAtMs > nowMs.value ? { expiresAtMs } : {}
-    const { present } = await rowStore.write(rawKey(key), {
-      value,
-      expected: isDeleted ? undefined : base.value,
-      ...expiry,
-    })
+    // Typing has replaced the value at once, so the user has only seen the listed one.
+    const isBaseUnseen = isTyped && conflict === undefined && !isAsListed(base, pair)
+    const { present } = isBaseUnseen
+      ? { present: base }
+      : await rowStore.write(rawKey(key), { value, expected: isDeleted ? undefined : base.value, ...expiry })
     if (present === undefined) {
       const before = isDeleted ? undefined : base.value
       onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before), isAddition: isDeleted })
       if (definition !== undefined) reportRowLosses([definition], [[valueOfInput(input, definition)]])
       return undefined
     }
+    const seen = isBaseUnseen ? { value: pair.value, row: pair.row } : base
     return {
-      conflict: conflictOf({ before: base, present, mine: value, columns: table()?.columns, inputs }),
+      conflict: conflictOf({ before: seen, present, mine: value, columns: table()?.columns, inputs }),
       base: present.value === undefined ? base : present,
       // From now on, even the original text differs from the stored one.
       input: { ...input, filled: undefined },

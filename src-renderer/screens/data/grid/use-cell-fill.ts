@@ -1,15 +1,13 @@
 import Papa from 'papaparse'
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { areSameBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { bytesOfEscapedText, decodeText } from '#base/strings/visible-text'
-import { cellText, type Cell } from '#database/model/rows/cells'
 import { text } from '#renderer/locales/text'
 import { valueOfInput } from '#renderer/parts/tables/cell-input'
 import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
 import { lineBreaksOf, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
-import { hasOnlyReadableCells, rawKey, useRowStore } from '#renderer/parts/tables/row-store'
+import { hasOnlyReadableCells, isAsListed, rawKey, useRowStore } from '#renderer/parts/tables/row-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
@@ -38,14 +36,6 @@ function bytesOfPasted(typed: string): Uint8Array {
   return bytes !== undefined && decodeText(bytes) === undefined ? bytes : new TextEncoder().encode(typed)
 }
 
-/** Returns whether a whole value agrees with all that the list shows of it. */
-const isAsListed = (whole: Uint8Array, cells: readonly Cell[] | undefined, { value, valueBytes, row }: PairView) =>
-  whole.length === valueBytes &&
-  areSameBytes(whole.subarray(0, value.length), value) &&
-  (row?.cells ?? []).every(
-    (cell, at) => row?.shortened.includes(at) || cellText(cell) === cellText(cells?.[at] ?? null),
-  )
-
 export type CellFill = ReturnType<typeof useCellFill>
 
 /** Returns functions that paste into cells or clear them. Each row is saved with its own compare-and-set. */
@@ -70,10 +60,10 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
 
   async function encode(pair: PairView, cells: ReturnType<typeof cellsOf>, typed = '') {
     const key = pair.key.bytes
-    const { value: before, row } = await rowStore.wholeValueOf(pair)
+    const stored = await rowStore.wholeValueOf(pair)
+    const before = stored.value
     if (before === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
-    // A shortened value has just been read again, so the compare-and-set would not notice a change since the listing.
-    if (!isAsListed(before, row?.cells, pair)) {
+    if (!isAsListed(stored, pair)) {
       await rowStore.reread(key)
       throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: keyName(pair.key) }))
     }

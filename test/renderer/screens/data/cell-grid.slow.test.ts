@@ -428,12 +428,27 @@ it.each([
   ['xxx', 5, 'mine'],
   ['xyz', 5, 'xyz'],
   ['xxx', 6, 'xxx'],
+  ['xxxZZ', 5, 'xxxZZ'],
 ])('pastes into a shortened value only if it is still the listed one (now %s, %i bytes)', async (start, size, end) => {
   keyspace.add(pair(200, 'ada', 'xxx', 5))
   await open(2)
   keyspace.add(pair(200, 'ada', start, size))
   await paste('mine')
   expect(new TextDecoder().decode(keyspace.at(keyBytes(200, 'ada'))?.value)).toBe(end)
+})
+
+it('shows both versions if the user types over a shortened value that another client has changed', async () => {
+  keyspace.add(pair(200, 'ada', 'xxx', 5))
+  await open(2)
+  keyspace.add(pair(200, 'ada', 'xxxZZ'))
+  const value = () => new TextDecoder().decode(keyspace.at(keyBytes(200, 'ada'))?.value)
+  await press('a')
+  await field().setValue('ab')
+  await press('Enter')
+  expect(value()).toBe('xxxZZ')
+  expect(screen.findAll('.conflict code').map((each) => each.text())).toEqual(['xxxZZ', 'ab'])
+  await saveAnyway()
+  expect(value()).toBe('ab')
 })
 
 it.each([

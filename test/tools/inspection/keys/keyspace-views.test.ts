@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { crc32c } from '#base/bytes/crc32c'
 import { RealClock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { KvClient } from '#database/client/kv-client'
@@ -241,7 +242,11 @@ describe('pages of pairs', () => {
     const keys = Array.from({ length: 400 }, (_, index) => `w-b${String(index).padStart(4, '0')}`)
     for (const key of keys) cluster.pairs.set(key, long)
     const { pairs, nextKey } = await keyspace.page({ ...OPEN, limit: 1_000 })
-    expect(pairs[0]).toMatchObject({ value: long.subarray(1), valueBytes: VALUE_PREVIEW_BYTES + 1 })
+    expect(pairs[0]).toMatchObject({
+      value: long.subarray(1),
+      valueBytes: VALUE_PREVIEW_BYTES + 1,
+      checksum: crc32c(long),
+    })
     expect(pairs.length).toBeLessThanOrEqual(256)
     expect(pairs.length).toBeGreaterThan(200)
     expect(text(nextKey)).toBe(keys[pairs.length])
