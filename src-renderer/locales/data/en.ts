@@ -101,7 +101,7 @@ export const en = {
   restore: {
     changed: 'It has been changed or deleted since.',
     rewritten: 'Another client has written it since. | Other clients have written them since.',
-    expired: 'Its time to live has run out. | Their time to live has run out.',
+    expired: 'It would have expired by now. | They would have expired by now.',
     both: 'Some have expired, and other clients have written the others since.',
   },
   watchRead: 'Watch a read',

@@ -101,7 +101,7 @@ export const zhCN: Texts<typeof en> = {
   restore: {
     changed: '此后它已被修改或删除。',
     rewritten: '之后已被其他客户端重新写入。',
-    expired: '存活时间已过。',
+    expired: '原来的存活时间已过。',
     both: '有些行已过期，其余的行之后又被其他客户端写入。',
   },
   watchRead: '观察一次读取',

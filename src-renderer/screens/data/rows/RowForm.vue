@@ -268,13 +268,14 @@ const save = () =>
   submitWith(async ({ input, bytes }) => {
     const writeOptions = { value: bytes, expected: seen.value?.value, ...expiryOptions() }
     const changesExpiry = writeOptions.expected !== undefined && writeOptions.timeToLiveMs !== undefined
-    const earlierExpiry = changesExpiry ? expiresAtMs.value : undefined
+    const earlierExpiry = changesExpiry ? await client.keyspace.expiry.query({ key: input }) : undefined
     const { key: writtenKey, present } = await rowStore.write(input, writeOptions)
     if (present !== undefined) return showConflict(present, bytes)
     reportRowLosses(columns ?? [], [cellValues()])
     const before = writeOptions.expected
     const putBack = () => rowStore.revert(writtenKey.bytes, bytes, before, earlierExpiry)
-    emit('edited', { key: writtenKey, putBack, isAddition: before === undefined })
+    const losesExpiry = changesExpiry && earlierExpiry === undefined
+    emit('edited', { key: writtenKey, putBack, isAddition: before === undefined, losesExpiry })
     emit('saved', bytesToHex(writtenKey.bytes))
   })
 

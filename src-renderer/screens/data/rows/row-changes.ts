@@ -75,6 +75,9 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
     })
   }
 
+  const expiryNote = (rows: readonly RowChange[]) =>
+    rows.some(({ losesExpiry }) => losesExpiry) ? t('data.undoLosesExpiry') : undefined
+
   /**
    * Processes items in concurrent batches while `shouldContinue` returns true. It also stops if another cluster is opened,
    * which may have the same keys.
@@ -132,8 +135,7 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
     record(changedRows)
     const counts = { count: formatCount(changedRows.length, locale.value), all: formatCount(keys.length, locale.value) }
     const title = error === undefined ? noticeTitle(kind, keys) : t(`data.${names.partly}`, counts)
-    const note = changedRows.some(({ losesExpiry }) => losesExpiry) ? t('data.undoLosesExpiry') : undefined
-    notice.value = { kind: 'undo', title, text: note, error, undo: () => void undo(changedRows) }
+    notice.value = { kind: 'undo', title, text: expiryNote(changedRows), error, undo: () => void undo(changedRows) }
     return [...remainingKeys]
   }
 
@@ -197,7 +199,7 @@ export function useRowChanges(select: (keys: readonly KeyView[]) => void) {
         kind: 'reason',
         isProblem: failed.length > 0,
         title,
-        text: why === undefined ? '' : t(`data.restore.${why}`, failed.length),
+        text: why === undefined ? (expiryNote(change) ?? '') : t(`data.restore.${why}`, failed.length),
       }
     } else notice.value = { kind: 'error', title, error }
     if (restoredKeys.length > 0 && !isAddition) select(restoredKeys)

@@ -451,11 +451,15 @@ it('shows both versions if the user types over a shortened value that another cl
   expect(value()).toBe('ab')
 })
 
+const compareAndSets = () =>
+  api.calls.filter(({ procedure }) => procedure === 'keyspace.compareAndSet').map(({ input }) => input)
+
 it.each([
-  ['none', null, [{ timeToLiveMs: null }], 'Restored'],
-  ['a later one', 4e12, [{ expiresAtMs: 4e12 }], 'Restored'],
-  ['one that has run out', 0, [], 'not restored'],
-])('undoes a new time to live if the row had %s', async (_what, expiresAtMs, undoWrites, title) => {
+  ['none', null, [{ timeToLiveMs: null }], /^Restored/],
+  ['a later one', 4e12, [{ expiresAtMs: 4e12 }], /^Restored/],
+  ['one that has run out', 0, [], /not restored.* would have expired/],
+  ['an unknown one', undefined, [{}], /^Restored.* cannot restore a time to live/],
+])('undoes a new time to live if the row had %s', async (_what, expiresAtMs, undoWrites, message) => {
   if (expiresAtMs !== null) keyspace.expiries.set(bytesToHex(lamp), expiresAtMs)
   await open()
   await runCommand('data.edit')
@@ -466,9 +470,26 @@ it.each([
   await seconds.trigger('submit')
   await flushPromises()
   await runCommand('data.undo')
-  const writes = api.calls.filter(({ procedure }) => procedure === 'keyspace.compareAndSet')
-  expect(writes.map(({ input }) => input)).toMatchObject([{ timeToLiveMs: 60_000 }, ...undoWrites])
-  expect(notice.value?.title).toContain(title)
+  expect(compareAndSets()).toMatchObject([{ timeToLiveMs: 60_000 }, ...undoWrites])
+  const { title, text } = notice.value as { title: string; text: string }
+  expect(`${title} ${text}`).toMatch(message)
+})
+
+it('restores the time to live of a row that a new one has replaced', async () => {
+  keyspace.add(pair(200, 'ada', 'old'))
+  keyspace.expiries.set(bytesToHex(keyBytes(200, 'ada')), 4e12)
+  await open(2)
+  await runCommand('data.add')
+  await flushPromises()
+  await screen.get('form :focus').setValue('ada')
+  await screen.get('form textarea').setValue('new')
+  // The first attempt shows the stored row, and the second one replaces it.
+  for (let attempt = 1; attempt <= 2; attempt += 1) {
+    await screen.get('form textarea').trigger('submit')
+    await flushPromises()
+  }
+  await runCommand('data.undo')
+  expect(compareAndSets().slice(1)).toMatchObject([{ timeToLiveMs: null }, { expiresAtMs: 4e12 }])
 })
 
 it('undoes an edit in the form before an earlier edit of a cell', async () => {
