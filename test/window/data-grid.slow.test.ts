@@ -98,13 +98,24 @@ it(
     for (const [copied, value] of [
       ['"a\tb"', 'a\tb'],
       ['"c"', 'a\tb"c"'],
+      ['d\r\n', 'a\tb"c"d'],
     ] as const) {
       await editor.waitFor()
       await program.app.evaluate(({ clipboard }, text) => clipboard.writeText(text), copied)
       await press(page, 'ControlOrMeta+v')
       await expect.poll(() => editor.inputValue()).toBe(value)
     }
+    // Up moves the caret in a value that wraps.
+    await editor.fill('wraps '.repeat(40))
+    await press(page, 'ArrowUp')
+    await press(page, 'X')
+    expect(await editor.inputValue()).toMatch(/X.*wraps/)
     await press(page, 'Escape')
+    // Down leaves a value that fits.
+    await press(page, 'Enter')
+    await editor.waitFor()
+    await press(page, 'ArrowDown')
+    await page.getByRole('heading', { name: 'id = 2' }).waitFor()
 
     await cell('Ben').click()
     await page.getByRole('heading', { name: 'id = 2' }).waitFor()

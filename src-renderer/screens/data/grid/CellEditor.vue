@@ -75,17 +75,20 @@ const toggleNull = () => change('', !cell.input.isNull)
 /** Whether the user has asked for the caret, with a click or F2. */
 const usesCaret = ref(false)
 
-/** As in a spreadsheet, all arrows leave a value that was just typed. Up and Down also leave any single line. */
+/** As in a spreadsheet, all arrows leave a value that was just typed. Up and Down also leave a value that fits on one line. */
 function leavesCell({ key, shiftKey, ctrlKey, altKey, metaKey }: KeyboardEvent): boolean {
-  if (shiftKey || ctrlKey || altKey || metaKey || cell.error !== undefined || text.value.includes('\n')) return false
-  return /^Arrow(?:Up|Down)$/.test(key) || (key.startsWith('Arrow') && cell.isTyped && !usesCaret.value)
+  if (shiftKey || ctrlKey || altKey || metaKey || cell.error !== undefined || usesCaret.value) return false
+  if (!key.startsWith('Arrow') || text.value.includes('\n')) return false
+  const wraps = (field.value?.offsetHeight ?? 0) > 1.25 * rowHeightPx
+  return cell.isTyped || (/Up|Down/.test(key) && !wraps)
 }
 
-/** Removes the quotes that a copy puts around a cell. Tab opens the editor, so users often paste a cell into it. */
+/** Removes the quotes and the line break that a copy adds to a cell. Tab opens the editor, so users often paste a cell into it. */
 function onPaste(event: ClipboardEvent): void {
-  const copied = event.clipboardData?.getData('text/plain').replace(/\r?\n$/, '') ?? ''
+  const copied = event.clipboardData?.getData('text/plain') ?? ''
   const value = parseCellBlock(copied)[0]?.[0] ?? ''
-  if (event.defaultPrevented || value === copied || quoteForSpreadsheet(value) !== copied) return
+  const isOneCell = value !== '' && quoteForSpreadsheet(value) === copied.replace(/\r?\n$/, '')
+  if (event.defaultPrevented || value === copied || !isOneCell) return
   event.preventDefault()
   document.execCommand('insertText', false, value)
 }

@@ -492,6 +492,14 @@ it('restores the time to live of a row that a new one has replaced', async () =>
   expect(compareAndSets().slice(1)).toMatchObject([{ timeToLiveMs: null }, { expiresAtMs: 4e12 }])
 })
 
+it('leaves Down to the caret after F2', async () => {
+  await open()
+  await type('half edited')
+  await press('F2')
+  await press('ArrowDown')
+  expect([stored()?.[1], field().exists()]).toEqual(['lamp', true])
+})
+
 it('undoes an edit in the form before an earlier edit of a cell', async () => {
   await open()
   await paste('first')
