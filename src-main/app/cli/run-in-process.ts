@@ -47,16 +47,12 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     (await import('#tools/workbench/process/engine-runner')).createEngineRunner(ENGINE_PROCESS, signal)
   const program = programName(process.env, PROGRAM_FOLDER, process.cwd())
   const output = new ProcessOutput()
-  let isStopSlow = false
   interruptController.signal.addEventListener('abort', () =>
-    hostEnv().clock.setTimer(SLOW_STOP_MS, () => {
-      isStopSlow = true
-      const notes = asksForJson(args) ? jsonOutput(output, program) : output
-      notes.note(STILL_STOPPING)
-    }),
+    hostEnv().clock.setTimer(SLOW_STOP_MS, () =>
+      (asksForJson(args) ? jsonOutput(output, program) : output).note(STILL_STOPPING),
+    ),
   )
-  const waitsSilentlyForDisk = () =>
-    !isStopSlow && process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'))
+  const waitsForDisk = () => process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'))
   const createContext = (signal: AbortSignal): CommandContext => ({
     environment: process.env,
     program,
@@ -109,7 +105,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   })
   const status = await run(args.map(markReplaced), createContext(interruptController.signal)).finally(stopWatching)
   // `process.exit` waits for a disk that hangs, and runs no timers or listeners meanwhile.
-  while (interruptController.signal.aborted && waitsSilentlyForDisk()) await hostEnv().clock.sleep(DISK_POLL_MS)
+  while (interruptController.signal.aborted && waitsForDisk()) await hostEnv().clock.sleep(DISK_POLL_MS)
   process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
   // Work that takes no signal would keep the process alive.
   if (interruptController.signal.aborted || args[0] === COMPLETE_COMMAND) process.exit(status)
