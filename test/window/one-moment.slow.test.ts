@@ -10,7 +10,8 @@ import { peopleTable } from './support/people-table'
 import { temporaryDirectory } from './support/temporary-directory'
 import { inChromium, type RunningProgram } from './support/window-hosts'
 
-const ACTIONS = 50
+const MIN_ACTIONS = 50
+const MAX_ACTIONS = 200
 const PATIENCE_MS = 20_000
 /** A message that is paused at `raft.send` has not left yet. */
 const messageStages: ReadonlySet<string> = new Set(['raft.receive', 'raft.ack', 'raft.announceCommit'])
@@ -179,7 +180,9 @@ it(
       },
     }
 
-    for (let count = 0; count < ACTIONS; count++) {
+    // Elections take real time, so the same actions can leave the user in the past for most of the run.
+    const hasSeenEnough = () => seen.size > 5 && comparedCount > 0
+    for (let count = 0; count < (hasSeenEnough() ? MIN_ACTIONS : MAX_ACTIONS); count++) {
       // First a write while the region has no leader: then a vote and a request compete for the screen.
       const name = ['kill the leader', 'act'][count] ?? random.pick(Object.keys(actions))
       done.push(name)
