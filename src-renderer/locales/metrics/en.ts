@@ -102,6 +102,7 @@ export const en = {
       '{cause} left {count} region without a leader for {time} | {cause} left {count} regions without a leader for {time}',
     slower: '{cause} made answers slower: {to} instead of {from}',
     nothing: '{cause} did not stop any writes',
+    nothingWithRaft: '{cause} did not stop writes to regions with Raft',
   },
   phase: {
     average: 'On average',

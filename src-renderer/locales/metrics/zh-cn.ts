@@ -96,6 +96,7 @@ export const zhCN: Texts<typeof en> = {
     leaderless: '{cause}，{count} 个 Region 有 {time} 没有 leader',
     slower: '{cause}，响应变慢：从 {from} 增加到 {to}',
     nothing: '{cause}，写入没有中断',
+    nothingWithRaft: '{cause}，使用 Raft 的 Region 的写入没有中断',
   },
   phase: {
     average: '平均',

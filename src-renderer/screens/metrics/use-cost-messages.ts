@@ -74,7 +74,9 @@ export function useCostMessages() {
       const [from, to] = [before, latencyAfterMs].map((ms) => formatDurationMs(ms, locale.value))
       return t('metrics.cost.slower', { cause, from, to })
     }
-    return t('metrics.cost.nothing', { cause })
+    // Only the tiles name the regions without Raft, and the overview of a large cluster leaves some out.
+    const { tiles = [], regionCount = 0 } = overview.overview ?? {}
+    return t(tiles.length < regionCount ? 'metrics.cost.nothingWithRaft' : 'metrics.cost.nothing', { cause })
   }
 
   function phaseText({ id, storeCount }: Phase, { kind, nodeId }: HistoryEvent): string {

@@ -173,6 +173,16 @@ describe('metrics screen', () => {
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 8.0 seconds')
   })
 
+  it('does not say that no writes stopped if the overview leaves out regions', async () => {
+    const screen = await open('/metrics', 10)
+    useHistoryStore().receive(someEvent(1, 'node-killed', START_MS + 8000))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 did not stop any writes')
+    useOverviewStore().receive({ ...someOverview([someTile(80_001)]), regionCount: 401 })
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 did not stop writes to regions with Raft')
+  })
+
   it('says that a region has no leader, although its fault is older than the charts', async () => {
     const screen = await open()
     useOverviewStore().receive(someOverview([someTile(80_001, { concerns: ['no-leader'] })]))
