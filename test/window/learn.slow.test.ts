@@ -134,6 +134,9 @@ it('takes lesson 3 with the keyboard alone, and shows all its stores in a small 
 
 it("shows the user's cluster again when the user leaves a lesson for the tour", async (context) => {
   const { page, button, reaches, tableNames } = await smallWindowAt(context, '/learn')
+  // The lesson of the test before ends now, and the button is disabled while its cluster closes.
+  await page.getByRole('heading', { name: 'Your cluster is running' }).waitFor()
+  await button(/^Cluster: Lesson cluster/).waitFor({ state: 'hidden' })
   await button('Start: Inside a store').click()
   await button('Continue to Storage').waitFor()
   await button(/^Cluster: Lesson cluster/).waitFor()
