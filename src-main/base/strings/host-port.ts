@@ -97,8 +97,8 @@ function parseIp(host: string): readonly number[] | undefined {
 const VIA_SEPARATOR = ' via '
 
 /**
- * Formats an address behind a proxy, such as `db1:20001 via 127.0.0.1:41000`. Each connection names its target with
- * HTTP's CONNECT (RFC 9110, section 9.3.6), so one port serves all nodes. Nodes cannot announce such an address,
+ * Formats an address behind a proxy, such as `db1:20001 via unix:/tmp/a/http`. Each connection names its target with
+ * HTTP's CONNECT (RFC 9110, section 9.3.6), so one socket serves all nodes. Nodes cannot announce such an address,
  * because it fails {@link isHostPort}.
  */
 export const formatVia = (target: string, proxy: string): string => `${target}${VIA_SEPARATOR}${proxy}`

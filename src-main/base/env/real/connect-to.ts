@@ -1,7 +1,11 @@
 import { once } from 'node:events'
 import { request, type IncomingMessage } from 'node:http'
 import { connect, type Socket } from 'node:net'
-import { parseHostPort, parseVia } from '#base/strings/host-port'
+import { parseHostPort, parseVia, type NodeLocation } from '#base/strings/host-port'
+
+/** Converts `host:port`, or `unix:PATH` as gRPC writes a Unix socket, to the options of `connect` and `listen`. */
+export const endpointOf = (address: string): NodeLocation | { readonly path: string } =>
+  address.startsWith('unix:/') ? { path: address.slice('unix:'.length) } : parseHostPort(address)
 
 /**
  * Opens a TCP connection to `host:port` or to a tunnel's entrance. `signal` also closes the connection later.
@@ -9,7 +13,7 @@ import { parseHostPort, parseVia } from '#base/strings/host-port'
  */
 export async function connectTo(address: string, signal: AbortSignal): Promise<Socket> {
   const { target, proxy } = parseVia(address)
-  const socket = connect({ ...parseHostPort(proxy ?? target), signal })
+  const socket = connect({ ...endpointOf(proxy ?? target), signal })
   // Errors need no handler of their own, because a 'close' event follows.
   socket.on('error', () => undefined)
   await once(socket, 'connect')

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/base/text'
@@ -15,8 +15,8 @@ const MAX_NAME_BYTES = 255
  * Connects to a SOCKS5 proxy on this machine and exchanges the greeting.
  * @throws SandboxError SSH_FAILED if the server is not a SOCKS5 proxy without authentication.
  */
-export async function connectToProxy(port: number): Promise<Socket> {
-  const socket = connect({ host: '127.0.0.1', port })
+export async function connectToProxy(proxy: NetConnectOpts): Promise<Socket> {
+  const socket = connect(proxy)
   // `readBytes` reports socket errors.
   socket.on('error', () => undefined)
   socket.write(GREETING)
@@ -27,14 +27,14 @@ export async function connectToProxy(port: number): Promise<Socket> {
 }
 
 /**
- * Connects to `host:targetPort` through the SOCKS5 proxy at the local `proxyPort`. The proxy resolves the name.
+ * Connects to `host:targetPort` through a SOCKS5 proxy on this machine. The proxy resolves the name.
  * @throws SandboxError SSH_FAILED if the proxy refuses the connection.
  */
-export async function connectThroughProxy(proxyPort: number, host: string, targetPort: number): Promise<Socket> {
+export async function connectThroughProxy(proxy: NetConnectOpts, host: string, targetPort: number): Promise<Socket> {
   const name = Buffer.from(host)
   // The proxy would take the rest of a longer name for data, and send it on.
   assert(name.length <= MAX_NAME_BYTES, 'the length fits into one byte')
-  const socket = await connectToProxy(proxyPort)
+  const socket = await connectToProxy(proxy)
   // Address type 3 is a domain name. `ssh` also accepts IP addresses in this form.
   const target = [Buffer.from([5, 1, 0, 3, name.length]), name, Buffer.from([targetPort >> 8, targetPort & 0xff])]
   socket.write(Buffer.concat(target))

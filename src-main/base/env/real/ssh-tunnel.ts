@@ -1,31 +1,39 @@
-import { spawn, type ChildProcess } from 'node:child_process'
+import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo, Server, Socket } from 'node:net'
+import { tmpdir } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatVia, isHostPort, parseHostPort } from '#base/strings/host-port'
 import { english, text } from '#locales/base/text'
 import type { Text } from '#locales/text'
 import { listenError } from '../listen-error'
 import { isSshHost, type Tunnel } from '../remote-access'
-import { systemErrorName } from './disk-io-error'
+import { endpointOf } from './connect-to'
+import { diskIoError, systemErrorName } from './disk-io-error'
 import { connectThroughProxy, connectToProxy } from './socks-client'
 
 /** The time limit for the SSH login, which may pass through jump hosts. */
 const LOGIN_TIMEOUT_MS = 20_000
 const LOGIN_POLL_INTERVAL_MS = 50
 const MAX_OUTPUT_LENGTH = 1_000
+const ANY_PORT = '127.0.0.1:0'
 
 /**
  * A tunnel that runs `ssh -D`, a SOCKS5 proxy that resolves names on the remote side. gRPC does not speak SOCKS, so one
- * HTTP CONNECT proxy for all addresses runs in front of it. A failed tunnel does not restart: open another one.
+ * HTTP CONNECT proxy for all addresses runs in front of it. Both listen in a private folder, where other accounts cannot
+ * reach them. Windows has no such sockets, and uses ports. A failed tunnel does not restart: open another one.
  */
 export class SshTunnel implements Tunnel {
   readonly #sshHost: string
   readonly #sockets = new Set<Socket>()
-  /** Resolves after the SSH login. */
-  readonly #socksPort: Promise<number>
+  /** The folder of the sockets, or undefined on Windows. */
+  readonly #folder: string | undefined
+  /** Resolves with the address of the SOCKS proxy after the SSH login. */
+  readonly #socksAddress: Promise<string>
   #httpProxy: Promise<Server> | undefined
   #process: ChildProcess | undefined
   #stderrTail = ''
@@ -34,7 +42,7 @@ export class SshTunnel implements Tunnel {
 
   /**
    * Starts `ssh`.
-   * @throws SandboxError INVALID_ARGUMENT if `sshHost` is not a valid host.
+   * @throws SandboxError INVALID_ARGUMENT if `sshHost` is not a valid host, DISK_* if the folder cannot be created.
    */
   constructor(sshHost: string) {
     if (!isSshHost(sshHost)) {
@@ -43,9 +51,11 @@ export class SshTunnel implements Tunnel {
       })
     }
     this.#sshHost = sshHost
-    this.#socksPort = this.#startSsh()
+    this.#folder = process.platform === 'win32' ? undefined : createSocketFolder()
+    process.once('exit', this.#cleanUp)
+    this.#socksAddress = this.#startSsh()
     // `ready` reports the failure.
-    this.#socksPort.catch(() => undefined)
+    this.#socksAddress.catch(() => undefined)
   }
 
   get output(): readonly string[] {
@@ -53,7 +63,7 @@ export class SshTunnel implements Tunnel {
   }
 
   async ready(): Promise<void> {
-    await this.#socksPort
+    await this.#socksAddress
     if (this.#failure !== undefined) throw this.#failure
   }
 
@@ -71,29 +81,30 @@ export class SshTunnel implements Tunnel {
     })
     const server = await this.#httpProxy
     if (!server.listening) throw this.#sshError(text('addressErrors.ssh.closed'))
-    return formatVia(address, `127.0.0.1:${(server.address() as AddressInfo).port}`)
+    return formatVia(address, addressOf(server))
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
-    this.#killSsh()
+    this.#process?.kill()
     for (const socket of this.#sockets) socket.destroy()
     // If the HTTP proxy failed to start, `proxiedAddress` has already reported that.
     const server = await this.#httpProxy?.catch(() => undefined)
     server?.close()
-    await this.#socksPort.catch(() => undefined)
+    await this.#socksAddress.catch(() => undefined)
+    this.#cleanUp()
   }
 
-  /** Starts `ssh`, and resolves with the port of its SOCKS proxy once that accepts connections. */
-  async #startSsh(): Promise<number> {
-    const port = await findFreePort()
+  /** Starts `ssh`, and resolves with the address of its SOCKS proxy once that accepts connections. */
+  async #startSsh(): Promise<string> {
+    const folder = this.#folder
+    const socksAddress = folder === undefined ? await findFreePort() : `unix:${folder}/socks`
     if (this.#isClosed) throw this.#sshError(text('addressErrors.ssh.tunnelClosed'))
-    const child = spawn('ssh', sshArguments(port, this.#sshHost), {
+    const child = spawn('ssh', sshArguments(this.#sshHost, folder, socksAddress), {
       stdio: ['ignore', 'ignore', 'pipe'],
       windowsHide: true,
     })
     this.#process = child
-    process.once('exit', this.#killSsh)
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       this.#stderrTail = (this.#stderrTail + text).slice(-MAX_OUTPUT_LENGTH)
     })
@@ -103,27 +114,31 @@ export class SshTunnel implements Tunnel {
     })
     // Unlike 'exit', 'close' fires after the last output.
     child.once('close', () => {
-      process.off('exit', this.#killSsh)
       this.#failure ??= this.#sshError(this.output.join('; ') || text('addressErrors.ssh.ended'))
     })
     const deadlineMs = performance.now() + LOGIN_TIMEOUT_MS
     for (;;) {
       await sleep(LOGIN_POLL_INTERVAL_MS)
       if (this.#failure !== undefined) throw this.#failure
-      const probeSocket = await connectToProxy(port).then(
+      const probeSocket = await connectToProxy(endpointOf(socksAddress)).then(
         (socket) => socket.destroy(),
         () => undefined,
       )
-      if (probeSocket !== undefined) return port
+      if (probeSocket !== undefined && (folder === undefined || existsSync(`${folder}/control`))) {
+        if (folder !== undefined) await cancelUserForwardings(this.#sshHost, folder)
+        return socksAddress
+      }
       if (performance.now() > deadlineMs) {
         this.#failure = this.#sshError(this.#loginTimeoutReason())
-        this.#killSsh()
+        child.kill()
       }
     }
   }
 
-  readonly #killSsh = (): void => {
+  readonly #cleanUp = (): void => {
+    process.off('exit', this.#cleanUp)
     this.#process?.kill()
+    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true })
   }
 
   async #startHttpProxy(): Promise<Server> {
@@ -133,7 +148,7 @@ export class SshTunnel implements Tunnel {
       // The caller sees a closed connection, and `output` has the reason.
       this.#forward(socket, url, head).catch(() => socket.destroy())
     })
-    await listenOnLoopback(server)
+    await listen(server, this.#folder === undefined ? ANY_PORT : `unix:${this.#folder}/http`)
     return server
   }
 
@@ -143,7 +158,7 @@ export class SshTunnel implements Tunnel {
     socket.write('HTTP/1.1 200 OK\r\n\r\n')
     socket.unshift(head)
     const { host, port } = parseHostPort(address)
-    const target = await connectThroughProxy(await this.#socksPort, host, port)
+    const target = await connectThroughProxy(endpointOf(await this.#socksAddress), host, port)
     this.#trackSocket(target)
     if (socket.destroyed) target.destroy()
     // A silent target would keep a half-closed connection open for ever.
@@ -184,42 +199,71 @@ export class SshTunnel implements Tunnel {
 const withoutFullStop = (message: string): string => message.trim().replace(/\.$/, '')
 
 const SSH_OPTIONS = [
-  'ExitOnForwardFailure=yes',
   // Ends a dead connection after 30 s.
   'ServerAliveInterval=15',
   'ServerAliveCountMax=2',
   // A prompt would never be answered.
   'BatchMode=yes',
   'ConnectTimeout=10',
-  // A shared master connection would keep the proxy open after this program exits.
-  'ControlMaster=no',
-  'ControlPath=none',
+  // A master connection that persists would keep the proxy open after this program exits.
+  'ControlPersist=no',
+  // A port of the user's own forwardings may be busy.
+  'ExitOnForwardFailure=no',
 ]
 
-/** Returns the arguments that make `ssh` open only the proxy, without a command or a terminal. */
-function sshArguments(port: number, sshHost: string): readonly string[] {
-  const options = SSH_OPTIONS.flatMap((option) => ['-o', option])
-  return ['-N', '-T', '-D', `127.0.0.1:${port}`, ...options, '--', sshHost]
-}
-
-/** Finds a free port, because `ssh` cannot choose one itself. If another program takes it first, `ssh` ends. */
-async function findFreePort(): Promise<number> {
-  const server = createServer()
-  await listenOnLoopback(server)
-  const { port } = server.address() as AddressInfo
-  server.close()
-  await once(server, 'close')
-  return port
+/** Returns the arguments that make `ssh` open the proxy, without a command or a terminal, and share no other connection. */
+function sshArguments(sshHost: string, folder: string | undefined, socksAddress: string): readonly string[] {
+  const control =
+    folder === undefined
+      ? ['ControlMaster=no', 'ControlPath=none']
+      : ['ControlMaster=yes', `ControlPath=${folder}/control`]
+  const options = [...SSH_OPTIONS, ...control].flatMap((option) => ['-o', option])
+  return ['-N', '-T', '-D', socksAddress.replace(/^unix:/, ''), ...options, '--', sshHost]
 }
 
 /**
- * Listens on any free port of the loopback interface.
- * @throws the errors of listenError
+ * Closes the forwardings that the user's configuration has added to our `ssh`: every account could use their ports, and the
+ * user's own `ssh` would find them busy. `ClearAllForwardings` would clear the proxy, too.
  */
-async function listenOnLoopback(server: Server): Promise<void> {
-  const endpoint = { host: '127.0.0.1', port: 0 }
+async function cancelUserForwardings(sshHost: string, folder: string): Promise<void> {
+  const args = ['-S', `${folder}/control`, '-O', 'cancel', '--', sshHost]
+  // It reports a failure for each port that was busy, and continues with the others.
+  await promisify(execFile)('ssh', args, { timeout: LOGIN_TIMEOUT_MS }).catch(() => undefined)
+}
+
+/** Creates a folder with mode 0700. The path of a socket has at most 103 bytes, and `ssh` interprets `%` and `:` in it. */
+function createSocketFolder(): string {
+  const parent = /^\/[\w/.-]{0,55}$/.test(tmpdir()) ? tmpdir() : '/tmp'
+  try {
+    return mkdtempSync(`${parent}/dingo-ssh-`)
+  } catch (error) {
+    throw diskIoError('create', parent, error)
+  }
+}
+
+/** Returns the address of a free port, because `ssh` cannot choose one itself. */
+async function findFreePort(): Promise<string> {
+  const server = createServer()
+  await listen(server, ANY_PORT)
+  const address = addressOf(server)
+  server.close()
+  await once(server, 'close')
+  return address
+}
+
+function addressOf(server: Server): string {
+  const address = server.address() as AddressInfo | string
+  return typeof address === 'string' ? `unix:${address}` : `127.0.0.1:${address.port}`
+}
+
+/**
+ * Listens on `host:port` or `unix:PATH`.
+ * @throws the errors of listenError or diskIoError
+ */
+async function listen(server: Server, address: string): Promise<void> {
+  const endpoint = endpointOf(address)
   server.listen(endpoint)
   await once(server, 'listening').catch((thrown: unknown) => {
-    throw listenError(endpoint, thrown as Error)
+    throw 'path' in endpoint ? diskIoError('create', endpoint.path, thrown) : listenError(endpoint, thrown as Error)
   })
 }

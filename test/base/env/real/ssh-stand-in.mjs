@@ -10,6 +10,12 @@ if (host === 'locked') {
   process.stderr.write('me@locked: Permission denied (publickey).\r\n')
   process.exit(255)
 }
+if (host === 'busy-forward' && args.includes('ExitOnForwardFailure=yes')) {
+  process.stderr.write('bind [127.0.0.1]:5432: Address already in use\r\n')
+  process.exit(255)
+}
+
+if (args.includes('-O')) process.exit(0)
 
 createServer((socket) => {
   socket.on('error', () => undefined)
@@ -25,4 +31,5 @@ createServer((socket) => {
       socket.pipe(target).pipe(socket)
     })
   })
-}).listen(Number(args[args.indexOf('-D') + 1].split(':')[1]), '127.0.0.1')
+}).listen(args[args.indexOf('-D') + 1])
+createServer().listen(args.find((arg) => arg.startsWith('ControlPath=')).slice('ControlPath='.length))

@@ -1,9 +1,9 @@
 import { once } from 'node:events'
-import { mkdtemp, readFile, rm, symlink } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, stat, symlink } from 'node:fs/promises'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer, Server, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Tunnel } from '#base/env'
 import { realEnv } from '#base/env/real'
@@ -66,13 +66,11 @@ describe('SshTunnel', needsUnix('executable scripts, such as the fake ssh'), () 
     expect(await exchange(entrance, 'hello')).toBe('hello')
     expect(await tunnel.proxiedAddress(`db.internal:${port}`)).toBe(entrance)
     const { args } = await started()
-    expect(args).toEqual(
-      expect.arrayContaining(['-N', 'ExitOnForwardFailure=yes', 'ServerAliveInterval=15', 'BatchMode=yes']),
-    )
+    expect(args).toEqual(expect.arrayContaining(['-N', 'ServerAliveInterval=15', 'BatchMode=yes']))
     expect(args.slice(-2)).toEqual(['--', 'bastion'])
   })
 
-  it('needs one port for any number of nodes, and leads each connection to its own node', async () => {
+  it('needs one socket for any number of nodes, and leads each connection to its own node', async () => {
     const tunnel = open('bastion')
     const entrances = await Promise.all(
       Array.from({ length: 3_000 }, (_, at) => tunnel.proxiedAddress(`s${at}.internal:1`)),
@@ -97,6 +95,28 @@ describe('SshTunnel', needsUnix('executable scripts, such as the fake ssh'), () 
     expect(Buffer.from(await realRemoteAccess.firstBytes(toWeb, 60_000)).toString()).toMatch(/^HTTP/)
   })
 
+  it('listens only in a folder that other accounts cannot enter, and removes it', async () => {
+    const tunnel = open('bastion')
+    const { proxy = '' } = parseVia(await tunnel.proxiedAddress('db.internal:1'))
+    await tunnel.ready()
+    const folder = dirname(proxy.replace('unix:', ''))
+    expect((await stat(folder)).mode & 0o777).toBe(0o700)
+    expect((await stat(join(folder, 'socks'))).isSocket()).toBe(true)
+    await tunnel.close()
+    await expect(stat(folder)).rejects.toThrow('ENOENT')
+  })
+
+  it("works although a LocalForward of the user's configuration is busy, and cancels the others", async () => {
+    const entrance = await open('busy-forward').proxiedAddress(`db.internal:${(echo.address() as AddressInfo).port}`)
+    expect(await exchange(entrance, 'hello')).toBe('hello')
+    expect(await readFile(join(directory, 'log'), 'utf8')).toContain('"-O","cancel","--","busy-forward"')
+  })
+
+  it('works with a temporary folder whose path is too long for a socket', async () => {
+    vi.stubEnv('TMPDIR', join(directory, 'x'.repeat(100)))
+    await expect(open('bastion').ready()).resolves.toBeUndefined()
+  })
+
   it('closes connections to addresses that the other side cannot reach', async () => {
     const { port } = echo.address() as AddressInfo
     echo.close()
@@ -109,7 +129,7 @@ describe('SshTunnel', needsUnix('executable scripts, such as the fake ssh'), () 
     const name = `127.0.0.1${String.fromCharCode(port >> 8, port & 0xff)}`.padEnd(265, 'x')
     const tunnel = open('bastion')
     await expect(tunnel.proxiedAddress(`${name}:1`)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
-    await expect(connectThroughProxy(port, name, 1)).rejects.toMatchObject({ code: 'INTERNAL' })
+    await expect(connectThroughProxy({ host: '127.0.0.1', port }, name, 1)).rejects.toMatchObject({ code: 'INTERNAL' })
   })
 
   it('works again after this machine had no descriptors left', async () => {
@@ -119,13 +139,11 @@ describe('SshTunnel', needsUnix('executable scripts, such as the fake ssh'), () 
         return this
       })
     const shortage = { code: 'DISK_OPEN_FILE_LIMIT' }
-    refuse()
-    await expect(open('bastion').ready()).rejects.toMatchObject(shortage)
     const tunnel = open('bastion')
     await tunnel.ready()
     refuse()
     await expect(tunnel.proxiedAddress('db.internal:1')).rejects.toMatchObject(shortage)
-    expect(await tunnel.proxiedAddress('db.internal:1')).toContain('127.0.0.1')
+    expect(await tunnel.proxiedAddress('db.internal:1')).toContain('db.internal:1 via ')
     await tunnel.close()
   })
 
@@ -158,7 +176,7 @@ describe('SshTunnel', needsUnix('executable scripts, such as the fake ssh'), () 
     await next.ready()
     await next.close()
     const lines = (await readFile(join(directory, 'log'), 'utf8')).trim().split('\n')
-    const last = JSON.parse(lines.at(-1) ?? '') as { readonly pid: number }
+    const last = JSON.parse(lines.findLast((line) => line.includes('"-N"')) ?? '') as { readonly pid: number }
     await vi.waitFor(() => expect(() => process.kill(last.pid, 0)).toThrow('ESRCH'), { timeout: 30_000 })
   })
 
