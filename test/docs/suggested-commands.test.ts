@@ -113,6 +113,8 @@ describe('texts of the program, in all languages', () => {
       ...Object.keys(startOptionTypes).map((name) => `--${name}`),
       ...launcherOptions,
       ...['--help', '--version', '--port', '--test-engine', '--user-data-dir', '--open'],
+      // For Chromium, and of Chromium.
+      ...['--chromium', '--disable-gpu'],
       // Of npm.
       ...['--include', '--no-audit', '--no-fund', '--loglevel'],
       // Of Docker, and of an engine of the user.

@@ -30,6 +30,11 @@ export const screenOptions: readonly Option[] = [
   { name: 'headless', help: 'serve the screens and print their address, but open nothing' },
   ...startOptionsUsage,
   ...serverOptionsUsage,
+  {
+    name: 'chromium',
+    placeholder: 'SWITCH',
+    help: 'in a window: a switch for Chromium, as in --chromium --disable-gpu; repeatable',
+  },
 ]
 
 function programHelp({ program: programName, programFolder }: Installation): string {

@@ -45,6 +45,8 @@ const PAGE_LOAD_TIMEOUT_MS = 3000
 
 function main(): void {
   escapeOutput()
+  const options = readCommandLine()
+  if (options === undefined) return app.exit(2)
   addToolFoldersToPath()
   const fatalErrors = new FatalErrorHandler({
     clock: hostEnv().clock,
@@ -73,7 +75,7 @@ function main(): void {
   }
   const openedItems = new OpenedItems()
   openedItems.listen(app)
-  start(fatalErrors, openedItems).catch((error: unknown) => fatalErrors.handle(error, 'start'))
+  start(options, fatalErrors, openedItems).catch((error: unknown) => fatalErrors.handle(error, 'start'))
 }
 
 /** Returns the program's own arguments. During development, Electron's options and the program's path precede them. */
@@ -82,12 +84,26 @@ function programArguments(): readonly string[] {
   return process.defaultApp ? args.slice(args.findIndex((arg) => !arg.startsWith('-')) + 1) : args
 }
 
-async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promise<void> {
-  const options = parseWindowCommandLine(programArguments())
+/** Returns the start options, or reports why the command line is refused and returns undefined. */
+function readCommandLine(): StartOptions | undefined {
+  try {
+    return parseWindowCommandLine(programArguments())
+  } catch (thrown) {
+    const { code, message } = SandboxError.from(thrown)
+    process.stderr.write(`${code}: ${message}\n`)
+    // An installed program has no terminal on Windows.
+    if (process.platform === 'win32' && app.isPackaged) dialog.showErrorBox(program.title, printableText(message))
+    return undefined
+  }
+}
+
+async function start(options: StartOptions, fatalErrors: FatalErrorHandler, items: OpenedItems): Promise<void> {
   const userDataDirectory = app.getPath('userData')
   const env = hostEnv()
   let markPageUsable: () => void = () => undefined
-  const opening: Promise<Sandbox> = openSandbox(createNativeMachine({ host: 'electron', env, built: __dirname }), {
+  const { allowOtherAccounts } = options
+  const machine = createNativeMachine({ host: 'electron', env, built: __dirname, allowOtherAccounts })
+  const opening: Promise<Sandbox> = openSandbox(machine, {
     userDataDirectory,
     askToRun: async (engine) => {
       const sandbox = await opening

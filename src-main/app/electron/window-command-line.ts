@@ -1,9 +1,10 @@
 import { fileURLToPath } from 'node:url'
-import { parseArgs } from 'node:util'
+import { text } from '#locales/app/text'
 import { isLink } from '#tools/lab/common/links'
-import { readStartOptions, startOptionTypes, type StartOptions } from '../session/start-options'
+import { parseScreenArguments } from '../session/screen-arguments'
+import { readStartOptions, startOptionTypes, usageError, type StartOptions } from '../session/start-options'
 
-/** Options of the HTTP server and of Chromium. Their values are not files to open. */
+/** Options of the HTTP server, which the launcher starts if no window opens, and the folder that Chromium reads itself. */
 const ignoredOptions = {
   port: { type: 'string' },
   host: { type: 'string' },
@@ -11,16 +12,21 @@ const ignoredOptions = {
   'user-data-dir': { type: 'string' },
 } as const
 
+/** The switches that desktops, installers, debuggers and test drivers add, which know nothing of `--chromium`. */
+const ADDED_SWITCH = /^(?:--(?:no-sandbox|updated|lang|inspect(?:-brk)?|remote-debugging-port)(?:=|$)|-psn_)/
+
 /**
- * Parses the arguments of the desktop program, without its own path. Unknown options are ignored.
+ * Parses the arguments of the desktop program, without its own path.
  * @throws SandboxError INVALID_ARGUMENT
  */
 export function parseWindowCommandLine(args: readonly string[]): StartOptions {
-  const options = { ...startOptionTypes, ...ignoredOptions }
-  const { values, positionals } = parseArgs({ args: [...args], strict: false, allowPositionals: true, options })
   // The link may come from a stranger, who must not be able to add options.
-  const link = positionals.find(isLink)
-  return link === undefined ? readStartOptions(values, pathOf(positionals[0])) : readStartOptions({}, link)
+  const link = args.find(isLink)
+  if (link !== undefined) return readStartOptions({}, link)
+  const ownArgs = args.filter((arg, at) => !ADDED_SWITCH.test(arg) || args[at - 1] === '--chromium')
+  const { values, positionals } = parseScreenArguments(ownArgs, { ...startOptionTypes, ...ignoredOptions })
+  if (positionals.length > 1) throw usageError(text('programErrors.oneFile', { files: positionals.join(', ') }))
+  return readStartOptions(values, pathOf(positionals[0]))
 }
 
 /** Converts a `file:` URL, as file managers on Linux pass it, into a path. Returns other arguments unchanged. */

@@ -12,7 +12,7 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
   --help           print this and exit
 
 All other options go to the program, such as --ephemeral, --add-engine and --test-engine.
-"npx . --help" lists them.
+"npx . --help" lists them. Put --chromium before each switch of Chromium.
 
 More: ${new URL('../../../docs/reference/launcher.md', import.meta.url).href}`
 
@@ -30,11 +30,19 @@ export async function launch(args) {
     console.log(usage)
     return 0
   }
+  // Without `--`, npm turns an option into a variable, and the program would open the last workspace.
+  const script = process.env.npm_lifecycle_event
+  const keptOption = ['ephemeral', 'headless'].find((name) => process.env[`npm_config_${name}`] === 'true')
+  if (keptOption !== undefined && (script === 'start' || script === 'dev')) {
+    const command = script === 'start' ? 'npm start' : 'npm run dev'
+    console.error(`npm has kept --${keptOption} for itself. Put -- before the options: ${command} -- --${keptOption}`)
+    return 2
+  }
   await ensurePackages()
   if (hasFlag('--print-runtime')) return printElectron()
   const isDevelopment = hasFlag('--dev')
-  // Only the server prints JSON.
-  const isHeadless = hasFlag('--headless') || hasFlag('--json')
+  // Only the server prints JSON or the version.
+  const isHeadless = hasFlag('--headless') || hasFlag('--json') || hasFlag('--version')
   const wantsWindow = !isHeadless && hasElectron()
   // Electron downloads while the program is built. A failure is reported afterwards.
   const electronPromise = wantsWindow && hasDisplay() ? findElectron() : undefined

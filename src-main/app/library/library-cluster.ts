@@ -31,6 +31,7 @@ export async function startLibraryCluster(choices: ClusterChoices, entries: Node
       addedEngines: choices.addedEngines.map((path) => resolve(path)),
       basePort: 0,
       schedulers: choices.schedulers ? 'on' : 'off',
+      allowOtherAccounts: choices.allowOtherAccounts,
       sharesSecrets: false,
     })
     const [{ failed }, { openLibraryClient }] = await Promise.all([host.start(), import('./library-client')])

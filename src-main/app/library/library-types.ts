@@ -41,6 +41,8 @@ export interface ClusterOptions {
   readonly directory?: string | undefined
   /** Whether a new cluster splits, merges and moves regions by itself. Default: false. */
   readonly schedulers?: boolean | undefined
+  /** Whether other accounts of this machine, as in containers, may connect. Linux refuses them by default. */
+  readonly allowOtherAccounts?: boolean | undefined
   /** The time limit of each operation of `client`. Default: 10,000. */
   readonly timeoutMs?: number | undefined
 }

@@ -34,6 +34,7 @@ export function readClusterOptions(options: unknown) {
     'addedEngines',
     'directory',
     'schedulers',
+    'allowOtherAccounts',
     'timeoutMs',
   ]
   const data = readOptions(options, 'startCluster', names)
@@ -47,6 +48,7 @@ export function readClusterOptions(options: unknown) {
     addedEngines: data.optional('addedEngines')?.list().map(readPath) ?? [],
     directory: data.optional('directory')?.text(),
     schedulers: data.optional('schedulers')?.boolean() ?? false,
+    allowOtherAccounts: data.optional('allowOtherAccounts')?.boolean(),
     timeoutMs: readTimeoutOption(data),
   }
 }

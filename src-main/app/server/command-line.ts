@@ -1,11 +1,9 @@
-import { parseArgs } from 'node:util'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { parseUserEngine, type UserEngine } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/app/text'
-import type { Sentences } from '#locales/text'
 import { optionsHelp, wrapHelp } from '../cli/common/help-layout'
 import { serverOptionsUsage, startOptionsUsage } from '../cli/common/start-options-usage'
-import { readStartOptions, startOptionTypes, type StartOptions } from '../session/start-options'
+import { parseScreenArguments } from '../session/screen-arguments'
+import { readStartOptions, startOptionTypes, usageError, type StartOptions } from '../session/start-options'
 
 /** The parsed command line of the headless server. */
 export type HeadlessCommand =
@@ -22,6 +20,18 @@ export type HeadlessCommand =
       readonly openBrowser: boolean
       readonly json: boolean
     }
+
+const optionTypes = {
+  port: { type: 'string' },
+  host: { type: 'string' },
+  ...startOptionTypes,
+  'user-data-dir': { type: 'string' },
+  'test-engine': { type: 'string', multiple: true },
+  open: { type: 'boolean' },
+  json: { type: 'boolean' },
+  version: { type: 'boolean' },
+  help: { type: 'boolean' },
+} as const
 
 const serveOptions = [
   ...startOptionsUsage,
@@ -44,7 +54,7 @@ ${optionsHelp(serveOptions)}`
  * @throws SandboxError INVALID_ARGUMENT
  */
 export function parseCommandLine(args: readonly string[]): HeadlessCommand {
-  const { values, positionals } = parseServeArgs(args)
+  const { values, positionals } = parseScreenArguments(args, optionTypes)
   if (values.help) return { kind: 'help' }
   if (values.version) return { kind: 'version' }
   const [name, item, ...extraArgs] = positionals
@@ -68,28 +78,6 @@ export function parseCommandLine(args: readonly string[]): HeadlessCommand {
   }
 }
 
-function parseServeArgs(args: readonly string[]) {
-  try {
-    return parseArgs({
-      args: [...args],
-      allowPositionals: true,
-      options: {
-        port: { type: 'string' },
-        host: { type: 'string' },
-        ...startOptionTypes,
-        'user-data-dir': { type: 'string' },
-        'test-engine': { type: 'string', multiple: true },
-        open: { type: 'boolean' },
-        json: { type: 'boolean' },
-        version: { type: 'boolean' },
-        help: { type: 'boolean' },
-      },
-    })
-  } catch (cause) {
-    throw usageError([SandboxError.from(cause).message.replace(/\.?$/, '.')], text('commandErrors.seeHelp'))
-  }
-}
-
 function parsePort(given: string | undefined): number {
   const port = given === undefined ? 0 : Number(given)
   if (given?.trim() === '' || !Number.isInteger(port) || port < 0 || port > 65_535) {
@@ -99,8 +87,4 @@ function parsePort(given: string | undefined): number {
     )
   }
   return port
-}
-
-function usageError(problem: Sentences, advice: Sentences): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', problem, { advice })
 }

@@ -1,10 +1,11 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import { isIP, type AddressInfo } from 'node:net'
+import { isIP, type AddressInfo, type Socket } from 'node:net'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { ReadableStream as NodeReadableStream } from 'node:stream/web'
 import { listenError } from '#base/env/listen-error'
+import { findStranger } from '#base/env/real/client-account'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isLoopback } from '#base/strings/host-port'
 import { text } from '#locales/app/text'
@@ -12,7 +13,6 @@ import type { Text } from '#locales/text'
 import { isProcedurePath, type Api } from '../api/api'
 import { unauthorizedBody } from '../api/error-shape'
 import { securityHeaders } from '../api/security-headers'
-import { accountOfClient } from './client-account'
 
 /** The HTTP server that serves the page and the API to browsers. */
 export interface HttpServer {
@@ -24,51 +24,52 @@ export interface HttpServer {
   readonly close: () => Promise<void>
 }
 
-const ROOT_UID = 0
+export interface HttpOptions {
+  readonly bindHost: string
+  /** The port to listen on, or 0 for any free port. */
+  readonly port: number
+  /** Whether a port on loopback also serves other accounts than this one and root. Default false. */
+  readonly allowOtherAccounts?: boolean | undefined
+  /** Whether `ps` will show the first address as an argument of the browser. Other accounts can then never use it. */
+  readonly isAddressExposed?: boolean
+  /** Receives the next one-time address when one has been used. */
+  readonly onNewAddress?: (address: string) => void
+}
 
 /**
  * Starts the HTTP server, which checks each request's access and then forwards it to the API.
- * @param port the port to listen on, or 0 for any free port
- * @param browserAccount the only account besides root that may use the first address, because `ps` shows the browser's
- * arguments. Undefined allows all. It applies only on Linux: other systems do not report a client's account.
- * @param onNewAddress receives the next one-time address when one has been used
  * @throws the errors of listenError
  */
-export async function listenHttp(
-  api: Pick<Api, 'handle'>,
-  {
-    bindHost,
-    port,
-    browserAccount,
-    onNewAddress,
-  }: {
-    readonly bindHost: string
-    readonly port: number
-    readonly browserAccount?: number | undefined
-    readonly onNewAddress?: (address: string) => void
-  },
-): Promise<HttpServer> {
+export async function listenHttp(api: Pick<Api, 'handle'>, options: HttpOptions): Promise<HttpServer> {
+  const { bindHost, port, allowOtherAccounts = false, onNewAddress } = options
+  let { isAddressExposed = false } = options
   const server = createServer()
   const boundPort = await listen(server, bindHost, port)
   const accessControl = createAccessControl({ bindHost, port: boundPort })
-  let requiredAccount = process.platform === 'linux' ? browserAccount : undefined
+  const isPrivate = !allowOtherAccounts && isLoopback((server.address() as AddressInfo).address)
+  const ownSockets = new WeakSet<Socket>()
+  const isOwnAccount = async (socket: Socket): Promise<boolean> => {
+    if (!ownSockets.has(socket) && (await findStranger(socket)) === undefined) ownSockets.add(socket)
+    return ownSockets.has(socket)
+  }
   const signIn = async (incoming: IncomingMessage, outgoing: ServerResponse, useCode: () => SignInResult) => {
-    const allowedAccount = requiredAccount
-    const account = allowedAccount === undefined ? undefined : await accountOfClient(incoming.socket)
-    const result = account === allowedAccount || account === ROOT_UID ? useCode() : wrongAccount()
+    const result = !isAddressExposed || (await isOwnAccount(incoming.socket)) ? useCode() : wrongAccount()
     if (result.kind === 'unauthorized') {
       sendText(outgoing, 401, unauthorizedBody(result.error))
       return
     }
-    requiredAccount = undefined
+    isAddressExposed = false
     sendText(outgoing, 200, result.token)
     onNewAddress?.(accessControl.address)
   }
 
-  server.on('request', (incoming, outgoing) => {
+  const answer = async (incoming: IncomingMessage, outgoing: ServerResponse) => {
     const { method = 'GET', url: target = '/', headers } = incoming
     const { host, origin, authorization } = headers
-    const decision = accessControl.check({ method, target, host, origin, authorization })
+    const decision =
+      isPrivate && !(await isOwnAccount(incoming.socket))
+        ? refuse(text('programErrors.onlyOwnAccount'))
+        : accessControl.check({ method, target, host, origin, authorization })
     switch (decision.kind) {
       case 'refused':
         sendText(outgoing, 403, `${decision.error.code}: ${decision.error.message}\n`)
@@ -77,12 +78,14 @@ export async function listenHttp(
         sendText(outgoing, 401, unauthorizedBody(decision.error))
         break
       case 'valid-code':
-        void signIn(incoming, outgoing, decision.useCode)
+        await signIn(incoming, outgoing, decision.useCode)
         break
       case 'admitted':
         void forward(api, incoming, outgoing)
     }
-  })
+  }
+  // If the account cannot be checked now, the browser tries again.
+  server.on('request', (incoming, outgoing) => void answer(incoming, outgoing).catch(() => outgoing.destroy()))
 
   return {
     get address(): string {

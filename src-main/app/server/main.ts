@@ -41,10 +41,12 @@ async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serv
     command.userDataDirectory === undefined
       ? userDataDirectory({ operatingSystem: process.platform, environment: process.env, homeDirectory: homedir() })
       : resolve(command.userDataDirectory)
+  const { allowOtherAccounts } = command.start
   const options: ServeOptions = {
     bindHost: command.bindHost,
     port: command.port,
-    browserAccount: command.openBrowser ? process.geteuid?.() : undefined,
+    allowOtherAccounts,
+    isAddressExposed: command.openBrowser,
     start: command.start,
     startContext: { environment: process.env, workingDirectory: process.cwd(), userDataDirectory: userData },
     rendererDirectory: join(__dirname, '..', 'renderer'),
@@ -56,7 +58,8 @@ async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serv
   }
   let server: HeadlessServer
   try {
-    server = await serve(createNativeMachine({ host: 'headless', env: hostEnv(), built: __dirname }), options, stopping)
+    const machine = createNativeMachine({ host: 'headless', env: hostEnv(), built: __dirname, allowOtherAccounts })
+    server = await serve(machine, options, stopping)
   } catch (thrown) {
     // The user has cancelled the start.
     if (stopping.aborted && SandboxError.is(thrown, 'CANCELLED')) process.exit(0)

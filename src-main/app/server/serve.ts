@@ -9,14 +9,9 @@ import { openSandbox, type Sandbox } from '../session/open-sandbox'
 import { logDefect, type ProgramLog } from '../session/program-log'
 import { closeWithDeadline } from '../session/shutdown'
 import { openAtStart, type StartOptions, type StartContext } from '../session/start-options'
-import { listenHttp, type HttpServer } from './http-server'
+import { listenHttp, type HttpOptions, type HttpServer } from './http-server'
 
-export interface ServeOptions {
-  readonly bindHost: string
-  /** The port to listen on, or 0 for any free port. */
-  readonly port: number
-  /** The only account besides root that may use the first address; see {@link listenHttp}. */
-  readonly browserAccount?: number | undefined
+export interface ServeOptions extends HttpOptions {
   readonly start: StartOptions
   readonly startContext: StartContext
   /** The folder of the built page, as an absolute path in the system's notation. */
@@ -24,8 +19,6 @@ export interface ServeOptions {
   /** The engines to add to the Workbench. The first one is tested at once. */
   readonly testEngines: readonly UserEngine[]
   readonly report: (error: unknown, where: string) => void
-  /** Receives the next one-time address when one has been used. */
-  readonly onNewAddress: (address: string) => void
   /** Receives the program's log as soon as it is open, so that later failures can be logged. */
   readonly onLog: (log: ProgramLog) => void
 }

@@ -22,10 +22,12 @@ export interface NativeMachineOptions {
   readonly env: Env
   /** The folder of the built program, as an absolute path in the system's notation. */
   readonly built: string
+  /** Whether the clusters that the program opens also serve other accounts. */
+  readonly allowOtherAccounts?: boolean | undefined
 }
 
 /** Returns the {@link Machine} of Node and Electron, which runs nodes in threads and processes and connects them by gRPC. */
-export function createNativeMachine({ host, env, built }: NativeMachineOptions): Machine {
+export function createNativeMachine({ host, env, built, allowOtherAccounts }: NativeMachineOptions): Machine {
   const program = (name: string) => join(built, `${name}.cjs`)
   const entries = { worker: program('node-worker'), process: program('node-process') }
   const resourcePath = (...names: readonly string[]) => toDiskPath(join(built, '..', '..', 'resources', ...names))
@@ -36,7 +38,7 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
     processId: process.pid,
     rpc: grpcTransport,
     async openHost(options) {
-      const cluster = await openRealCluster({ ...options, env, entries })
+      const cluster = await openRealCluster({ ...options, env, entries, allowOtherAccounts })
       void serveFaults(cluster, env, secretsPath())
       return cluster
     },

@@ -33,6 +33,11 @@ export async function openForSecondInstance(
   const { session } = sandbox
   if (program.stopping.aborted)
     throw new SandboxError('CANCELLED', text('sessionErrors.isQuitting'), { advice: text('advice.soon') })
+  if (options.allowOtherAccounts === true)
+    throw new SandboxError(
+      'INVALID_ARGUMENT',
+      text('programErrors.onlyAtFirstStart', { option: 'allow-other-accounts' }),
+    )
   if (item !== undefined) {
     const pathOrLink = resolveItem(startContext, item)
     await openItem(sandbox, pathOrLink, program)

@@ -7,7 +7,7 @@ import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { defaultWorkspaceDirectory, namedWorkspaceDirectory } from '#database/cluster/workspace/workspace'
 import { text } from '#locales/app/text'
-import type { Text } from '#locales/text'
+import type { Sentences } from '#locales/text'
 import { isLabLink, isLink, parseLinkAddress, OPERATIONS_ADDRESS } from '#tools/lab/common/links'
 import type { Sandbox } from './open-sandbox'
 import type { Session } from './session'
@@ -24,6 +24,8 @@ export interface StartOptions extends Omit<OpenRequest, 'where'> {
   readonly item: string | undefined
   /** Whether to open a cluster, which `--no-cluster` turns off. */
   readonly opensCluster: boolean
+  /** Whether the program's ports serve other accounts, whichever cluster it opens later. */
+  readonly allowOtherAccounts?: boolean | undefined
 }
 
 /** The start options, in the form that Node's `parseArgs` takes. */
@@ -38,6 +40,7 @@ export const startOptionTypes = {
   isolation: { type: 'string' },
   'base-port': { type: 'string' },
   'keep-versions': { type: 'string' },
+  'allow-other-accounts': { type: 'boolean' },
 } as const
 
 /**
@@ -67,7 +70,9 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
   const isEphemeral = values['ephemeral'] === true
   if (isEphemeral && workspace !== undefined)
     throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'workspace' }))
-  const other = Object.keys(startOptionTypes).find((name) => name !== 'no-cluster' && values[name] !== undefined)
+  const other = Object.keys(startOptionTypes).find(
+    (name) => name !== 'no-cluster' && name !== 'allow-other-accounts' && values[name] !== undefined,
+  )
   if (values['no-cluster'] === true && other !== undefined)
     throw usageError(text('commandErrors.notCombined', { option: 'no-cluster', other }))
   // A file opens instead of a cluster, so the option would have no effect.
@@ -84,6 +89,7 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
     isEphemeral,
     item: item === '' ? undefined : item,
     opensCluster: values['no-cluster'] !== true,
+    ...(values['allow-other-accounts'] === true && { allowOtherAccounts: true }),
     topology: {
       ...(coordinators === undefined ? {} : { coordinators }),
       ...(stores === undefined ? {} : { stores }),
@@ -96,8 +102,9 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
   }
 }
 
-function usageError(problem: Text): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', problem, { advice: text('commandErrors.seeHelp') })
+/** Creates the INVALID_ARGUMENT error for a wrong command line. */
+export function usageError(problem: Sentences, advice: Sentences = text('commandErrors.seeHelp')): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', problem, { advice })
 }
 
 /** The environment in which the program was started. Its directories are absolute, in the system's notation. */

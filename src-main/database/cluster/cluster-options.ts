@@ -74,6 +74,8 @@ export interface ClusterOptions {
   readonly host?: string | undefined
   /** The permissions for other machines (see NodeConfig). They apply to this start only. */
   readonly remoteAccess?: readonly RemotePermission[] | undefined
+  /** See `allowOtherAccounts` in NodeConfig. It applies to this start only. */
+  readonly allowOtherAccounts?: boolean | undefined
   /** See `sharesSecret` in NodeConfig. It applies to this start only. */
   readonly sharesSecrets?: boolean | undefined
   /** The options for recording engine calls. They apply to this start only, and are not saved with the cluster. */

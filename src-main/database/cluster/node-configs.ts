@@ -10,6 +10,7 @@ import { joinDiskPath } from './workspace/disk-path'
 /** Options of a single start, which the workspace does not keep. */
 export interface StartChoices {
   readonly sharesSecrets?: boolean | undefined
+  readonly allowOtherAccounts?: boolean | undefined
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   readonly addedEngineSettings?: NodeConfig['addedEngineSettings']
   readonly recording?: RecordingOptions | undefined
@@ -21,7 +22,7 @@ export interface StartChoices {
  */
 export function nodeConfigs(
   { directory, record, addedEngines, ids }: Pick<ClusterWorkspace, 'directory' | 'record' | 'addedEngines' | 'ids'>,
-  { remoteAccess = [], recording, sharesSecrets, addedEngineSettings }: StartChoices = {},
+  { remoteAccess = [], allowOtherAccounts, recording, sharesSecrets, addedEngineSettings }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { engine, storeEngines, host, settings, ports } = record
   const nodesWithAddresses = recordedNodes(record).map(({ nodeId, role, name }) => {
@@ -48,6 +49,7 @@ export function nodeConfigs(
     stores,
     settings,
     remoteAccess,
+    ...(allowOtherAccounts === true && { allowOtherAccounts }),
     ...(sharesSecrets === false && { sharesSecret: false }),
     ...(node.role === 'store' && addedEngines.length > 0 && { addedEngines, addedEngineSettings }),
     ...(recording !== undefined && {

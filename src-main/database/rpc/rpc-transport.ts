@@ -13,10 +13,12 @@ export interface RpcServeOptions extends NodeAccess {
   readonly host?: string
   /** The port to listen on. 0 selects a free port. */
   readonly port: number
+  /** Whether a port on loopback also serves other accounts than this one and root. Default false. */
+  readonly allowOtherAccounts?: boolean | undefined
   /** The size limit for requests and responses. Default 64 MiB. */
   readonly maxMessageBytes?: number
   readonly env: Pick<Env, 'clock' | 'openFiles'>
-  /** Called when the server runs short of resources, such as file descriptors. */
+  /** Called when the server runs short of resources, such as file descriptors, or refuses an account. */
   readonly onWarning?: (error: SandboxError) => void
   /** The gate that queues requests and responses while the node is paused. */
   readonly gate?: PauseGate

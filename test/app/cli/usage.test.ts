@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { commands } from '#app/cli/command-list'
-import { nearestName } from '#app/cli/options'
 import { usage } from '#app/server/command-line'
+import { nearestName } from '#base/strings/nearest-name'
 import { CommandLine } from './support'
 
 describe('help', () => {

@@ -23,12 +23,32 @@ describe('parseWindowCommandLine', () => {
     const args = ['--no-sandbox', '--workspace', '/w', '--user-data-dir=/u', '--lang=zh-CN']
     expect(parseWindowCommandLine(args)).toMatchObject({ workspace: '/w', opensCluster: true })
     expect(parseWindowCommandLine(['--workspace=/w'])).toMatchObject({ workspace: '/w' })
-    expect(parseWindowCommandLine(['--workspace'])).toMatchObject({ workspace: undefined })
     expect(parseWindowCommandLine(['--no-cluster'])).toMatchObject({ opensCluster: false })
     expect(parseWindowCommandLine(['--stores=1'])).toMatchObject({ topology: { stores: 1 } })
     expect(() => parseWindowCommandLine(['--no-cluster', '--stores=1'])).toThrow('cannot be combined with --stores')
     expect(() => parseWindowCommandLine(['a.lab', '--stores=1'])).toThrow('--stores is an option of a cluster')
     expect(() => parseWindowCommandLine(['--workspace', '-'])).toThrow('needs a path')
+  })
+
+  it.each([
+    [['--ephemrel'], /Unknown option --ephemrel.*--ephemeral/],
+    [['-ephemeral'], /Unknown option -ephemeral.*--ephemeral/],
+    [['--disable-gpu'], /--disable-gpu.*--chromium/],
+    [['--chromium', '--disable-gpu', '--ephemrel'], /--ephemrel/],
+    [['--chromium', 'disable-gpu'], /--chromium.*switch/],
+    [['--chromium', '--ephemeral'], /--chromium.*switch/],
+    [['--ephemeral=yes'], /--ephemeral/],
+    [['--workspace'], /--workspace/],
+    [['--workspace', ''], /--workspace needs a/],
+    [['--workspace', '--ephemeral'], /--workspace/],
+    [['a.lab', 'b.lab'], /b\.lab/],
+  ])('refuses %j, instead of opening the last workspace', (args, message) => {
+    expect(() => parseWindowCommandLine(args)).toThrow(message)
+  })
+
+  it('leaves each switch after --chromium to Chromium', () => {
+    const args = ['--chromium', '--disable-gpu', '--ephemeral', '--chromium', '--force-device-scale-factor=2']
+    expect(parseWindowCommandLine(args)).toMatchObject({ isEphemeral: true, item: undefined })
   })
 })
 

@@ -103,6 +103,13 @@ describe('npm start', () => {
     expect((await ended).status).toBe(7)
   })
 
+  it('refuses to start if npm has kept an option for itself', async () => {
+    const env = { npm_lifecycle_event: 'start', npm_config_ephemeral: 'true' }
+    const { status, stdout, stderr } = await createFakeProject().start([], env)
+    expect([status, stdout]).toEqual([2, ''])
+    expect(stderr).toContain('npm start -- --ephemeral')
+  })
+
   it('prints its options', async () => {
     expect((await createFakeProject().start(['--help'])).stdout).toContain('--headless')
   })

@@ -56,8 +56,8 @@ describe('command line of the HTTP server', () => {
     [['serve', '--port', '65536'], /65536.*0 to 65535/],
     [['serve', '--port', '80.5'], /80\.5/],
     [['serve', '--port', 'x'], /"x" is not a port/],
-    [['serve', '--port='], /not a port/],
-    [['serve', '--bort', '80'], /--bort.*--help/],
+    [['serve', '--port='], /--port needs a value/],
+    [['serve', '--bort', '80'], /--bort.*--port/],
   ])('rejects the arguments %j with a message', (args, sentence) => {
     expect(() => parseCommandLine(args)).toThrow(sentence)
     expect(() => parseCommandLine(args)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
@@ -67,8 +67,16 @@ describe('command line of the HTTP server', () => {
 describe('openBrowser', () => {
   it('passes the address to the browser as one argument, without a shell', () => {
     const address = 'http://127.0.0.1:1/?code=a&b=c'
-    expect(browserCommand('linux', address)).toEqual(['xdg-open', address])
-    expect(browserCommand('darwin', address)).toEqual(['open', address])
-    expect(browserCommand('win32', address).at(-1)).toBe(address)
+    expect(browserCommand('linux', address)).toEqual({ command: 'xdg-open', args: [address] })
+    expect(browserCommand('win32', address).args.at(-1)).toBe(address)
+  })
+
+  it('keeps the address out of the arguments on macOS, where other accounts could read and use it', () => {
+    const address = 'http://127.0.0.1:1/?code=a'
+    expect(browserCommand('darwin', address)).toEqual({
+      command: 'osascript',
+      args: ['-'],
+      input: `open location "${address}"\n`,
+    })
   })
 })

@@ -5,17 +5,28 @@ import { createTRPCClient, httpBatchLink } from '@trpc/client'
 import { afterEach, describe, expect, it } from 'vitest'
 import { transformer } from '#app/api/common/transformer'
 import type { ApiRouter } from '#app/api/router'
-import { listenHttp, type HttpServer } from '#app/server/http-server'
-import { needsLinux, wineCannot } from '#test/support/skip'
+import { listenHttp, type HttpOptions, type HttpServer } from '#app/server/http-server'
+import { skipIf, wineCannot } from '#test/support/skip'
+
+const needsOtherAccount = skipIf(
+  process.platform !== 'linux' || process.geteuid?.() !== 0,
+  'only root on Linux can connect as another account',
+)
+
+/** Returns the status. The process changes its account itself, because Node may be in root's home folder. */
+async function fetchAsNobody(url: string, request: RequestInit = {}): Promise<number> {
+  const script = `process.setuid(65534); fetch('${url}', ${JSON.stringify(request)}).then(({ status }) => console.log(status))`
+  return Number((await promisify(execFile)(process.execPath, ['-e', script])).stdout)
+}
 
 let host: HttpServer
 let newAddresses: string[]
 afterEach(() => host.close())
 
-const open = async (handle: (request: Request) => Promise<Response>, browserAccount?: number) => {
+const open = async (handle: (request: Request) => Promise<Response>, options: Partial<HttpOptions> = {}) => {
   newAddresses = []
   const onNewAddress = (address: string) => newAddresses.push(address)
-  host = await listenHttp({ handle }, { bindHost: '127.0.0.1', port: 0, browserAccount, onNewAddress })
+  host = await listenHttp({ handle }, { bindHost: '127.0.0.1', port: 0, onNewAddress, ...options })
 }
 const origin = () => `http://127.0.0.1:${host.port}`
 const exchangeCode = () => {
@@ -74,7 +85,7 @@ describe('listenHttp', () => {
   )
 
   it('exchanges the code in the address for the token, and announces the next address', async () => {
-    await open(() => Promise.resolve(new Response()), process.geteuid?.())
+    await open(() => Promise.resolve(new Response()), { isAddressExposed: true })
     const { address } = host
     const answer = await exchangeCode()
     expect(answer).toMatchObject({ status: 200, body: expect.stringMatching(/^[\w-]{43}$/) as string })
@@ -83,31 +94,33 @@ describe('listenHttp', () => {
     expect(host.address).not.toBe(address)
   })
 
+  it.each([
+    [{}, 403],
+    [{ allowOtherAccounts: true }, 200],
+  ])('answers another account with the options %j with status %i', needsOtherAccount, async (options, status) => {
+    await open(() => Promise.resolve(new Response()), options)
+    expect(await fetchAsNobody(host.address)).toBe(status)
+  })
+
   it(
     'refuses another account that has read the address in the arguments of the browser',
-    needsLinux('/proc'),
+    needsOtherAccount,
     async () => {
-      const own = process.geteuid?.() ?? 0
-      const nobody = 65_534
-      await open(() => Promise.resolve(new Response()), own === 0 ? own : own + 1)
+      await open(() => Promise.resolve(new Response()), { allowOtherAccounts: true, isAddressExposed: true })
       const { address } = host
       const authorization = `Code ${new URL(address).searchParams.get('code') ?? ''}`
-      const request = `{ method: 'POST', headers: { authorization: '${authorization}', origin: '${origin()}' } }`
-      const script = `fetch('${origin()}/token', ${request}).then(({ status }) => console.log(status))`
-      // Root is always admitted. The process changes its account itself, because Node may be in root's home folder.
-      const changeAccount = own === 0 ? `process.setuid(${nobody});` : ''
-      const { stdout } = await promisify(execFile)(process.execPath, ['-e', changeAccount + script])
-      expect(stdout).toBe('401\n')
+      const signIn = () =>
+        fetchAsNobody(`${origin()}/token`, { method: 'POST', headers: { authorization, origin: origin() } })
+      expect(await signIn()).toBe(401)
       // The try has neither used up the code nor opened it to all accounts.
       expect([host.address, newAddresses]).toEqual([address, []])
-      const again = await promisify(execFile)(process.execPath, ['-e', changeAccount + script])
-      expect(again.stdout).toBe('401\n')
-      if (own === 0) expect(await exchangeCode()).toMatchObject({ status: 200 })
+      expect(await signIn()).toBe(401)
+      expect(await exchangeCode()).toMatchObject({ status: 200 })
     },
   )
 
   it('gives the token to only one of several tries that arrive together', async () => {
-    await open(() => Promise.resolve(new Response()), process.geteuid?.())
+    await open(() => Promise.resolve(new Response()), { isAddressExposed: true })
     const answers = await Promise.all([exchangeCode(), exchangeCode(), exchangeCode()])
     expect(answers.map(({ status }) => status).sort()).toEqual([200, 401, 401])
     expect(newAddresses).toEqual([host.address])

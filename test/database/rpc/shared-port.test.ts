@@ -9,7 +9,7 @@ it.each([[['GET / HTTP/1.1\r\n\r\n']], [['GE', 'T / HTTP', '/1.1\r\n\r\n']]])(
   'hands the bytes that have already arrived to gRPC in one piece: %j',
   async (pieces) => {
     const received: string[] = []
-    const port = new SharedPort({} as BaiduPort, (handed) =>
+    const port = new SharedPort({} as BaiduPort, { admits: () => Promise.resolve(true) }, (handed) =>
       handed.on('data', (piece) => received.push(String(piece))).resume(),
     )
     const socket = new PassThrough()

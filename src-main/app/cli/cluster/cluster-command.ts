@@ -26,7 +26,7 @@ import { serveFaults } from '#tools/faults/fault-service'
 import { offersFolders } from '#tools/inspection/folder-source'
 import { configureSchedulers } from '#tools/operations/schedulers'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
-import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
+import { isolationOption, keepVersionsOption, basePortOption, otherAccountsOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
 import { usageError } from '../options'
 import { parseEngineSettings, parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
@@ -87,6 +87,7 @@ The output of your modules appears on standard error. When a file changes, the c
       placeholder: 'ADDRESS',
       help: 'the address on which the nodes listen (default: 127.0.0.1). Every machine that can connect to it can read and change all data',
     },
+    otherAccountsOption,
     {
       name: 'remote-access',
       placeholder: remotePermissions.join('|'),
@@ -167,6 +168,7 @@ The output of your modules appears on standard error. When a file changes, the c
       basePort,
       host: options.text('host'),
       recording: record === undefined ? undefined : { directory: toDiskPath(resolve(record)), hidesValues },
+      allowOtherAccounts: options.flag('allow-other-accounts'),
       remoteAccess: options.choices('remote-access', remotePermissions),
       settings: {
         ...(keepVersions !== undefined && { keepVersionsMs: parseKeepVersions(keepVersions) }),

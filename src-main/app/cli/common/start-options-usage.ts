@@ -21,6 +21,12 @@ export const keepVersionsOption: OptionHelp = {
   help: 'how long old versions of keys are kept: 30s, 10m, 7d, or off to keep them forever (default: 10m)',
 }
 
+/** The option `--allow-other-accounts`, which the command `cluster` also has. */
+export const otherAccountsOption: OptionHelp = {
+  name: 'allow-other-accounts',
+  help: 'let the other accounts of this machine and its containers connect, and so read and change all data; for this start only',
+}
+
 /**
  * The options for starting the program with its screens. They are not beside the code that reads them, because the help
  * of commands shows them, too.
@@ -44,6 +50,7 @@ export const startOptionsUsage: readonly OptionHelp[] = [
   basePortOption,
   keepVersionsOption,
   isolationOption,
+  otherAccountsOption,
 ]
 
 /** The options that matter when a browser shows the screens. In the window, users choose their code in a file dialog. */

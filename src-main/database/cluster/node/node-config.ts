@@ -70,6 +70,8 @@ export interface NodeConfig {
   readonly sharesSecret?: boolean
   /** The services that callers on other machines may use with the node's secret. The default is none. */
   readonly remoteAccess?: readonly RemotePermission[]
+  /** Whether ports on loopback also serve other accounts than this one and root. The default is false. */
+  readonly allowOtherAccounts?: boolean
   /**
    * The recording of all raw engine calls, in files that begin with the Disk path `path`. By default, only a node with
    * `checksRows` records, in `calls/`.
@@ -130,6 +132,7 @@ export function readNodeConfig(data: PlainData): NodeConfig {
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').boolean() }),
     ...(data.field('recordDirectory').exists && { recordDirectory: data.field('recordDirectory').text() }),
     ...(data.optional('sharesSecret')?.boolean() === false && { sharesSecret: false }),
+    ...(data.optional('allowOtherAccounts')?.boolean() === true && { allowOtherAccounts: true }),
     ...(data.field('remoteAccess').exists && {
       remoteAccess: data
         .field('remoteAccess')

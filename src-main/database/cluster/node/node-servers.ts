@@ -48,6 +48,7 @@ export class NodeServers {
       gate,
       secret: this.#secret,
       remoteAccess: config.remoteAccess,
+      allowOtherAccounts: config.allowOtherAccounts,
     })
     this.#servers.push(server)
     cleanups.push(({ isOrderly }) => (isOrderly && graceMs > 0 ? server.close({ graceMs }) : server.closeNow()))

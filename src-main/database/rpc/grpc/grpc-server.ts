@@ -6,6 +6,7 @@ import { grpcStatusCodes, grpcStatusOf } from '../errors/grpc-status'
 import type { RpcServer, RpcServeOptions } from '../rpc-transport'
 import type { UnaryMethod } from '../unary-method'
 import { createAccessInterceptor } from './access-control'
+import { AccountGate } from './account-gate'
 import { asBuffer, asBytes } from './byte-view'
 import { CallDispatcher } from './call-dispatcher'
 import { callMetadata } from './call-metadata'
@@ -101,6 +102,7 @@ export class GrpcServer implements RpcServer {
     })
     const sharedPort = new SharedPort(
       { registry, dispatcher, unfinishedRequests, maxCalls: MAX_CALLS_PER_CONNECTION },
+      new AccountGate(options),
       (socket) => {
         grpc.inject(server, socket)
       },

@@ -54,6 +54,10 @@ export const en = {
   needsSecret:
     '{typeName} needs this node\'s secret as metadata {secretHeader}. It is the second word of the file "{secretFile}" in the node\'s folder.',
   onlyLocal: 'This node accepts {typeName}.{method} only from its own machine. {remedy}.',
+  onlyOwnAccount: 'This node serves only the account that started it.',
+  refusedAccount: 'A client of another account (user id {account}) was refused.',
+  allowOtherAccounts:
+    'To admit other accounts, start with --allow-other-accounts, or set allowOtherAccounts in startCluster or in the configuration of the node.',
   handlerExists: '{path} already has a handler: add each service once.',
   invalidTraceId: 'Invalid trace id "{traceId}": it must have 1 to 64 of the digits 0 to 9 and a to f.',
   tooManyElements: 'The request of {method} has more than {max} elements. Send fewer in one request.',

@@ -53,6 +53,10 @@ export const zhCN: Texts<typeof en> = {
   needsSecret:
     '{typeName} 需要以元数据 {secretHeader} 提供此节点的密钥。密钥是节点文件夹中文件“{secretFile}”的第二个词。',
   onlyLocal: '此节点只接受来自本机的 {typeName}.{method}。{remedy}。',
+  onlyOwnAccount: '此节点只为启动它的账户提供服务。',
+  refusedAccount: '已拒绝另一个账户（用户 ID {account}）的客户端。',
+  allowOtherAccounts:
+    '如需允许其他账户，请用 --allow-other-accounts 启动，或在 startCluster 或节点配置中设置 allowOtherAccounts。',
   handlerExists: '{path} 已有处理函数：每个服务只能添加一次。',
   invalidTraceId: '追踪 ID“{traceId}”无效：它须由 1 到 64 个 0 到 9、a 到 f 的字符组成。',
   tooManyElements: '{method} 的请求超过了 {max} 个元素。请减少单个请求中的元素。',

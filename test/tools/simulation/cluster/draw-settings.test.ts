@@ -35,6 +35,7 @@ const options: Readonly<Record<string, string | ((settings: RunSettings) => unkn
   ephemeral: 'disks are simulated',
   'base-port': 'the network is simulated',
   host: 'the network is simulated',
+  'allow-other-accounts': 'there are no other accounts',
   'remote-access': 'there are no other machines',
   record: 'it only writes a copy of the calls of the engines',
   'hide-values': 'it belongs to --record',

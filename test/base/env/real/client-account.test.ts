@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { endianness } from 'node:os'
 import { describe, expect, it } from 'vitest'
-import { accountInTable, accountOfClient } from '#app/server/client-account'
+import { accountInTable as accountOf, findStranger, parseSocketTable } from '#base/env/real/client-account'
 import { skipIf, needsLinux } from '#test/support/skip'
 
 const connection = { remoteAddress: '127.0.0.1', remotePort: 0xc350, localAddress: '127.0.0.1', localPort: 0x1f90 }
@@ -11,6 +11,9 @@ const SERVER = '0100007F:1F90'
 
 const row = (from: string, to: string, account: number, { state = '01', inode = 4711 } = {}) =>
   `   7: ${from} ${to} ${state} 00000000:00000000 00:00000000 00000000 ${account}        0 ${inode} 1 0000 20 4 30 10 -1\n`
+
+const accountInTable = (table: string, ends: Parameters<typeof accountOf>[1]) =>
+  accountOf(parseSocketTable(table), ends)
 
 describe('the account of a client', skipIf(endianness() !== 'LE', 'the processor is big-endian'), () => {
   it('ignores connections that have the same ports and other addresses', () => {
@@ -43,7 +46,7 @@ describe('the account of a client', skipIf(endianness() !== 'LE', 'the processor
     await once(server, 'listening')
     const client = connect({ host: '127.0.0.1', port: (server.address() as AddressInfo).port })
     const [socket] = (await once(server, 'connection')) as [Socket]
-    expect(await accountOfClient(socket)).toBe(process.geteuid?.())
+    expect(await findStranger(socket)).toBeUndefined()
     client.end()
     server.close()
   })
