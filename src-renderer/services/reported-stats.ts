@@ -11,9 +11,10 @@ export function useReportedStats() {
   const { t, locale } = useI18n()
   const textOf = (value: number | undefined, format: typeof formatBytes) =>
     value === undefined ? t('reported.notYet') : format(value, locale.value)
+  const formatEstimate = (count: number) => t('reported.about', { count: formatCount(count, locale.value) })
   return {
     bytes: (value: number | undefined) => textOf(value, formatBytes),
     keys: ({ keyCount, isTransactional }: KeyCount) =>
-      keyCount === undefined && isTransactional ? t('reported.notCounted') : textOf(keyCount, formatCount),
+      keyCount === undefined && isTransactional ? t('reported.notCounted') : textOf(keyCount, formatEstimate),
   }
 }

@@ -55,7 +55,7 @@ describe('the metrics of a real DingoDB', () => {
       return stdout
     }
     expect(await show('healthy', 80_003)).toMatch(/^Size: not reported yet, rows: not reported yet$/m)
-    expect(await show('healthy-later', 80_003)).toMatch(/^Size: not reported yet, rows: 4$/m)
+    expect(await show('healthy-later', 80_003)).toMatch(/^Size: not reported yet, rows: about 4$/m)
     expect(JSON.parse(await show('healthy-later', 80_003, '--json'))).toMatchObject({ sizeBytes: null, keyCount: 4 })
     expect(await show('healthy-later', 80_007)).toMatch(/rows: not counted$/m)
   })

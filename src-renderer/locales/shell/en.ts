@@ -346,7 +346,7 @@ export const en = {
       hash: 'keys in hash part {part} of {parts}',
     },
   },
-  reported: { notYet: 'not reported yet', notCounted: 'not counted' },
+  reported: { notYet: 'not reported yet', notCounted: 'not counted', about: 'about {count}' },
   ui: {
     noBytes: 'No bytes',
     parts: 'Meaning of the bytes',

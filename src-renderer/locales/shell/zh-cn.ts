@@ -342,7 +342,7 @@ export const zhCN: Texts<typeof en> = {
       hash: '哈希分区 {part}（共 {parts}）中的 key',
     },
   },
-  reported: { notYet: '尚未上报', notCounted: '未统计' },
+  reported: { notYet: '尚未上报', notCounted: '未统计', about: '约 {count}' },
   ui: {
     noBytes: '没有字节',
     parts: '各字节的含义',

@@ -299,5 +299,5 @@ function sizeText({ entry, stats }: RegionFacts): string {
   // DingoDB never counts the rows of a transactional region.
   const uncountedText = isTransactionalKey(entry.range.start) ? 'not counted' : unknownText
   const size = sizeBytes === undefined ? unknownText : formatBytes(sizeBytes, 'en')
-  return `Size: ${size}, rows: ${keyCount === undefined ? uncountedText : formatCount(keyCount, 'en')}`
+  return `Size: ${size}, rows: ${keyCount === undefined ? uncountedText : `about ${formatCount(keyCount, 'en')}`}`
 }

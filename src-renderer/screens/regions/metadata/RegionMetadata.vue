@@ -11,6 +11,7 @@ import { useReportedStats } from '#renderer/services/reported-stats'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import CopyButton from '#renderer/ui/CopyButton.vue'
+import { formatCount } from '#renderer/ui/format'
 import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import ReplicaPlacement from '../change/ReplicaPlacement.vue'
@@ -35,7 +36,7 @@ const {
   isOutdated?: boolean
 }>()
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const comparison = useComparisonStore()
@@ -54,9 +55,9 @@ const sizeText = computed(() => {
   const { row } = detail
   const bytes = statsFormatter.bytes(row.sizeBytes)
   if (row.hasVectors) return t('regions.fields.size', { bytes })
-  const count = statsFormatter.keys({ ...row, keyCount: countedRows() ?? row.keyCount })
-  const isEstimate = countedRows() === undefined && row.keyCount !== undefined
-  return t('regions.fields.rowsAndSize', { rows: isEstimate ? t('data.about', { count }) : count, bytes })
+  const counted = countedRows()
+  const rows = counted === undefined ? statsFormatter.keys(row) : formatCount(counted, locale.value)
+  return t('regions.fields.rowsAndSize', { rows, bytes })
 })
 /** Whether entries were applied since the size was measured, which stores do only periodically. */
 const isSizeOld = computed(() => {
