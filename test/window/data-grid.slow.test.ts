@@ -136,6 +136,16 @@ it(
     await page.getByRole('row', { name: /Anna 8\.00/ }).waitFor()
     await apiOfPage(page).nodes.repairAll.mutate()
 
+    // A click during a slow save must not redirect the values that were typed before it.
+    await apiOfPage(page).nodes.slowDisk.mutate({ nodeId: 20_001, delayMs: 300 })
+    await cell('8.00').click()
+    await press(page, '5', 'Enter', '6', 'Enter')
+    await cell('Anna').click()
+    await page.locator('.cell[aria-busy]').first().waitFor({ state: 'detached' })
+    await page.getByRole('row', { name: /Anna 5\.00/ }).waitFor()
+    await page.getByRole('row', { name: /倪 6\.00/ }).waitFor()
+    await apiOfPage(page).nodes.repairAll.mutate()
+
     // The details open over this cell between the two clicks.
     await page.getByRole('complementary', { name: 'Row details' }).getByRole('button', { name: 'Close' }).click()
     await cell('parcel').dblclick()

@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, shallowRef } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import { bytesToHex } from '#base/bytes/hex'
@@ -7,6 +7,7 @@ import { isUnreadable } from '#database/model/rows/cells'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useHostNowMs } from '#renderer/services/host-age'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { KeyInput, RestoreView, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import type { PairView } from '#tools/inspection/keys/pair-page'
@@ -48,6 +49,9 @@ export interface StoredValue {
   readonly row: RowView | undefined
 }
 
+/** Resolves to the whole value on which a queued write is based, or to undefined if the row is known to have changed. */
+export type SeenValue = () => Promise<Uint8Array | undefined>
+
 /** Whether a row's value and all its columns are loaded without truncation. */
 export const isFullyLoaded = ({ value, valueBytes, row }: Pick<ShownRow, 'value' | 'valueBytes' | 'row'>): boolean =>
   value?.length === valueBytes && (row?.shortened.length ?? 0) === 0
@@ -56,7 +60,7 @@ export const isFullyLoaded = ({ value, valueBytes, row }: Pick<ShownRow, 'value'
  * Whether the result of `wholeValueOf` is the value that the list shows. A shortened value is read again, so a
  * compare-and-set would not notice a change since the listing.
  */
-export const isAsListed = ({ value }: StoredValue, pair: PairView): boolean =>
+const isAsListed = ({ value }: StoredValue, pair: PairView): boolean =>
   isFullyLoaded(pair) || (value !== undefined && crc32c(value) === pair.checksum)
 
 /** Whether a row can be edited by column. Unreadable parts would be lost. */
@@ -71,6 +75,13 @@ export const useRowStore = defineStore('row', () => {
   const client = useApiClient()
   const rowList = useRowsStore()
   const nowMs = useHostNowMs()
+  const session = useSessionStore()
+  /** The value that {@link replace} last wrote to each row, by its key in hex. */
+  const ownValues = new Map<string, Uint8Array | undefined>()
+  watch(
+    () => session.generation,
+    () => ownValues.clear(),
+  )
   const selectedKey = shallowRef<Uint8Array>()
   const rowQuery = useCustomQuery(['keyspace.page', 'keyspace.expiry'], readRow, {
     input: () => selectedKey.value,
@@ -175,18 +186,35 @@ export const useRowStore = defineStore('row', () => {
   const wholeValueOf = async (pair: PairView): Promise<StoredValue> =>
     isFullyLoaded(pair) ? { value: pair.value, row: pair.row } : readStoredValue(rawKey(pair.key.bytes))
 
+  /**
+   * Remembers a row as the user sees it now, for a write that waits in a queue. The user's own writes that end before it
+   * are no conflict.
+   * @param whole the value that the user sees, if it is not the listed one
+   */
+  function see(pair: PairView, whole?: Uint8Array): SeenValue {
+    const hex = bytesToHex(pair.key.bytes)
+    const ownValue = ownValues.get(hex)
+    return async () => {
+      if (ownValues.get(hex) !== ownValue) return ownValues.get(hex)
+      if (whole !== undefined) return whole
+      const stored = await wholeValueOf(pair)
+      return isAsListed(stored, pair) ? stored.value : undefined
+    }
+  }
+
   /** Reads a row after a change. It ignores a failure, because the change itself has succeeded. */
   const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : rowQuery.loadOther(key))
 
   /** Writes or deletes a row without selecting it, and resolves to false if it no longer has the expected value. */
   async function replace(
     key: Uint8Array,
-    expected: Uint8Array,
+    expected: Uint8Array | undefined,
     value: Uint8Array | undefined,
     expiry?: ExpiryOptions,
   ): Promise<boolean> {
     const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected, value, ...expiry })
     await reread(key)
+    if (isSet) ownValues.set(bytesToHex(key), value)
     return isSet
   }
 
@@ -233,6 +261,7 @@ export const useRowStore = defineStore('row', () => {
     loadFullValue,
     readStoredValue,
     wholeValueOf,
+    see,
     reread,
     write,
     replace,

@@ -86,13 +86,13 @@ const isAdding = ref(false)
 const isEditing = ref(false)
 const focusedColumn = ref<number>()
 const isDrawerOpen = ref(false)
-const { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo, overwrite } =
-  useRowRemoval({
-    table,
-    selection,
-    isAdding,
-    close,
-  })
+const { changes, keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected } = useRowRemoval({
+  table,
+  tableName: () => name.value,
+  selection,
+  isAdding,
+  close,
+})
 
 const canWrite = computed(() => session.view?.capabilities.write === true)
 const whyReadOnly = computed(() => {
@@ -172,7 +172,7 @@ function selectRows(markedRows: MarkedRows): void {
 }
 
 async function add(): Promise<void> {
-  if ((await rowsView.value?.finishEdit()) === false) return
+  if (rowsView.value?.finishEdit() === false) return
   if (isAdding.value || !(await mayDiscardVisible())) return
   selection.dropSeveral()
   void updateQuery({ view: undefined })
@@ -181,7 +181,11 @@ async function add(): Promise<void> {
 }
 
 async function edit(): Promise<void> {
-  if ((await rowsView.value?.finishEdit()) === false) return
+  if (rowsView.value?.finishEdit() === false) return
+  // The form must begin with the values that are still being saved. The user may go on in the grid meanwhile.
+  const editedKeyHex = keyHex.value
+  await changes.settled()
+  if (keyHex.value !== editedKeyHex || rowsView.value?.isEditingCell() === true) return
   if (isAdding.value && !(await mayDiscardVisible())) return
   isAdding.value = false
   const source = rowsView.value?.activeColumn()?.source
@@ -225,11 +229,11 @@ provideDataCommands({
   canWrite,
   whyReadOnly,
   selection,
-  canUndo,
+  canUndo: changes.canUndo,
   add,
   edit,
   remove: removeSelected,
-  undo,
+  undo: changes.undo,
   newTable,
   tableFromFile,
   reload,
@@ -324,8 +328,7 @@ provideDataCommands({
           :is-empty
           :why-read-only="canWrite ? whyReadOnly : t('data.readOnly')"
           :is-form-open="isAdding || isEditing"
-          :overwrite-rows="overwrite"
-          @edited="addUndo"
+          :changes
           @select="selectRows"
           @open="isDrawerOpen = true"
           @add="add"
@@ -369,7 +372,7 @@ provideDataCommands({
           :regions
           :has-columns
           :is-transactional="tableId !== undefined && regions.segments.value.some(canBeLocked)"
-          @edited="addUndo"
+          @edited="changes.addUndo"
           @saved="onRowSaved"
           @cancel="showSelectedKey"
         />
@@ -383,7 +386,7 @@ provideDataCommands({
           :region-id="regionOfKey"
           :can-write="canChangeRow"
           @update:editing="$event ? edit() : endEdit()"
-          @edited="addUndo"
+          @edited="changes.addUndo"
           @remove="row.selectedRow && remove([row.selectedRow.key])"
           @close="close"
         />

@@ -1,3 +1,4 @@
+import { promiseTimeout } from '@vueuse/core'
 import {
   inject,
   nextTick,
@@ -45,10 +46,17 @@ function trackChanges(getInput: () => unknown): ChangeTracker {
 /** The pending prompt to discard unsaved input, which `shell/DiscardDialog.vue` shows. */
 export const discardQuestion = shallowRef<{ readonly answer: (isDiscarded: boolean) => void }>()
 
+/** The field in which the user last typed. The click that leads to the prompt has taken the focus from it. */
+let lastField: HTMLElement | undefined
+window.addEventListener('focusin', ({ target }) => {
+  if (target instanceof HTMLElement && target.matches(':is(input, textarea):not([data-shortcuts])')) lastField = target
+})
+
 async function mayDiscard(isLost: (form: GuardedForm) => boolean): Promise<boolean> {
   const affectedForms = [...forms].filter((form) => isLost(form) && form.isChanged())
   if (affectedForms.length === 0) return true
   discardQuestion.value?.answer(false)
+  const field = lastField
   const isDiscarded = await new Promise<boolean>((resolve) => {
     const question = {
       answer: (isConfirmed: boolean) => {
@@ -61,6 +69,8 @@ async function mayDiscard(isLost: (form: GuardedForm) => boolean): Promise<boole
   })
   // Mark the input as saved, so that the guards that run next do not ask again.
   if (isDiscarded) for (const { markSaved } of affectedForms) markSaved()
+  // The dialog first gives the focus back to the element that had it.
+  else void promiseTimeout(0).then(() => discardQuestion.value ?? field?.focus())
   return isDiscarded
 }
 
@@ -96,6 +106,13 @@ export function protectStoredInput(getInput: () => unknown): Pick<UnsavedInput, 
 export function askBeforeClosingPage(wouldLose: () => boolean): void {
   unloadChecks.add(wouldLose)
   onScopeDispose(() => unloadChecks.delete(wouldLose))
+}
+
+/** Asks before another cluster opens or the page closes, whenever `isChanged` returns true. */
+export function askBeforeLeavingCluster(isChanged: () => boolean, discard: () => void): void {
+  const form: GuardedForm = { isInView: false, isChanged, markSaved: discard, isLostAt: () => false }
+  forms.add(form)
+  onScopeDispose(() => forms.delete(form))
 }
 
 const dialogKey: InjectionKey<UnsavedInput> = Symbol('unsaved input of a dialog')

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { clamp, useElementSize } from '@vueuse/core'
-import { computed, onMounted, ref, useId, useTemplateRef } from 'vue'
+import { computed, onMounted, ref, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf } from '#database/model/rows/row-columns'
 import { withTypedText } from '#renderer/parts/tables/cell-input'
@@ -8,9 +8,7 @@ import { keyName } from '#renderer/parts/tables/key-ranges'
 import { useRowStore } from '#renderer/parts/tables/row-store'
 import { belongsToInputMethod, formatBinding, matchesBinding } from '#renderer/services/commands/key-binding'
 import { onMac } from '#renderer/services/commands/platform'
-import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
-import WriteConflictNote from '../rows/WriteConflictNote.vue'
 import { quoteForSpreadsheet } from './use-cell-copy'
 import type { CellEdit, EditedCell } from './use-cell-edit'
 import { parseCellBlock } from './use-cell-fill'
@@ -38,7 +36,7 @@ const box = useTemplateRef<HTMLElement>('box')
 const field = useTemplateRef<HTMLTextAreaElement>('field')
 const { height: heightPx } = useElementSize(box)
 const style = computed(() => {
-  const widthPx = Math.min(viewWidthPx, Math.max(cell.column.widthPx, cell.conflict ? 340 : 290))
+  const widthPx = Math.min(viewWidthPx, Math.max(cell.column.widthPx, 290))
   const boxLeftPx = clamp(leftPx, 0, viewWidthPx - widthPx)
   const opensUpwards = topPx + heightPx.value > viewHeightPx
   const boxTopPx = opensUpwards ? Math.min(viewHeightPx, topPx + rowHeightPx) - heightPx.value : topPx
@@ -67,7 +65,7 @@ const isExpiryUnknown = computed(
 
 function change(newText: string, wantsNull: boolean): void {
   const isNull = canBeNull.value && newText === '' && (wantsNull || !canBeEmpty.value)
-  edit.update({ input: withTypedText(cell.input, newText, isNull), error: undefined })
+  edit.update({ input: withTypedText(cell.input, newText, isNull), isLoading: false, error: undefined })
 }
 
 const toggleNull = () => change('', !cell.input.isNull)
@@ -95,15 +93,15 @@ function onPaste(event: ClipboardEvent): void {
 
 function onKey(event: KeyboardEvent): void {
   if (belongsToInputMethod(event)) return event.stopPropagation()
-  // After a conflict, only the button overwrites, because a fast typist may not have seen the note.
-  const maySave = cell.conflict === undefined
+  // Typing replaces a value that is still being read, unless the user has tried to move the caret in it.
+  if (cell.isLoading && /^(?:Home|End|ArrowLeft|ArrowRight)$/.test(event.key)) usesCaret.value = true
   if (event.key === 'Escape') emit('cancel')
-  else if (event.key === 'Tab' && maySave) emit('save', event.shiftKey ? -1 : 1)
-  else if (leavesCell(event) && maySave) emit('save', 0, event)
+  else if (event.key === 'Tab') emit('save', event.shiftKey ? -1 : 1)
+  else if (leavesCell(event)) emit('save', 0, event)
   else if (event.key === 'F2') usesCaret.value = true
   else if (canBeNull.value && matchesBinding(event, NULL_KEY, onMac)) toggleNull()
   else if (event.key !== 'Enter' || event.shiftKey) return
-  else if (maySave) emit('save', 0)
+  else emit('save', 0)
   event.preventDefault()
   event.stopPropagation()
 }
@@ -111,15 +109,20 @@ function onKey(event: KeyboardEvent): void {
 /** Saves after a click elsewhere, but not when the user switches to another window. */
 function onBlur({ target }: FocusEvent): void {
   const isOpen = edit.cell.value === cell
-  if (isOpen && document.activeElement !== target && !cell.conflict && !cell.error) void edit.save()
+  if (isOpen && document.activeElement !== target && !cell.error) edit.save()
 }
 
 // The guard takes its first result as unchanged, but a typed character has changed the cell already.
-useUnsavedInput(() => field.value !== null && edit.isChanged.value && !edit.isBusy.value)
+useUnsavedInput(() => field.value !== null && edit.isChanged.value)
 onMounted(() => {
   field.value?.focus({ preventScroll: true })
   if (!cell.isTyped) field.value?.select()
 })
+watch(
+  () => cell.isLoading,
+  () => edit.isChanged.value || usesCaret.value || field.value?.select(),
+  { flush: 'post' },
+)
 </script>
 
 <template>
@@ -130,8 +133,8 @@ onMounted(() => {
       class="mono small rigid"
       rows="1"
       spellcheck="false"
-      :readonly="edit.isBusy.value"
-      :placeholder="cell.input.isNull ? 'NULL' : t('data.column.empty')"
+      :readonly="cell.isLoading && usesCaret"
+      :placeholder="cell.input.isNull ? 'NULL' : t(cell.isLoading ? 'data.grid.loading' : 'data.column.empty')"
       :aria-label="t('data.grid.field', { column: cell.column.name, key: keyName(cell.pair.key) })"
       :aria-invalid="cell.error ? true : undefined"
       :aria-describedby="id"
@@ -140,23 +143,12 @@ onMounted(() => {
       @paste="onPaste"
       @blur="onBlur"
     />
-    <div :id class="notes scroll stack gap-2 one-column" @mousedown="cell.conflict || $event.preventDefault()">
+    <div :id class="notes scroll stack gap-2 one-column" @mousedown.prevent>
       <p v-if="cell.error" class="alarm" role="alert">{{ cell.error }}</p>
       <p v-if="cell.format === 'hex'" class="quiet">{{ t('data.grid.hex') }}</p>
       <p v-if="isExpiryUnknown" class="quiet">{{ t('data.form.expiryUnknown') }}</p>
-      <template v-if="cell.conflict">
-        <WriteConflictNote :conflict="cell.conflict" />
-        <div class="flex gap-2 wrap">
-          <ActionButton primary @click="emit('save', 0)">{{
-            t(`data.form.conflict.${cell.conflict.kind}Anyway`)
-          }}</ActionButton>
-          <ActionButton @click="emit('cancel')">{{
-            t(cell.conflict.kind === 'changed' ? 'data.form.conflict.takePresent' : 'action.cancel')
-          }}</ActionButton>
-        </div>
-      </template>
-      <p v-else class="row spread gap-2 quiet">
-        {{ t(edit.isBusy.value ? 'data.grid.saving' : 'data.grid.keys') }}
+      <p class="row spread gap-2 quiet">
+        {{ t('data.grid.keys') }}
         <button
           v-if="canBeNull"
           class="accent rigid"

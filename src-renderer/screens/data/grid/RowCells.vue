@@ -6,11 +6,13 @@ import type { PairView } from '#tools/inspection/keys/pair-page'
 import LockMark from '../rows/LockMark.vue'
 import { tokenizeJson } from '../values/json-tokens'
 import { previewOfValue } from '../values/value-preview'
+import type { PendingCells } from './pending-cells'
 import type { PlacedColumn } from './use-column-layout'
 
 /** Shows one row of the list. A plain pair in a table with columns is a single cell with its key and value. */
-const { pair, columns } = defineProps<{
+const { pair, pending, columns } = defineProps<{
   pair: PairView
+  pending: PendingCells
   columns: readonly PlacedColumn[]
   /** The places of the first and the last selected column, if the row is selected. */
   selected: { readonly first: number; readonly last: number } | undefined
@@ -18,13 +20,16 @@ const { pair, columns } = defineProps<{
   activePlace: number | undefined
   /** The element id for the active cell. */
   activeId: string
+  /** The tooltip of a cell that is being saved. */
+  savingText: string
 }>()
 
+const shown = computed(() => pending.applyTo(pair))
 const cells = computed(() =>
   columns.map((column) => {
     const { source, isKey, isNumber, isFixed } = column
-    const text = column.preview(pair)
-    const cell = typeof source === 'number' ? (pair.row?.cells[source] ?? null) : text
+    const text = column.preview(shown.value)
+    const cell = typeof source === 'number' ? (shown.value.row?.cells[source] ?? null) : text
     const quiet = source === 'size' || cell === null || isUnreadable(cell)
     const classes = {
       key: isKey,
@@ -34,7 +39,8 @@ const cells = computed(() =>
       null: cell === null,
       quiet,
     }
-    return { column, text, classes, tokens: source === 'value' && /^[[{]/.test(text) ? tokenizeJson(text) : undefined }
+    const tokens = source === 'value' && /^[[{]/.test(text) ? tokenizeJson(text) : undefined
+    return { column, text, classes, tokens, unsaved: pending.at(pair.key, source) }
   }),
 )
 </script>
@@ -42,14 +48,16 @@ const cells = computed(() =>
 <template>
   <template v-if="pair.row || typeof columns[0]?.source !== 'number'">
     <span
-      v-for="{ column: { place, style }, text, classes, tokens } in cells"
+      v-for="{ column: { place, style }, text, classes, tokens, unsaved } in cells"
       :id="place === activePlace ? activeId : undefined"
       :key="place"
       role="gridcell"
       class="cell clipped small"
       :class="classes"
       :style
-      :title="text"
+      :title="unsaved && !unsaved.failure ? savingText : text"
+      :aria-busy="unsaved && !unsaved.failure"
+      :aria-invalid="unsaved?.failure && true"
       :aria-colindex="place + 1"
       :aria-selected="selected && place >= selected.first && place <= selected.last"
       ><LockMark v-if="pair.isLocked && place === 0" /><template v-if="tokens"
@@ -79,6 +87,18 @@ const cells = computed(() =>
 
 .cell[aria-selected='true'] {
   background: var(--color-selected);
+}
+
+.cell[aria-busy='true'] {
+  color: var(--color-text-muted);
+  font-style: italic;
+  text-decoration: underline dotted;
+}
+
+.cell[aria-invalid] {
+  background: var(--color-alarm-surface);
+  color: var(--color-alarm);
+  text-decoration: underline wavy;
 }
 
 .key {

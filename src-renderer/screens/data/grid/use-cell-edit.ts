@@ -1,8 +1,10 @@
-import { until } from '@vueuse/core'
-import { computed, onScopeDispose, ref, shallowRef } from 'vue'
+import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute, useRouter } from 'vue-router'
-import type { RowColumn } from '#database/model/rows/row-columns'
+import { truncateUtf8 } from '#base/strings/visible-text'
+import type { Cell } from '#database/model/rows/cells'
+import { toStoredCell } from '#database/model/rows/encode-row'
+import { rowFormatOf, type RowColumn } from '#database/model/rows/row-columns'
+import { TimeZone } from '#database/model/rows/time-zone'
 import {
   inputOfCell,
   isUnchanged,
@@ -10,26 +12,16 @@ import {
   withTypedText,
   type CellInput,
 } from '#renderer/parts/tables/cell-input'
-import {
-  hasOnlyReadableCells,
-  isAsListed,
-  rawKey,
-  useRowStore,
-  type StoredValue,
-} from '#renderer/parts/tables/row-store'
-import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
+import { hasOnlyReadableCells, useRowStore, type SeenValue, type StoredValue } from '#renderer/parts/tables/row-store'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
-import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
-import { useHostNowMs } from '#renderer/services/host-age'
+import { toApiError } from '#renderer/services/connection/api-client'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
-import { changesScreen } from '#renderer/ui/fields/unsaved-input'
-import { useInView } from '#renderer/ui/in-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import type { RowChange } from '../rows/row-changes'
-import { conflictOf, type WriteConflict } from '../rows/write-conflict'
+import type { RowChanges } from '../rows/row-changes'
 import { formOfValue, MAX_EDITED_BYTES, parseValue, type ValueFormat } from '../values/value-input'
+import { useCellWrite } from './use-cell-write'
 import type { PlacedColumn } from './use-column-layout'
 
 /** A cell that is being edited. */
@@ -42,148 +34,110 @@ export interface EditedCell {
   readonly input: CellInput
   /** Whether the edit began with typed text, which has replaced the value. */
   readonly isTyped: boolean
-  /** The whole row as the user last saw it. The other columns are kept from it. */
-  readonly base: StoredValue
-  readonly conflict?: WriteConflict | undefined
-  /** The reason why the last attempt to save has failed. */
+  /** Whether the field is still empty, because the list has only the beginning of its value. */
+  readonly isLoading: boolean
+  readonly seen: SeenValue
+  /** The reason why the text is not a valid value. */
   readonly error?: string | undefined
 }
 
 export type CellEdit = ReturnType<typeof useCellEdit>
 
 /**
- * Edits one cell of the selected row, and saves it with a compare-and-set of the whole row.
+ * Edits one cell of the selected row. Opening and saving never wait for the cluster, so each key reaches the cell that
+ * the user sees when pressing it.
  * @param whyReadOnly returns the reason why a row cannot be changed, if there is one
- * @param onSaved receives each change that can be undone
  */
 export function useCellEdit(
   table: () => RowTable | undefined,
   whyReadOnly: (pair: PairView) => string | undefined,
-  onSaved: (change: RowChange) => void,
+  changes: RowChanges,
 ) {
   const { t } = useI18n()
-  const client = useApiClient()
   const rowStore = useRowStore()
-  const { reportRowLosses } = useLossNotice()
-  const nowMs = useHostNowMs()
-  const route = useRoute()
-  const isInView = useInView()
+  const writeCell = useCellWrite(changes)
   const cell = shallowRef<EditedCell>()
-  /** Whether a cell is being loaded or saved. */
-  const isBusy = ref(false)
   const isChanged = computed(() => cell.value !== undefined && !isUnchanged(cell.value.input))
   const update = (change: Partial<EditedCell>) => void (cell.value &&= { ...cell.value, ...change })
   const close = () => void (cell.value = undefined)
-  const settled = async () => void (await until(isBusy).toBe(false))
   const refuse = (text: string) => void (notice.value = { kind: 'reason', title: t('data.grid.edit'), text })
-
-  // A click elsewhere saves and navigates. If saving fails, the guard of unsaved input must still find the text.
-  onScopeDispose(useRouter().beforeEach((to) => (isBusy.value && changesScreen(route, to) ? settled() : undefined)))
 
   /**
    * Opens the editor, or says why not. A value that is too long or has no single column opens the row's form.
    * @param typed the text that replaces the value
    */
-  async function begin(pair: PairView, column: PlacedColumn, typed?: string): Promise<void> {
-    if (isBusy.value || cell.value !== undefined) return
+  function begin(pair: PairView, column: PlacedColumn, typed?: string): void {
+    if (cell.value !== undefined) return
     const reason = whyReadOnly(pair) ?? (column.isKey ? t('data.grid.keyIsFixed') : undefined)
     if (reason !== undefined) return refuse(reason)
-    isBusy.value = true
+    const { value, valueBytes, row } = changes.pending.applyTo(pair)
+    const isShortened = row ? row.shortened.some((index) => index === column.source) : value.length < valueBytes
+    const isTyped = typed !== undefined
+    // The list may have cut the value in the middle of a character.
+    const field = fieldOf({ value: isShortened ? truncateUtf8(value, value.length - 1) : value, row }, column)
+    if (field === undefined || (isShortened && valueBytes > MAX_EDITED_BYTES && (isTyped || row === undefined))) {
+      // The form would lose the first character, and take only the next ones.
+      return isTyped ? refuse(t('data.grid.needsForm')) : void runCommand('data.edit')
+    }
+    const shown = isShortened ? inputOfCell('') : field.input
+    const input = isTyped ? withTypedText(shown, typed, false) : shown
+    const isLoading = isShortened && !isTyped
+    cell.value = { pair, column, ...field, input, isTyped, isLoading, seen: rowStore.see(pair) }
+    if (isLoading) void loadWholeValue(cell.value)
+  }
+
+  /** Fills the editor, unless the user has closed it or typed another value meanwhile. */
+  async function loadWholeValue(opened: EditedCell): Promise<void> {
     await runAction(t('data.grid.edit'), async () => {
-      const base = await rowStore.wholeValueOf(pair)
-      if (base.value === undefined) return refuse(t('data.noSuchKey'))
-      // The user may have opened a form while the value was loading.
-      if (whyReadOnly(pair) !== undefined) return
-      const field = fieldOf(base, column)
-      const isTyped = typed !== undefined
-      if (field === undefined || field.input.filled?.isHidden === true) {
-        // The form would lose the first character, and take only the next ones.
-        if (isTyped) refuse(t('data.grid.needsForm'))
-        else await runCommand('data.edit')
-      } else {
-        const input = isTyped ? withTypedText(field.input, typed, false) : field.input
-        cell.value = { pair, column, base, ...field, input, isTyped }
-      }
+      const whole = await rowStore.wholeValueOf(opened.pair)
+      if (cell.value !== opened) return
+      if (whole.value === undefined) return refuse(t('data.noSuchKey'))
+      const field = fieldOf(whole, opened.column)
+      if (field === undefined) void runCommand('data.edit')
+      else update({ ...field, isLoading: false, seen: rowStore.see(opened.pair, whole.value) })
     })
-    isBusy.value = false
+    if (cell.value === opened) close()
   }
 
   function fieldOf({ value, row }: StoredValue, { source }: PlacedColumn) {
     if (typeof source === 'number') {
-      if (!hasOnlyReadableCells(row)) return undefined
-      return {
-        definition: table()?.columns[source],
-        format: 'text' as const,
-        input: inputOfCell(row?.cells[source] ?? null),
-      }
+      const input = inputOfCell(row?.cells[source] ?? null)
+      if (!hasOnlyReadableCells(row) || input.filled?.isHidden === true) return undefined
+      return { definition: table()?.columns[source], format: 'text' as const, input }
     }
     if (row !== undefined || value === undefined || value.length > MAX_EDITED_BYTES) return undefined
     const { format, text } = formOfValue(value)
     return { definition: undefined, format, input: inputOfCell(text) }
   }
 
-  /** Writes the cell, and returns what prevented that, if anything. @throws API errors */
-  async function write({ pair, column, definition, format, input, isTyped, base, conflict }: EditedCell) {
-    const key = pair.key.bytes
-    const inputs = base.row?.cells.map((stored, index) => (index === column.source ? input : inputOfCell(stored)))
-    let value: Uint8Array
+  /** Converts the text to a value, or says why the column does not take it. */
+  function parse({ definition, format, input }: EditedCell): { readonly value: Cell } | { readonly error: string } {
     if (definition === undefined) {
       const { bytes, problem } = parseValue({ format, text: input.text })
-      if (bytes === undefined) return { error: t(`data.form.valueProblem.${problem}`) }
-      value = bytes
-    } else {
-      const cells = (inputs ?? []).map((each) => (each === input ? valueOfInput(input, definition) : undefined))
-      const replaced = base.value && { key, value: base.value }
-      value = (await client.keyspace.encodeRow.query({ tableId: pair.row?.tableId ?? 0, cells, replaced })).value
+      return bytes === undefined ? { error: t(`data.form.valueProblem.${problem}`) } : { value: bytes }
     }
-    const isDeleted = conflict?.kind === 'deleted'
-    // A deleted row has no stored expiry to keep.
-    const { expiresAtMs = 0 } = pair
-    const expiry = isDeleted && expiresAtMs > nowMs.value ? { expiresAtMs } : {}
-    // Typing has replaced the value at once, so the user has only seen the listed one.
-    const isBaseUnseen = isTyped && conflict === undefined && !isAsListed(base, pair)
-    const { present } = isBaseUnseen
-      ? { present: base }
-      : await rowStore.write(rawKey(key), { value, expected: isDeleted ? undefined : base.value, ...expiry })
-    if (present === undefined) {
-      const before = isDeleted ? undefined : base.value
-      onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before), isAddition: isDeleted })
-      if (definition !== undefined) reportRowLosses([definition], [[valueOfInput(input, definition)]])
-      return undefined
-    }
-    const seen = isBaseUnseen ? { value: pair.value, row: pair.row } : base
-    return {
-      conflict: conflictOf({ before: seen, present, mine: value, columns: table()?.columns, inputs }),
-      base: present.value === undefined ? base : present,
-      // From now on, even the original text differs from the stored one.
-      input: { ...input, filled: undefined },
-    }
-  }
-
-  /** Saves a changed cell and closes the editor. After an error or a conflict, it stays open, and this returns false. */
-  async function save(): Promise<boolean> {
-    if (cell.value === undefined || isBusy.value) return false
-    isBusy.value = true
+    const value = valueOfInput(input, definition) ?? null
     try {
-      const obstacle = isChanged.value ? await write(cell.value) : undefined
-      if (obstacle === undefined) close()
-      else update({ error: undefined, ...obstacle })
-      return obstacle === undefined
+      toStoredCell(rowFormatOf([definition], new TimeZone(table()?.timeZone ?? 'UTC')), 0, [value])
+      return { value }
     } catch (thrown) {
-      update({ error: errorMessageOf(t, toApiError(thrown)) })
-      return false
-    } finally {
-      isBusy.value = false
-      if (cell.value !== undefined && !isInView.value)
-        notice.value = { kind: 'reason', isProblem: true, title: t('data.grid.edit'), text: t('data.grid.notSaved') }
+      return { error: errorMessageOf(t, toApiError(thrown)) }
     }
   }
 
-  /** Saves the open cell, if any, and resolves to whether the editor is closed. It never overwrites after a conflict. */
-  async function finish(): Promise<boolean> {
-    if (cell.value !== undefined) await settled()
-    return cell.value === undefined || (cell.value.conflict === undefined && (await save()))
+  /** Closes the editor, and queues the write of a changed cell. An invalid value keeps it open, and this returns false. */
+  function save(): boolean {
+    if (cell.value !== undefined && isChanged.value) {
+      const parsed = parse(cell.value)
+      if ('error' in parsed) {
+        update(parsed)
+        return false
+      }
+      writeCell({ ...cell.value, ...parsed, columns: table()?.columns })
+    }
+    close()
+    return true
   }
 
-  return { cell, isBusy, isChanged, whyReadOnly, begin, update, save, finish, close, settled }
+  return { cell, isChanged, whyReadOnly, begin, update, save, close, refuse }
 }

@@ -1,21 +1,19 @@
 import Papa from 'papaparse'
-import { shallowRef } from 'vue'
+import { onScopeDispose, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { bytesOfEscapedText, decodeText } from '#base/strings/visible-text'
-import { text } from '#renderer/locales/text'
 import { valueOfInput } from '#renderer/parts/tables/cell-input'
-import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
+import { isTransactionalKeyView } from '#renderer/parts/tables/key-ranges'
 import { lineBreaksOf, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
-import { hasOnlyReadableCells, isAsListed, rawKey, useRowStore } from '#renderer/parts/tables/row-store'
+import { hasOnlyReadableCells, rawKey, useRowStore, type SeenValue } from '#renderer/parts/tables/row-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
-import { runAction } from '#renderer/services/commands/run-command'
-import { useApiClient } from '#renderer/services/connection/api-client'
+import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import type { OverwriteRows } from '../rows/row-changes'
+import { conflictError, type RowChanges, type RowOverwrite } from '../rows/row-changes'
 import type { ListColumn } from './grid-columns'
+import type { PendingCell } from './pending-cells'
 import type { CellEdit } from './use-cell-edit'
 
 /** The texts of a rectangle of cells, row by row. */
@@ -36,17 +34,33 @@ function bytesOfPasted(typed: string): Uint8Array {
   return bytes !== undefined && decodeText(bytes) === undefined ? bytes : new TextEncoder().encode(typed)
 }
 
+/** The cells that a paste fills. */
+interface FillTarget {
+  readonly listed: readonly PairView[]
+  /** Reads the rows that follow the listed ones, if the paste needs more. */
+  readonly more?: (() => Promise<readonly PairView[]>) | undefined
+  readonly columns: readonly ListColumn[]
+}
+
 export type CellFill = ReturnType<typeof useCellFill>
 
 /** Returns functions that paste into cells or clear them. Each row is saved with its own compare-and-set. */
-export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, overwriteRows: OverwriteRows) {
+export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, changes: RowChanges) {
   const { t } = useI18n()
   const client = useApiClient()
   const rowStore = useRowStore()
   const { reportRowLosses } = useLossNotice()
   /** A write that waits for the user's consent, because it would remove a time to live. The editor and the form say that in a note. */
-  const expiryQuestion = shallowRef<{ readonly title: string; readonly confirm: () => Promise<void> }>()
-  const refuse = (title: string, reason: string) => void (notice.value = { kind: 'reason', title, text: reason })
+  const expiryQuestion = shallowRef<{ readonly title: string; readonly answer: (isConfirmed: boolean) => void }>()
+  let isMounted = true
+  onScopeDispose(() => {
+    isMounted = false
+    expiryQuestion.value?.answer(false)
+  })
+  function refuse(title: string, reason: string): false {
+    notice.value = { kind: 'reason', title, text: reason }
+    return false
+  }
   const definitionOf = ({ source }: ListColumn) => (typeof source === 'number' ? table()?.columns[source] : undefined)
 
   /** Converts the texts for one row. The columns that keep their values are undefined. */
@@ -58,39 +72,73 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
       return valueOfInput(input, column)
     })
 
-  async function encode(pair: PairView, cells: ReturnType<typeof cellsOf>, typed = '') {
+  async function encode(pair: PairView, seen: SeenValue, cells: ReturnType<typeof cellsOf>, typed = '') {
     const key = pair.key.bytes
-    const stored = await rowStore.wholeValueOf(pair)
-    const before = stored.value
-    if (before === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
-    if (!isAsListed(stored, pair)) {
+    const before = await seen()
+    if (before === undefined) {
       await rowStore.reread(key)
-      throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: keyName(pair.key) }))
+      throw conflictError(pair.key)
     }
     if (pair.row === undefined) return { before, value: bytesOfPasted(typed) }
     const request = { tableId: pair.row.tableId, cells, replaced: { key, value: before } }
     return { before, value: (await client.keyspace.encodeRow.query(request)).value }
   }
 
-  async function write(title: string, pairs: readonly PairView[], columns: readonly ListColumn[], block: CellBlock) {
-    const needsForm = ({ row }: PairView) => (table() === undefined ? row !== undefined : !hasOnlyReadableCells(row))
-    if (pairs.some(needsForm)) return refuse(title, t('data.grid.needsForm'))
+  /** Queues the write of a block, whose cells are pending until then. */
+  function write(title: string, target: FillTarget, block: CellBlock): void {
+    const { columns } = target
+    const definitions = table()?.columns
     const cells = block.map((texts) => cellsOf(columns, texts))
-    const definitions = table()?.columns ?? []
-    async function overwrite(): Promise<void> {
-      edit.isBusy.value = true
-      const isComplete = await overwriteRows(
-        pairs.map((pair, at) => ({ key: pair.key, encode: () => encode(pair, cells[at] ?? [], block[at]?.[0]) })),
-      )
-      edit.isBusy.value = false
-      if (isComplete) reportRowLosses(definitions, cells)
+    const marks: PendingCell[] = []
+    const rows: Array<RowOverwrite & { readonly pair: PairView }> = []
+    const needsForm = ({ row }: PairView) =>
+      definitions === undefined ? row !== undefined : !hasOnlyReadableCells(row)
+
+    /** Binds the next lines of the block to these rows, or says why not. */
+    function bind(pairs: readonly PairView[]): boolean {
+      const reason = whyReadOnly(pairs) ?? (pairs.some(needsForm) ? t('data.grid.needsForm') : undefined)
+      if (reason !== undefined) return refuse(title, reason)
+      for (const pair of pairs) {
+        const texts = block[rows.length] ?? []
+        const values = cells[rows.length] ?? []
+        const seen = rowStore.see(pair)
+        rows.push({ pair, key: pair.key, encode: () => encode(pair, seen, values, texts[0]) })
+        for (const [place, column] of columns.slice(0, texts.length).entries()) {
+          const value = typeof column.source === 'number' ? values[column.source] : bytesOfPasted(texts[place] ?? '')
+          // A value that was typed while the rows were read is newer.
+          if (pairs !== target.listed && changes.pending.at(pair.key, column.source)) continue
+          const mark = { key: pair.key, column, value: value ?? null }
+          marks.push(mark)
+          changes.pending.add(mark)
+        }
+      }
+      return true
     }
-    edit.isBusy.value = true
-    await runAction(title, async () => {
-      if (await isExpiryUnknown(pairs)) expiryQuestion.value = { title, confirm: overwrite }
-      else await overwrite()
+
+    if (!bind(target.listed)) return
+    const isBound = target.more?.().then(bind) ?? true
+    void changes.enqueue(async (changed, undoIt) => {
+      try {
+        const fits = (await isBound) && (rows.length === block.length || refuse(title, t('data.grid.doesNotFit')))
+        if (!fits) return []
+        if ((await isExpiryUnknown(rows.map(({ pair }) => pair))) && !(await askAboutExpiry(title))) return []
+        const changedRows = await changes.overwrite(changed, undoIt, rows)
+        if (changedRows.length === rows.length) reportRowLosses(definitions ?? [], cells)
+        return changedRows
+      } catch (thrown) {
+        changed.notify({ kind: 'error', title, error: toApiError(thrown) })
+        return []
+      } finally {
+        for (const mark of marks) changes.pending.settle(mark)
+      }
     })
-    edit.isBusy.value = false
+  }
+
+  async function askAboutExpiry(title: string): Promise<boolean> {
+    if (!isMounted) return refuse(title, t('data.changeLosesExpiry'))
+    const isConfirmed = await new Promise<boolean>((answer) => (expiryQuestion.value = { title, answer }))
+    expiryQuestion.value = undefined
+    return isConfirmed
   }
 
   async function isExpiryUnknown(pairs: readonly PairView[]): Promise<boolean> {
@@ -100,24 +148,21 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, o
 
   const whyReadOnly = (pairs: readonly PairView[]) => pairs.map(edit.whyReadOnly).find(Boolean)
 
-  /** Writes a block into the first of these rows and columns, or says why not. */
-  async function paste(pairs: readonly PairView[], columns: readonly ListColumn[], block: CellBlock): Promise<void> {
+  /** Writes a block into these rows, and the first of these columns, or says why not. */
+  function paste(target: FillTarget, block: CellBlock): void {
     const title = t('data.grid.paste')
-    const width = block.reduce((most, texts) => Math.max(most, texts.length), 0)
-    const targets = pairs.slice(0, block.length)
-    const reason = whyReadOnly(targets) ?? (columns[0]?.isKey ? t('data.grid.keyIsFixed') : undefined)
-    if (reason !== undefined) refuse(title, reason)
-    else if (block.length > pairs.length || width > columns.length) refuse(title, t('data.grid.doesNotFit'))
-    else await write(title, targets, columns, block)
+    if (target.columns[0]?.isKey) refuse(title, whyReadOnly(target.listed) ?? t('data.grid.keyIsFixed'))
+    else if (block.some((texts) => texts.length > target.columns.length)) refuse(title, t('data.grid.doesNotFit'))
+    else write(title, target, block)
   }
 
   /** Sets cells to NULL, or says why not. */
-  async function clear(pairs: readonly PairView[], columns: readonly ListColumn[]): Promise<void> {
+  function clear(pairs: readonly PairView[], columns: readonly ListColumn[]): void {
     const title = t('data.grid.clear')
     const required = columns.find((column) => column.isKey || definitionOf(column)?.nullable !== true)
     const reason = whyReadOnly(pairs) ?? (required && t('data.grid.notNull', { column: required.name }))
     const block = pairs.map(() => columns.map(() => ''))
-    if (reason === undefined) await write(title, pairs, columns, block)
+    if (reason === undefined) write(title, { listed: pairs, columns }, block)
     else refuse(title, reason)
   }
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { clamp, useElementSize, useMediaQuery } from '@vueuse/core'
-import { computed, nextTick, useId, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
@@ -19,6 +19,7 @@ import CellEditor from '../grid/CellEditor.vue'
 import ColumnHeadings from '../grid/ColumnHeadings.vue'
 import { useListColumns } from '../grid/grid-columns'
 import KeyCatcher from '../grid/KeyCatcher.vue'
+import type { PendingCells } from '../grid/pending-cells'
 import RowCells from '../grid/RowCells.vue'
 import { useCellCopy } from '../grid/use-cell-copy'
 import { useCellCursor } from '../grid/use-cell-cursor'
@@ -26,14 +27,13 @@ import type { CellEdit } from '../grid/use-cell-edit'
 import { parseCellBlock, type CellFill } from '../grid/use-cell-fill'
 import { useColumnLayout } from '../grid/use-column-layout'
 import { useColumnView } from '../grid/use-column-view'
-import { useTypeAhead } from '../grid/use-type-ahead'
 import { useRegionMessages } from '../use-region-messages'
 import type { MarkedRows } from './marked-rows'
 import { toListLines } from './row-lines'
 import type { RowSelection } from './use-row-selection'
 
 /** The grid of rows, grouped by region. It draws only the cells in view, and scrolling loads more rows. */
-const { regions, table, tableName, selection, edit, fill, isFiltered, wholeKeys } = defineProps<{
+const { regions, table, tableName, selection, edit, fill, pending, isFiltered, wholeKeys } = defineProps<{
   regions: TableRegions
   /** The table whose columns are shown, or undefined to show keys and values. */
   table?: RowTable | undefined
@@ -42,6 +42,7 @@ const { regions, table, tableName, selection, edit, fill, isFiltered, wholeKeys 
   selection: RowSelection
   edit: CellEdit
   fill: CellFill
+  pending: PendingCells
   isFiltered: boolean
   /** Whether keys are shown in full, with their table. */
   wholeKeys: boolean
@@ -106,7 +107,6 @@ const { drawnColumns, scrollLeftPx, totalWidthPx, revealActiveColumn } = useColu
 )
 // The details of a row take a part of the width when they open.
 watch(widthPx, (now, before) => now < before && marked.value.size === 1 && revealActiveColumn(), { flush: 'post' })
-const inTurn = useTypeAhead(useTemplateRef<HTMLElement>('frame'), edit)
 
 const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMessages(() => regions)
 
@@ -128,8 +128,18 @@ pauseWhenHidden(
   ),
 )
 
-/** The extra space below the list. It lets every region scroll to the top, so that unread ones above it stay out of view. */
-const bottomSpacePx = computed(() => (rowsStore.regions.some(({ next }) => next !== undefined) ? heightPx.value : 0))
+const topPxOf = (index: number) => lines.value.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
+const headingIndexOf = (regionId: number | undefined) =>
+  lines.value.findIndex((line) => line.kind === 'region' && line.region.regionId === regionId)
+
+/** The region to which the user has jumped. */
+const targetRegionId = ref<number>()
+/** The height of the list. It lets that region scroll to the top, so that unread ones above it stay out of view. */
+const listHeightPx = computed(() => {
+  const index = headingIndexOf(targetRegionId.value)
+  const hasUnreadAbove = lines.value.some(({ kind }, at) => kind === 'rest' && at < index)
+  return Math.max(totalHeightPx.value, hasUnreadAbove ? topPxOf(index) + heightPx.value - headingsPx.value : 0)
+})
 
 const focus = () => scroller.value?.focus()
 /** A focused field would open the keyboard of a touch screen. */
@@ -152,8 +162,11 @@ function reveal(index: number): void {
   revealActiveColumn()
 }
 
+/** Whether a save could not move down, because the next row was not read yet. More values would then land in the wrong row. */
+const isBeforeUnreadRow = ref(false)
+
 async function editCell(index: number, place: number, typed?: string): Promise<void> {
-  await edit.settled()
+  if (isBeforeUnreadRow.value) return edit.refuse(t('data.grid.nextRowUnread'))
   const line = lines.value[index]
   const column = placedColumns.value[place]
   if (line?.kind !== 'row' || column === undefined) return
@@ -164,7 +177,7 @@ async function editCell(index: number, place: number, typed?: string): Promise<v
   if (!isOnlyRow()) return
   cursor.moveToColumn(place)
   reveal(index)
-  await edit.begin(line.row, column, typed)
+  edit.begin(line.row, column, typed)
 }
 
 /**
@@ -173,11 +186,14 @@ async function editCell(index: number, place: number, typed?: string): Promise<v
  */
 async function saveCell(step: number, arrow?: KeyboardEvent): Promise<void> {
   const place = (edit.cell.value?.column.place ?? 0) + step
-  const editedRows = marked.value
-  if (!(await edit.save())) return
+  if (!edit.save()) return
   focus()
-  // The user may have clicked another row meanwhile.
-  if (marked.value !== editedRows) return
+  // The row has left the list, so it has no neighbours.
+  if (activeIndex.value < 0) return
+  const movesDown = arrow === undefined ? step === 0 || place > lastPlace() : arrow.key === 'ArrowDown'
+  const nextLine = lines.value.find(({ kind }, index) => index > activeIndex.value && kind !== 'region')
+  isBeforeUnreadRow.value = movesDown && nextLine?.kind === 'rest'
+  if (isBeforeUnreadRow.value) return
   if (arrow !== undefined) return reveal(cursor.moveByKey(arrow) ?? -1)
   if (step === 0) {
     const indexBelow = cursor.rowAfter(1)
@@ -194,8 +210,6 @@ function cancelEdit(): void {
   edit.close()
   focus()
 }
-
-const topPxOf = (index: number) => lines.value.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
 
 /** The catcher covers the active cell, so that an input method shows its candidates there. */
 const catcherStyle = computed(() => {
@@ -214,6 +228,7 @@ const editedTopPx = computed<number>((lastPx = 0) => {
 })
 
 const copyCells = useCellCopy(() => wholeKeys)
+const shownRows = () => selection.rows.value.map(pending.applyTo)
 const selectedColumns = () => columns.value.slice(selectedPlaces.value.first, selectedPlaces.value.last + 1)
 provideCommands([
   {
@@ -224,47 +239,68 @@ provideCommands([
     },
     group: 'edit',
     unavailable: () => (selection.rows.value.length === 0 ? t('data.selectFirst') : undefined),
-    run: async () => void (await copyCells(selection.rows.value, selectedColumns())),
+    run: async () => void (await copyCells(shownRows(), selectedColumns())),
   },
 ])
 
 /** Deletes the selected rows, or clears the selected cells. */
 async function deleteSelection(): Promise<void> {
   if (cursor.hasWholeRows.value) await runCommand('data.delete')
-  else if (selection.rows.value.length > 0) await fill.clear(selection.rows.value, selectedColumns())
+  else if (selection.rows.value.length > 0) fill.clear(selection.rows.value, selectedColumns())
 }
 
 async function cut(): Promise<void> {
   const rows = selection.rows.value
   const cutColumns = selectedColumns()
-  if (rows.length > 0 && (await copyCells(rows, cutColumns))) await fill.clear(rows, cutColumns)
+  if (rows.length > 0 && (await copyCells(shownRows(), cutColumns))) fill.clear(rows, cutColumns)
 }
 
 /** Pastes one value into every selected cell, or a block of values from the first selected cell on. */
-async function paste(copied: string | undefined): Promise<void> {
+function paste(copied: string | undefined): void {
   const first = lines.value.findIndex(({ id }) => marked.value.has(id))
   if (!copied || first < 0) return
   const block = parseCellBlock(copied)
   if (block.flat().length === 1) {
     const texts = selectedColumns().map(() => block[0]?.[0] ?? '')
     const filled = selection.rows.value.map(() => texts)
-    return fill.paste(selection.rows.value, selectedColumns(), filled)
+    return fill.paste({ listed: selection.rows.value, columns: selectedColumns() }, filled)
   }
-  // Rows that are not read yet must not be skipped, or the values would land in the wrong rows.
-  const gap = lines.value.findIndex(({ kind }, index) => kind === 'rest' && index > first)
-  const below = lines.value.slice(first, gap < 0 ? undefined : gap).flatMap((line) => ('row' in line ? [line.row] : []))
-  await fill.paste(below, columns.value.slice(selectedPlaces.value.first, lastPlace() + 1), block)
+  const firstId = lines.value[first]?.id
+  const listed = rowsFrom(firstId, block.length).rows
+  const more = async () => (await readRowsFrom(firstId, block.length)).slice(listed.length)
+  const pastedColumns = columns.value.slice(selectedPlaces.value.first, lastPlace() + 1)
+  fill.paste({ listed, more: listed.length < block.length ? more : undefined, columns: pastedColumns }, block)
+}
+
+/** Returns up to `count` rows from a line on. They end at a `gap` of unread rows, or values would land in the wrong rows. */
+function rowsFrom(firstId: string | undefined, count: number) {
+  const first = lines.value.findIndex(({ id }) => id === firstId)
+  const below = first < 0 ? [] : lines.value.slice(first)
+  const gap = below.find((line) => line.kind === 'rest')
+  const rows = below.slice(0, gap && below.indexOf(gap)).flatMap((line) => ('row' in line ? [line.row] : []))
+  return { rows: rows.slice(0, count), gap }
+}
+
+/** Reads on until {@link rowsFrom} has `count` rows. It returns fewer if the list ends, fails, or shows other rows by then. */
+async function readRowsFrom(firstId: string | undefined, count: number) {
+  const rangesNow = () => JSON.stringify(rowsStore.regions.map(({ range }) => range))
+  const ranges = rangesNow()
+  for (let lastGapKey: Uint8Array | undefined; rangesNow() === ranges;) {
+    const { rows, gap } = rowsFrom(firstId, count)
+    if (rows.length === count || gap === undefined || gap.region.next === lastGapKey) return rows
+    lastGapKey = gap.region.next
+    await rowsStore.readMore(gap.place)
+  }
+  return []
 }
 
 function onPaste(event: ClipboardEvent): void {
-  // A cell's editor takes a paste itself, unless it is being saved.
-  if (edit.cell.value !== undefined && !edit.isBusy.value) return
+  // A cell's editor takes a paste itself.
+  if (edit.cell.value !== undefined) return
   event.preventDefault()
-  const copied = event.clipboardData?.getData('text/plain')
-  inTurn(() => paste(copied))
+  if (isBeforeUnreadRow.value) edit.refuse(t('data.grid.nextRowUnread'))
+  else paste(event.clipboardData?.getData('text/plain'))
 }
-
-const onTyped = (text: string) => inTurn(() => editCell(activeIndex.value, activePlace.value, text))
 
 /** Whether a key types a character, also with AltGr or Option. Space and `?` remain shortcuts. */
 const isCharacter = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent) =>
@@ -276,6 +312,7 @@ function onKey(event: KeyboardEvent): void {
   const reachedIndex = event.altKey ? undefined : cursor.moveByKey(event)
   const column = placedColumns.value[activePlace.value]
   const resizeStepPx = RESIZE_STEPS_PX[key]
+  isBeforeUnreadRow.value &&= reachedIndex === undefined
   if (reachedIndex !== undefined) reveal(reachedIndex)
   else if (isCharacter(event) && activeIndex.value >= 0) void editCell(activeIndex.value, activePlace.value, key)
   else if (event.altKey) {
@@ -284,7 +321,7 @@ function onKey(event: KeyboardEvent): void {
   } else if (event.ctrlKey || event.metaKey) {
     if (key === 'a') cursor.selectAll()
     else if (key === 'c') void runCommand('data.copyCells')
-    else if (key === 'x') inTurn(cut)
+    else if (key === 'x') void cut()
     else return
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
   else if (key === 'Delete' || key === 'Backspace') void deleteSelection()
@@ -302,15 +339,17 @@ function preventTouchMenu(event: PointerEvent): void {
 defineExpose({
   focus,
   activeColumn: () => columns.value[activePlace.value],
-  scrollToRegion(regionId: number): void {
-    const index = lines.value.findIndex((line) => line.kind === 'region' && line.region.regionId === regionId)
+  async scrollToRegion(regionId: number): Promise<void> {
+    targetRegionId.value = regionId
+    await nextTick()
+    const index = headingIndexOf(regionId)
     if (index >= 0) scrollTo(index, 'start')
   },
 })
 </script>
 
 <template>
-  <div ref="frame" class="column relative grow-down" @paste.capture="onPaste">
+  <div class="column relative grow-down" @paste.capture="onPaste">
     <div
       :id="gridId"
       ref="scroller"
@@ -324,6 +363,7 @@ defineExpose({
       aria-multiselectable="true"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @focus="passFocusToCatcher"
+      @mousedown="isBeforeUnreadRow = false"
       @keydown.self="onKey"
     >
       <ColumnHeadings
@@ -334,7 +374,7 @@ defineExpose({
       <div
         role="rowgroup"
         class="lines relative"
-        :style="{ height: `${totalHeightPx + bottomSpacePx}px`, minWidth: `${totalWidthPx}px` }"
+        :style="{ height: `${listHeightPx}px`, minWidth: `${totalWidthPx}px` }"
       >
         <div
           v-for="{ line, index, start } in drawnLines"
@@ -358,6 +398,8 @@ defineExpose({
             :selected="highlightedRows.has(line.id) ? selectedPlaces : undefined"
             :active-place="index === activeIndex ? activePlace : undefined"
             :active-id
+            :pending
+            :saving-text="t('data.grid.saving')"
           />
           <span v-else-if="line.kind === 'region'" role="gridcell" class="heading small quiet">
             <StoreBadge
@@ -388,7 +430,7 @@ defineExpose({
       :aria-controls="gridId"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @keydown="$event.key === 'Tab' && !$event.isComposing ? tabOut() : onKey($event)"
-      @typed="onTyped"
+      @typed="editCell(activeIndex, activePlace, $event)"
     />
     <CellEditor
       v-if="edit.cell.value"

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { Ellipsis, ListFilter, Plus } from '@lucide/vue'
-import { computed, ref, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf } from '#database/model/rows/row-columns'
 import { isSqlKey } from '#renderer/parts/tables/key-ranges'
@@ -22,41 +22,40 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
+import UnsavedCells from '../grid/UnsavedCells.vue'
 import { useCellEdit } from '../grid/use-cell-edit'
 import { useCellFill } from '../grid/use-cell-fill'
 import { useRowFiles } from '../row-files/use-row-files'
 import type { MarkedRows } from './marked-rows'
-import type { OverwriteRows, RowChange } from './row-changes'
+import type { RowChanges } from './row-changes'
 import RowList from './RowList.vue'
 import type { RowListFilter } from './use-row-list'
 import type { RowSelection } from './use-row-selection'
 
 /** The rows view of a table: the bar of its regions, a filter, and the list of rows. */
-const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, overwriteRows } =
-  defineProps<{
-    list: RowListFilter
-    regions: TableRegions
-    /** The open table, or undefined for the list of all keys. */
-    node?: TableNode | undefined
-    /** The table's column definitions, or undefined for a key-value table. */
-    table?: RowTable | undefined
-    selection: RowSelection
-    selectedRegionId: number | undefined
-    /** Whether keys are shown in full with their table, and the filter takes hex. */
-    wholeKeys: boolean
-    /** Whether all rows are read, and there are none. */
-    isEmpty: boolean
-    /** The reason why the rows cannot be changed, if there is one. */
-    whyReadOnly: string | undefined
-    /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
-    isFormOpen: boolean
-    overwriteRows: OverwriteRows
-  }>()
+const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, changes } = defineProps<{
+  list: RowListFilter
+  regions: TableRegions
+  /** The open table, or undefined for the list of all keys. */
+  node?: TableNode | undefined
+  /** The table's column definitions, or undefined for a key-value table. */
+  table?: RowTable | undefined
+  selection: RowSelection
+  selectedRegionId: number | undefined
+  /** Whether keys are shown in full with their table, and the filter takes hex. */
+  wholeKeys: boolean
+  /** Whether all rows are read, and there are none. */
+  isEmpty: boolean
+  /** The reason why the rows cannot be changed, if there is one. */
+  whyReadOnly: string | undefined
+  /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
+  isFormOpen: boolean
+  changes: RowChanges
+}>()
 const emit = defineEmits<{
   select: [rows: MarkedRows]
   open: []
   add: []
-  edited: [change: RowChange]
   saveAll: [table: TableNode]
   importRows: [detail: TableDetail]
 }>()
@@ -72,13 +71,11 @@ const edit = useCellEdit(
     if (isFormOpen) return t('data.grid.formIsOpen')
     return whyReadOnly ?? (isSqlKey(key) ? t('data.managedBySql') : undefined)
   },
-  (change) => emit('edited', change),
+  changes,
 )
-const fill = useCellFill(() => table, edit, overwriteRows)
-const isAsking = ref(false)
-watch(fill.expiryQuestion, () => (isAsking.value = true))
-// By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
-watch(selection.marked, () => edit.isBusy.value || edit.close())
+const fill = useCellFill(() => table, edit, changes)
+// By now, the user has agreed to discard the input.
+watch(selection.marked, edit.close)
 /** An open editor keeps the list, even if another client has deleted its last row. */
 const showsEmptyState = computed(() => isEmpty && edit.cell.value === undefined)
 const prefix = computed({ get: () => list.prefix.value, set: (newPrefix) => list.filter(newPrefix) })
@@ -144,10 +141,11 @@ const rowMenu = computed(() => [
 ])
 
 defineExpose({
-  finishEdit: edit.finish,
+  finishEdit: edit.save,
+  isEditingCell: () => edit.cell.value !== undefined,
   focus: () => rowList.value?.focus(),
   activeColumn: () => rowList.value?.activeColumn(),
-  scrollToRegion: (regionId: number) => rowList.value?.scrollToRegion(regionId),
+  scrollToRegion: (regionId: number) => void rowList.value?.scrollToRegion(regionId),
 })
 </script>
 
@@ -215,6 +213,7 @@ defineExpose({
           :selection
           :edit
           :fill
+          :pending="changes.pending"
           :regions
           :table
           :is-filtered
@@ -226,13 +225,15 @@ defineExpose({
     </ContextMenu>
     <LoadingNote v-else-if="!list.error.value" :text="t('data.loading')" />
   </template>
+  <UnsavedCells :pending="changes.pending" :table-id="node?.tableId" @decided="rowList?.focus()" />
   <ConfirmDialog
     v-if="fill.expiryQuestion.value"
-    v-model:open="isAsking"
+    :open="true"
     :title="fill.expiryQuestion.value.title"
     :text="t('data.changeLosesExpiry')"
     :confirm-label="fill.expiryQuestion.value.title"
-    @confirm="fill.expiryQuestion.value.confirm()"
+    @update:open="nextTick(() => fill.expiryQuestion.value?.answer(false))"
+    @confirm="fill.expiryQuestion.value.answer(true)"
   />
 </template>
 

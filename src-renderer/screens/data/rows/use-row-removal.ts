@@ -1,3 +1,4 @@
+import { useEventListener } from '@vueuse/core'
 import { computed, ref, shallowRef, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '#base/bytes/hex'
@@ -9,6 +10,7 @@ import type { RowSelection } from './use-row-selection'
 
 interface RowRemovalOptions {
   readonly table: Readonly<Ref<TableChoice | undefined>>
+  readonly tableName: () => string
   readonly selection: RowSelection
   /** Whether the form for a new row is open. */
   readonly isAdding: Readonly<Ref<boolean>>
@@ -17,27 +19,43 @@ interface RowRemovalOptions {
 }
 
 /** Deletes rows for the Data screen. It asks for confirmation if there are several, and updates the selection afterwards. */
-export function useRowRemoval({ table, selection, isAdding, close }: RowRemovalOptions) {
+export function useRowRemoval({ table, tableName, selection, isAdding, close }: RowRemovalOptions) {
   const { locale } = useI18n()
   const toMarkedRows = (keys: readonly KeyView[]) => new Set(keys.map(({ bytes }) => bytesToHex(bytes)))
-  const changes = useRowChanges((restoredKeys) => {
-    // The user may have opened another table meanwhile.
-    const keysInOpenTable = restoredKeys.filter((key) => table.value === 'all' || table.value === key.tableId)
-    if (keysInOpenTable.length > 0) void selection.select(toMarkedRows(keysInOpenTable))
-  })
+  let inputCount = 0
+  useEventListener(window, ['keydown', 'pointerdown'], () => (inputCount += 1), { capture: true })
+  /** Returns a function that says whether the user has done nothing since. Only then may a finished write move the cursor. */
+  function watchForInput(): () => boolean {
+    const countBefore = inputCount
+    const tableBefore = table.value
+    const markedBefore = selection.marked.value
+    return () =>
+      inputCount === countBefore &&
+      table.value === tableBefore &&
+      !isAdding.value &&
+      [...selection.marked.value].every((hex) => markedBefore.has(hex))
+  }
+  const changes = useRowChanges(
+    () => ({ id: table.value, name: tableName() }),
+    () => {
+      const isIdle = watchForInput()
+      return (restoredKeys) => {
+        // The button of a notice can restore rows of another table.
+        const keysInOpenTable = restoredKeys.filter((key) => table.value === 'all' || table.value === key.tableId)
+        if (keysInOpenTable.length > 0 && isIdle()) void selection.select(toMarkedRows(keysInOpenTable))
+      }
+    },
+  )
   /** The rows that the confirmation dialog names. They stay the same even if the list changes behind it. */
   const keysToDelete = shallowRef<readonly KeyView[]>([])
   const isConfirmingDelete = ref(false)
   const countToDelete = computed(() => ({ count: formatCount(keysToDelete.value.length, locale.value) }))
 
   async function remove(keys: readonly KeyView[]): Promise<void> {
+    const isIdle = watchForInput()
     selection.dropSeveral()
-    const tableBefore = table.value
     const remainingKeys = await changes.remove(keys)
-    // The user may have selected other rows meanwhile.
-    const requestedKeys = toMarkedRows(keys)
-    const isSameSelection = [...selection.marked.value].every((hex) => requestedKeys.has(hex))
-    if (remainingKeys === undefined || table.value !== tableBefore || !isSameSelection || isAdding.value) return
+    if (remainingKeys === undefined || !isIdle()) return
     if (remainingKeys.length === 0) close()
     else await selection.select(toMarkedRows(remainingKeys))
   }
@@ -48,5 +66,5 @@ export function useRowRemoval({ table, selection, isAdding, close }: RowRemovalO
     else await remove(keysToDelete.value)
   }
 
-  return { ...changes, keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected }
+  return { changes, keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected }
 }

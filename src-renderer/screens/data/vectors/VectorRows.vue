@@ -78,13 +78,17 @@ const columns = computed(() => {
 })
 
 const scalarColumns = computed(() => columns.value.slice(1, -1))
-const { cell: editedCell, isSaving, ...edit } = useScalarEdit(() => table)
+const { cell: editedCell, pendingAt, ...edit } = useScalarEdit(() => table)
 const list = useTemplateRef<HTMLElement>('list')
 const focusGrid = () => list.value?.querySelector<HTMLElement>('[role=grid]')?.focus()
 const keyOf = (row: VectorRow, { id, title }: GridColumn<VectorRow>) =>
   id === 'name' ? (nameKeyOf(row.scalars) ?? nameKeyOf(vectorRows.rows?.find(vectorNameOf)?.scalars) ?? 'name') : title
 const isEdited = (row: VectorRow, column: GridColumn<VectorRow>) =>
   editedCell.value?.id === row.id && editedCell.value.key === keyOf(row, column) && columnId.value === column.id
+function textOf(row: VectorRow, column: GridColumn<VectorRow>): string {
+  const pending = pendingAt(row.id, keyOf(row, column))
+  return pending === undefined ? column.text(row) : formatScalar(pending.value)
+}
 /** The column that was last edited. */
 const columnId = ref<string>()
 
@@ -101,7 +105,7 @@ async function onEditorKey(event: KeyboardEvent, row: VectorRow, place: number):
   event.preventDefault()
   event.stopPropagation()
   if (key === 'Escape') edit.close()
-  else if (!(await edit.save())) return
+  else if (!edit.save()) return
   focusGrid()
   if (key === 'Tab') editCell(row.id, scalarColumns.value[place + (shiftKey ? -1 : 1)])
   else if (key === 'Enter') await select(vectorRows.rows?.find(({ id }) => id > row.id)?.id ?? row.id)
@@ -114,8 +118,8 @@ async function focusEditor({ el }: { el: unknown }): Promise<void> {
   await nextTick()
   el.select()
 }
-// By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
-watch(selectedId, () => isSaving.value || edit.close())
+// By now, the user has agreed to discard the input.
+watch(selectedId, edit.close)
 
 const read = () => vectorRows.loadFirstPage(table.tableId, startId.value)
 void read()
@@ -190,19 +194,19 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
             class="as-block full-width"
             rows="1"
             spellcheck="false"
-            :readonly="isSaving"
             :aria-label="t('data.grid.field', { column: column.title, key: String(row.id) })"
             @vue:mounted="focusEditor"
             @keydown="onEditorKey($event, row, place)"
-            @blur="edit.save"
+            @blur="isEdited(row, column) && edit.save()"
             @dblclick.stop
           />
           <div
             v-else
             class="scalar one-line"
+            :aria-busy="pendingAt(row.id, keyOf(row, column)) && true"
             @dblclick="canWrite && ($event.stopPropagation(), editCell(row.id, column))"
           >
-            {{ column.text(row) }}
+            {{ textOf(row, column) }}
           </div>
         </template>
         <template #cell-vector="{ row }">
@@ -238,6 +242,12 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
 .scalar {
   height: 32px;
   line-height: 32px;
+}
+
+.scalar[aria-busy] {
+  color: var(--color-text-muted);
+  font-style: italic;
+  text-decoration: underline dotted;
 }
 
 textarea {

@@ -1,4 +1,4 @@
-import { ref, shallowReactive, shallowRef } from 'vue'
+import { shallowReactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
@@ -6,7 +6,8 @@ import { text } from '#renderer/locales/text'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
-import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
+import { useSessionStore } from '#renderer/services/stores/session-store'
+import { askBeforeLeavingCluster, useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { parseScalarCells, reportLossyScalarCells } from '#tools/inspection/row-files/common/vector-json'
 import { useVectorMessages } from './use-vector-messages'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -20,22 +21,31 @@ interface EditedScalar {
   text: string
 }
 
-/** Edits one scalar value in the list of a vector table. Notices report why a value was not saved. */
+/** Edits one scalar value in the list of a vector table. Its write is queued, and notices report why it has failed. */
 export function useScalarEdit(table: () => VectorTableInfo) {
   const { t } = useI18n()
   const vectorRows = useVectorRowsStore()
   const messages = useVectorMessages()
   const { reportLosses } = useLossNotice()
   const cell = shallowRef<EditedScalar>()
-  const isSaving = ref(false)
+  const session = useSessionStore()
+  /** The values whose writes are queued, oldest first. */
+  const pending = shallowReactive<Array<{ id: bigint; key: string; value: ScalarCells[string] | undefined }>>([])
+  const pendingAt = (id: bigint, key: string) => pending.findLast((each) => each.id === id && each.key === key)
+  let queue: Promise<unknown> = Promise.resolve()
   const isChanged = () => cell.value !== undefined && cell.value.text !== formatScalar(cell.value.before)
   const close = () => void (cell.value = undefined)
-  useUnsavedInput(() => isChanged() && !isSaving.value)
+  useUnsavedInput(isChanged)
+  askBeforeLeavingCluster(
+    () => pending.length > 0,
+    () => pending.splice(0),
+  )
 
   function begin({ id, scalars }: VectorRow, key: string): void {
+    const before = (pendingAt(id, key) ?? { value: scalars?.[key] }).value
     if (vectorRows.formMode !== undefined)
       notice.value = { kind: 'reason', title: t('data.grid.edit'), text: t('data.grid.formIsOpen') }
-    else cell.value ??= shallowReactive({ id, key, before: scalars?.[key], text: formatScalar(scalars?.[key]) })
+    else cell.value ??= shallowReactive({ id, key, before, text: formatScalar(before) })
   }
 
   /** Returns the value as a JSON object, as the form has it. A text stays a text, and other values are typed as JSON. */
@@ -45,33 +55,53 @@ export function useScalarEdit(table: () => VectorTableInfo) {
     return typed.trim() === '' ? '{}' : `{${JSON.stringify(key)}:${typed}}`
   }
 
-  async function write(edited: EditedScalar): Promise<void> {
-    const { tableId, index } = table()
+  /** Runs a task after the earlier ones, unless another cluster is open by then. */
+  function enqueue<Result>(task: () => Promise<Result>): Promise<Result | undefined> {
+    const { generation } = session
+    const result = queue.then(() => (session.generation === generation ? task() : undefined))
+    queue = result.catch(() => undefined)
+    return result
+  }
+
+  async function write(edited: EditedScalar, json: string, value: ScalarCells[string] | undefined): Promise<void> {
+    const { tableId, index, name } = table()
     const { id, key, before } = edited
-    const json = jsonOf(edited)
-    const cells = messages.tryParse(() => parseScalarCells(json)).value
-    if (cells === undefined || Object.keys(cells).length > 1)
-      throw new SandboxError('INVALID_ARGUMENT', text('data.grid.notScalar', { key }))
-    const row = await vectorRows.replaceScalar(tableId, id, key, before, cells[key])
-    vectorRows.undo = () => vectorRows.replaceScalar(tableId, id, key, row.scalars?.[key], before)
-    reportLosses((reporter) => reportLossyScalarCells(index, row, json, reporter))
-  }
-
-  /** Saves a changed cell and closes its editor. After an error, the editor stays open, and this returns false. */
-  async function save(): Promise<boolean> {
-    const edited = cell.value
-    if (edited === undefined || isSaving.value) return false
-    isSaving.value = true
-    try {
-      if (isChanged()) await write(edited)
-      close()
-    } catch (thrown) {
-      const isOutdated = () => cell.value !== edited
-      notice.value = { kind: 'error', title: t('data.grid.edit'), error: toApiError(thrown), isOutdated }
+    pending.push({ id, key, value })
+    const written = enqueue(() => vectorRows.replaceScalar(tableId, id, key, before, value))
+    vectorRows.undo = async () => {
+      vectorRows.undo = undefined
+      await enqueue(async () => {
+        const row = await written.catch(() => undefined)
+        return row && vectorRows.replaceScalar(tableId, id, key, row.scalars?.[key], before)
+      })
     }
-    isSaving.value = false
-    return cell.value === undefined
+    try {
+      const row = await written
+      if (row !== undefined) reportLosses((reporter) => reportLossyScalarCells(index, row, json, reporter))
+    } catch (thrown) {
+      const title = `${t('data.grid.field', { column: key, key: String(id) })} = ${edited.text}`
+      notice.value = { kind: 'error', title: t('data.inTable', { table: name, title }), error: toApiError(thrown) }
+    }
+    pending.shift()
   }
 
-  return { cell, isSaving, begin, save, close }
+  /** Closes the editor, and queues the write of a changed cell. An invalid value keeps it open, and this returns false. */
+  function save(): boolean {
+    const edited = cell.value
+    if (edited !== undefined && isChanged()) {
+      const { key } = edited
+      const json = jsonOf(edited)
+      const cells = messages.tryParse(() => parseScalarCells(json)).value
+      if (cells === undefined || Object.keys(cells).length > 1) {
+        const error = new SandboxError('INVALID_ARGUMENT', text('data.grid.notScalar', { key })).serialize()
+        notice.value = { kind: 'error', title: t('data.grid.edit'), error, isOutdated: () => cell.value !== edited }
+        return false
+      }
+      void write(edited, json, cells[key])
+    }
+    close()
+    return true
+  }
+
+  return { cell, pendingAt, begin, save, close }
 }

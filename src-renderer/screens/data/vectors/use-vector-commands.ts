@@ -19,7 +19,7 @@ import { vectorLabel } from './vector-text'
 export function provideVectorCommands(tableId: number, canWrite: () => boolean, onFormOpen: () => void): void {
   const { t } = useI18n()
   const vectorRows = useVectorRowsStore()
-  const { view, updateQuery } = useDataRoute()
+  const { table, view, updateQuery } = useDataRoute()
   const { select } = useVectorAddress()
 
   async function openForm(form: 'add' | 'edit'): Promise<void> {
@@ -45,8 +45,9 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
     if (id === undefined) return
     const { row, isPartial } = await vectorRows.remove(tableId, id)
     if (row === undefined) return
-    vectorRows.undo = () => restoreRow(row)
-    if (vectorRows.selection?.id === id) await select(undefined)
+    // The user may have opened another table meanwhile.
+    if (table.value === tableId) vectorRows.undo = () => restoreRow(row)
+    if (table.value === tableId && vectorRows.selection?.id === id) await select(undefined)
     const title = t('data.deleted.one', { key: vectorLabel(row) })
     const text = isPartial ? t('vectorData.rows.undoLoses') : undefined
     notice.value = {

@@ -112,8 +112,13 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
    * @throws API errors; CLIENT_KEY_EXISTS if the id is taken and `replaces` is false.
    */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<VectorRow> {
-    await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
+    const storedRow = await write(tableId, row, replaces)
     undo.value = undefined
+    return storedRow
+  }
+
+  async function write(tableId: number, row: VectorRow, replaces: boolean): Promise<VectorRow> {
+    await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
     // The store may convert a value, and the next edit must expect the stored one. If this read fails, the write still counts.
     const { row: storedRow = row } = await vectors.row.query({ tableId, id: row.id }).catch(() => ({ row: undefined }))
     applyChange(tableId, row.id, storedRow)
@@ -148,7 +153,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       ({ scalars }) => formatScalar(scalars?.[key]) === formatScalar(expected),
     )
     const others = Object.fromEntries(Object.entries(row.scalars ?? {}).filter(([name]) => name !== key))
-    return put(tableId, { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }, true)
+    return write(tableId, { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }, true)
   }
 
   /** Starts a {@link put} that pauses at each stage, and returns its trace id. */

@@ -59,7 +59,7 @@ async function type(text: string): Promise<void> {
   await field().setValue(text)
 }
 async function saveAnyway(): Promise<void> {
-  await screen.get('.cell-editor button').trigger('click')
+  await screen.get('.unsaved-cell button').trigger('click')
   await flushPromises()
 }
 const stored = () => keyspace.at(lamp)?.row?.cells
@@ -157,18 +157,6 @@ describe('editing a cell', () => {
     expect([field().element.value, stored()?.[1]]).toEqual(['deng', 'lamp'])
   })
 
-  it('holds back letters while it saves, but not the keys that resume a paused cluster', async () => {
-    await open()
-    api.answers.set('keyspace.compareAndSet', () => new Promise(() => undefined))
-    await type('desk')
-    await press('Enter')
-    const passes = (key: string) =>
-      field().element.dispatchEvent(
-        Object.defineProperty(new KeyboardEvent('keydown', { key, cancelable: true }), 'isTrusted', { value: true }),
-      )
-    expect(['a', 'F2', 'F5', 'F10'].filter(passes)).toEqual(['F5', 'F10'])
-  })
-
   it('lets the user go to another screen while it waits for a paused request', async () => {
     await open()
     api.answers.set('keyspace.compareAndSet', () => new Promise(() => undefined))
@@ -243,6 +231,7 @@ describe('editing a cell', () => {
     await open()
     await type('mine')
     keyspace.addRow(1, 1n, 'theirs', 9)
+    await press('Enter')
     await press('Enter')
     await press('Enter')
     expect(stored()).toEqual([1n, 'theirs', 9])
@@ -335,17 +324,9 @@ describe('pasting', () => {
     expect(both()).toEqual(['"big" one', 2, '"big" one', 3])
   })
 
-  it('waits for the keys that were pressed before it during a save', async () => {
-    document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Delete' }))
-    const down = Object.defineProperty(new KeyboardEvent('keydown', { key: 'ArrowDown' }), 'isTrusted', { value: true })
-    document.activeElement?.dispatchEvent(down)
-    await paste('b')
-    await expect.poll(both).toEqual([null, 2, 'b', 3])
-  })
-
-  it('pastes after the save of an edited cell, whose editor still has the focus', async () => {
+  it('pastes after the save of an edited cell', async () => {
     await type('typed')
-    document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))
+    await press('Enter')
     await paste('b')
     await expect.poll(both, { timeout: 5_000 }).toEqual(['typed', 2, 'b', 3])
   })
@@ -435,6 +416,16 @@ it.each([
   keyspace.add(pair(200, 'ada', start, size))
   await paste('mine')
   expect(new TextDecoder().decode(keyspace.at(keyBytes(200, 'ada'))?.value)).toBe(end)
+})
+
+it('takes what the user types while a shortened value is read, and waits with the caret', async () => {
+  keyspace.add(pair(200, 'ada', 'xxx', 5))
+  await open(2)
+  api.answers.set('keyspace.value', () => new Promise(() => undefined))
+  await press('Enter')
+  const isReadOnly = [field().element.readOnly]
+  await press('End')
+  expect([...isReadOnly, field().element.readOnly]).toEqual([false, true])
 })
 
 it('shows both versions if the user types over a shortened value that another client has changed', async () => {

@@ -158,6 +158,15 @@ describe('the rows of a vector table', () => {
     expect(stored).toMatchObject({ values, scalars: { name: 'newest', year: 1n } })
   })
 
+  it('show a typed value as pending, and let the user edit the next cell meanwhile', async () => {
+    answer('vectors.page', { rows: [{ ...rows[0], scalars: { name: 'red', year: 1n } }] })
+    await open('/data/1?id=1')
+    api.answers.set('vectors.row', () => new Promise(() => undefined))
+    await editCell('red', 'blue')
+    await editCell('1', '1843')
+    expect(screen.findAll('.scalar[aria-busy=true]').map((each) => each.text())).toEqual(['blue', '1843'])
+  })
+
   it.each([
     ['changed', { ...rows[0], scalars: { name: 'theirs' } }],
     ['deleted', undefined],
