@@ -27,6 +27,17 @@ export function findFlippedByte(bytes: Uint8Array, isExpectedCrc: (crc: number) 
   return undefined
 }
 
+/** Whether another value in one byte would give the expected checksum. By chance, that holds for 1 in 2^24 per byte. */
+export function isOneByteAway(bytes: Uint8Array, expectedCrc: number): boolean {
+  // Run the difference of the checksums backwards, until it is the difference of one byte.
+  let difference = (crc32c(bytes) ^ expectedCrc) >>> 0
+  for (let bit = 1; bit <= bytes.length * 8 && difference !== 0; bit += 1) {
+    difference = (difference >>> 31 ? ((difference ^ POLYNOMIAL) << 1) | 1 : difference << 1) >>> 0
+    if (bit % 8 === 0 && difference < 256) return true
+  }
+  return false
+}
+
 /**
  * Builds the table that advances a checksum past `zeroByteCount` zero bytes. `[p * 256 + b]` is the effect of its byte
  * `b` at position `p`.

@@ -2,7 +2,7 @@
 // 32 KiB, with records that consist of a checksum (u32), a length (u16), a type (u8) and the payload.
 
 import { joinBytes } from '#base/bytes/bytes'
-import { crc32c, findFlippedByte } from '#base/bytes/crc32c'
+import { crc32c, findFlippedByte, isOneByteAway } from '#base/bytes/crc32c'
 
 /** The size of a block of the log. No record crosses a block boundary. */
 export const LOG_BLOCK_BYTES = 32 * 1024
@@ -40,6 +40,11 @@ export interface LogFileScan {
 /** Converts a CRC-32C to the form in which LevelDB and RocksDB store it. */
 export const maskedCrc = (crc: number): number => (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
 
+function unmaskedCrc(masked: number): number {
+  const rotated = (masked - 0xa282ead8) >>> 0
+  return ((rotated >>> 17) | (rotated << 15)) >>> 0
+}
+
 /** Checks all records of a write-ahead log or a MANIFEST. */
 export function scanLogFile(file: Uint8Array): LogFileScan {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.length)
@@ -68,23 +73,24 @@ export type LogItem =
  */
 export function* salvageLogFile(file: Uint8Array, logNumber: number): Generator<LogItem> {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.length)
-  const isReused = bytes.length >= REUSED_HEADER_BYTES && (bytes[TYPE_OFFSET] ?? 0) > LAST_TYPE && isRecord(0, true)
+  // The first record may be damaged, incomplete, or from the earlier use of a log that has no write yet.
+  const isReused =
+    bytes.length >= REUSED_HEADER_BYTES &&
+    !isIntact(bytes, 0) &&
+    ((numberAt(bytes, 0) === logNumber && (bytes[TYPE_OFFSET] ?? 0) > LAST_TYPE) ||
+      hasReusedRecord(bytes, 0, (number) => number <= logNumber))
   const headerBytes = isReused ? REUSED_HEADER_BYTES : HEADER_BYTES
-  function isRecord(at: number, hasNumber: boolean): boolean {
-    const type = (bytes[at + TYPE_OFFSET] ?? 0) - (hasNumber ? REUSED_TYPE_OFFSET : 0)
-    if (type < FULL_TYPE || type > LAST_TYPE) return false
-    const end = recordEnd(bytes, at) + (hasNumber ? REUSED_HEADER_BYTES - HEADER_BYTES : 0)
-    if (end > Math.min(bytes.length, blockEnd(at))) return false
-    return (!hasNumber || bytes.readUInt32LE(at + HEADER_BYTES) === logNumber >>> 0) && checksumMatches(bytes, at, end)
-  }
+  const looksOwn = (at: number): boolean =>
+    isReused ? numberAt(bytes, at) === logNumber && looksComplete(bytes, at, true) : looksComplete(bytes, at)
   let searchedBytes = 0
   let write: { readonly offset: number; readonly parts: Uint8Array[] } | undefined
   let invalidAt: number | undefined
   for (let at = 0; at + headerBytes <= bytes.length;) {
-    if (!isRecord(at, isReused)) {
+    const end = at + headerBytes + bytes.readUInt16LE(at + 4)
+    if (!looksOwn(at) || !checksumMatches(bytes, at, end)) {
       invalidAt ??= at
-      searchedBytes += SEARCH_STEP_BYTES + (looksComplete(bytes, at) ? recordEnd(bytes, at) - at : 0)
-      at = searchedBytes < MAX_SEARCHED_BYTES && !isReused ? at + 1 : blockEnd(at)
+      searchedBytes += SEARCH_STEP_BYTES + (looksOwn(at) ? end - at : 0)
+      at = searchedBytes < MAX_SEARCHED_BYTES ? at + 1 : blockEnd(at)
       continue
     }
     const type = (bytes[at + TYPE_OFFSET] as number) - (isReused ? REUSED_TYPE_OFFSET : 0)
@@ -93,7 +99,6 @@ export function* salvageLogFile(file: Uint8Array, logNumber: number): Generator<
     if (lostAt !== undefined) yield { kind: 'damaged', offset: lostAt }
     if (lostAt !== undefined || isFirst) write = isFirst ? { offset: at, parts: [] } : undefined
     invalidAt = undefined
-    const end = at + headerBytes + bytes.readUInt16LE(at + 4)
     write?.parts.push(file.subarray(at + headerBytes, end))
     if (write !== undefined && (type === FULL_TYPE || type === LAST_TYPE)) {
       const { offset, parts } = write
@@ -102,26 +107,78 @@ export function* salvageLogFile(file: Uint8Array, logNumber: number): Generator<
     }
     at = blockEnd(at) - end < headerBytes ? blockEnd(at) : end
   }
-  // Zeros are space that was never written, and the rest of a reused log is from its earlier use.
-  const isOwnRecord = (at: number) => !isReused || bytes.readUInt32LE(at + HEADER_BYTES) === logNumber >>> 0
-  if (invalidAt !== undefined && !isZero(bytes.subarray(invalidAt)) && isOwnRecord(invalidAt)) {
-    const isCut = recordEnd(bytes, invalidAt) > bytes.length && recordEnd(bytes, invalidAt) <= blockEnd(invalidAt)
-    const hasOnlyWrongLength = checksumMatches(bytes, invalidAt, bytes.length)
-    yield { kind: isCut && !hasOnlyWrongLength ? 'torn' : 'damaged', offset: invalidAt }
-  } else if (write !== undefined) yield { kind: 'torn', offset: write.offset }
+  // Zeros are space that was never written.
+  if (invalidAt === undefined || isZero(bytes.subarray(invalidAt))) {
+    if (write !== undefined) yield { kind: 'torn', offset: write.offset }
+    return
+  }
+  const kind = isReused ? classifyReusedTail(bytes, invalidAt, logNumber) : classifyCut(bytes, invalidAt, HEADER_BYTES)
+  if (kind !== 'none') yield { kind, offset: invalidAt }
+  else if (write !== undefined) yield { kind: 'torn', offset: write.offset }
+}
+
+/** Decides whether an invalid last record is invalid only because the file ends inside it. */
+function classifyCut(bytes: Buffer, at: number, headerBytes: number): 'torn' | 'damaged' {
+  const end = at + headerBytes + bytes.readUInt16LE(at + 4)
+  const hasOnlyWrongLength = checksumMatches(bytes, at, bytes.length)
+  return end > bytes.length && end <= blockEnd(at) && !hasOnlyWrongLength ? 'torn' : 'damaged'
+}
+
+/** Classifies the bytes after the last record of a reused log, where an incomplete write continues with earlier content. */
+function classifyReusedTail(bytes: Buffer, at: number, logNumber: number): 'none' | 'torn' | 'damaged' {
+  const isOwn = numberAt(bytes, at) === logNumber
+  // Earlier content rarely has a number like ours, and must not pass the next check by chance.
+  if (!isOwn && !differsInOneByte(numberAt(bytes, at), logNumber)) return 'none'
+  if (hasOneChangedByte(bytes, at)) return 'damaged'
+  if (!isOwn) return 'none'
+  const hasEarlierContent = hasReusedRecord(bytes, at, (number) => number < logNumber)
+  return hasEarlierContent ? 'torn' : classifyCut(bytes, at, REUSED_HEADER_BYTES)
+}
+
+/** Whether an intact record of a reused log, with a fitting number, begins within two blocks from an offset. */
+function hasReusedRecord(bytes: Buffer, from: number, fits: (logNumber: number) => boolean): boolean {
+  const searchEnd = Math.min(blockEnd(from) + LOG_BLOCK_BYTES, bytes.length - REUSED_HEADER_BYTES)
+  for (let at = from; at <= searchEnd; at += 1) {
+    if (looksComplete(bytes, at, true) && fits(numberAt(bytes, at)) && checksumMatches(bytes, at, reusedEnd(bytes, at)))
+      return true
+  }
+  return false
+}
+
+/** Whether a record of a reused log would be intact with another value in one byte, which proves that it was complete. */
+function hasOneChangedByte(bytes: Buffer, at: number): boolean {
+  const storedCrc = bytes.readUInt32LE(at)
+  const start = at + TYPE_OFFSET
+  const end = reusedEnd(bytes, at)
+  // The checksum of each other length, one byte after the other.
+  for (
+    let crc = crc32c(bytes, 0, start, at + REUSED_HEADER_BYTES), next = at + REUSED_HEADER_BYTES;
+    next < Math.min(bytes.length, blockEnd(at));
+  ) {
+    crc = crc32c(bytes, crc, next, ++next)
+    if (maskedCrc(crc) === storedCrc && next !== end) return true
+  }
+  if (end > Math.min(bytes.length, blockEnd(at))) return false
+  const content = bytes.subarray(start, end)
+  return differsInOneByte(maskedCrc(crc32c(content)), storedCrc) || isOneByteAway(content, unmaskedCrc(storedCrc))
 }
 
 const blockEnd = (offset: number): number => offset - (offset % LOG_BLOCK_BYTES) + LOG_BLOCK_BYTES
 const recordEnd = (bytes: Buffer, at: number): number => at + HEADER_BYTES + bytes.readUInt16LE(at + 4)
+const reusedEnd = (bytes: Buffer, at: number): number => recordEnd(bytes, at) + REUSED_HEADER_BYTES - HEADER_BYTES
+const numberAt = (bytes: Buffer, at: number): number => bytes.readUInt32LE(at + HEADER_BYTES)
+const differsInOneByte = (left: number, right: number): boolean =>
+  left !== right && [0, 8, 16, 24].some((bit) => ((left ^ right) & ~(0xff << bit)) === 0)
 const isZero = (bytes: Uint8Array): boolean =>
   !bytes[0] && Buffer.compare(bytes.subarray(1), bytes.subarray(0, -1)) === 0
 
 const checksumMatches = (bytes: Buffer, recordStart: number, end: number): boolean =>
   maskedCrc(crc32c(bytes, 0, recordStart + TYPE_OFFSET, end)) === bytes.readUInt32LE(recordStart)
 
-function looksComplete(bytes: Buffer, at: number): boolean {
-  const type = bytes[at + TYPE_OFFSET] ?? 0
-  return type >= FULL_TYPE && type <= LAST_TYPE && recordEnd(bytes, at) <= Math.min(bytes.length, blockEnd(at))
+function looksComplete(bytes: Buffer, at: number, isReused = false): boolean {
+  const type = (bytes[at + TYPE_OFFSET] ?? 0) - (isReused ? REUSED_TYPE_OFFSET : 0)
+  if (type < FULL_TYPE || type > LAST_TYPE) return false
+  return (isReused ? reusedEnd : recordEnd)(bytes, at) <= Math.min(bytes.length, blockEnd(at))
 }
 
 const isIntact = (bytes: Buffer, recordStart: number): boolean =>
