@@ -66,5 +66,29 @@ export function userLinesOf(thrown: unknown): readonly SourceLine[] {
     .sort((left, right) => Number(isInPackage(left)) - Number(isInPackage(right)))
 }
 
+/** Returns the message of anything that a user's code can throw. `String` would throw for an object without a prototype. */
+export function messageOfThrown(thrown: unknown): string {
+  const value: unknown = thrown instanceof Error ? thrown.message : thrown
+  try {
+    return String(typeof value === 'object' ? JSON.stringify(value) : value)
+  } catch {
+    return Object.prototype.toString.call(value)
+  }
+}
+
+/**
+ * Returns what a user's method has thrown as an Error whose stack has a line of the user's. A thrown text has no stack, and
+ * the error of a callback or of a returned promise has no such line: these get the line of the method, if it is known.
+ */
+export function withUserLine(thrown: unknown, method: string, lineOfMethod: () => SourceLine | undefined): Error {
+  const isError = thrown instanceof Error && typeof thrown.message === 'string'
+  const error = isError ? thrown : new Error(messageOfThrown(thrown))
+  const line = userLinesOf(error).every(isInPackage) ? lineOfMethod() : undefined
+  if (line === undefined) return error
+  const stack = `${error.stack}\n    at ${method} (file:///${line.path.replaceAll('%', '%25')}:${line.line}:1)`
+  // A frozen error takes no other stack.
+  return Reflect.set(error, 'stack', stack) ? error : Object.assign(new Error(error.message), error, { stack })
+}
+
 /** Whether a line is in a package that the user's code imports. */
 export const isInPackage = ({ path }: SourceLine): boolean => path.includes('node_modules')

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { formatSourceLine, userLinesOf } from '#base/user-source'
+import { formatSourceLine, messageOfThrown, userLinesOf } from '#base/user-source'
 import { text } from '#locales/database/text'
 import type { Sentences, Text } from '#locales/text'
 
@@ -168,7 +168,7 @@ function rocksReason(thrown: unknown): string {
 }
 
 function messageOf(thrown: unknown): string {
-  return (thrown instanceof Error ? thrown.message : String(thrown)).trim()
+  return messageOfThrown(thrown).trim()
 }
 
 function codeOf(thrown: unknown): string {

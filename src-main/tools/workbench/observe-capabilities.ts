@@ -53,8 +53,9 @@ export async function writeBeforeKill({ open, directory, doing }: ObservationOpt
     .write(probeBatch)
     .then(() => flushed.flush())
     .catch(() => undefined)
-  const engine = await keepAlive(open({ directory: killedDirectory(directory) }))
-  await engine.write(probeBatch).catch(() => undefined)
+  await keepAlive(open({ directory: killedDirectory(directory) }))
+    .then((engine) => engine.write(probeBatch))
+    .catch(() => undefined)
 }
 
 /**
@@ -135,7 +136,8 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
   // Skip the lock test if the engine cannot reopen its files: a second opening would fail even without a lock.
   if (persistent === undefined) return
   doing(text('engines.openTwice'))
-  observed = { ...observed, locksDirectory: await observeLock(options, spec) }
+  const locksDirectory = await observeLock(options, spec).catch(() => undefined)
+  if (locksDirectory !== undefined) observed = { ...observed, locksDirectory }
   yield currentView()
 }
 

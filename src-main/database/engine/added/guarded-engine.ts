@@ -10,7 +10,7 @@
 
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { formatSourceLine, type SourceLine, type UserSource } from '#base/user-source'
+import { formatSourceLine, messageOfThrown, withUserLine, type SourceLine, type UserSource } from '#base/user-source'
 import type { Members } from '#database/model/peer'
 import type { Replica } from '#database/model/replica'
 import type { RaftNodeStatus } from '#database/raft/node/raft-node-status'
@@ -466,7 +466,11 @@ export class GuardedEngine implements RegisteredEngine {
 
   /** Returns the error for the caller. Unless the engine has only passed on an error of the store, the region fails. */
   #handleThrown(region: GuardedRegion, method: string, thrown: unknown): SandboxError {
-    if (SandboxError.is(thrown) && STORE_ERROR_CODES.test(thrown.code)) return thrown
+    if (SandboxError.is(thrown) && STORE_ERROR_CODES.test(thrown.code)) {
+      // Refusals are frequent, and have the line that has called `refuse`.
+      if (thrown.code !== 'DINGODB_ERROR') withUserLine(thrown, method, () => this.#source?.lineOfMethod(method))
+      return thrown
+    }
     const line = this.#source?.lineOf(thrown) ?? this.#source?.lineOfMethod(method)
     return this.#fail(region, text('addedEngines.threw', { method, error: quote(thrown) }), line)
   }
@@ -522,8 +526,7 @@ export class GuardedEngine implements RegisteredEngine {
   }
 }
 
-/** Returns the text of anything that an engine can throw. `String` would throw for an object without a prototype. */
+/** Returns the text of anything that an engine can throw. */
 function quote(thrown: unknown): string {
-  const hasText = thrown instanceof Error || typeof thrown !== 'object'
-  return (hasText ? String(thrown) : Object.prototype.toString.call(thrown)).slice(0, MAX_QUOTED_LENGTH)
+  return (thrown instanceof Error ? String(thrown) : messageOfThrown(thrown)).slice(0, MAX_QUOTED_LENGTH)
 }

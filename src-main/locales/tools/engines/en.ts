@@ -2,6 +2,7 @@
 export const en = {
   about: '{what}: {detail}',
   notOpenedHere: 'Cannot open {name}: {reason}',
+  openingFailed: 'The engine does not open: {reason}',
   noProcess: 'No process can be started for the engine: {reason}',
   failedTo: '{name} failed to {doing}: {reason}',
   keyCalls: {
@@ -115,6 +116,7 @@ export const en = {
   neverExisted: 'The engine contains a state that never existed',
   lostDurable: 'The engine has lost data that was durable',
   cannotAfterPowerLoss: 'The engine cannot {doing} after a power loss: {reason}',
+  cannotWriteAfterRecovery: 'The engine has recovered from a power loss, but then fails to write: {reason}',
   open: 'open',
   readData: 'read its data',
   close: 'close',

@@ -5,6 +5,7 @@ export const zhCN: Texts<typeof en> = {
   about: '{what}：{detail}',
 
   notOpenedHere: '无法打开 {name}：{reason}',
+  openingFailed: '引擎无法打开：{reason}',
 
   noProcess: '无法为引擎启动进程：{reason}',
 
@@ -108,6 +109,7 @@ export const zhCN: Texts<typeof en> = {
   neverExisted: '引擎中的数据处于从未存在过的状态',
   lostDurable: '引擎丢失了已持久化的数据',
   cannotAfterPowerLoss: '断电后引擎无法{doing}：{reason}',
+  cannotWriteAfterRecovery: '引擎已从断电中恢复，但随后写入失败：{reason}',
   open: '打开',
   readData: '读取数据',
   close: '关闭',

@@ -1,7 +1,8 @@
-import { formatSourceLine, isInPackage, userLinesOf, type SourceLine } from '#base/user-source'
+import { formatSourceLine, withUserLine, type SourceLine } from '#base/user-source'
 import type { CallEngine } from '#database/raw-engines/module/engine-calls'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
+import { blameEngine } from './engine-error'
 
 /** Follows the calls of a user's engine. An engine is stuck only if it answers none, however many an operation needs. */
 export class PendingCalls {
@@ -26,16 +27,7 @@ export class PendingCalls {
     try {
       return await work()
     } catch (thrown) {
-      const line = userLinesOf(thrown).every(isInPackage) ? this.#lineOfMethod(method) : undefined
-      if (line === undefined) throw thrown
-      // A thrown text has no stack, and the error of a callback has no line of the user's.
-      const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-      Reflect.set(
-        error,
-        'stack',
-        `${error.stack}\n    at ${method} (file:///${line.path.replaceAll('%', '%25')}:${line.line}:1)`,
-      )
-      throw error
+      throw blameEngine(withUserLine(thrown, method, () => this.#lineOfMethod(method)))
     } finally {
       this.#calls.delete(call)
       this.answerCount += 1

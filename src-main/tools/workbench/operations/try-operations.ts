@@ -6,7 +6,7 @@ import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
 import { wrongAnswerTitle } from '../common/finding-steps'
 import type { Failure } from '../run-events'
-import { engineErrorReason } from './engine-error'
+import { describeEngineError, engineErrorReason } from './engine-error'
 import { withEngineTimeout, type EngineLauncher } from './engine-launcher'
 import { EngineSession } from './engine-session'
 import { describeDifference, formatAnswers, formatBeginning } from './format-answers'
@@ -56,7 +56,11 @@ export async function tryOperations(
       }
       poisonAnswer(actual)
     }
-    return undefined
+    onOperation(() => text('engines.itsClosing'))
+    return await session.close({ flush: false }).then(
+      () => undefined,
+      (thrown: unknown) => ({ title: describeEngineError(thrown) }),
+    )
   } finally {
     onOperation(() => text('engines.itsClosing'))
     if (isStuck && launcher.kill !== undefined) launcher.kill()

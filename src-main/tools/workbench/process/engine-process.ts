@@ -4,6 +4,7 @@ import { inputReaderOf, ProcessClock, realEnv, WorkClock, writeLineTo } from '#b
 import { ModuleSource } from '#base/env/real/user-modules/module-source'
 import { StatementCounters } from '#base/env/real/user-modules/statement-counters'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { messageOfThrown, userLinesOf } from '#base/user-source'
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
@@ -109,11 +110,11 @@ function traceEngine(job: EngineJob, straceOptions: readonly string[], watcher: 
  * @param origin the second argument of Node's `uncaughtException` event
  */
 function exitOnUncaughtError(thrown: unknown, origin: string): void {
-  const message = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown)
-  // Keep only the user's stack frames: their modules have file URLs, while this program's files do not.
+  const message = thrown instanceof Error ? `${thrown.name}: ${messageOfThrown(thrown)}` : messageOfThrown(thrown)
+  const userPaths = userLinesOf(thrown).map(({ path }) => path)
   const userFrames = (thrown instanceof Error ? (thrown.stack ?? '') : '')
     .split('\n')
-    .filter((line) => /file:\/\//.test(line))
+    .filter((line) => userPaths.some((path) => line.includes(path)))
   const hint = origin === 'unhandledRejection' ? ['No "await" or "catch" received this error.'] : []
   writeLineTo(process.stderr.fd, [message, ...userFrames, ...hint].join('\n'))
   process.exit(1)

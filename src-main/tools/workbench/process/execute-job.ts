@@ -14,6 +14,7 @@ import { explainRefusedBatch, loweredBatchLimitError } from '../declared-limits'
 import { explainMissingMethods } from '../missing-methods'
 import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'
 import { observeEngine, type OpenTestedEngine } from '../observe-engine'
+import { describeEngineError, engineErrorReason, isEngineError } from '../operations/engine-error'
 import type { EngineLauncher } from '../operations/engine-launcher'
 import { PendingCalls } from '../operations/pending-calls'
 import { runRecorded } from '../recording/recorded-run'
@@ -89,7 +90,14 @@ export async function executeJob(job: EngineJob, environment: JobEnvironment): P
     await runJob(job, environment, code)
     if (code.coverage !== undefined) post({ kind: 'coverage', unreached: code.coverage.neverRan() })
   } catch (thrown) {
-    post({ kind: 'refused', error: SandboxError.from(thrown).serialize() })
+    let error = SandboxError.from(thrown)
+    // Before a run has begun, only the engine's opening can fail.
+    if (isEngineError(thrown) && !error.code.startsWith('ENGINE_'))
+      error = new SandboxError(
+        'ENGINE_OPEN_FAILED',
+        text('engines.openingFailed', { reason: engineErrorReason(thrown) }),
+      )
+    post({ kind: 'refused', error: error.serialize() })
   }
 }
 
@@ -378,9 +386,9 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
     pause,
     debuggerHooks,
   }).catch((thrown: unknown) => {
-    if (!SandboxError.is(thrown) || !thrown.code.startsWith('ENGINE_')) throw thrown
+    if (!isEngineError(thrown)) throw thrown
     // The engine has loaded, so report a finding instead of failing: the other runs can explain more.
-    report({ title: thrown.fullText, steps: [{ operation: describeCurrent() }] })
+    report({ title: describeEngineError(thrown), steps: [{ operation: describeCurrent() }] })
     return { checks: 0 }
   })
   const outcome = await Promise.race([running, new Promise<RunOutcome>((resolve) => (giveUp = resolve))])

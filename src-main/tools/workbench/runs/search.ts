@@ -11,6 +11,7 @@ import { attemptsToReproduce, isIntermittent, withFailureRate, type FailureRate 
 import { isWrongAnswer } from '../common/finding-steps'
 import { formatFoundBy } from '../finding-file'
 import { symptomOfFailure } from '../finding-signature'
+import { engineErrorReason, isEngineError } from '../operations/engine-error'
 import { showReleases } from '../operations/show-releases'
 import { shrinkOperations } from '../operations/shrink-operations'
 import { withOriginalList } from '../original-list'
@@ -86,7 +87,12 @@ export async function searchLists<List extends AnyList>(
           seed,
           savedOperations: run.format(list, [formatFoundBy(run.name, seed)]),
         }))
-      return suspects.count(() => randomRun.attempt(list, seed))
+      return suspects.count(() =>
+        randomRun.attempt(list, seed).catch((thrown: unknown) => {
+          if (!isEngineError(thrown)) throw thrown
+          return { checks: 1, failure: { title: engineErrorReason(thrown) } }
+        }),
+      )
     },
   }
   const { seeds, isShortening = false, report } = context

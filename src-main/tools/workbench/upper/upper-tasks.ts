@@ -82,7 +82,8 @@ export async function observeUpperEngine(
   const [failure] = engine.failures
   if (failure !== undefined) throw new SandboxError('ENGINE_OPEN_FAILED', failure.text ?? failure.message)
   const upper = { hasTransactions: engine.transactions !== undefined, hasCollector: engine.hasCollector }
-  await engine.close()
+  // The runs report an error of closing.
+  await engine.close().catch(() => undefined)
   const declared = { persistent: subject.isPersistent, ...(vary && { vary }) }
   const view = {
     name: engine.name,

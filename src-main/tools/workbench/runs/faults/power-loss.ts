@@ -230,15 +230,20 @@ class PowerLossTest {
   ): Promise<Failure | undefined> {
     this.#context.doing(() => text('engines.writeAfterRecovery'))
     const disk = this.#fork(crashState.disk)
-    const session = await this.#startSession(disk)
     const history = crashState.history.prefix(
       crashState.history.matchingPrefixLength(crashState.content, crashState.minWrites) ?? 0,
     )
     let { minWrites } = crashState
-    for (const operation of operations) {
-      if (operation.kind === 'write') history.write(operation.changes)
-      await this.#withTimeout(session.run(operation))
-      if (makesDurable(operation)) minWrites = history.length
+    try {
+      const session = await this.#startSession(disk)
+      for (const operation of operations) {
+        if (operation.kind === 'write') history.write(operation.changes)
+        await this.#withTimeout(session.run(operation))
+        if (makesDurable(operation)) minWrites = history.length
+      }
+    } catch (thrown) {
+      const title = text('engines.cannotWriteAfterRecovery', { reason: engineErrorReason(thrown) })
+      return { title, details: describeWritesAfterRecovery(operations) }
     }
     const packImage = losePower(disk)
     const content = await this.#recoverAndRead(disk)
