@@ -191,6 +191,8 @@ export const en = {
     firstLine: 'First line',
     headings: 'Column names',
     firstRow: 'Data',
+    hasQuotes: { label: 'Quotes', detect: 'Detect', yes: 'Enclose fields', no: 'Are ordinary text' },
+    skipsComments: { label: 'Lines with #', detect: 'Detect', yes: 'Are comments', no: 'Are rows' },
     replace: 'Replace rows with the same key',
     firstRowNumber: 'First row number',
     numbered: 'The key of this table is the row number.',

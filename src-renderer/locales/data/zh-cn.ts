@@ -188,6 +188,8 @@ export const zhCN: Texts<typeof en> = {
     firstLine: '第一行',
     headings: '列名',
     firstRow: '数据',
+    hasQuotes: { label: '引号', detect: '自动识别', yes: '包围字段', no: '是普通字符' },
+    skipsComments: { label: '以 # 开头的行', detect: '自动识别', yes: '是注释', no: '是数据' },
     replace: '替换 key 相同的行',
     firstRowNumber: '起始行号',
     numbered: '此表的主键是行号。',

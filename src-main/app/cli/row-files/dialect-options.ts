@@ -1,5 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
+import { ambiguities } from '#tools/inspection/row-files/common/ambiguity'
 import {
   DELIMITERS,
   dialectFromFileName,
@@ -8,6 +9,7 @@ import {
 } from '#tools/inspection/row-files/common/dialect'
 import { usageError, type Option, type ParsedOptions } from '../options'
 
+const CSV_OPTIONS = ['delimiter', 'skip', ...['header', 'quotes', 'comments'].flatMap((name) => [name, `no-${name}`])]
 const formats = ['csv', 'tsv', 'json', 'npy'] as const
 
 /** The options that describe the format of a file. */
@@ -22,7 +24,10 @@ export const dialectOptions: readonly Option[] = [
     help: 'skip this many lines at the top of CSV (default: detect titles and comments)',
   },
   { name: 'no-header', help: 'the first line of CSV is data, not column names' },
+  { name: 'quotes', help: 'quotes enclose fields, even where the lines between them look like rows' },
   { name: 'no-quotes', help: 'quotes are ordinary characters, as in many TSV files' },
+  { name: 'comments', help: 'skip all lines of CSV that begin with #' },
+  { name: 'no-comments', help: 'lines below the header that begin with # are rows' },
 ]
 
 /** Refuses `--format sql`, and a file whose name promises SQL unless `--format` says otherwise. @throws SandboxError INVALID_ARGUMENT */
@@ -37,10 +42,9 @@ export function readDialectOptions(path: string, options: ParsedOptions): Dialec
   refuseSqlFile(path, options)
   const explicitFormat = options.choice('format', formats)
   const name = explicitFormat === undefined ? path : `.${explicitFormat}`
-  options.refuseTogether('header', ['no-header'])
   const isNpy = /\.np[yz]$/i.test(name)
-  const { format, delimiter } = dialectFromFileName(name)
-  const csvOption = ['delimiter', 'skip', 'header', 'no-header', 'no-quotes'].find((option) => options.flag(option))
+  const { format, delimiter, isWorkbook } = dialectFromFileName(name)
+  const csvOption = CSV_OPTIONS.find((option) => options.flag(option))
   if (csvOption !== undefined && (isNpy || format === 'json'))
     throw usageError(text('commandErrors.needsCsv', { csvOption }))
   if (isNpy) return 'npy'
@@ -50,9 +54,17 @@ export function readDialectOptions(path: string, options: ParsedOptions): Dialec
     skippedLines: options.wholeNumber('skip', 0, Number.MAX_SAFE_INTEGER),
     encoding: options.text('encoding'),
     nullWords: options.texts('null'),
-    hasHeader: options.flag('no-header') ? false : options.flag('header') || undefined,
-    hasQuotes: options.flag('no-quotes') ? false : undefined,
+    hasHeader: readYesOrNo(options, 'header'),
+    hasQuotes: readYesOrNo(options, 'quotes'),
+    skipsComments: readYesOrNo(options, 'comments'),
+    isWorkbook,
   }
+}
+
+/** Returns true for `--NAME`, false for `--no-NAME`, and undefined without both. */
+function readYesOrNo(options: ParsedOptions, name: string): boolean | undefined {
+  options.refuseTogether(name, [`no-${name}`])
+  return options.flag(`no-${name}`) ? false : options.flag(name) || undefined
 }
 
 function readDelimiter(options: ParsedOptions): string | undefined {
@@ -68,16 +80,24 @@ export function detectedDialectArguments(dialect: Dialect | undefined, options: 
   const { hasHeader, hasQuotes, skippedLines } = dialect
   const detected = [
     ...(hasHeader ? [] : [['no-header']]),
-    ...(hasQuotes ? [] : [['no-quotes']]),
+    ...(hasQuotes === false ? [['no-quotes']] : []),
     // With --no-header, no titles are detected.
     ...(hasHeader || skippedLines === 0 ? [] : [['skip', String(skippedLines)]]),
   ]
   return detected.flatMap(([name = '', ...values]) => (options.flag(name) ? [] : [`--${name}`, ...values]))
 }
 
-/** Adds a hint about `--encoding` to the error for bytes that are not text. Returns other errors unchanged. */
-export function withEncodingHint(error: SandboxError): SandboxError {
+/** Names the options that settle an error about a file's encoding, or about lines with two readings. Returns other errors unchanged. */
+export function withOptionHint(error: SandboxError): SandboxError {
   const { code, message, details } = error
+  const ambiguity = ambiguities.find((each) => each === details['ambiguity'])
+  if (ambiguity !== undefined && error.text !== undefined && error.advice !== undefined) {
+    const lines = { above: Number(details['line']) - 1, otherAbove: Number(details['otherLine']) - 1 }
+    return new SandboxError(code, [error.text, text(`rowFiles.addOption.${ambiguity}`, lines)], {
+      details,
+      cause: error,
+    })
+  }
   if (details['encoding'] === undefined) return error
   return new SandboxError(code, text('commandErrors.addEncoding', { message }), {
     details,

@@ -5,6 +5,7 @@ import type { VectorTable } from '#database/client/cluster-client'
 import { english, text } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import { rowNumberColumn } from '#tools/inspection/row-files/common/column-names'
+import { expectUnambiguous } from '#tools/inspection/row-files/common/csv-records'
 import { detectDialect, type Dialect, type DialectOverrides } from '#tools/inspection/row-files/common/dialect'
 import { DuplicateKeyDetector } from '#tools/inspection/row-files/common/duplicate-key-detector'
 import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
@@ -27,7 +28,7 @@ import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { exitStatus, markPartlyDone, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
-import { detectedDialectArguments, dialectOptions, readDialectOptions, withEncodingHint } from './dialect-options'
+import { detectedDialectArguments, dialectOptions, readDialectOptions, withOptionHint } from './dialect-options'
 import { openPeekableFile } from './peekable-file'
 import { showProgressBar } from './progress-bar'
 import { RefusedRowPrinter } from './refused-row-printer'
@@ -54,6 +55,7 @@ const rowOptions: readonly Option[] = [
 export const importCommand: Command = {
   details: `FILE is CSV with commas, tabs, semicolons or bars; a JSON array; or JSON lines. It may be packed with gzip. Use - for standard input. The first line
 of CSV, below any titles and comments, names the columns; missing ones become NULL. An empty field is NULL, and "" is the empty text.
+If lines can be read in two ways, such as a title that could be a row, nothing is written, and the error names the options that decide.
 
 --create reads the whole file, prints the columns and the key of the new table, and then creates it. Values that a type would
 change, such as 007, stay text. If no column can be the key, it adds the row number _row. Add --check to see only this plan.
@@ -97,7 +99,7 @@ A .npy file has one vector in each row.`,
     try {
       return await runImport(name, source, options, context)
     } catch (thrown) {
-      throw withEncodingHint(SandboxError.from(thrown))
+      throw withOptionHint(SandboxError.from(thrown))
     }
   },
 }
@@ -148,7 +150,13 @@ async function runImport(
       ...options.argumentsFor([...rowOptions, ...writingOptions]),
       ...detectedDialectArguments(plan?.dialect, options),
     ]
-    throw unfinishedImportError(SandboxError.from(thrown), partialResult, retryArguments, options, context)
+    throw unfinishedImportError(
+      withOptionHint(SandboxError.from(thrown)),
+      partialResult,
+      retryArguments,
+      options,
+      context,
+    )
   }
 }
 
@@ -164,14 +172,17 @@ async function findTableToFill(...args: Parameters<typeof findWritableTable>): P
 
 async function dialectFor(
   table: CatalogueTable | VectorTable,
-  { file, given }: ImportedFile,
+  { file, size, given }: ImportedFile,
 ): Promise<Dialect | 'npy'> {
   if (given === 'npy') return given
-  return detectDialect(
+  const dialect = await detectDialect(
     file,
     given,
     'indexId' in table ? ['id', 'vector'] : fileTableOf(table).rows.columns.map(({ name }) => name),
   )
+  // A pipe may not fit into memory. Its import stops when it reaches such lines.
+  if (size !== undefined) await expectUnambiguous(file.peek(), dialect)
+  return dialect
 }
 
 /** Writes the rows of a file, lists those that are refused, and shows the progress. */

@@ -6,7 +6,7 @@ import type { FileRow } from '#tools/inspection/row-files/common/read-rows'
 import { describeRefusedLines, RefusedRowGroups } from '#tools/inspection/row-files/common/refused-row-groups'
 import type { RefusedRow } from '#tools/operations/import-rows'
 import { formatError, jsonLine, type Output } from '../command'
-import { withEncodingHint } from './dialect-options'
+import { withOptionHint } from './dialect-options'
 
 /** Lists the rows that an import refuses: each reason once as text, or each row immediately as JSON. */
 export class RefusedRowPrinter {
@@ -37,7 +37,7 @@ export class RefusedRowPrinter {
   flush(nullWords: readonly string[]): void {
     const { list } = this.#refusals
     for (const refusal of list) {
-      const error = withEncodingHint(SandboxError.deserialize(refusal.error))
+      const error = withOptionHint(SandboxError.deserialize(refusal.error))
       this.#output.note(`${english(describeRefusedLines(refusal))} ${formatError(error, false)}`)
     }
     if (list.some(({ more }) => more > 0)) this.#output.note('With --json, every refused line is listed.')

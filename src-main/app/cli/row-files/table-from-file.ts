@@ -5,7 +5,13 @@ import { english, text } from '#locales/app/text'
 import type { DialectOverrides } from '#tools/inspection/row-files/common/dialect'
 import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
 import { inferColumns } from '#tools/inspection/row-files/common/infer-columns'
-import { plannedColumns, planTable, dryRunPlan, type TablePlan } from '#tools/inspection/row-files/common/table-plan'
+import {
+  describeHeader,
+  plannedColumns,
+  planTable,
+  dryRunPlan,
+  type TablePlan,
+} from '#tools/inspection/row-files/common/table-plan'
 import { fullName } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { printResult, type CommandContext } from '../command'
@@ -60,11 +66,14 @@ export async function planNewTable(
   return { description: { ...tableOptions, ...plannedColumns(plan) }, dialect: plan.dialect, counts: dryRun }
 }
 
-async function printPlan(
-  { dialect, columns, keyColumns }: TablePlan,
-  options: ParsedOptions,
-  context: CommandContext,
-): Promise<void> {
+async function printPlan(plan: TablePlan, options: ParsedOptions, context: CommandContext): Promise<void> {
+  const { dialect, headerLine, columns, keyColumns } = plan
+  const header = describeHeader(plan)
+  const otherwise = dialect.hasHeader
+    ? 'If it is a row, add --no-header.'
+    : 'The first line looks like data. If it names the columns, add --header.'
+  const isChosen = options.flag('header') || options.flag('no-header')
+  const footer = header === undefined ? '' : `\n${english(header)}${isChosen ? '' : ` ${otherwise}`}`
   const columnViews = columns.map(({ name, sqlType, remark }) => ({
     name,
     type: sqlType,
@@ -80,13 +89,10 @@ async function printPlan(
   await printResult(
     context,
     options,
-    { columns: columnViews, dialect },
-    (width) => `${textTable(['COLUMN', 'TYPE', 'KEY', ''], rows, width)}\n`,
+    { columns: columnViews, dialect, headerLine },
+    (width) => `${textTable(['COLUMN', 'TYPE', 'KEY', ''], rows, width)}\n${footer}`,
   )
   if (options.flag('json')) return
-  if (!dialect.hasHeader && !options.flag('no-header')) {
-    context.output.note(`${english(text('rowFiles.noHeader'))} If it names the columns, add --header.`)
-  }
   if (columns.some(({ remark }) => remark?.id === 'rowFiles.remark.localTime')) {
     context.output.note('To choose a type, add --column "NAME:TYPE".')
   }

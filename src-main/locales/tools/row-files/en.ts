@@ -1,5 +1,27 @@
 export const en = {
   notText: 'The file is compressed or in a binary format. Unpack it, or save it as CSV or JSON.',
+  workbook:
+    'The file is a workbook of a spreadsheet, which cannot be imported. Open it, choose "Save As" with the type "CSV UTF-8", and import that file.',
+  invalidNumber: 'JSON has no {word}. Write null for a missing value, or put {word} in quotes.',
+  ambiguous: {
+    start: 'The table may begin in line {line} ({words}) or in line {otherLine} ({otherWords}).',
+    header: 'Line {line} ({words}) may be the header or a row.',
+    quotes:
+      'Lines {line} to {otherLine} may be one row or several, because a quote opens in the first ({words}) and closes in the last ({otherWords}).',
+    comments: 'Line {line} ({words}) may be a comment or a row.',
+  },
+  choose: {
+    start: 'Click the first line of the table.',
+    header: 'Under "First line", choose "Column names" or "Data".',
+    quotes: 'Under "Quotes", choose what they mean.',
+    comments: 'Under "Lines with #", choose what they are.',
+  },
+  addOption: {
+    start: 'Add --skip {above} to keep both lines, or --skip {otherAbove} to begin with the later one.',
+    header: 'Add --header or --no-header.',
+    quotes: 'Add --quotes if they are one row, or --no-quotes if quotes are ordinary characters.',
+    comments: 'Add --comments to skip all lines that begin with #, or --no-comments to import them.',
+  },
   damagedGzip:
     'The gzip file cannot be unpacked. It may be damaged or cut off. Get it again, or try to unpack it with gunzip.',
   notJsonRows:
@@ -32,10 +54,9 @@ export const en = {
   expiring:
     '{count} row will expire at the time that the file gives. | {count} rows will expire at the times that the file gives.',
   oneColumn: 'The file has only one column. If it should have more, choose its delimiter.',
-  noHeader: 'The first line looks like data, so the columns are numbered.',
+  header: 'Line {line} is the header.',
+  noHeader: 'No line is the header, so the columns are numbered.',
   skippedLines: 'Line 1 is skipped as a title or comment. | The first {count} lines are skipped as titles or comments.',
-  comments:
-    'Line {line} begins with # and is skipped as a comment. | {count} comments that begin with # are skipped, the first in line {line}.',
   shortRows:
     'The row in line {line} has fewer fields than there are columns. If it is written, its last columns become NULL. | {count} rows have fewer fields than there are columns, the first in line {line}. If they are written, their last columns become NULL.',
   shortRowRefused:
@@ -59,6 +80,8 @@ export const en = {
     longRow: 'added, because line {line} has more fields than the lines above it',
     localTime: 'stays text, because TIMESTAMP would add or change a time zone',
     json: 'values that are not strings are stored as JSON text',
+    blank: 'empty texts become NULL',
+    thousands: 'stays text, because the point of {word} in line {line} may separate thousands',
     spelling: '{word} is exported as {exported}',
   },
 } as const

@@ -3,6 +3,27 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   notText: '该文件是压缩文件或二进制文件。请先解压，或另存为 CSV 或 JSON。',
+  workbook: '该文件是电子表格的工作簿，无法导入。请打开它，选择“另存为”，类型选“CSV UTF-8”，再导入所存的文件。',
+  invalidNumber: 'JSON 中没有 {word}。缺失的值请写 null，或给 {word} 加上引号。',
+  ambiguous: {
+    start: '表格可能从第 {line} 行（{words}）开始，也可能从第 {otherLine} 行（{otherWords}）开始。',
+    header: '第 {line} 行（{words}）可能是表头，也可能是数据。',
+    quotes:
+      '第 {line} 至 {otherLine} 行可能是一行数据，也可能是多行，因为引号在首行（{words}）打开，在末行（{otherWords}）才闭合。',
+    comments: '第 {line} 行（{words}）可能是注释，也可能是数据。',
+  },
+  choose: {
+    start: '请点击表格的第一行。',
+    header: '请在“第一行”中选择“列名”或“数据”。',
+    quotes: '请在“引号”中选择它们的含义。',
+    comments: '请在“以 # 开头的行”中选择它们的含义。',
+  },
+  addOption: {
+    start: '加上 --skip {above} 可保留这两行，加上 --skip {otherAbove} 则从后一行开始。',
+    header: '请加上 --header 或 --no-header。',
+    quotes: '如果是一行数据，请加上 --quotes；如果引号是普通字符，请加上 --no-quotes。',
+    comments: '加上 --comments 可跳过所有以 # 开头的行，加上 --no-comments 则导入它们。',
+  },
   damagedGzip: '无法解压该 gzip 文件，它可能已损坏或被截断。请重新获取，或尝试用 gunzip 解压。',
   notJsonRows: '该文件是 JSON，但不是数据行的列表。它必须是对象数组，或每行一个对象。',
   unknownEncoding: '没有名为 {encoding} 的编码。请选择 utf-8、latin1、gbk 等编码。',
@@ -29,9 +50,9 @@ export const zhCN: Texts<typeof en> = {
   },
   expiring: '有 {count} 行将在文件指定的时间过期。',
   oneColumn: '该文件只有一列。如果应有多列，请选择它的分隔符。',
-  noHeader: '第一行看起来是数据，因此各列按序号命名。',
+  header: '第 {line} 行是表头。',
+  noHeader: '文件没有表头，因此各列按序号命名。',
   skippedLines: '前 {count} 行被视为标题或注释，不会导入。',
-  comments: '有 {count} 行以 # 开头，被视为注释，不会导入，最早的是第 {line} 行。',
   shortRows: '有 {count} 行的字段数少于列数，最早的是第 {line} 行。如果写入，末尾缺少的列将为 NULL。',
   shortRowRefused: '此行缺少末尾的字段或换行符，因此不会替换键相同的行。请检查文件是否被截断。',
   noLineBreak: '警告：最后一行（第 {line} 行）末尾没有换行符。如果文件被截断，最后一个值可能不完整。',
@@ -52,6 +73,8 @@ export const zhCN: Texts<typeof en> = {
     longRow: '新增的列，因为第 {line} 行的字段比前面各行多',
     localTime: '保留为文本，因为 TIMESTAMP 会添加或改变时区',
     json: '不是字符串的值会存为 JSON 文本',
+    blank: '空文本会存为 NULL',
+    thousands: '保留为文本，因为第 {line} 行 {word} 中的点可能是千位分隔符',
     spelling: '{word} 导出为 {exported}',
   },
 }

@@ -13,7 +13,7 @@ import {
 import FirstLines from './FirstLines.vue'
 
 /** Lets the user choose a file, and describe its format. */
-const { detected } = defineProps<{
+const { detected, columnNames } = defineProps<{
   detected?: Dialect | undefined
   /** The columns of the table, if it exists. */
   columnNames?: readonly string[]
@@ -25,6 +25,8 @@ const { t } = useI18n()
 const input = useTemplateRef<HTMLInputElement>('input')
 const isCsv = computed(() => ((detected ?? dialectFromFileName(file.value?.name ?? '')).format ?? 'csv') === 'csv')
 const hasHeader = computed(() => dialect.value.hasHeader ?? detected?.hasHeader ?? true)
+/** Whether neither the file nor the user has decided yet. The list then shows no answer, so that both can be chosen. */
+const isHeaderOpen = computed(() => (columnNames ?? detected ?? dialect.value.hasHeader) === undefined)
 const fileDialect = computed(() => ({ ...dialectFromFileName(file.value?.name ?? ''), ...dialect.value }))
 const delimiterOptions = computed(() =>
   (['detect', 'comma', 'tab', 'semicolon', 'bar'] as const).map((name) => ({
@@ -35,6 +37,10 @@ const delimiterOptions = computed(() =>
 const firstLineOptions = computed(() =>
   (['headings', 'firstRow'] as const).map((value) => ({ value, label: t(`data.files.${value}`) })),
 )
+/** The questions that most files answer themselves. An error asks the user for the others. */
+const choices = ['hasQuotes', 'skipsComments'] as const
+const answers = { detect: undefined, yes: true, no: false }
+const answerNames = ['detect', 'yes', 'no'] as const
 const encodingOptions = [
   'UTF-8',
   'GB18030',
@@ -77,7 +83,7 @@ function selectFile(files: FileList | null | undefined): void {
       ref="input"
       type="file"
       hidden
-      accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson,.gz"
+      accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson,.gz,.xlsx"
       @click="clearFileInput"
       @change="selectFile(input?.files)"
     />
@@ -100,10 +106,18 @@ function selectFile(files: FileList | null | undefined): void {
         @update:model-value="updateDialect({ delimiter: $event || undefined })"
       />
       <SelectField
-        :model-value="hasHeader ? 'headings' : 'firstRow'"
+        :model-value="isHeaderOpen ? undefined : hasHeader ? 'headings' : 'firstRow'"
         :label="t('data.files.firstLine')"
         :options="firstLineOptions"
         @update:model-value="updateDialect({ hasHeader: $event === 'headings' })"
+      />
+      <SelectField
+        v-for="choice in choices"
+        :key="choice"
+        :model-value="answerNames.find((name) => answers[name] === dialect[choice])"
+        :label="t(`data.files.${choice}.label`)"
+        :options="answerNames.map((value) => ({ value, label: t(`data.files.${choice}.${value}`) }))"
+        @update:model-value="updateDialect({ [choice]: answers[$event ?? 'detect'] })"
       />
     </template>
     <TextField

@@ -53,7 +53,9 @@ watch(head, () => frame.value?.querySelector('.chosen')?.scrollIntoView({ block:
               <s>{{ previewOfCell(fields.join(head.delimiter)) }}</s>
             </td>
             <template v-else>
-              <td v-for="(field, index) in fields.slice(0, MAX_FIELDS)" :key="index">{{ previewOfCell(field) }}</td>
+              <td v-for="(field, index) in fields.slice(0, MAX_FIELDS)" :key="index">
+                {{ previewOfCell(field ?? '') }}
+              </td>
               <td :colspan="MAX_FIELDS" class="full-width">{{ fields.length > MAX_FIELDS ? '…' : '' }}</td>
             </template>
           </tr>

@@ -15,7 +15,7 @@ import SearchableField from '#renderer/ui/fields/SearchableField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { formatCount } from '#renderer/ui/format'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
-import { plannedColumns } from '#tools/inspection/row-files/common/table-plan'
+import { describeHeader, plannedColumns } from '#tools/inspection/row-files/common/table-plan'
 import type { TableDetail } from '#tools/inspection/tables/table-view-types'
 import { previewOfCell } from '../values/value-preview'
 import type { ApprovedFile } from './chosen-file'
@@ -48,6 +48,7 @@ const nameProblem = computed(() => {
     !isCreating.value && tables.tables.some((table) => table.schema === DEFAULT_SCHEMA && table.name === name.value)
   return problemsByPath(t, isTaken ? [tableProblem('name', 'nameTaken')] : checkTable({ name: name.value }))('name')
 })
+const header = computed(() => plan.value && describeHeader(plan.value))
 const shownError = computed(() => error.value ?? creationError.value)
 const canCreate = computed(() => dryRun.value !== undefined && !error.value && !nameProblem.value && !isCreating.value)
 const rowsText = (outcome: 'accepted' | 'refused', count: number) =>
@@ -81,6 +82,7 @@ async function create(): Promise<void> {
         <TextField v-model="name" :label="t('data.fromFile.name')" :error="nameProblem" required />
       </FileFields>
       <div v-if="plan">
+        <p v-if="header" class="small quiet">{{ translateText(t, header) }}</p>
         <table class="small full-width" :aria-label="t('data.fromFile.columns')">
           <thead>
             <tr>

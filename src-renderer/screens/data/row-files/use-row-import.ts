@@ -5,6 +5,7 @@ import type { Text } from '#locales/text'
 import { rawKey } from '#renderer/parts/tables/row-store'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { rowNumberColumn } from '#tools/inspection/row-files/common/column-names'
+import { expectUnambiguous } from '#tools/inspection/row-files/common/csv-records'
 import { detectDialect, dialectFromFileName, type DialectOverrides } from '#tools/inspection/row-files/common/dialect'
 import type { FileTable } from '#tools/inspection/row-files/common/file-table'
 import { importBatches, type BatchImportResult } from '#tools/inspection/row-files/common/import-batches'
@@ -68,11 +69,13 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     () => counter.counts,
   )
 
-  async function* rowsOf(source: File, signal: AbortSignal): AsyncGenerator<FileRow, void, undefined> {
+  async function* rowsOf(source: File, signal: AbortSignal, isDry: boolean): AsyncGenerator<FileRow, void, undefined> {
     const chosen = toPeekableFile(source)
     const chunks = counter.countBytes(chosen.read())
     const names = fileTable.rows.columns.map(({ name }) => name)
     const dialect = await detectDialect(chosen, { ...dialectFromFileName(source.name), ...dialectOverrides }, names)
+    // The preview checks the whole file, and only a file that has passed can be imported.
+    if (isDry) await expectUnambiguous(toPeekableFile(source, signal).peek(), dialect)
     yield* readRows(chunks, dialect, fileTable, {
       firstId,
       onNote(note) {
@@ -129,7 +132,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     // Only the server knows the time zone, and so which timestamps are equal. Assume that any such keys may collide.
     const { keyColumns, types } = fileTable.rows
     const hasTimeInKey = keyColumns.some((index) => types[index]?.kind === 'timestamp')
-    const batches = inBatches(rowsOf(source, signal))
+    const batches = inBatches(rowsOf(source, signal, options.isDry))
     const result = await importBatches(options.isDry ? takeFirst(batches) : batches, {
       signal,
       fromLine,

@@ -13,7 +13,7 @@ describe('the shape of an imported file', () => {
   it.each([
     ['a comment', '# made by hand\n', 'Line 1 is'],
     ['a comment with as many fields as a row', '# made by hand, today\n', 'Line 1 is'],
-    ['a comment with an open quote', '# a,"b\n#\n', 'The first 2 lines are'],
+    ['a comment with an open quote', '# a, "b\n#\n', 'The first 2 lines are'],
     ['more comments than a sample has', '# a; b; c\n'.repeat(80), 'The first 80 lines are'],
     ['a title', 'Sales\n\n', 'The first 2 lines are'],
     ['a title from a spreadsheet', 'Sales,\n,\n', 'The first 2 lines are'],
@@ -32,25 +32,24 @@ describe('the shape of an imported file', () => {
     ['id,a\n1,x,y\n2,x,z\n', 'id,a,column_3\n1,x,y\n2,x,z\n', 'line 2 has more fields'],
     ['1,x\n2,y,z\n', 'column_1,column_2,column_3\n1,x,\n2,y,z\n', 'fewer fields'],
     [',capital\nFrance,Paris\nItaly,Rome\n', 'column_1,capital\nFrance,Paris\nItaly,Rome\n', ''],
-    ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', 'id,a,b,c\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],
-    ['Probe 4,taken on Monday, 3 May\nnm,share\n400,0.5\n410,0.7\n', 'nm,share\n400,0.5\n410,0.7\n', 'Line 1 is'],
-    ['name,age,note\nann,unknown\nbob,7\n', 'name,age,note\nann,unknown,\nbob,7,\n', '2 rows have fewer fields'],
-    ['name,score,\nann,absent\nbob,7\n', 'name,score,column_3\nann,absent,\nbob,7,\n', '2 rows have fewer fields'],
-    [
-      'name, age, note\nann, old\nbob, 7\n',
-      'name," age"," note"\nann," old",\nbob," 7",\n',
-      '2 rows have fewer fields',
-    ],
     ['name,age,note\nann,NA\nbob,7\n', 'name,age,note\nann,NA,\nbob,7,\n', '2 rows have fewer fields'],
     ['name,age,note\nann,old\nbob,7\ncy,8,new\n', 'name,age,note\nann,old,\nbob,7,\ncy,8,new\n', 'fewer fields'],
+    [
+      'name,n\nann,1\ncy,3,x,y\ndi,4,x,y\n',
+      'name,n,column_3,column_4\nann,1,,\ncy,3,x,y\ndi,4,x,y\n',
+      'line 3 has more',
+    ],
+    ['# tags\ntag,by,n\n#fun,bob\n#new,ann,3\n', 'tag,by,n\n#fun,bob,\n#new,ann,3\n', 'fewer fields'],
+    ['ann,london\nbob,paris\n', 'ann,london\nbob,paris\n', 'Line 1 is the header. If it is a row, add --no-header.'],
+    ['Swiss towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 2 is the header'],
+    ['Sales\nNorth\nname,n\nann,1\nbob,2\n', 'name,n\nann,1\nbob,2\n', 'Line 3 is the header'],
+    ['id,v\n1,"Hello\nworld, again"\n', 'id,v\n1,"Hello\nworld, again"\n', ''],
+    ['id,v\r\n1,"a\n2,b"\r\n', 'id,v\n1,"a\n2,b"\n', ''],
+    ['"id","v"\n"1","a\n2,b"\n', 'id,v\n1,"a\n2,b"\n', ''],
+    ['ann,true\nbob,false\n', 'column_1,column_2\nann,true\nbob,false\n', 'looks like data'],
     ['Sales, 2024\nid,a,b\nx,y,z\n', 'id,a,b\nx,y,z\n', 'Line 1 is'],
-    ['2,rows\n1,2,3,4\n5,6,7,8\n', 'column_1,column_2,column_3,column_4\n1,2,3,4\n5,6,7,8\n', 'Line 1 is'],
     ['# shop\nname,v\n# of orders,2\nsum,3\n', 'name,v\n# of orders,2\nsum,3\n', 'Line 1 is'],
-    ['ann,,\nbob,1,2\n', 'ann,column_2,column_3\nbob,1,2\n', 'column_2'],
-    ['Towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 1 is'],
-    ['From,bank\n\nland,1960,1961\nPeru,5,6\n', 'land,1960,1961\nPeru,5,6\n', 'The first 2 lines'],
     ['# a, b\n#code\tname\nAD\tAndorra\n', '#code,name\nAD,Andorra\n', 'Line 1 is'],
-    ['# a\nid,v\n#1,a\n# b, c\n#2,"b\n# c"\n#end\n', 'id,v\n#1,a\n#2,"b\n# c"\n', '2 comments'],
     ['#00f,1\n#f00,2\nred,3\n', 'column_1,column_2\n#00f,1\n#f00,2\nred,3\n', 'looks like data'],
   ])('keeps every field of %j, and says what it assumes', async (file, table, note) => {
     const { run, exported } = withFile(file)
@@ -79,7 +78,7 @@ describe('the shape of an imported file', () => {
   ])('skips nothing of %j', async (file) => {
     const { run, exported } = withFile(file)
     await run('--create')
-    expect(await exported()).toBe(file)
+    expect((await exported()).replaceAll('"', '')).toBe(file)
   })
 
   it('adds a column for a long row late in the file, and refuses that row if the table has no such column', async () => {
@@ -93,7 +92,7 @@ describe('the shape of an imported file', () => {
   })
 
   it('names the title of a file without a header in the options for a later import', async () => {
-    const { run } = withFile('Sales\n1,2\n3,4\n')
+    const { run } = withFile('# Sales\n1,2\n3,4\n')
     await run('--create')
     expect((await run('--create')).stderr).toContain('--no-header --skip 1')
   })
@@ -102,5 +101,122 @@ describe('the shape of an imported file', () => {
     const { run, exported } = withFile('# a\nx;"y\nid,v\n# b,1\n')
     await run('--create', '--skip', '2')
     expect(await exported()).toBe('id,v\n# b,1\n')
+  })
+})
+
+describe('a file with two plausible readings', () => {
+  const manyRows = Array.from({ length: 5_000 }, (_, id) => `${id + 10},a\n`).join('')
+
+  it.each([
+    ['id\tv\n1\t"big\n2\tsmall\n3\t12"\n4\tok\n', /lines 2 to 4.*big.*12/is, { '--quotes': 2, '--no-quotes': 4 }],
+    ['id,v,w\n1,"big,x\n\n2,12",y\n', /lines 2 to 4/i, { '--quotes': 1, '--no-quotes': 2 }],
+    ['a,b\nx,"big\n12",y\nc,d\ne,f\n', /lines 2 to 3/i, { '--quotes': 3, '--no-quotes': 4 }],
+    ['v\n"big\n12"\n', /lines 2 to 3/i, { '--quotes': 1, '--no-quotes': 2 }],
+    ['# a\nid,v\n#1,a\n# b, c\n#2,b\n', /Line 4 .*# b, c/, { '--comments': 0, '--no-comments': 3 }],
+    ['tag,v\nx,a\n#fun\n', /Line 3 .*#fun/, { '--comments': 1, '--no-comments': 2 }],
+    ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', /7,station.*id,a,b,c/s, { '--skip 1': 2 }],
+    [
+      'name,town\nann,Bern\ncy,Rome,x,y\ndi,Bonn,x,z\nem,Kiel,y,z\n',
+      /line 1.*line 3/s,
+      { '--skip 2': 2, '--skip 0': 4 },
+    ],
+    ['Probe 4,Monday,3 May\nnm,share\n400,0.5\n410,0.7\n', /Probe 4.*nm,share/s, { '--skip 1': 2, '--skip 0': 3 }],
+    ['Details,,Values,\nid,name,a,b\n1,x,2,3\n', /Details/, { '--skip 1': 1, '--skip 0': 2 }],
+    ['ann,,\nbob,1,2\ncy,3,4\n', /ann.*bob,1,2/s, { '--skip 1': 2, '--skip 0': 2 }],
+    ['genres\nA|B\nC|D\nE|F\n', /genres/, { '--skip 1': 2 }],
+    ['full name\nAnn Lee\nBob,x\nCy,y\nDi,z\n', /full name/, { '--skip 2': 2, '--skip 0': 4 }],
+    ['# of legs\n4\n2\n', /# of legs/, { '--skip 1': 2, '--skip 0': 2 }],
+    ['ann,unknown,5\nbob,7,6\n', /Line 1 .*ann,unknown,5/, { '--header': 1, '--no-header': 2 }],
+    ['ann,1999\nbob,2500\n', /Line 1 .*ann,1999/, { '--header': 1, '--no-header': 2 }],
+  ])('is refused with its lines and the options that settle it: %j', async (file, lines, rowsByOption) => {
+    const { line, run } = withFile(file)
+    const { status, stderr } = await run('--create')
+    expect([status, stderr]).toEqual([2, expect.stringMatching(lines)])
+    expect((await line.run('table', 'show', 'T')).status).toBe(3)
+    for (const [option, rows] of Object.entries(rowsByOption)) {
+      expect(stderr).toContain(option)
+      expect((await withFile(file).run('--create', ...option.split(' '))).stdout).toContain(`Wrote ${rows} row`)
+    }
+  })
+
+  it.each([
+    [`id,v\n${manyRows}1,"big\n2,12"\n`, '--no-quotes'],
+    [`id,v\n${manyRows}# the end\n`, '--comments'],
+    ['1,a\n2,b\nid,v\n3,c\n', '--skip 2'],
+  ])('adds no row to an existing table (%#)', async (file, option) => {
+    const { line, run, exported } = withFile(file)
+    await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', 'v:VARCHAR')
+    expect(await run()).toMatchObject({ status: 2, stderr: expect.stringContaining(option) as unknown })
+    expect(await exported()).toBe('id,v\n')
+  })
+
+  it('stops a pipe before the lines in question', async () => {
+    const { line, exported } = withFile('')
+    await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', 'v:VARCHAR')
+    line.standardInput = Buffer.from(`id,v\n${manyRows}1,"big\n2,12"\n`)
+    const { status, stderr } = await line.run('table', 'import', 'T', '-')
+    expect([status, stderr]).toEqual([1, expect.stringMatching(/--no-quotes.*--from-line/s)])
+    expect(await exported()).not.toContain('big')
+  })
+})
+
+describe('a file that a spreadsheet has saved', () => {
+  it.each([
+    ['lines of delimiters or spaces', ',,\nid,day,n\n1,2024-01-31,2.5\n,,\n  \n , ,\n2,,\n,,\n'],
+    ['empty last columns', 'id,day,n,,\n1,2024-01-31,2.5,,\n2,,,,\n'],
+    ['a delimiter after each row', 'id,day,n\n1,2024-01-31,2.5,\n2,,,\n'],
+    ['quotes around every field', '"id","day","n",""\n"1","2024-01-31","2.5",""\n"2","","",""\n"","","",""\n'],
+    ['a space after each delimiter', 'id, day, n\n1, "2024-01-31", 2.5\n2, , \n'],
+    ['spaces around headings and numbers', 'id ,day ,n \n1 ,2024-01-31 ,2.5 \n2,, \n'],
+    ['decimal commas and dates with points', 'id;day;n\n1;31.01.2024;2,5\n2;;\n'],
+    ['a line that names the delimiter', 'sep=;\nid;day;n\n1;31.1.2024;2,5\n2;;\n'],
+    ['empty strings in JSON', '{"id":1,"day":"31.01.2024","n":2.5}\n{"id":2,"day":"","n":""}\n'],
+  ])('gives the clean table although it has %s', async (_name, file) => {
+    const { run, exported } = withFile(file)
+    for (const option of ['--create', '--replace']) {
+      const { status, stdout } = await run(option)
+      expect([status, await exported()]).toEqual([0, 'id,day,n\n1,2024-01-31,2.5\n2,,\n'])
+      if (option === '--create') expect(stdout).toMatch(/id +INTEGER +key 1.*\nday +DATE.*\nn +DOUBLE/)
+    }
+  })
+
+  it.each([
+    'land,2024\nPeru,5\n',
+    'land,2024,2023\nPeru,5,6\n',
+    'land,2022,2023\nPeru,1800,2950\n',
+    '2022,2023\n5,6\n',
+    'id,land,2024\n1,Peru,2000\n',
+  ])('has years as headings: %j', async (file) => {
+    const { run, exported } = withFile(file)
+    expect((await run('--create')).stdout).toContain('Line 1 is the header')
+    expect(await exported()).toMatch(/^(?:_row,)?(?:land|2022|id),/)
+  })
+
+  it('keeps a point as text where it may separate thousands', async () => {
+    const { run } = withFile('id;price;sold\n1;2,50;1.234\n2;3,00;17\n')
+    expect((await run('--create')).stdout).toMatch(/price +DECIMAL\(18,2\).*\nsold +VARCHAR/)
+  })
+
+  it('reads no decimal comma in a column of whole numbers, or in a file with commas', async () => {
+    for (const [type, file] of [
+      ['INTEGER', 'id;v\n1;1,000\n'],
+      ['DOUBLE', 'id,v\n1,"1,000"\n'],
+    ] as const) {
+      const { line, run } = withFile(file)
+      await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', `v:${type}`)
+      expect((await run()).status).toBe(1)
+    }
+  })
+
+  it('is refused with the way to save it if it is a workbook', async () => {
+    const { line } = withFile('')
+    const { status, stderr } = await line.run('table', 'import', 'T', 'Sales.XLSX', '--create')
+    expect([status, stderr]).toEqual([2, expect.stringMatching(/workbook.*Save As.*CSV UTF-8/)])
+  })
+
+  it.each(['NaN', '-Infinity'])('names %s as the reason why a line is no JSON', async (word) => {
+    const { run } = withFile(`{"id":1,"v":"NaN"}\n{"id":2,"v":${word}}\n`)
+    expect((await run('--create')).stderr).toMatch(new RegExp(`Line 2: .*JSON has no ${word}`))
+    expect((await withFile(`{"v":${word}}\n`).run('--create')).stderr).toContain(`JSON has no ${word}`)
   })
 })

@@ -44,6 +44,7 @@ describe('table import --create', () => {
       'born    DATE',
       'tall    BOOLEAN',
       '',
+      'Line 1 is the header. If it is a row, add --no-header.',
       'Created table DINGO.T.',
       'Wrote 2 rows to T.',
       '',
@@ -119,7 +120,7 @@ describe('table import --create', () => {
       const { run, exported } = withFile(file)
       const { status, stdout } = await run('--create')
       expect(status).toBe(0)
-      expect((await exported()) === file).toBe(!stdout.includes('is exported as'))
+      expect((await exported()) === file).toBe(!/is exported as|become NULL/.test(stdout))
     })
     await fc.assert(property, { numRuns: 150 })
   })

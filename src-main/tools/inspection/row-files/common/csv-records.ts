@@ -1,97 +1,87 @@
-import Papa, { type ParseResult } from 'papaparse'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { mayHoldRows } from '#base/strings/csv'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { ambiguityError, isComment, usedWidth } from './ambiguity'
+import { createCsvScanner, type ScannedRecord } from './csv-scanner'
 import type { Dialect } from './dialect'
-import { checkRowLength, fileLines } from './file-lines'
-import { encodingError } from './file-text'
-import { isComment } from './infer-shape'
+import { decodeChunks, encodingError } from './file-text'
 
-/** A record of a CSV file (RFC 4180). */
-export interface CsvRecord {
-  /** The line on which the record begins, from 1. */
-  readonly line: number
-  /** The fields. As in PostgreSQL, an empty field without quotes is null, and `""` is the empty text. */
-  readonly fields: ReadonlyArray<string | null>
-  /** The positions of the fields that have quotes. */
-  readonly quotedPositions: readonly number[]
+/** A record of a CSV file. */
+export interface CsvRecord extends ScannedRecord {
   /** The reason why the record has no fields: its quotes do not match, or it has bytes that are not text. */
   readonly error?: SandboxError
-  /** Whether the file ends in this record, without a line break. */
-  readonly mayBeCutOff?: boolean
 }
 
 /**
- * Strips up to two trailing CRs. On Windows, Python's `csv` ends each line with CR CR LF, unless the file was opened
- * with `newline=''`.
- */
-const stripCarriageReturns = (source: string) =>
-  source.endsWith('\r') ? source.slice(0, source.endsWith('\r\r') ? -2 : -1) : source
-
-const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[0]?.code === 'MissingQuotes'
-
-/**
- * Yields the records of a CSV file, without titles and comments. It parses one at a time, because after a stray quote
- * the parser would take the following rows for part of that field.
+ * Yields the records of a CSV file, without titles and blank lines.
  * @param onNote receives a note about the lines that are skipped, and about a last line without a line break
- * @throws SandboxError INVALID_ARGUMENT if a record is too long
+ * @throws SandboxError INVALID_ARGUMENT if a record is too long, or can be read in two ways that the dialect leaves open
  */
 export async function* csvRecords(
   file: AsyncIterable<Uint8Array>,
   dialect: Dialect,
   onNote?: (note: Text) => void,
 ): AsyncGenerator<CsvRecord, void, undefined> {
-  // `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line.
-  const parser = new Papa.Parser({ delimiter: dialect.delimiter, newline: dialect.newline })
-  const parse = (source: string) => parser.parse(stripCarriageReturns(source), 0, false) as ParseResult<string[]>
-  let unfinished: { readonly line: number; source: string } | undefined
-  const comments = new LineTally('comments')
-  if (dialect.skippedLines > 0) onNote?.(text('rowFiles.skippedLines', { count: dialect.skippedLines }))
-  for await (const { line, source, hasLineBreak } of fileLines(file, dialect, onNote)) {
-    if (line <= dialect.skippedLines) continue
-    // The first line of the table may begin with #.
-    const mayBeComment = dialect.minFieldsAfterHash > 0 && line > dialect.skippedLines + 1 && source.startsWith('#')
-    if (
-      unfinished === undefined &&
-      mayBeComment &&
-      isComment(source.split(dialect.delimiter), dialect.minFieldsAfterHash)
-    ) {
-      comments.add(line)
-      continue
+  const scan = createCsvScanner(dialect)
+  let first: ScannedRecord | undefined
+  function* recordsOf(chunk: string | undefined) {
+    for (const record of scan(chunk)) {
+      if (isBlank(record, first)) continue
+      if (record.lineBreak === '') onNote?.(text('rowFiles.noLineBreak', { line: record.lastLine }))
+      const error = record.hasWrongQuotes ? wrongQuotesError(record) : encodingError(record.fields, dialect.encoding)
+      if (error === undefined) expectOneReading(record, first ?? record, dialect)
+      first ??= record
+      yield error === undefined ? record : { ...record, fields: [], error }
     }
-    // Splitting a line without quotes directly is many times faster than parsing it.
-    const hasQuotes = dialect.hasQuotes && source.includes('"')
-    if (unfinished === undefined && !hasQuotes) {
-      yield withEnding(unquotedRecord(line, stripCarriageReturns(source), dialect), hasLineBreak)
-      continue
-    }
-    if (unfinished === undefined) {
-      const parseResult = parse(source)
-      if (endsWithinQuotes(parseResult)) unfinished = { line, source }
-      else yield withEnding(recordOf(line, source, parseResult, dialect), hasLineBreak)
-      continue
-    }
-    unfinished.source += dialect.newline + source
-    checkRowLength(unfinished.line, unfinished.source.length)
-    // This line begins within quotes. Parsing the whole record for each of its lines would take quadratic time.
-    if (!hasQuotes || endsWithinQuotes(parse(`"${source}`))) continue
-    yield withEnding(recordOf(unfinished.line, unfinished.source, parse(unfinished.source), dialect), hasLineBreak)
-    unfinished = undefined
   }
-  if (unfinished !== undefined) yield recordOf(unfinished.line, unfinished.source, parse(unfinished.source), dialect)
-  comments.report(onNote)
+  if (dialect.skippedLines > 0) onNote?.(text('rowFiles.skippedLines', { count: dialect.skippedLines }))
+  for await (const chunk of decodeChunks(file, dialect.encoding)) yield* recordsOf(chunk)
+  yield* recordsOf(undefined)
 }
 
-const withEnding = (record: CsvRecord, hasLineBreak: boolean): CsvRecord =>
-  hasLineBreak ? record : { ...record, mayBeCutOff: true }
+/** Whether a record has only delimiters and spaces. `""` is a value, unless the file has quotes even around its headings. */
+const isBlank = ({ fields, quotedPositions, hasWrongQuotes }: ScannedRecord, first: ScannedRecord | undefined) =>
+  usedWidth(fields) === 0 &&
+  !hasWrongQuotes &&
+  (quotedPositions.length === 0 || (!fields.some(Boolean) && first?.quotedPositions.length === first?.fields.length))
+
+/** Checks that a record is no comment, and that its quotes have not joined rows. `first` shows the form of a row. */
+function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: Dialect): void {
+  const { line, lastLine, fields, quotedPositions } = record
+  const { delimiter, newline } = dialect
+  if (dialect.skipsComments === undefined && record !== first && fields[0]?.startsWith('#') === true) {
+    const isText = fields.length === 1 ? quotedPositions.length === 0 : isComment(record) && usedWidth(fields) > 1
+    if (isText && first.fields.length > 1) throw ambiguityError('comments', delimiter, record)
+  }
+  if (lastLine === line || dialect.hasQuotes !== undefined) return
+  // A program that quotes every field leaves no stray quotes.
+  if (fields.length > 1 && fields.every((field, at) => field === null || quotedPositions.includes(at))) return
+  const form = { ...dialect, lineBreak: first.lineBreak || newline, width: first.fields.length }
+  if (fields.length <= form.width && !fields.some((field) => field !== null && mayHoldRows(field, form))) return
+  const source = fields.map((field, at) => (quotedPositions.includes(at) ? `"${field ?? ''}"` : field)).join(delimiter)
+  const opening = { line, fields: [source.slice(0, source.indexOf(newline)).trimEnd()] }
+  const closing = { line: lastLine, fields: [source.slice(source.lastIndexOf(newline) + 1)] }
+  throw ambiguityError('quotes', delimiter, opening, closing)
+}
+
+/**
+ * Reads a whole CSV file, so that an import writes no row of a file that raises a question further down.
+ * @throws SandboxError the errors of {@link csvRecords}
+ */
+export async function expectUnambiguous(file: AsyncIterable<Uint8Array>, dialect: Dialect): Promise<void> {
+  if (dialect.format !== 'csv' || (dialect.hasQuotes !== undefined && dialect.skipsComments !== undefined)) return
+  const records = csvRecords(file, dialect)
+  while ((await records.next()).done !== true) continue
+}
 
 /** Counts the lines about which an import has made one assumption, to report them in a single note. */
 export class LineTally {
-  readonly #subject: 'comments' | 'shortRows'
+  readonly #subject: 'shortRows'
   #count = 0
   #firstLine: number | undefined
 
-  constructor(subject: 'comments' | 'shortRows') {
+  constructor(subject: 'shortRows') {
     this.#subject = subject
   }
 
@@ -106,42 +96,15 @@ export class LineTally {
   }
 }
 
-function unquotedRecord(line: number, source: string, dialect: Dialect): CsvRecord {
-  const error = encodingError(source, dialect.encoding)
-  if (error !== undefined) return { line, fields: [], quotedPositions: [], error }
-  return {
-    line,
-    fields: source.split(dialect.delimiter).map((field) => (field === '' ? null : field)),
-    quotedPositions: [],
-  }
-}
+const wrongQuotesError = ({ line: first, lastLine: last }: ScannedRecord) =>
+  new SandboxError(
+    'INVALID_ARGUMENT',
+    last === first ? text('tableErrors.wrongQuotes') : text('tableErrors.wrongQuotesInLines', { first, last }),
+  )
 
-function recordOf(line: number, source: string, { data, errors }: ParseResult<string[]>, dialect: Dialect): CsvRecord {
-  const error =
-    errors.length > 0
-      ? new SandboxError('INVALID_ARGUMENT', wrongQuotesText(line, source.split(dialect.newline).length))
-      : encodingError(source, dialect.encoding)
-  if (error !== undefined) return { line, fields: [], quotedPositions: [], error }
-  const quotedPositions: number[] = []
-  // The parser does not say which fields had quotes, but their lengths show where each one begins.
-  let start = 0
-  const fields = (data[0] ?? ['']).map((field, position) => {
-    const isQuoted = source[start] === '"'
-    if (isQuoted) quotedPositions.push(position)
-    const length = isQuoted ? field.replaceAll('"', '""').length + 2 : field.length
-    start = source.indexOf(dialect.delimiter, start + length) + 1
-    return field === '' && !isQuoted ? null : field
-  })
-  return { line, fields, quotedPositions }
-}
-
-function wrongQuotesText(first: number, lineCount: number): Text {
-  const last = first + lineCount - 1
-  return last === first ? text('tableErrors.wrongQuotes') : text('tableErrors.wrongQuotesInLines', { first, last })
-}
-
-/** Whether the record is an empty line, with which many programs end a file. */
-export const isEmptyRecord = ({ fields }: CsvRecord): boolean => fields.length === 1 && fields[0] === null
+/** Returns the names in a header, without the empty ones at its end. Spaces around a name count only within quotes. */
+export const headingsOf = ({ fields, quotedPositions }: CsvRecord): CsvRecord['fields'] =>
+  fields.slice(0, usedWidth(fields)).map((field, at) => (quotedPositions.includes(at) ? field : field?.trim() || null))
 
 /** Returns the fields of a row, with null for each word that means NULL and has no quotes. */
 export const fieldsWithNulls = ({ fields, quotedPositions }: CsvRecord, { nullWords }: Dialect): CsvRecord['fields'] =>
@@ -159,14 +122,14 @@ export const fieldsWithNulls = ({ fields, quotedPositions }: CsvRecord, { nullWo
 export function isShortRecord(record: CsvRecord, expected: number, dialect: Dialect, endsWithKey: boolean): boolean {
   if (record.error !== undefined) return false
   if (record.fields.length < expected) return true
-  if (record.mayBeCutOff !== true) return false
+  if (record.lineBreak !== '') return false
   return (
     fieldsWithNulls(record, dialect).at(-1) === null || (endsWithKey && !record.quotedPositions.includes(expected - 1))
   )
 }
 
-/** Returns the error INVALID_ARGUMENT if a record is unreadable or has more fields than there are columns. */
+/** Returns the error INVALID_ARGUMENT if a record is unreadable or has more values than there are columns. */
 export function recordError({ fields, error }: CsvRecord, expected: number): SandboxError | undefined {
-  if (error !== undefined || fields.length <= expected) return error
+  if (error !== undefined || usedWidth(fields) <= expected) return error
   return new SandboxError('INVALID_ARGUMENT', text('tableErrors.valueCount', { count: fields.length, expected }))
 }

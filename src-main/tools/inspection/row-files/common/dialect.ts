@@ -15,8 +15,13 @@ export interface Dialect extends CsvShape {
   readonly encoding: string
   /** The last character of a line break. Excel for the Mac used to write only CR. */
   readonly newline: '\n' | '\r'
-  /** Whether quotes enclose fields of CSV. In many TSV files, they are ordinary characters. */
-  readonly hasQuotes: boolean
+  /**
+   * Whether quotes enclose fields of CSV. In many TSV files, they are ordinary characters. If it is undefined, they
+   * enclose fields, but reading fails where they may have joined rows.
+   */
+  readonly hasQuotes: boolean | undefined
+  /** Whether CSV lines that begin with `#` are skipped. If it is undefined, reading fails at a row that looks like a comment. */
+  readonly skipsComments: boolean | undefined
   /** Whether the first line of CSV names the columns. */
   readonly hasHeader: boolean
   /** Words that mean NULL, such as `NA`. In CSV, a word in quotes is always text. */
@@ -24,7 +29,9 @@ export interface Dialect extends CsvShape {
 }
 
 /** The parts of a dialect that the user has chosen, or that the name of the file shows. */
-export type DialectOverrides = { readonly [Part in keyof Dialect]?: Dialect[Part] | undefined }
+export type DialectOverrides = { readonly [Part in keyof Dialect]?: Dialect[Part] | undefined } & {
+  readonly isWorkbook?: boolean | undefined
+}
 
 /** The delimiters that are detected. If several fit equally well, the first one wins, because it is the rarest within values. */
 export const DELIMITERS = { tab: '\t', semicolon: ';', comma: ',', bar: '|' } as const
@@ -39,13 +46,21 @@ const MAX_SAMPLE_CHARACTERS = 256 * 1024
  * Completes a dialect from the first lines of a file.
  *
  * @param expectedColumns the names that the first line is expected to have, if the table exists
- * @throws SandboxError INVALID_ARGUMENT for an unknown encoding, a binary or damaged file, or JSON that is not a list of rows; the errors of the file
+ * @throws SandboxError INVALID_ARGUMENT for an unknown encoding, a binary or damaged file, JSON that is not a list of rows,
+ *   or a table that could begin in two lines; the errors of the file
  */
 export async function detectDialect(
   file: PeekableFile,
   overrides: DialectOverrides,
   expectedColumns: readonly string[] = [],
 ): Promise<Dialect> {
+  const { dialect, ambiguity } = await inspectFile(file, overrides, expectedColumns)
+  if (ambiguity !== undefined) throw ambiguity
+  return dialect
+}
+
+async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expectedColumns: readonly string[] = []) {
+  if (overrides.isWorkbook === true) throw invalidFileError('workbook')
   // The checksum of gzip is at the end. By then, an import would have written the damaged rows.
   if ((await readLeadingHex(file.peek())).startsWith('1f8b')) {
     const chunks = gunzipIfPacked(file.peek())
@@ -64,21 +79,22 @@ export async function detectDialect(
   // Otherwise, each line of an indented document would be refused as a row.
   if (isJson && !isArray && /^\s*(?:[[{]|\{.*[[{])\s*\n/.test(sample)) throw invalidFileError('notJsonRows')
   const newline = !isJson && /\r*\n|\r/.exec(sample.replace(/"[^"]*"/g, ''))?.[0] === '\r' ? '\r' : '\n'
-  const { hasQuotes = true, hasHeader = true, nullWords = [] } = overrides
-  const shape = inferShape(isJson ? [] : splitLines(sample, newline), {
+  const { hasQuotes, skipsComments, hasHeader = true, nullWords = [] } = overrides
+  const lines = isJson ? [] : sample.split(newline).map((line) => line.replace(/\r{1,2}$/, ''))
+  const { shape, ambiguity } = inferShape(lines.join('\n'), {
     delimiters: overrides.delimiter === undefined ? Object.values(DELIMITERS) : [overrides.delimiter],
     hasQuotes,
     hasHeader,
     skippedLines: overrides.skippedLines,
     names: hasHeader ? expectedColumns : [],
   })
-  const { minFieldsAfterHash = shape.minFieldsAfterHash } = overrides
   const format = isJson ? (isArray ? 'json-array' : 'json') : 'csv'
-  return { format, encoding, newline, ...shape, minFieldsAfterHash, hasQuotes, hasHeader, nullWords }
+  const dialect: Dialect = { format, encoding, newline, ...shape, hasQuotes, skipsComments, hasHeader, nullWords }
+  return { dialect, ambiguity, lines }
 }
 
 /**
- * Returns the first lines of a CSV file, and where its table begins. Returns undefined for JSON.
+ * Returns the first lines of a CSV file, and the number of lines above its table, or -1 if that is unclear. Returns undefined for JSON.
  * @throws SandboxError the errors of {@link detectDialect}
  */
 export async function readFirstLines(
@@ -86,27 +102,20 @@ export async function readFirstLines(
   overrides: DialectOverrides,
   expectedColumns?: readonly string[],
 ) {
-  const { format, encoding, newline, delimiter, hasQuotes, skippedLines } = await detectDialect(
-    file,
-    overrides,
-    expectedColumns,
-  )
+  const { dialect, ambiguity, lines } = await inspectFile(file, overrides, expectedColumns)
+  const { format, delimiter, skippedLines } = dialect
   if (format !== 'csv') return undefined
-  const lines = splitLines(await readSample(file, encoding, skippedLines), newline).slice(
-    0,
-    skippedLines + SAMPLE_LINES,
-  )
   // Each line is parsed alone, because an open quote in a title would hide the header.
-  const rows = lines.flatMap((line, linesAbove) =>
-    parseSample([line], delimiter, hasQuotes).map(({ fields }) => ({ linesAbove, fields })),
-  )
-  return { rows, delimiter, skippedLines }
+  const rows = lines
+    .slice(0, skippedLines + SAMPLE_LINES)
+    .flatMap((line, linesAbove) =>
+      parseSample(line, { ...dialect, skippedLines: 0 }).map(({ fields }) => ({ linesAbove, fields })),
+    )
+  const first = ambiguity === undefined ? rows.find(({ linesAbove }) => linesAbove >= skippedLines) : undefined
+  return { rows, delimiter, skippedLines: first?.linesAbove ?? -1 }
 }
 
-const splitLines = (sample: string, newline: string) =>
-  sample.split(newline).map((line) => line.replace(/\r{1,2}$/, ''))
-
-const invalidFileError = (reason: 'notText' | 'notJsonRows' | 'unmarkedUtf16') =>
+const invalidFileError = (reason: 'notText' | 'workbook' | 'notJsonRows' | 'unmarkedUtf16') =>
   new SandboxError('INVALID_ARGUMENT', text(`rowFiles.${reason}`))
 
 /** Returns a file's first five or more bytes in hex: enough for a byte order mark or a magic number. */
@@ -152,6 +161,7 @@ async function readSample(file: PeekableFile, encoding: string, skippedLines = 0
 
 /** Infers what it can of a dialect from a file's extension. For a name like `rows.txt`, the content decides. */
 export function dialectFromFileName(name: string): DialectOverrides {
+  if (/\.(?:xls[xmb]?|ods|numbers)$/i.test(name)) return { isWorkbook: true }
   const format = formatOfFile(name.replace(/\.gz$/i, ''))
   // A single column shows no delimiter, and its values may have commas.
   return format === 'tsv' ? { format: 'csv', delimiter: DELIMITERS.tab } : { format }

@@ -4,6 +4,9 @@ import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/tools/text'
 import { gunzipIfPacked } from './gunzip'
 
+/** The limit for the text that a parser gets at once. Regular expressions overflow their stack on megabytes. */
+const MAX_CHUNK_BYTES = 64 * 1024
+
 /** A file that can be scanned several times before it is read. Both functions start at its first byte. */
 export interface PeekableFile {
   /** Yields the file's bytes without consuming them. */
@@ -22,13 +25,16 @@ export async function* decodeChunks(
   encoding: string,
 ): AsyncGenerator<string, void, undefined> {
   const decoder = new InputDecoder(encoding)
-  for await (const chunk of gunzipIfPacked(file)) yield decoder.decode(chunk)
+  for await (const chunk of gunzipIfPacked(file)) {
+    for (let at = 0; at < chunk.length; at += MAX_CHUNK_BYTES)
+      yield decoder.decode(chunk.subarray(at, at + MAX_CHUNK_BYTES))
+  }
   yield decoder.end()
 }
 
-/** Returns the error INVALID_ARGUMENT, with the detail `encoding`, if a row from {@link decodeChunks} had bytes that are not text. */
-export function encodingError(row: string, encoding: string): SandboxError | undefined {
-  if (isWellFormed(row)) return undefined
+/** Returns the error INVALID_ARGUMENT, with the detail `encoding`, if the parts of a row from {@link decodeChunks} had bytes that are not text. */
+export function encodingError(row: ReadonlyArray<string | null>, encoding: string): SandboxError | undefined {
+  if (row.every((part) => part === null || isWellFormed(part))) return undefined
   return new SandboxError('INVALID_ARGUMENT', text('rowFiles.wrongEncoding', { encoding: encoding.toUpperCase() }), {
     advice: text('rowFiles.nameEncoding'),
     details: { encoding },

@@ -1,16 +1,17 @@
 import { parseTree } from 'jsonc-parser'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
+import { ambiguityError, usedWidth } from './ambiguity'
 import { uniqueColumnNames } from './column-names'
-import { csvRecords, fieldsWithNulls, isEmptyRecord, type CsvRecord } from './csv-records'
+import { csvRecords, fieldsWithNulls, headingsOf, type CsvRecord } from './csv-records'
 import { detectDialect, type Dialect, type DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
 import { errorInLine, type PeekableFile } from './file-text'
-import { beginsWithData } from './infer-header'
+import { judgeFirstRow } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
 import { TypeInference, valueAsText, type InferredType } from './infer-type'
 import { jsonRecords } from './json-records'
-import { parseJsonObject } from './row-json'
+import { invalidNumberError, parseJsonObject } from './row-json'
 
 /** The maximum number of columns in a file. It leaves room for a row number within the limit of the API. */
 const MAX_COLUMNS = 511
@@ -24,6 +25,8 @@ export interface InferredColumn extends InferredType {
 /** The columns that were inferred from a whole file. */
 export interface InferredColumns {
   readonly dialect: Dialect
+  /** The line of a CSV file that names the columns. */
+  readonly headerLine: number | undefined
   readonly columns: readonly InferredColumn[]
   /** The name of the column that is proposed as the key, if there is one. */
   readonly key: string | undefined
@@ -40,6 +43,7 @@ class SchemaInference {
     readonly key: KeyCandidate | undefined
   }> = []
   rowCount = 0
+  headerLine: number | undefined
   /** The error of the first row that cannot be read. The import refuses such rows, so they do not affect the types. */
   firstError: SandboxError | undefined
   readonly dialect: Dialect
@@ -55,7 +59,7 @@ class SchemaInference {
     if (heading === extraColumnName({ columns: [] }, 'hex'))
       throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.ofPairs'))
     const rank = keyRank(heading ?? '', this.columns.length)
-    const type = new TypeInference(this.dialect.format === 'csv' ? 'csv' : 'json')
+    const type = new TypeInference(this.dialect)
     return (
       this.columns.push({
         heading,
@@ -80,10 +84,17 @@ class SchemaInference {
   }
 
   get result(): InferredColumns {
-    const { dialect, rowCount } = this
+    const { rowCount, headerLine } = this
+    // The scan has met no line that these would change.
+    const dialect = {
+      ...this.dialect,
+      hasQuotes: this.dialect.hasQuotes ?? true,
+      skipsComments: this.dialect.skipsComments ?? false,
+    }
+    const hasDecimalCommas = this.columns.some(({ type }) => type.hasDecimalComma)
     const names = uniqueColumnNames(this.columns.map(({ heading }) => heading))
     const namedColumns = this.columns
-      .map((column, position) => ({ ...column, ...column.type.result, name: names[position] ?? '' }))
+      .map((column, position) => ({ ...column, ...column.type.result(hasDecimalCommas), name: names[position] ?? '' }))
       // In an export, this column says when the rows expire.
       .filter(({ name }) => name !== extraColumnName({ columns: [] }, 'expires_at'))
     const [keyColumn] = namedColumns
@@ -95,14 +106,15 @@ class SchemaInference {
       const isRenamed = dialect.hasHeader && name !== heading
       return { name, sqlType, remark: remark ?? (isRenamed ? text('rowFiles.remark.renamed') : undefined) }
     })
-    return { dialect, columns, key: keyColumn?.name }
+    return { dialect, headerLine, columns, key: keyColumn?.name }
   }
 }
 
 /**
  * Scans a whole file, and infers its dialect, the type of each column, and a key.
  *
- * @throws SandboxError INVALID_ARGUMENT if the file has another encoding or format, no columns, or more than 511; the errors of the file
+ * @throws SandboxError INVALID_ARGUMENT if the file has another encoding or format, no columns, more than 511, or
+ *   lines that can be read in two ways; the errors of the file
  */
 export async function inferColumns(file: PeekableFile, overrides: DialectOverrides): Promise<InferredColumns> {
   const detectedDialect = await detectDialect(file, overrides)
@@ -113,12 +125,17 @@ export async function inferColumns(file: PeekableFile, overrides: DialectOverrid
   throw inference.firstError ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.noRows'))
 }
 
-async function isFirstLineData(file: PeekableFile, dialect: Dialect): Promise<boolean> {
-  const sample: Array<CsvRecord['fields']> = []
+/** Returns whether the first line of the table names its columns. @throws SandboxError INVALID_ARGUMENT if that is unclear */
+async function detectHeader(file: PeekableFile, dialect: Dialect): Promise<boolean> {
+  const sample: CsvRecord[] = []
   for await (const record of csvRecords(file.peek(), dialect)) {
-    if (!isEmptyRecord(record) && sample.push(fieldsWithNulls(record, dialect)) === HEADER_SAMPLE_ROWS) break
+    // The beginning of a value shows its kind, and the whole values may not fit into memory.
+    const fields = fieldsWithNulls(record, dialect).map((field) => field && [...field.slice(0, 100)].join(''))
+    if (sample.push({ ...record, fields }) === HEADER_SAMPLE_ROWS) break
   }
-  return beginsWithData(sample)
+  const verdict = judgeFirstRow(sample.map(({ fields }) => fields))
+  if (verdict === 'unclear' && sample[0] !== undefined) throw ambiguityError('header', dialect.delimiter, sample[0])
+  return verdict !== 'data'
 }
 
 /** Scans a CSV file after guessing whether it has a header. Retries a TSV file with errors without quoting. */
@@ -127,7 +144,7 @@ async function scanCsvWithBestDialect(
   detected: Dialect,
   overrides: DialectOverrides,
 ): Promise<SchemaInference> {
-  const dialect = { ...detected, hasHeader: overrides.hasHeader ?? !(await isFirstLineData(file, detected)) }
+  const dialect = { ...detected, hasHeader: overrides.hasHeader ?? (await detectHeader(file, detected)) }
   const inference = await scanCsv(file, dialect)
   if (inference.firstError === undefined || dialect.delimiter !== '\t' || overrides.hasQuotes !== undefined)
     return inference
@@ -139,20 +156,22 @@ async function scanCsvWithBestDialect(
 async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInference> {
   const inference = new SchemaInference(dialect)
   for await (const record of csvRecords(file.peek(), dialect)) {
-    if (isEmptyRecord(record) && inference.columns.length !== 1) continue
     if (inference.columns.length === 0) {
       if (record.error !== undefined) {
         inference.skipRow(record.line, record.error)
         break
       }
-      for (const heading of record.fields) inference.addColumn(dialect.hasHeader ? heading : null)
-      if (dialect.hasHeader) continue
+      for (const heading of headingsOf(record)) inference.addColumn(dialect.hasHeader ? heading : null)
+      if (dialect.hasHeader) {
+        inference.headerLine = record.line
+        continue
+      }
     }
     if (record.error !== undefined) {
       inference.skipRow(record.line, record.error)
       continue
     }
-    while (inference.columns.length < record.fields.length) inference.addColumn(null, record.line)
+    while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
     inference.rowCount += 1
     for (const [at, field] of fieldsWithNulls(record, dialect).entries()) inference.addValue(at, field, record.line)
   }
@@ -167,7 +186,10 @@ async function scanJson(file: PeekableFile, dialect: Dialect): Promise<SchemaInf
   for await (const { line, source, error } of jsonRecords(file.peek(), dialect)) {
     const row = error === undefined ? parseJsonObject(source) : undefined
     if (row === undefined) {
-      inference.skipRow(line, error ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.notJsonRows')))
+      inference.skipRow(
+        line,
+        error ?? invalidNumberError(source) ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.notJsonRows')),
+      )
       continue
     }
     inference.rowCount += 1

@@ -22,12 +22,12 @@ export class KeyCandidate {
   #lastNumber = -Infinity
   #valueCount = 0
 
-  /** Records a value. An empty text, a long one, nested JSON and a fraction count as missing. */
+  /** Records a value. A blank text, a long one, nested JSON and a fraction count as missing. */
   add(value: string): void {
-    if (/^(?:$|[[{]|-?\d*\.\d+(?:e[+-]\d+)?$)/i.test(value) || value.length > MAX_KEY_CHARACTERS) return
+    if (/^(?:\s*$|[[{]|-?\d*[.,]\d+(?:e[+-]\d+)?$)/i.test(value) || value.length > MAX_KEY_CHARACTERS) return
     this.#valueCount += 1
     this.#lastNumber = Number(value) > this.#lastNumber ? Number(value) : NaN
-    if (this.#valueCount > MAX_TRACKED_VALUES || this.#seenValues?.add(value).size !== this.#valueCount)
+    if (this.#valueCount > MAX_TRACKED_VALUES || this.#seenValues?.add(value.trim()).size !== this.#valueCount)
       this.#seenValues = undefined
   }
 

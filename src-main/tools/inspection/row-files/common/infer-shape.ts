@@ -1,27 +1,23 @@
 // Finds the table in the first lines of a CSV file: its delimiter, and the titles and comments above it.
-//
-// The table has the width that most lines have, and begins at the first line of that width. No rule fits every file,
-// so the import reports the lines that it skips, and the user can choose another header.
-import Papa, { type ParseResult } from 'papaparse'
 import { minOf } from '#base/collections'
-import { beginsWithData, beginsWithHeader } from './infer-header'
+import type { SandboxError } from '#base/errors/sandbox-error'
+import { ambiguityError, isComment, isSpacedLine, usedWidth } from './ambiguity'
+import { createCsvScanner, type ScannedRecord } from './csv-scanner'
+import { judgeFirstRow } from './infer-header'
 
 /** The place and form of the table in a CSV file. */
 export interface CsvShape {
   readonly delimiter: string
+  /** Whether a space follows each delimiter. It is then no part of the next field. */
+  readonly isSpaced: boolean
   /** The number of lines above the table. */
   readonly skippedLines: number
-  /**
-   * The number of fields that a line needs to be a row although it begins with `#`. It is 0 if no comment is above the
-   * table, and then no line is a comment.
-   */
-  readonly minFieldsAfterHash: number
 }
 
 interface ShapeHints {
   /** The delimiters to try. The first one wins a tie. */
   readonly delimiters: readonly string[]
-  readonly hasQuotes: boolean
+  readonly hasQuotes: boolean | undefined
   /** Without a header, a title looks like a short row, so only comments are skipped. */
   readonly hasHeader: boolean
   /** The user's choice of the table's first line. */
@@ -30,24 +26,17 @@ interface ShapeHints {
   readonly names: readonly string[]
 }
 
-/** A row near the top of a file, which may also be a title or a comment. */
-interface SampleRow {
-  readonly linesAbove: number
-  readonly hasHash: boolean
-  readonly fields: readonly string[]
-}
-
-/** Returns whether a line that begins with `#` is a comment: it is narrower than the table, or is spaced like a sentence. */
-export const isComment = ([first = '', ...others]: readonly string[], width: number): boolean =>
-  others.length + 1 < width || (/^#+(?:\s|$)/.test(first) && others.every((field) => field.startsWith(' ')))
-
 /**
  * Picks the delimiter that yields the most known column names, then splits the most rows, then gives the most rows the
  * length of the first. Ties go to a tab or a delimiter between numbers, and then to the one with the most fields.
+ * @returns the shape, and an error if the table could also begin in another line
  */
-export function inferShape(lines: readonly string[], hints: ShapeHints): CsvShape {
+export function inferShape(
+  sample: string,
+  hints: ShapeHints,
+): { shape: CsvShape; ambiguity?: SandboxError | undefined } {
   const [best] = hints.delimiters
-    .map((delimiter) => rateDelimiter(lines, delimiter, hints))
+    .map((delimiter) => rateDelimiter(sample, delimiter, hints))
     .filter(({ shape, fields }) => fields > 1 || shape.delimiter === ',' || hints.delimiters.length === 1)
     .sort(
       (left, right) =>
@@ -57,85 +46,101 @@ export function inferShape(lines: readonly string[], hints: ShapeHints): CsvShap
         right.certain - left.certain ||
         right.fields - left.fields,
     )
-  return best?.shape ?? { delimiter: ',', skippedLines: 0, minFieldsAfterHash: 0 }
+  return best ?? { shape: { delimiter: ',', isSpaced: false, skippedLines: 0 } }
 }
 
-function rateDelimiter(lines: readonly string[], delimiter: string, hints: ShapeHints) {
-  const rows = parseSample(lines, delimiter, hints.hasQuotes, hints.skippedLines)
-  const plainRows = rows.filter(({ hasHash }) => !hasHash)
-  const body = plainRows.length > 0 ? plainRows : rows
-  const width = tableWidth(body)
-  const start = hints.skippedLines === undefined ? findStart(rows, width, hints) : 0
-  const { fields = [], linesAbove = 0 } = rows[start] ?? {}
-  const skippedLines = hints.skippedLines ?? (start === 0 ? 0 : linesAbove)
-  const hasComments = lines.slice(0, skippedLines).some((line) => line.startsWith('#'))
-  const lengths = body.filter((row) => row.linesAbove >= linesAbove).map((row) => row.fields.length)
+function rateDelimiter(sample: string, delimiter: string, hints: ShapeHints) {
+  const parse = (isSpaced: boolean) => parseSample(sample, { ...hints, delimiter, isSpaced })
+  const split = parse(false).filter((row) => !isComment(row) && usedWidth(row.fields) > 1)
+  // A space keeps a quote from opening, so only the first delimiter of a line is sure to be one.
+  const spaced = split.filter(({ fields, quotedPositions }) => fields[1]?.[0] === ' ' && !quotedPositions.includes(1))
+  const isSpaced = spaced.length > split.length / 2 && spaced.some(isSpacedLine)
+  const rows = parse(isSpaced)
+  const body = rows.filter((row) => !isComment(row))
+  const [start = 0, otherStart] = hints.skippedLines === undefined ? findStarts(rows, tableWidth(body), hints) : []
+  const first = rows[start]
+  const other = rows[otherStart ?? -1]
+  const { fields = [], line = 1 } = rows[Math.max(start, otherStart ?? 0)] ?? {}
+  const lengths = body.filter((row) => row.line >= line).map((row) => row.fields.length)
   const share = (counts: (length: number) => boolean) =>
     fields.length > 1 ? lengths.filter(counts).length / body.length : 0
   return {
-    shape: { delimiter, skippedLines, minFieldsAfterHash: hasComments ? width : 0 },
+    shape: { delimiter, isSpaced, skippedLines: hints.skippedLines ?? (start === 0 ? 0 : (first?.line ?? 1) - 1) },
+    ambiguity: first && other && ambiguityError('start', delimiter, first, other),
     names: countNames(fields, hints),
     split: share((length) => length > 1),
     regular: share((length) => length === fields.length),
     // Commas can outnumber the delimiter, as in `1,5;2,5`.
-    certain: Number(delimiter === '\t' || fields.every((field) => /^-?[\d,]+$/.test(field))),
+    certain: Number(delimiter === '\t' || fields.every((field) => /^-?[\d,]+$/.test(field ?? ''))),
     fields: fields.length,
   }
 }
 
-/** Splits the first lines of a file into rows, without the empty lines. */
-export function parseSample(lines: readonly string[], delimiter: string, hasQuotes: boolean, skippedLines = 0) {
-  const sample = lines.slice(skippedLines).join('\n')
+/** Splits the first lines of a file, which end with LF, into records. It leaves out blank lines. */
+export function parseSample(
+  sample: string,
+  syntax: Omit<CsvShape, 'skippedLines'> & Pick<ShapeHints, 'hasQuotes' | 'skippedLines'>,
+): ScannedRecord[] {
+  const scan = createCsvScanner({
+    ...syntax,
+    newline: '\n',
+    skippedLines: syntax.skippedLines ?? 0,
+    skipsComments: false,
+  })
   // An open quote in a leading comment would swallow the table.
   const source = sample.replace(/^(?:# .*\n|#?\n)+/, (comments) => comments.replaceAll('"', ''))
-  const parser = new Papa.Parser({ delimiter, newline: '\n', fastMode: !hasQuotes })
-  const rows: SampleRow[] = []
-  let linesAbove = skippedLines
-  for (const fields of (parser.parse(source, 0, false) as ParseResult<string[]>).data) {
-    const line = lines[linesAbove] ?? ''
-    if (line !== '') rows.push({ linesAbove, hasHash: line.startsWith('#'), fields })
-    linesAbove += fields.join('').split('\n').length
-  }
-  return rows
+  return [...scan(source), ...scan(undefined)].filter(({ fields }) => usedWidth(fields) > 0)
 }
 
 /** Returns the width that most rows have, or that of a narrower row between them. Empty fields at the end do not count. */
-function tableWidth(rows: readonly SampleRow[]): number {
-  const widths = rows.map(({ fields }) => fields.findLastIndex((field) => field !== '') + 1)
+function tableWidth(rows: readonly ScannedRecord[]): number {
+  const widths = rows.map(({ fields }) => usedWidth(fields))
   const count = (width: number) => widths.filter((other) => other === width).length
-  const [usual = 1] = [...new Set(widths)]
-    .filter((width) => width > 0)
-    .sort((left, right) => count(right) - count(left) || right - left)
+  const [usual = 1] = [...new Set(widths)].sort((left, right) => count(right) - count(left) || right - left)
   const table = rows.slice(widths.indexOf(usual), widths.lastIndexOf(usual))
   return minOf([usual, ...table.map(({ fields }) => fields.length)])
 }
 
-const countNames = (fields: readonly string[], { names }: ShapeHints): number =>
-  fields.filter((field) => names.some((name) => name.toLowerCase() === field.toLowerCase())).length
+const countNames = (fields: ScannedRecord['fields'], { names }: ShapeHints): number =>
+  fields.filter((field) => names.some((name) => name.toLowerCase() === field?.trim().toLowerCase())).length
 
-/** Returns the index of the table's first row. */
-function findStart(rows: readonly SampleRow[], width: number, hints: ShapeHints): number {
-  const named = rows.find(({ fields }) => countNames(fields, hints) > 0)
-  if (named !== undefined && countNames(named.fields, hints) === named.fields.length) return rows.indexOf(named)
-  const firstPlain = rows.findIndex(({ hasHash }) => !hasHash)
-  const top = rows.slice(0, Math.max(0, firstPlain)).findLastIndex(({ fields }) => isComment(fields, width)) + 1
-  if (!hints.hasHeader) return top
-  const findFirst = (fits: (fields: readonly string[]) => boolean) =>
-    Math.max(
-      top,
-      rows.findIndex(
-        ({ fields, hasHash }, index) => index >= top && !(hasHash && isComment(fields, width)) && fits(fields),
-      ),
-    )
-  // Spreadsheets pad a title with empty fields, while pandas gives only the first column no name.
-  const start = findFirst((fields) => fields.length >= width && 1 + fields.slice(1).filter(Boolean).length > width / 2)
-  const table = rows.slice(start).map(({ fields }) => fields.map((field) => field || null))
-  // A line of another width is the header of short or long rows, unless they have a header of their own.
-  if (beginsWithData(table)) return findFirst((fields) => fields.length > width / 2)
-  const [first = [], ...below] = table
-  // A word above numbers can also be a value such as `unknown`, so a title must read like a sentence, too.
-  const isTitle = isSpaced(first) && below.every((fields) => fields.length < first.length && !isSpaced(fields))
-  return isTitle && beginsWithHeader(below) ? start + 1 : start
+/** Counts the fields that have a value. The first one always counts, because pandas gives its index no name. */
+const countFilled = ({ fields }: ScannedRecord) => 1 + fields.slice(1).filter((field) => field?.trim()).length
+
+/** Returns the index of the table's first row. If two rows are plausible, it returns both, the upper one first. */
+function findStarts(rows: readonly ScannedRecord[], width: number, hints: ShapeHints): readonly number[] {
+  const named = rows.findIndex(({ fields }) => countNames(fields, hints) === usedWidth(fields))
+  const judge = (index: number) =>
+    index === named ? 'header' : judgeFirstRow(rows.slice(index).map(({ fields }) => fields))
+  const top = rows.findIndex((row, index) => index === named || !isComment(row))
+  if (top < 0) return [0]
+  // In a single column, a comment is as wide as a row.
+  if (width === 1 && top > 0 && top !== named && hints.names.length === 0) return [0, top]
+  if (!hints.hasHeader) return [top]
+
+  const isTitle = (row: ScannedRecord) =>
+    row.line === row.lastLine &&
+    (isComment(row) || (usedWidth(row.fields) < width && (isSpacedLine(row) || /^# /.test(row.fields[0] ?? ''))))
+  const start = Math.max(
+    top,
+    rows.findIndex((row, index) => index === named || !isTitle(row)),
+  )
+  const title = rows[top]
+  const first = rows[start]
+  if (title === undefined || first === undefined) return [top]
+  const isHeader = judge(start) === 'header'
+  // Above a table of texts, only its form tells a title from a short row: it is a phrase, or a blank line follows it.
+  const isSetOff = first.line - title.line > start - top || (start - top === 1 && /\S\s+\S/.test(title.fields.join('')))
+  if (start > top && !isHeader && !(judge(start) === 'text' && isSetOff)) return [top, start]
+  if (named >= 0) return named === start ? [start] : [start, named]
+
+  // The line may also be a title with several fields, above a header that fits the rows better.
+  const fuller = rows.findIndex(
+    (row, index) => index > start && countFilled(row) >= Math.max(width, countFilled(first) + 1),
+  )
+  const isWidest = rows.slice(start + 1).every(({ fields }) => fields.length < usedWidth(first.fields))
+  const other = isWidest ? start + 1 : fuller
+  const isNarrow = usedWidth(first.fields) < width || countFilled(first) <= width / 2
+  const isPlausible = other >= 0 && (isNarrow ? judge(other) !== 'data' : judge(other) === 'header')
+  return isPlausible ? [start, other] : [start]
 }
-
-const isSpaced = (fields: ReadonlyArray<string | null>) => fields.slice(1).some((field) => field?.startsWith(' '))

@@ -19,6 +19,7 @@ import { TimeZone } from '#database/model/rows/time-zone'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { bytesJson } from './cell-json'
+import type { Dialect } from './dialect'
 import { bytesOfJson } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
 
@@ -37,6 +38,16 @@ const patternNotation = (sqlType: string, pattern: RegExp, isValid = (_field: st
   sqlType,
   fits: (value) => typeof value === 'string' && pattern.test(value) && isValid(value),
 })
+
+/** Rewrites a date such as `31.01.2024` as `2024-01-31`. With points, the day comes first. Other texts stay as they are. */
+export const withIsoDate = (field: string): string =>
+  field.replace(/^\s*(\d\d?)\.(\d\d?)\.(\d{4})\b/, (_, day: string, month: string, year: string) =>
+    [year, month.padStart(2, '0'), day.padStart(2, '0')].join('-'),
+  )
+
+/** Rewrites a number such as `2,5` as `2.5` if the file has semicolons, as spreadsheets write them where the comma is decimal. */
+export const withDecimalPoint = (field: string, { delimiter }: Pick<Dialect, 'delimiter'>): string =>
+  delimiter === ';' && /^\s*-?\d+,\d+(?:e[+-]\d+)?\s*$/i.test(field) ? field.replace(',', '.') : field
 
 const fitsInBits = (bits: number) => (field: string) =>
   field.length < 10 || BigInt.asIntN(bits, BigInt(field)) === BigInt(field)
@@ -77,9 +88,15 @@ const decimalNotation = (scale: number): Notation =>
   )
 
 const DATE_TIME_NOTATIONS: readonly Notation[] = [
-  ...[/^\d{4}-\d\d-\d\d$/, /^\d{4}\/\d\d\/\d\d$/, /^\d{4}\/[1-9]\d?\/[1-9]\d?$/].map((pattern) => ({
-    ...patternNotation('DATE', pattern, (field) => parseSqlDate(field) !== undefined),
-    exported: (field: string) => formatSqlDate(parseSqlDate(field) ?? 0) ?? field,
+  ...[
+    /^\d{4}-\d\d-\d\d$/,
+    /^\d{4}\/\d\d\/\d\d$/,
+    /^\d{4}\/[1-9]\d?\/[1-9]\d?$/,
+    /^\d\d\.\d\d\.\d{4}$/,
+    /^[1-9]\d?\.[1-9]\d?\.\d{4}$/,
+  ].map((pattern) => ({
+    ...patternNotation('DATE', pattern, (field) => parseSqlDate(withIsoDate(field)) !== undefined),
+    exported: (field: string) => formatSqlDate(parseSqlDate(withIsoDate(field)) ?? 0) ?? field,
   })),
   patternNotation(
     'TIME',
@@ -137,7 +154,7 @@ export const mayMeanNull = (field: string): boolean => /^(?:#?n\/?a|nan|null|non
 
 /** Returns whether a CSV field is a number, a date or a time in any notation. */
 export const looksLikeNumberOrDate = (field: string): boolean =>
-  isDecimal(field.trim()) || parseSqlTimestamp(field, UTC) !== undefined
+  isDecimal(field.trim()) || parseSqlTimestamp(withIsoDate(field.trim()), UTC) !== undefined
 
 /** Returns a value as a text column stores it. */
 export const valueAsText = (value: unknown): string => (typeof value === 'string' ? value : exactJsonText(value))
@@ -151,44 +168,64 @@ export interface InferredType {
 
 /** Collects the values of one column, and infers its type. It keeps only a few of them. */
 export class TypeInference {
+  /** Whether a number has a decimal comma. */
+  hasDecimalComma = false
+  readonly #dialect: Dialect
   readonly #isJson: boolean
   #candidates: readonly Notation[]
   #valueCount = 0
   #nullWord: string | undefined
+  #hasBlank = false
+  /** The first number such as `1.234`, whose point may separate thousands. */
+  #groupedNumber: { readonly word: string; readonly line: number } | undefined
   /** The value that eliminated the last notation. */
   #disqualifyingValue: { readonly word: string; readonly line: number; readonly isFirst: boolean } | undefined
   /** For each notation, a remark about the first value that an export would write differently. */
   readonly #exportRemarks = new Map<Notation, Text>()
 
-  constructor(format: 'csv' | 'json') {
-    this.#isJson = format === 'json'
+  constructor(dialect: Dialect) {
+    this.#dialect = dialect
+    this.#isJson = dialect.format !== 'csv'
     this.#candidates = this.#isJson ? JSON_NOTATIONS : CSV_NOTATIONS
   }
 
   /** Narrows the candidate types by one non-null CSV field, or one value from `parseExactJson`. */
-  add(value: unknown, line: number): void {
+  add(given: unknown, line: number): void {
     if (this.#disqualifyingValue !== undefined) return
-    if (typeof value === 'string' && !this.#isJson && mayMeanNull(value)) {
-      this.#nullWord ??= value
+    const field = typeof given === 'string' && !this.#isJson ? given.trim() : undefined
+    if ((field ?? given) === '') {
+      this.#hasBlank = true
       return
     }
+    if (field !== undefined && mayMeanNull(field)) {
+      this.#nullWord ??= field
+      return
+    }
+    const value = field === undefined ? given : withDecimalPoint(field, this.#dialect)
+    this.hasDecimalComma ||= field !== undefined && value !== field
+    if (field !== undefined && /^-?[1-9]\d{0,2}\.\d{3}$/.test(field)) this.#groupedNumber ??= { word: field, line }
     this.#valueCount += 1
     this.#candidates = this.#candidates.filter(({ fits }) => fits(value))
     if (this.#candidates.length === 0)
-      this.#disqualifyingValue = { word: valueAsText(value), line, isFirst: this.#valueCount === 1 }
-    if (typeof value !== 'string') return
+      this.#disqualifyingValue = { word: truncateForQuote(valueAsText(given)), line, isFirst: this.#valueCount === 1 }
+    if (typeof value !== 'string' || typeof given !== 'string') return
     for (const notation of this.#candidates) {
-      const exported: string = this.#exportRemarks.has(notation) ? value : (notation.exported?.(value) ?? value)
-      if (exported !== value)
-        this.#exportRemarks.set(notation, text('rowFiles.remark.spelling', { word: value, exported }))
+      const exported: string = this.#exportRemarks.has(notation) ? given : (notation.exported?.(value) ?? value)
+      const word = given.trim() === given ? given : JSON.stringify(given)
+      if (exported !== given) this.#exportRemarks.set(notation, text('rowFiles.remark.spelling', { word, exported }))
     }
   }
 
-  get result(): InferredType {
+  /** Returns the type. In a file with decimal commas, `1.234` may be a whole number, so its column stays text. */
+  result(hasDecimalCommas: boolean): InferredType {
     const [notation] = this.#candidates
     if (notation === undefined || this.#valueCount === 0 || this.#nullWord !== undefined)
       return { sqlType: 'VARCHAR', remark: this.#explainTextFallback() }
-    return { sqlType: notation.sqlType, remark: this.#exportRemarks.get(notation) }
+    if (hasDecimalCommas && this.#groupedNumber !== undefined)
+      return { sqlType: 'VARCHAR', remark: text('rowFiles.remark.thousands', this.#groupedNumber) }
+    const { sqlType } = notation
+    const blankRemark = this.#hasBlank && sqlType !== 'VARCHAR' ? text('rowFiles.remark.blank') : undefined
+    return { sqlType, remark: this.#exportRemarks.get(notation) ?? blankRemark }
   }
 
   /** Explains why the column stays text. Returns undefined if its values are plainly text. */
@@ -200,7 +237,8 @@ export class TypeInference {
     if (this.#isJson) return text('rowFiles.remark.json')
     const { word, line, isFirst } = this.#disqualifyingValue
     if (word.includes(':') && looksLikeNumberOrDate(word)) return text('rowFiles.remark.localTime')
-    if (isFirst && !looksLikeNumberOrDate(word)) return undefined
-    return text('rowFiles.remark.changes', { word: JSON.stringify(truncateForQuote(word)), line })
+    if (isFirst && !looksLikeNumberOrDate(word.replace(/(?<=\d)[.,\s](?=\d{3})/g, '').replace(',', '.')))
+      return undefined
+    return text('rowFiles.remark.changes', { word: JSON.stringify(word), line })
   }
 }

@@ -34,7 +34,7 @@ export async function* jsonRecords(
     : arrayElements(decodeChunks(file, encoding))) {
     if (source.trim() === '') continue
     lastLine = Math.max(line, lastLine + 1)
-    yield { line: lastLine, source, error: encodingError(source, encoding) }
+    yield { line: lastLine, source, error: encodingError([source], encoding) }
   }
 }
 

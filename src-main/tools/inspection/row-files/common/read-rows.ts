@@ -1,13 +1,14 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { exactJsonText } from '#base/strings/exact-json'
 import type { Cell } from '#database/model/rows/cells'
+import type { RowFormat } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, rowNumberColumn } from './column-names'
 import {
   csvRecords,
   fieldsWithNulls,
-  isEmptyRecord,
+  headingsOf,
   isShortRecord,
   LineTally,
   recordError,
@@ -16,6 +17,7 @@ import {
 import type { Dialect } from './dialect'
 import { pairFormat, type FileTable } from './file-table'
 import { errorInLine } from './file-text'
+import { withDecimalPoint, withIsoDate } from './infer-type'
 import { jsonRecords } from './json-records'
 import { LossyValueReporter } from './lossy-value-reporter'
 import { cellsOfJson, listOfJson, findCellIndex } from './row-json'
@@ -83,7 +85,6 @@ async function* csvRows(
   let columnIndexes: readonly number[] | undefined
   const shortRows = new LineTally('shortRows')
   for await (const record of csvRecords(file, dialect, onNote)) {
-    if (isEmptyRecord(record) && columnIndexes?.length !== 1) continue
     const isHeader = columnIndexes === undefined && dialect.hasHeader
     columnIndexes ??= isHeader ? columnIndexesOfHeader(record, table, tableName) : defaultColumnIndexes(table)
     if (isHeader) continue
@@ -97,12 +98,9 @@ const defaultColumnIndexes = ({ rows }: FileTable): readonly number[] =>
   [...rows.columns.keys()].filter((columnIndex) => columnIndex !== rowNumberColumn(rows))
 
 /** Maps each field of a CSV header to the index of its column in the table. */
-function columnIndexesOfHeader(
-  { line, fields, error }: CsvRecord,
-  { rows }: FileTable,
-  table: string,
-): readonly number[] {
-  if (error !== undefined) throw errorInLine(line, error)
+function columnIndexesOfHeader(header: CsvRecord, { rows }: FileTable, table: string): readonly number[] {
+  if (header.error !== undefined) throw errorInLine(header.line, header.error)
+  const fields = headingsOf(header)
   const columnIndexes = uniqueColumnNames(fields).map((name, fieldIndex) => {
     const field = fields[fieldIndex]
     // A table that was created from this file has other names for empty and repeated headings.
@@ -146,8 +144,8 @@ function rowOfRecord(
   const fields = fieldsWithNulls(record, dialect)
   const cells = rows.columns.map((): Cell => null)
   for (const [index, columnIndex] of columnIndexes.entries()) {
-    const field = fields[index] ?? null
     const type = rows.types[columnIndex]
+    const field = standardSpelling(fields[index] ?? null, type, dialect)
     const isList = field !== null && type?.isList === true
     cells[columnIndex] =
       (isList ? listOfJson(field, rows.columns[columnIndex]?.name ?? '', type.kind) : undefined) ?? field
@@ -157,6 +155,16 @@ function rowOfRecord(
   return isShortRecord(record, columnIndexes.length, dialect, endsWithKey)
     ? { line, cells, isShort: true }
     : { line, cells }
+}
+
+/** Rewrites a text as its column's type reads it. A blank one is NULL, unless the column can store it. */
+function standardSpelling(field: string | null, type: RowFormat['types'][number], dialect: Dialect): string | null {
+  if (field === null || type === undefined) return field
+  const { kind, isList } = type
+  if (!isList && (kind === 'text' || kind === 'bytes')) return field
+  if (field.trim() === '') return null
+  if (kind === 'date' || kind === 'timestamp') return withIsoDate(field)
+  return kind === 'float' || kind === 'double' || kind === 'decimal' ? withDecimalPoint(field, dialect) : field
 }
 
 async function* jsonRows(
@@ -182,11 +190,12 @@ async function* jsonRows(
  * Creates a converter of JSON values that applies the dialect's null words. A text column stores any non-string value
  * as its JSON, because files mix types and nest objects.
  */
-function jsonConverter({ nullWords }: Dialect, { rows }: FileTable, onNote: ReadRowsOptions['onNote']) {
+function jsonConverter(dialect: Dialect, { rows }: FileTable, onNote: ReadRowsOptions['onNote']) {
   const notedColumns = new Set<number>()
   return (value: unknown, column: number): unknown => {
-    if (typeof value === 'string') return nullWords.includes(value) ? null : value
     const type = rows.types[column]
+    if (typeof value === 'string')
+      return dialect.nullWords.includes(value) ? null : standardSpelling(value, type, dialect)
     if (value === null || rows === pairFormat || type?.kind !== 'text' || type.isList) return value
     // An export writes this for a value that it could not decode.
     if (typeof value === 'object' && 'problem' in value && 'hex' in value) return value

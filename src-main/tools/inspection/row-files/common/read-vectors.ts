@@ -3,10 +3,11 @@ import { declaredScalarType, type VectorIndexDefinition } from '#database/model/
 import { checkVectorRowId, checkVectorRowValues, type VectorRow } from '#database/model/vector-row'
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/text'
+import { usedWidth } from './ambiguity'
 import {
   csvRecords,
   fieldsWithNulls,
-  isEmptyRecord,
+  headingsOf,
   isShortRecord,
   LineTally,
   recordError,
@@ -101,7 +102,8 @@ const parseNumber = (field: string | null): number => (field === null || field.t
 /** Parses the numbers of a record. NumPy's `savetxt` separates them with spaces unless given a delimiter. */
 function parseNumbers(fields: CsvRecord['fields']): number[] {
   const [first] = fields
-  return (fields.length === 1 && typeof first === 'string' ? first.trim().split(/\s+/) : fields).map(parseNumber)
+  const used = fields.slice(0, usedWidth(fields))
+  return (fields.length === 1 && typeof first === 'string' ? first.trim().split(/\s+/) : used).map(parseNumber)
 }
 
 /** Returns whether a line is pandas' default header 0, 1, 2 and so on. A shorter one is more likely a vector. */
@@ -120,7 +122,7 @@ async function* csvVectors(
   const fieldCount = layout?.headerRecord.fields.length ?? 0
   const shortRows = new LineTally('shortRows')
   for await (const record of csvRecords(file.read(), dialect, noteInEnglish)) {
-    if (isEmptyRecord(record) || record.line === layout?.headerRecord.line) continue
+    if (record.line === layout?.headerRecord.line) continue
     if (record.error === undefined && record.fields.length < fieldCount) shortRows.add(record.line)
     yield {
       line: record.line,
@@ -156,11 +158,10 @@ async function inferCsvLayout(
   for await (const record of csvRecords(file, dialect)) {
     const { line, quotedPositions, error } = record
     const fields = fieldsWithNulls(record, dialect)
-    if (isEmptyRecord(record)) continue
     if (headerRecord === undefined) {
       if (error !== undefined) throw errorInLine(line, error)
       if (!parseNumbers(fields).some(Number.isNaN) && !isPandasHeader(fields)) return undefined
-      headerRecord = record
+      headerRecord = { ...record, fields: headingsOf(record) }
       continue
     }
     // Ignore a row that the import refuses.
@@ -251,8 +252,8 @@ function vectorOfRecord(
   if (layout === undefined) return { id: defaultId, values: vectorValuesOf(index, parseNumbers(fields), lossReporter) }
   const { id, vector, scalars } = layout.header
   const cells = scalars.flatMap(([key, columnIndex]) => {
-    const literal = fields[columnIndex] ?? null
     const type = declaredScalarType(index, key) ?? layout.inferredTypes.get(key)?.type ?? 'STRING'
+    const literal = fields[columnIndex] === '' && type !== 'STRING' ? null : (fields[columnIndex] ?? null)
     if (literal !== null && (type === 'FLOAT32' || type === 'DOUBLE'))
       lossReporter.checkNumber(key, literal, type === 'DOUBLE' ? 'double' : 'float')
     return literal === null ? [] : [[key, parseScalarText(key, literal, type)] as const]

@@ -1,4 +1,4 @@
-import { visit } from 'jsonc-parser'
+import { createScanner, visit } from 'jsonc-parser'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ExactNumber, parseExactJson } from '#base/strings/exact-json'
@@ -29,9 +29,9 @@ export function cellsOfJson(
   const { columns, types } = format
   const given = parseJsonObject(line)
   if (given === undefined) {
-    throw invalidArgument(
-      text('tableErrors.notARowOf', { words: truncateForQuote(line), table }),
-      rowJsonAdvice(format),
+    throw (
+      invalidNumberError(line) ??
+      invalidArgument(text('tableErrors.notARowOf', { words: truncateForQuote(line), table }), rowJsonAdvice(format))
     )
   }
   const cellIndexOf = (name: string) => findCellIndex(format, name)
@@ -52,6 +52,16 @@ export function cellsOfJson(
     cells[cellIndex] = cellOf(name, convert(value, cellIndex), types[cellIndex]?.kind)
   }
   return cells
+}
+
+/** Returns the error INVALID_ARGUMENT if a text is invalid JSON because of NaN or Infinity, as Python writes them. */
+export function invalidNumberError(json: string): SandboxError | undefined {
+  const scanner = createScanner(json)
+  for (scanner.scan(); scanner.getTokenOffset() < json.length; scanner.scan()) {
+    const word = /^-?(?:NaN|Infinity)/.exec(json.slice(scanner.getTokenOffset(), scanner.getTokenOffset() + 9))?.[0]
+    if (word !== undefined) return invalidArgument(text('rowFiles.invalidNumber', { word }))
+  }
+  return undefined
 }
 
 const WRAPPER_MEMBERS = ['key', 'storeKey', 'found']

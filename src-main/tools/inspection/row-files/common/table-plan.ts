@@ -14,11 +14,10 @@ import { describedRowFormat } from '#database/model/rows/table-rows'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, ROW_NUMBER_COLUMN, rowNumberColumn } from './column-names'
-import type { Dialect } from './dialect'
 import { DuplicateKeyDetector } from './duplicate-key-detector'
 import { expiryOfCells } from './extra-columns'
 import type { PeekableFile } from './file-text'
-import type { InferredColumn, InferredColumns } from './infer-columns'
+import type { InferredColumns } from './infer-columns'
 import { readRows, type FileRow } from './read-rows'
 
 /** The user's overrides for the inferred types and key. */
@@ -29,9 +28,7 @@ export interface PlanOverrides {
 }
 
 /** The columns of a new table, and how its file is read. */
-export interface TablePlan {
-  readonly dialect: Dialect
-  readonly columns: readonly InferredColumn[]
+export interface TablePlan extends Omit<InferredColumns, 'key'> {
   readonly keyColumns: readonly string[]
 }
 
@@ -40,7 +37,7 @@ export interface TablePlan {
  *
  * @throws SandboxError INVALID_ARGUMENT if a choice names a column that the file lacks
  */
-export function planTable({ dialect, columns: inferred, key }: InferredColumns, overrides: PlanOverrides): TablePlan {
+export function planTable({ columns: inferred, key, ...file }: InferredColumns, overrides: PlanOverrides): TablePlan {
   const names = inferred.map(({ name }) => name)
   function nameInFile(column: string): string {
     const matchingName = names.find((name) => name.toLowerCase() === column.toLowerCase())
@@ -54,9 +51,9 @@ export function planTable({ dialect, columns: inferred, key }: InferredColumns, 
   })
   const rowNumber = uniqueColumnNames([...names, ROW_NUMBER_COLUMN]).at(-1) ?? ROW_NUMBER_COLUMN
   const keyColumns = overrides.keyColumns ?? [key ?? rowNumber]
-  if (keyColumns.some((name) => name !== rowNumber)) return { dialect, columns, keyColumns: keyColumns.map(nameInFile) }
+  if (keyColumns.some((name) => name !== rowNumber)) return { ...file, columns, keyColumns: keyColumns.map(nameInFile) }
   const addedColumn = { name: rowNumber, sqlType: 'BIGINT', remark: text('rowFiles.remark.rowNumber') }
-  return { dialect, columns: [addedColumn, ...columns], keyColumns: [rowNumber] }
+  return { ...file, columns: [addedColumn, ...columns], keyColumns: [rowNumber] }
 }
 
 /** Returns the columns and the key of a plan, as a `TableDescription` has them. */
@@ -64,6 +61,12 @@ export const plannedColumns = ({ columns, keyColumns }: TablePlan) => ({
   columns: columns.map(({ name, sqlType }) => ({ name, sqlType })),
   keyColumns: [...keyColumns],
 })
+
+/** Says which line of a CSV file is the header, if any. Returns undefined for JSON. */
+export function describeHeader({ dialect, headerLine }: TablePlan): Text | undefined {
+  if (dialect.format !== 'csv') return undefined
+  return headerLine === undefined ? text('rowFiles.noHeader') : text('rowFiles.header', { line: headerLine })
+}
 
 /** The result of a dry run of an import into the planned table. */
 export interface DryRunResult {
@@ -101,7 +104,7 @@ export async function dryRunPlan(file: PeekableFile, plan: TablePlan, options: D
   const problems = checkTable(description)
   if (problems.length > 0) throw invalidTable(name, problems)
   const rows = describedRowFormat(description) as RowFormat
-  const notes: Text[] = plan.dialect.hasQuotes ? [] : [text('rowFiles.noQuotes')]
+  const notes: Text[] = plan.dialect.hasQuotes === false ? [text('rowFiles.noQuotes')] : []
   const onNote = (note: Text) => void (isNoteShownInPlan(note, plan) || notes.push(note))
   const duplicateKeys = replaces ? undefined : new DuplicateKeyDetector(onNote)
   const firstValues = plan.columns.map((): Cell => null)

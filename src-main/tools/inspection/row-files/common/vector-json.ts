@@ -9,7 +9,7 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { LossyValueReporter } from './lossy-value-reporter'
 import { parseVectorId, vectorValuesOf } from './parse-vectors'
-import { bytesOfJson, checkNoDuplicateNames, duplicateNameError, unwrapRow } from './row-json'
+import { bytesOfJson, checkNoDuplicateNames, duplicateNameError, invalidNumberError, unwrapRow } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
 
 const invalidArgument = (message: Text) => new SandboxError('INVALID_ARGUMENT', message)
@@ -50,7 +50,7 @@ export function parseVectorRow(
   const json = tryParseJson(source)
   const row = Array.isArray(json) ? { vector: json } : isRecord(json) ? unwrapRow(json, ['id', 'found']) : json
   const notARow = () => invalidArgument(text('vectorTables.notARow', { words: truncateForQuote(source) }))
-  if (!isRecord(row)) throw notARow()
+  if (!isRecord(row)) throw invalidNumberError(source) ?? notARow()
   checkNoDuplicateNames(source)
   const { id: jsonId, vector, scalars = {}, ...otherMembers } = row
   const idText = jsonId instanceof ExactNumber ? jsonId.text : jsonId
