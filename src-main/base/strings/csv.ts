@@ -1,17 +1,31 @@
 import Papa from 'papaparse'
+import { slicesOf } from './slices'
 
 /** Formats a CSV line (RFC 4180) with its line break. As in PostgreSQL, null is empty, and an empty string is `""`. */
-export function csvLine(fields: ReadonlyArray<string | null>, delimiter = ','): string {
+export const csvLine = (fields: ReadonlyArray<string | null>, delimiter = ','): string =>
+  [...csvParts(fields, delimiter)].join('')
+
+/** Yields a {@link csvLine} in short parts. It writes bytes as `0x` and hex. */
+export function* csvParts(fields: ReadonlyArray<string | Uint8Array | null>, delimiter: string): Iterable<string> {
   const form = { delimiter, lineBreak: '\r\n', width: fields.length }
   // Quotes around every field tell an import that none of them is a stray one.
-  const quotesAll = fields.some((field) => field !== null && mayHoldRows(field, form))
+  const quotesAll = fields.some((field) => typeof field === 'string' && mayHoldRows(field, form))
   // In a single column, an import would take another delimiter for that of the file.
-  const quotes = (field: string) => quotesAll || NEEDS_QUOTES.test(field) || (form.width === 1 && /[;|\t]/.test(field))
-  return `${Papa.unparse([fields], { quotes, delimiter })}\r\n`
+  const needsQuotes = (field: string) =>
+    NEEDS_QUOTES.test(field) || field.includes(delimiter) || (form.width === 1 && /[;|\t]/.test(field))
+  for (const [at, field] of fields.entries()) {
+    if (at > 0) yield delimiter
+    if (field === null) continue
+    const quote = quotesAll || (typeof field === 'string' && needsQuotes(field)) ? '"' : ''
+    yield typeof field === 'string' ? quote : `${quote}0x`
+    for (const slice of slicesOf(field)) yield quote === '' ? slice : slice.replace(/"/g, '""')
+    yield quote
+  }
+  yield form.lineBreak
 }
 
-/** Matches a field that is empty or has outer whitespace, which some programs trim unless the field is quoted. */
-const NEEDS_QUOTES = /^$|^\s|\s$/
+/** Matches a field that is empty or has special characters, or outer whitespace, which some programs trim. */
+const NEEDS_QUOTES = /^$|^\s|\s$|["\r\n\ufeff]/
 
 /** The form of the rows of a CSV file. */
 interface RowForm {

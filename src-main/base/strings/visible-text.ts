@@ -91,6 +91,9 @@ const escapeCharacter = (character: string): string =>
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
+// eslint-disable-next-line no-control-regex -- control characters are what is counted
+const CONTROL_CHARACTER = /[\u0001-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]/g
+
 /** Decodes UTF-8. Returns undefined if it is invalid, has a NUL, or is over a quarter control characters. */
 export function decodeText(bytes: Uint8Array): string | undefined {
   let text: string
@@ -99,9 +102,10 @@ export function decodeText(bytes: Uint8Array): string | undefined {
   } catch {
     return undefined
   }
-  // eslint-disable-next-line no-control-regex -- control characters are what is counted
-  const controls = text.match(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]/g)
-  return controls !== null && (controls.includes('\0') || controls.length * 4 > text.length) ? undefined : text
+  if (text.includes('\0')) return undefined
+  let controlCount = 0
+  while (CONTROL_CHARACTER.test(text)) controlCount += 1
+  return controlCount * 4 > text.length ? undefined : text
 }
 
 /** Formats bytes unambiguously on one line: text with {@link visibleText}, and anything else as `\x` and hex. */

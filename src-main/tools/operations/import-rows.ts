@@ -1,4 +1,3 @@
-import { MEBIBYTE } from '#base/budget'
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
@@ -57,8 +56,8 @@ interface WriteContext {
   readonly options: OperationOptions
 }
 
-/** The size limit of a row's value. It leaves room in the message for the key and the rest of the request. */
-const MAX_ROW_BYTES = DEFAULT_MAX_MESSAGE_BYTES - MEBIBYTE / 4
+/** The size limit of a row's key and value: that of a log entry, which also leaves room in the request. */
+const MAX_ROW_BYTES = DEFAULT_MAX_MESSAGE_BYTES - 1_024
 
 /** A row of a file, encoded as a pair. `key` is the key that it gets if it is new. */
 interface EncodedRow extends ExpiringPair {
@@ -126,11 +125,12 @@ export async function importRows(
   return replaces ? explainShortRows(refusedRows) : refusedRows
 }
 
-function checkValue(key: Uint8Array, { length: bytes }: Uint8Array): void {
+function checkValue(key: Uint8Array, value: Uint8Array): void {
+  const bytes = key.length + value.length
   if (bytes > MAX_ROW_BYTES) {
     throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.longRow', { bytes, most: MAX_ROW_BYTES }))
   }
-  if (bytes === 0 && isTransactionalKey(key)) {
+  if (value.length === 0 && isTransactionalKey(key)) {
     throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyValue'), { advice: text('advice.oneByte') })
   }
 }

@@ -37,7 +37,7 @@ export function useTablePlan() {
     const newColumns = await inferColumns(peekableFile, { ...dialectFromFileName(source.name), ...dialectOverrides })
     signal.throwIfAborted()
     const namesOf = (columns: InferredColumns | undefined) => JSON.stringify(columns?.columns.map(({ name }) => name))
-    if (namesOf(newColumns) !== namesOf(inferredColumns.value)) planOverrides.value = {}
+    if (newColumns.isPairs || namesOf(newColumns) !== namesOf(inferredColumns.value)) planOverrides.value = {}
     inferredFrom = [source, dialectOverrides]
     inferredColumns.value = newColumns
   }
@@ -73,7 +73,8 @@ export function useTablePlan() {
     })
   })
 
-  const isFileColumn = (column: string) => inferredColumns.value?.columns.some(({ name }) => name === column) === true
+  const isFileColumn = (column: string) =>
+    inferredColumns.value?.isPairs === false && inferredColumns.value.columns.some(({ name }) => name === column)
 
   function setType(name: string, sqlType: string): void {
     const otherColumns = planOverrides.value.columns?.filter((column) => column.name !== name) ?? []

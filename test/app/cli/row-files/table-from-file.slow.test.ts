@@ -321,7 +321,7 @@ describe('table import --create', () => {
     ['{"count":2,"rows":[{"a":1},{"a":2}]}', [], 'not a list of rows'],
     [Buffer.from('id,v\n1,a', 'utf16le'), [], 'not UTF-8'],
     [Buffer.from('id,v\n1,a', 'utf16le').swap16(), [], 'not UTF-8'],
-    ['key,value,_dingo_hex\na,0xff,value\n', [], 'Create a table without columns'],
+    ['key,value,_dingo_hex\na,0xff,value\n', ['--key', 'value'], 'no types or key can be chosen'],
     ['[[1],[2]]', ['--format', 'json'], 'not a list of rows'],
     ['[{"a": 1},\n{"a": 2', [], 'incomplete from line 2 on'],
     ['[{"a": 1}]\n[{"a": 2}]', [], 'continues in line 2'],

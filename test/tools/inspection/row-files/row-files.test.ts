@@ -196,7 +196,7 @@ describe('a file from another program', () => {
   })
 
   it('is refused before a row with many fields fills the memory', async () => {
-    const part = new TextEncoder().encode(`id,${'x'.repeat(1024 * 1024)},`)
+    const part = new TextEncoder().encode(`id,${','.repeat(1024 * 1024)}`)
     async function* parts() {
       for (let count = 0; count < 70; count += 1) yield await Promise.resolve(part)
     }

@@ -4,8 +4,11 @@ import { text } from '#locales/tools/text'
 import type { Dialect } from './dialect'
 import { decodeChunks } from './file-text'
 
-/** The limit in characters. Without it, a missing closing quote would load the whole file into memory. */
-const MAX_ROW_LENGTH = 64 * 1024 * 1024
+/**
+ * The limit in characters. Without it, a missing closing quote would load the whole file into memory. A row can have
+ * 64 MiB, and JSON writes a byte with up to six characters.
+ */
+const MAX_ROW_LENGTH = 400 * 1024 * 1024
 
 /** Checks the length of the row that begins on `line`. @throws SandboxError INVALID_ARGUMENT if it is too long */
 export function checkRowLength(line: number, length: number): void {

@@ -1,11 +1,13 @@
 import { parseTree } from 'jsonc-parser'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { ExactNumber } from '#base/strings/exact-json'
 import { text } from '#locales/tools/text'
 import { ambiguityError, usedWidth } from './ambiguity'
 import { uniqueColumnNames } from './column-names'
 import { csvRecords, fieldsWithNulls, headingsOf, type CsvRecord } from './csv-records'
 import { detectDialect, type Dialect, type DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
+import { pairFormat } from './file-table'
 import { errorInLine, type PeekableFile } from './file-text'
 import { judgeFirstRow } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
@@ -28,9 +30,15 @@ export interface InferredColumns {
   /** The line of a CSV file that names the columns. */
   readonly headerLine: number | undefined
   readonly columns: readonly InferredColumn[]
+  /** Whether the file is the export of a table without columns that has binary data. Only such a table can hold it. */
+  readonly isPairs: boolean
   /** The name of the column that is proposed as the key, if there is one. */
   readonly key: string | undefined
 }
+
+/** Returns whether a value has the form `{"hex": …}`, in which an export writes bytes that are not text. */
+const isBinaryJson = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && Object.keys(value).join() === 'hex'
 
 /** Collects the evidence for each column's type, and for a key, while a file is scanned. */
 class SchemaInference {
@@ -44,6 +52,8 @@ class SchemaInference {
   }> = []
   rowCount = 0
   headerLine: number | undefined
+  /** The forms of the values that are not strings. An export of pairs has only bytes. */
+  readonly #forms = new Set<'bytes' | 'other'>()
   /** The error of the first row that cannot be read. The import refuses such rows, so they do not affect the types. */
   firstError: SandboxError | undefined
   readonly dialect: Dialect
@@ -56,8 +66,6 @@ class SchemaInference {
   addColumn(heading: string | null, addedInLine?: number): number {
     if (this.columns.length === MAX_COLUMNS)
       throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.tooManyColumns', { most: MAX_COLUMNS }))
-    if (heading === extraColumnName({ columns: [] }, 'hex'))
-      throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.ofPairs'))
     const rank = keyRank(heading ?? '', this.columns.length)
     const type = new TypeInference(this.dialect)
     return (
@@ -72,9 +80,12 @@ class SchemaInference {
   }
 
   addValue(position: number, value: unknown, line: number): void {
+    if (typeof value !== 'string') this.#forms.add(isBinaryJson(value) ? 'bytes' : 'other')
     if (value === null) return
     this.columns[position]?.type.add(value, line)
-    this.columns[position]?.key?.add(valueAsText(value))
+    this.columns[position]?.key?.add(
+      typeof value === 'object' && !(value instanceof ExactNumber) ? '' : valueAsText(value),
+    )
   }
 
   /** Records an unreadable row. Throws an encoding error instead, because that affects the whole file. */
@@ -97,6 +108,12 @@ class SchemaInference {
       .map((column, position) => ({ ...column, ...column.type.result(hasDecimalCommas), name: names[position] ?? '' }))
       // In an export, this column says when the rows expire.
       .filter(({ name }) => name !== extraColumnName({ columns: [] }, 'expires_at'))
+    const heading = namedColumns.map(({ name }) => name).join()
+    const hasBytes = this.#forms.has('bytes') && !this.#forms.has('other')
+    if (heading === `key,value,${extraColumnName(pairFormat, 'hex')}` || (heading === 'key,value' && hasBytes)) {
+      const columns = pairFormat.columns.map(({ name }) => ({ name, sqlType: 'VARBINARY' }))
+      return { dialect, headerLine, columns, key: 'key', isPairs: true }
+    }
     const [keyColumn] = namedColumns
       .filter((column) => column.key?.canBeKey(column.sqlType, rowCount))
       .sort((left, right) => left.rank - right.rank)
@@ -106,7 +123,7 @@ class SchemaInference {
       const isRenamed = dialect.hasHeader && name !== heading
       return { name, sqlType, remark: remark ?? (isRenamed ? text('rowFiles.remark.renamed') : undefined) }
     })
-    return { dialect, headerLine, columns, key: keyColumn?.name }
+    return { dialect, headerLine, columns, key: keyColumn?.name, isPairs: false }
   }
 }
 

@@ -5,6 +5,7 @@
 // so the type loses nothing. No notation of a number produces `007`, and none produces both `1` and `1.0`:
 // such columns stay text.
 import { ExactNumber, exactJsonText } from '#base/strings/exact-json'
+import { decodeText } from '#base/strings/visible-text'
 import { cellText } from '#database/model/rows/cells'
 import {
   formatSqlDate,
@@ -18,7 +19,7 @@ import { normalizeDecimal, isDecimal } from '#database/model/rows/decimals'
 import { TimeZone } from '#database/model/rows/time-zone'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { bytesJson } from './cell-json'
+import type { BytesJson } from './cell-json'
 import type { Dialect } from './dialect'
 import { bytesOfJson } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
@@ -130,13 +131,19 @@ const JSON_SCALAR_NOTATIONS: readonly Notation[] = [
   { sqlType: 'BOOLEAN', fits: (value) => typeof value === 'boolean' },
   ...[...INTEGER_NOTATIONS, patternNotation('DOUBLE', /\d/, isExactDouble)].map(({ sqlType, fits }) => ({
     sqlType,
-    fits: (value: unknown) => value instanceof ExactNumber && fits(value.text),
+    // An export writes the doubles that JSON lacks as strings.
+    fits: (value: unknown) =>
+      value instanceof ExactNumber
+        ? fits(value.text)
+        : sqlType === 'DOUBLE' && typeof value === 'string' && /^(?:NaN|-?Infinity|-0)$/.test(value),
   })),
 ]
 
 function isExportedBytes(value: unknown): boolean {
   const bytes = bytesOfJson(value)
-  return bytes !== undefined && JSON.stringify(bytesJson(bytes)) === JSON.stringify(value)
+  if (bytes === undefined) return false
+  const given = value as BytesJson
+  return !/[^0-9a-f]/.test(given.hex) && given.text === decodeText(bytes)
 }
 
 const JSON_NOTATIONS: readonly Notation[] = [
@@ -224,8 +231,15 @@ export class TypeInference {
     if (hasDecimalCommas && this.#groupedNumber !== undefined)
       return { sqlType: 'VARCHAR', remark: text('rowFiles.remark.thousands', this.#groupedNumber) }
     const { sqlType } = notation
-    const blankRemark = this.#hasBlank && sqlType !== 'VARCHAR' ? text('rowFiles.remark.blank') : undefined
-    return { sqlType, remark: this.#exportRemarks.get(notation) ?? blankRemark }
+    const remarks = [
+      sqlType.startsWith('BIGINT') ? text('rowFiles.remark.bigint') : undefined,
+      this.#exportRemarks.get(notation),
+      this.#hasBlank && sqlType !== 'VARCHAR' ? text('rowFiles.remark.blank') : undefined,
+    ]
+    const remark = remarks.reduce((first, second) =>
+      first && second ? text('rowFiles.remark.both', { first, second }) : (first ?? second),
+    )
+    return { sqlType, remark }
   }
 
   /** Explains why the column stays text. Returns undefined if its values are plainly text. */

@@ -16,6 +16,7 @@ import { text } from '#locales/tools/text'
 import { uniqueColumnNames, ROW_NUMBER_COLUMN, rowNumberColumn } from './column-names'
 import { DuplicateKeyDetector } from './duplicate-key-detector'
 import { expiryOfCells } from './extra-columns'
+import { pairFormat, pairOfCells } from './file-table'
 import type { PeekableFile } from './file-text'
 import type { InferredColumns } from './infer-columns'
 import { readRows, type FileRow } from './read-rows'
@@ -35,9 +36,11 @@ export interface TablePlan extends Omit<InferredColumns, 'key'> {
 /**
  * Applies the user's choices, and adds a row number if there is no key.
  *
- * @throws SandboxError INVALID_ARGUMENT if a choice names a column that the file lacks
+ * @throws SandboxError INVALID_ARGUMENT if a choice names a column that the file lacks, or the table will have no columns
  */
 export function planTable({ columns: inferred, key, ...file }: InferredColumns, overrides: PlanOverrides): TablePlan {
+  if (file.isPairs && (overrides.columns ?? overrides.keyColumns) !== undefined)
+    throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.pairsAreFixed'))
   const names = inferred.map(({ name }) => name)
   function nameInFile(column: string): string {
     const matchingName = names.find((name) => name.toLowerCase() === column.toLowerCase())
@@ -57,10 +60,8 @@ export function planTable({ columns: inferred, key, ...file }: InferredColumns, 
 }
 
 /** Returns the columns and the key of a plan, as a `TableDescription` has them. */
-export const plannedColumns = ({ columns, keyColumns }: TablePlan) => ({
-  columns: columns.map(({ name, sqlType }) => ({ name, sqlType })),
-  keyColumns: [...keyColumns],
-})
+export const plannedColumns = ({ columns, keyColumns, isPairs }: TablePlan) =>
+  isPairs ? {} : { columns: columns.map(({ name, sqlType }) => ({ name, sqlType })), keyColumns: [...keyColumns] }
 
 /** Says which line of a CSV file is the header, if any. Returns undefined for JSON. */
 export function describeHeader({ dialect, headerLine }: TablePlan): Text | undefined {
@@ -103,8 +104,9 @@ export async function dryRunPlan(file: PeekableFile, plan: TablePlan, options: D
   const description = { name, ...plannedColumns(plan) }
   const problems = checkTable(description)
   if (problems.length > 0) throw invalidTable(name, problems)
-  const rows = describedRowFormat(description) as RowFormat
+  const rows = describedRowFormat(description) ?? pairFormat
   const notes: Text[] = plan.dialect.hasQuotes === false ? [text('rowFiles.noQuotes')] : []
+  if (plan.isPairs) notes.push(text('rowFiles.ofPairs'))
   const onNote = (note: Text) => void (isNoteShownInPlan(note, plan) || notes.push(note))
   const duplicateKeys = replaces ? undefined : new DuplicateKeyDetector(onNote)
   const firstValues = plan.columns.map((): Cell => null)
@@ -143,7 +145,10 @@ function errorOfRow(
 ): SandboxError | undefined {
   if (cells === undefined) return error
   try {
-    const { key } = encodeRow(rowFormat, cells, { codecVersion: newTableCodec(rowFormat), schemaVersion: 1 })
+    const { key } =
+      rowFormat === pairFormat
+        ? pairOfCells(cells)
+        : encodeRow(rowFormat, cells, { codecVersion: newTableCodec(rowFormat), schemaVersion: 1 })
     const expiresAtMs = expiryOfCells(rowFormat, cells)
     if (expiresAtMs !== undefined && (isTransactional || expiresAtMs <= nowMs)) {
       return new SandboxError(

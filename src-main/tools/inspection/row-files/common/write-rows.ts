@@ -1,4 +1,6 @@
-import { csvLine } from '#base/strings/csv'
+import { csvLine, csvParts } from '#base/strings/csv'
+import { slicesOf } from '#base/strings/slices'
+import { decodeText } from '#base/strings/visible-text'
 import { cellText, type Cell, type RowValue } from '#database/model/rows/cells'
 import { withOffset } from '#database/model/rows/date-time'
 import { isVisibleColumn, type RowColumn, type ValueKind } from '#database/model/rows/row-columns'
@@ -13,6 +15,8 @@ export interface RowWriter {
   readonly head: string
   /** Formats a row from its cells, as `decodeRow` returns them, followed by the expiry. */
   row(cells: readonly Cell[]): string
+  /** Yields the same text in short parts, which takes less memory for long values. */
+  parts(cells: readonly Cell[]): Iterable<string>
 }
 
 /** Returns whether the first line of a format names all columns, so that the extra ones must be known before the first row. */
@@ -37,9 +41,9 @@ export function createRowWriter(
   table: FileTable,
   extras: readonly ExtraColumn[] = [],
 ): RowWriter {
-  if (format === 'json') return jsonWriter(table)
   const orderedExtras = extraColumns.filter((extra) => extras.includes(extra))
-  return csvWriter(table, orderedExtras, format === 'tsv' ? '\t' : ',')
+  const writer = format === 'json' ? jsonWriter(table) : csvWriter(table, orderedExtras, format === 'tsv' ? '\t' : ',')
+  return { ...writer, row: (cells) => [...writer.parts(cells)].join('') }
 }
 
 interface WrittenColumn extends RowColumn {
@@ -51,7 +55,7 @@ interface WrittenColumn extends RowColumn {
 const columnsOf = ({ rows: { columns, types } }: FileTable): readonly WrittenColumn[] =>
   columns.map((column, index) => ({ ...column, index, kind: types[index]?.kind })).filter(isVisibleColumn)
 
-function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: string): RowWriter {
+function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: string): Omit<RowWriter, 'row'> {
   const columns = columnsOf(table)
   const { timeZone } = table.rows
   return {
@@ -59,12 +63,12 @@ function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: 
       [...columns.map(({ name }) => name), ...extras.map((extra) => extraColumnName(table.rows, extra))],
       delimiter,
     ),
-    row: (cells) =>
-      csvLine(
+    parts: (cells) =>
+      csvParts(
         [
           ...columns.map(({ index, kind }) => {
             const cell = withZone(cells[index] ?? null, kind, timeZone)
-            if (cell === null) return null
+            if (cell === null || cell instanceof Uint8Array) return cell
             return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
           }),
           ...extras.map((extra) => extraField(table, cells, extra)),
@@ -74,19 +78,36 @@ function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: 
   }
 }
 
-function jsonWriter(table: FileTable): RowWriter {
+function jsonWriter(table: FileTable): Omit<RowWriter, 'row'> {
   const columns = columnsOf(table)
-  const { timeZone } = table.rows
-  const valueOf = (cell: Cell, kind: ValueKind | undefined) => cellJson(withZone(cell, kind, timeZone))
   return {
     head: '',
-    row: (cells) => {
-      const row = columns.map(({ name, index, kind }) => [name, valueOf(cells[index] ?? null, kind)] as const)
+    *parts(cells) {
+      yield '{'
+      for (const [at, { name, index, kind }] of columns.entries()) {
+        yield `${at === 0 ? '' : ','}${JSON.stringify(name)}:`
+        yield* jsonParts(withZone(cells[index] ?? null, kind, table.rows.timeZone))
+      }
       const expiry = extraField(table, cells, 'expires_at')
-      if (expiry !== null) row.push([extraColumnName(table.rows, 'expires_at'), expiry])
-      return `${JSON.stringify(Object.fromEntries(row))}\n`
+      yield expiry === null ? '}\n' : `,"${extraColumnName(table.rows, 'expires_at')}":"${expiry}"}\n`
     },
   }
+}
+
+/** Yields the text of {@link cellJson} in short parts. */
+function* jsonParts(cell: Cell): Iterable<string> {
+  if (typeof cell === 'string') {
+    yield '"'
+    for (const slice of slicesOf(cell)) yield JSON.stringify(slice).slice(1, -1)
+    yield '"'
+  } else if (cell instanceof Uint8Array) {
+    const decodedText = decodeText(cell)
+    yield '{"hex":"'
+    yield* slicesOf(cell)
+    yield decodedText === undefined ? '"' : '","text":'
+    if (decodedText !== undefined) yield* jsonParts(decodedText)
+    yield '}'
+  } else yield JSON.stringify(cellJson(cell))
 }
 
 const isList = (cell: Cell): cell is Extract<RowValue, readonly unknown[]> => Array.isArray(cell)
