@@ -95,6 +95,20 @@ describe('inspection of RocksDB', () => {
     await store.close()
     await rm(place, { recursive: true })
   })
+
+  it('compacts only the files of the given range, whose bounds need not be text', async () => {
+    const place = await temporaryDirectory()
+    const store = await RawRocksEngine.open({ directory: place, disk: new RealDisk() })
+    for (const key of [0x81, 0x91, 0xa1].map((byte) => Uint8Array.of(byte))) {
+      await store.write(new RawWriteBatch().put(key, key))
+      await store.flush()
+    }
+    await store.compact({ range: { start: Uint8Array.of(0x90), end: Uint8Array.of(0xa0) } })
+    const { levels } = familyOf(await store.inspect(), 'default')
+    expect(levels.map(({ files }) => files).filter((count) => count > 0)).toEqual([2, 1])
+    await store.close()
+    await rm(place, { recursive: true })
+  })
 })
 
 describe('parsers for RocksDB’s texts', () => {

@@ -8,7 +8,7 @@ import { loadBinding } from '../load-binding'
 import { familiesNotOpened, fromRocksOpenError } from '../native-errors'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
 import { LargeValueIndex } from './large-value-index'
-import { RocksDriver } from './rocks-driver'
+import { hexKeys, RocksDriver } from './rocks-driver'
 import { WRITE_BUFFER_BYTES } from './rocks-inspection'
 import type { RocksSnapshot } from './rocks-snapshot'
 
@@ -69,6 +69,7 @@ export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
   ): Promise<RawRocksEngine> {
     const root = new binding(options.directory, {
       columnFamilies: families.filter((name) => name !== 'default'),
+      keyEncoding: hexKeys,
       maxBackgroundJobs: 2,
       // At level 0, the statistics count nothing. The level is raised only to locate a key.
       enableStatistics: true,
@@ -78,7 +79,7 @@ export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
     })
     await root.ready()
     const largeValues = new LargeValueIndex()
-    await largeValues.load(root, families)
+    await largeValues.load(root.session({ keyEncoding: null }), families)
     const { directory, disk } = options
     return new RawRocksEngine(new RocksDriver(root, families, directory, disk, largeValues))
   }

@@ -1,4 +1,6 @@
 import type RocksDB from 'rocksdb-native'
+import type { KeyEncoding } from 'rocksdb-native'
+import { bytesToHex } from '#base/bytes/hex'
 import type { Disk } from '#base/env'
 import { assert } from '#base/errors/assert'
 import { BatchingQueue, SerialQueue } from '#base/queues'
@@ -27,9 +29,21 @@ const MAX_WAL_BYTES = 14 * 1024 * 1024
 /** The approximate overhead of each key in a memtable. */
 const ENTRY_OVERHEAD_BYTES = 32
 
+/**
+ * The key encoding of the database itself, which applies to the bounds of `compactRange` and `approximateSize`. They must be
+ * strings, because `compactRange` takes an object for its options, and would then compact to the end. Sessions use bytes.
+ */
+export const hexKeys: KeyEncoding = {
+  preencode: (state, hex) => (state.end += hex.length / 2),
+  encode: (state, hex) => (state.start += state.buffer.write(hex, state.start, 'hex')),
+}
+
 /** The key that replaces an open start, because RocksDB needs both bounds of a range. */
 const beforeAllKeys = new Uint8Array([0])
 const afterAllKeys = new Uint8Array(rawEngineLimits.maxKeyBytes + 1).fill(0xff)
+
+const hexBounds = (start: Uint8Array = beforeAllKeys, end: Uint8Array = afterAllKeys) =>
+  [bytesToHex(start), bytesToHex(end)] as const
 
 /** The driver for RocksDB. Reads and writes run in libuv's thread pool; snapshots and properties block the caller's thread. */
 export class RocksDriver implements RawDriver<RocksSnapshot> {
@@ -37,6 +51,8 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly directory: string
   readonly #disk: Disk
   readonly #root: RocksDB
+  /** The session from which all others inherit that their keys are bytes. */
+  readonly #baseSession: RocksDB
   readonly #sessions: ReadonlyMap<string, RocksDB>
   /** The session for writes. Its column family changes with each operation of a batch, so nothing else uses it. */
   readonly #writeSession: RocksDB
@@ -65,12 +81,13 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     largeValues: LargeValueIndex,
   ) {
     this.#root = root
+    this.#baseSession = root.session({ keyEncoding: null })
     this.#largeValues = largeValues
     this.columnFamilies = columnFamilies
     this.directory = directory
     this.#disk = disk
-    this.#sessions = new Map(columnFamilies.map((name) => [name, root.columnFamily(name)]))
-    this.#writeSession = root.session()
+    this.#sessions = new Map(columnFamilies.map((name) => [name, this.#baseSession.columnFamily(name)]))
+    this.#writeSession = this.#baseSession.session()
   }
 
   async get(columnFamily: string, key: Uint8Array, at: RocksSnapshot | undefined): Promise<Uint8Array | undefined> {
@@ -105,7 +122,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
 
   createSnapshot(): RocksSnapshot {
     if (this.#currentSnapshot?.isOpen === true) return this.#currentSnapshot.retain()
-    const snapshot = new RocksSnapshot(this.#root)
+    const snapshot = new RocksSnapshot(this.#baseSession)
     // A write in flight becomes visible at an unknown moment, after which this snapshot would be too old for others.
     if (!this.#isWriting) this.#currentSnapshot = snapshot
     return snapshot
@@ -193,7 +210,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     const session = this.#sessionFor(columnFamily, undefined)
     try {
       if (start === undefined && end === undefined) await session.compact()
-      else await session.compactRange(start ?? beforeAllKeys, end ?? afterAllKeys)
+      else await session.compactRange(...hexBounds(start, end))
     } catch (thrown) {
       throw fromRocksError(thrown, 'compact', this.directory)
     }
@@ -206,7 +223,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   ): Promise<number> {
     const session = this.#sessionFor(columnFamily, undefined)
     try {
-      return await session.approximateSize(start ?? beforeAllKeys, end ?? afterAllKeys, { includeMemtables: true })
+      return await session.approximateSize(...hexBounds(start, end), { includeMemtables: true })
     } catch (thrown) {
       throw fromRocksError(thrown, 'estimateSize', this.directory)
     }

@@ -48,7 +48,14 @@ declare module 'rocksdb-native' {
     destroy(): void
   }
 
+  /** An encoding as in the package compact-encoding. `preencode` adds the length to `end`, and `encode` then fills `buffer`. */
+  export interface KeyEncoding {
+    preencode(state: { end: number }, key: string): void
+    encode(state: { start: number; readonly buffer: Buffer }, key: string): void
+  }
+
   export interface RocksOptions {
+    readonly keyEncoding?: KeyEncoding
     readonly columnFamilies?: readonly string[]
     /** The size at which a memtable is flushed. Default 64 MiB. */
     readonly writeBufferSize?: number
@@ -63,6 +70,8 @@ declare module 'rocksdb-native' {
 
   export interface SessionOptions {
     readonly columnFamily?: string
+    /** Null makes keys bytes. By default, the encoding is inherited. */
+    readonly keyEncoding?: null
     /** Whether to take a snapshot, or to share that of the parent session if it has one. */
     readonly snapshot?: boolean
   }
@@ -84,12 +93,9 @@ declare module 'rocksdb-native' {
     /** Flushes only the session's column family. */
     flush(): Promise<void>
     compact(): Promise<void>
-    compactRange(start: Uint8Array | null, end: Uint8Array | null): Promise<void>
-    approximateSize(
-      start: Uint8Array,
-      end: Uint8Array,
-      options?: { readonly includeMemtables?: boolean },
-    ): Promise<number>
+    /** Like `approximateSize`, it encodes its bounds with the `keyEncoding` of the database, and not of the session. */
+    compactRange(start: string, end: string): Promise<void>
+    approximateSize(start: string, end: string, options?: { readonly includeMemtables?: boolean }): Promise<number>
     /** Returns a RocksDB property, or undefined for an unknown name. */
     getProperty(name: string): Promise<string | undefined>
     /** Sets the level of statistics: 0 counts nothing, 1 only counts, and higher levels also measure times. */
