@@ -28,6 +28,13 @@ function explainLoadFailure(packageName: string, words: string): { readonly why:
     if (debianPackage === undefined) return { why, advice: text('engineErrors.notAvailable.installLibrary') }
     return { why, advice: text('engineErrors.notAvailable.installDebianPackage', { debianPackage }) }
   }
+  const version = /version .(GLIBC(?:XX)?_[\d.]+|CXXABI_[\d.]+). not found/.exec(words)?.[1]
+  if (version !== undefined) {
+    // The linker names only the first version that it misses.
+    const advice = packageName === 'rocksdb-native' ? 'newerSystemForRocks' : 'newerSystem'
+    const why = text('engineErrors.notAvailable.oldSystem', { package: packageName, version })
+    return { why, advice: text(`engineErrors.notAvailable.${advice}`) }
+  }
   const advice = text('engineErrors.notAvailable.installPackages')
   if (/Cannot find (?:addon|module|package)|No native build was found/.test(words)) {
     const platform = `${process.platform}-${process.arch}`

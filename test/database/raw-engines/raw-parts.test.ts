@@ -117,6 +117,16 @@ describe('a native package that cannot be loaded', () => {
     })
   })
 
+  it.each([
+    "/lib64/libc.so.6: version `GLIBC_2.33' not found (required by rocksdb-native.node)",
+    "/lib64/libstdc++.so.6: version `GLIBCXX_3.4.29' not found (required by rocksdb-native.node)",
+  ])('names the versions that RocksDB needs after: %s', async (reason) => {
+    const wrapped = new Error('Cannot load addon', { cause: new Error(reason) })
+    const loading = loadBinding('rocksdb-native', () => Promise.reject(wrapped))
+    await expect(loading).rejects.toThrow(/glibc 2\.34.*GLIBCXX 3\.4\.30/)
+    await expect(loading).rejects.not.toThrow(/npm ci/)
+  })
+
   it('gives advice for any other reason', async () => {
     const loading = loadBinding('classic-level', () => Promise.reject(new Error('No native build was found')))
     await expect(loading).rejects.toThrow(/npm ci/)

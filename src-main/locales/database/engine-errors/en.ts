@@ -101,6 +101,10 @@ export const en = {
     missingLibrary: 'The system library {library} is missing. The package {package} needs it.',
     notInstalled: 'The package {package} is not installed, or has no build for {platform}.',
     other: 'The package {package} does not load: {words}',
+    oldSystem: "This system's libraries are too old for the package {package}: they lack {version}.",
+    newerSystem: 'Use a newer system, or a container with one.',
+    newerSystemForRocks:
+      'It needs glibc 2.34 and GLIBCXX 3.4.30, as in Debian 12 and Ubuntu 22.04. Use such a system or container, or start a new cluster with "--engine level".',
     installDebianPackage: 'On Debian and Ubuntu: sudo apt-get install {debianPackage}. Then start the program again.',
     installLibrary: 'Install the system package that contains this library, then start the program again.',
     installPackages: 'Run "npm ci" in the project folder, then start the program again.',

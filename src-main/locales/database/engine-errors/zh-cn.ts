@@ -92,6 +92,10 @@ export const zhCN: Texts<typeof en> = {
     missingLibrary: '缺少系统库 {library}，软件包 {package} 需要它。',
     notInstalled: '软件包 {package} 未安装，或没有适用于 {platform} 的构建。',
     other: '软件包 {package} 无法加载：{words}',
+    oldSystem: '本系统的库对于软件包 {package} 来说太旧：缺少 {version}。',
+    newerSystem: '请使用较新的系统，或带有较新系统的容器。',
+    newerSystemForRocks:
+      '它需要 glibc 2.34 和 GLIBCXX 3.4.30，例如 Debian 12 或 Ubuntu 22.04。请使用这样的系统或容器，或者用“--engine level”启动一个新集群。',
     installDebianPackage: '在 Debian 或 Ubuntu 上执行：sudo apt-get install {debianPackage}，然后重新启动程序。',
     installLibrary: '安装包含该库的系统软件包，然后重新启动程序。',
     installPackages: '在项目文件夹中执行“npm ci”，然后重新启动程序。',
