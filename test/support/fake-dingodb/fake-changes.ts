@@ -57,8 +57,23 @@ export function changeHandlers(
     dropRegion: ({ regionId }) => {
       requireLeader()
       requireNoJob(cluster, Number(regionId))
-      if (cluster.regions.delete(Number(regionId))) return {}
-      throw dingoError(Errno.EREGION_NOT_FOUND, 'drop region id not exists')
+      const region = cluster.regions.get(Number(regionId))
+      if (region === undefined) throw dingoError(Errno.EREGION_NOT_FOUND, 'drop region id not exists')
+      cluster.regions.delete(region.id)
+      for (const storeId of region.storeIds) {
+        const { undeletedRegionIds } = cluster.store(storeId)
+        undeletedRegionIds.add(region.id)
+        const command = { regionId, regionCmdType: RegionCmdType.CMD_DELETE }
+        runJob(cluster, 'DropRegion', [{ storeId, command, end: () => undeletedRegionIds.delete(region.id) }])
+      }
+      return {}
+    },
+    // The job ends, and its store never gets the command.
+    updateRegionCmdStatus: ({ jobId }) => {
+      requireLeader()
+      const job = cluster.jobs.find(({ id }) => id === jobId)
+      if (job !== undefined) Object.assign(job, { status: 'success', finishTime: formatWallTime(cluster.nowMs()) })
+      return {}
     },
     splitRegion: ({ splitRequest }) => {
       requireLeader()

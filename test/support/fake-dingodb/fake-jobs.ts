@@ -90,10 +90,18 @@ export const jobHandlers = (
       regionCmds: [{ regionId, regionCmdType: RegionCmdType.CMD_TRANSFER_LEADER }],
       errors: isRefused ? [{ errcode: Errno.EREGION_BUSY, errmsg: 'Region is busy, has serving recently.' }] : [],
     }
-    cluster.jobs.push({
+    const job = {
       id: BigInt(2_000 + cluster.jobs.length),
       name: 'TransferLeader',
       tasks: [{ storeOperations: [operation] }],
+    }
+    // The coordinators never give up on a leader that does not answer.
+    if (cluster.store(region.leaderStoreId).stoppedAtMs !== undefined) {
+      cluster.jobs.push(job)
+      return {}
+    }
+    cluster.jobs.push({
+      ...job,
       status: isRefused ? 'failed' : 'success',
       finishTime: formatWallTime(cluster.nowMs()),
       nextStep: isRefused ? 0n : 1n,

@@ -1,3 +1,4 @@
+import type { KeyValue } from '#base/bytes/bytes'
 import { encodeRange } from '#database/engine/mvcc/version-codec'
 import { transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { rangeContains, rangeCovers, type KeyRange } from '#database/model/key-range'
@@ -81,6 +82,11 @@ export class FakeStore extends FakeNode {
   }
 
   /** As the coordinators see it: they notice late that it is down. */
+  /** The pairs that raw scans have not returned yet, by id. As in scan/scan.cc, a scan stays after its last pair until it is released. */
+  readonly openScans = new Map<bigint, KeyValue[]>()
+  /** The dropped regions whose rows this store still has. Only their jobs make it delete them. */
+  readonly undeletedRegionIds = new Set<number>()
+
   get isOffline(): boolean {
     return this.#cluster.nowMs() - this.lastHeartbeatMs > OFFLINE_AFTER_MS
   }

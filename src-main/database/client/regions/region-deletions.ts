@@ -13,6 +13,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { PollBackOff } from '../calls/back-off'
 import { describeLastError, type Deadline, type OperationOptions } from '../calls/deadline'
 import { DEFAULT_TIMEOUT_MS, type ClientCore } from '../client-core'
+import { InspectionClient } from '../inspection-client'
 import { findMappedRegion } from './find-mapped-region'
 import { readJobs } from './read-jobs'
 import { TRANSIENT_ERROR_CODES } from './region-creations'
@@ -44,7 +45,10 @@ export interface DeletionOptions extends OperationOptions {
   readonly onProgress?: ((progress: DeletionProgress) => void) | undefined
   /** Receives the error when the coordinators do not respond. The wait continues. */
   readonly onObstacle?: ((obstacle: SandboxError) => void) | undefined
-  /** Whether a store that is down counts as finished. If it returns, the coordinators have its replica deleted. */
+  /**
+   * Whether a store that is down counts as finished. If it returns, our coordinators have its replica deleted. DingoDB's
+   * would not, so their jobs stay as they are; they do not wait for stores anyway.
+   */
   readonly force?: boolean | undefined
 }
 
@@ -73,7 +77,8 @@ export async function awaitDeletion(
   try {
     while (remainingIds.length > 0) {
       try {
-        if (force) await skipAbsentStores(core, remainingIds, deadline)
+        if (force && (await new InspectionClient(core).isSandbox(deadline.callOptions())))
+          await skipAbsentStores(core, remainingIds, deadline)
         const progress = await readProgress(core, remainingIds, deadline)
         remainingIds = progress.left.map(({ entry }) => entry.id)
         count = progress.count

@@ -78,6 +78,8 @@ export const en = {
   noEffect:
     'Job {job} has ended, but the coordinators do not show its change of region {region}. Check the region before you try again.',
   newLeaderHangs: 'Store {store} cannot lead region {region}, because its disk hangs. Choose another store.',
+  oldLeaderDown:
+    'The transfer of region {region} was cancelled, because store {store}, which led it, no longer answers. The other stores elect a leader; look at the region again.',
   newLeaderDown: 'Store {store} cannot lead region {region}, because it does not answer.',
   replicas: '{count} replica | {count} replicas',
   newReplicaLost: 'Store {store} has lost the new replica.',

@@ -74,6 +74,8 @@ export const zhCN: Texts<typeof en> = {
   },
   noEffect: '任务 {job} 已结束，但 Coordinator 上看不到它对 Region {region} 的更改。请先检查该 Region，再重试。',
   newLeaderHangs: 'Store {store} 的磁盘无响应，不能成为 Region {region} 的 leader。请选择其他 Store。',
+  oldLeaderDown:
+    '已取消 Region {region} 的 leader 转移，因为原 leader Store {store} 不再应答。其他 Store 会选出新的 leader，请重新查看该 Region。',
   newLeaderDown: 'Store {store} 没有应答，不能成为 Region {region} 的 leader。',
   replicas: '{count} 个副本',
   newReplicaLost: 'Store {store} 丢失了新副本。',

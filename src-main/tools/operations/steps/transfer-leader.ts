@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
+import type { Job } from '#database/model/job'
 import type { MappedRegion } from '#database/model/mapped-region'
 import type { Store } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -22,7 +23,7 @@ const PROBE_TIMEOUT_MS = 1_000
  * that the store has the region's rows.
  *
  * @param options.force overrides recent requests and a count that cannot finish, but not missing rows
- * @throws SandboxError RPC_UNAVAILABLE if the store is down or its disk hangs; CLIENT_UNSAFE_MOVE; as RegionClient.planTransfer
+ * @throws SandboxError RPC_UNAVAILABLE if the store is down, its disk hangs, or the old leader has gone down; CLIENT_UNSAFE_MOVE; as RegionClient.planTransfer
  */
 export async function transferLeader(
   cluster: OperatedCluster,
@@ -41,7 +42,8 @@ export async function transferLeader(
     })
   if (store !== undefined && store.state !== 'STORE_NORMAL') throw storeDownError()
   try {
-    if (!isSandboxVersion(await client.inspection.versionTag({ signal }))) {
+    const isDingoDb = !isSandboxVersion(await client.inspection.versionTag({ signal }))
+    if (isDingoDb) {
       const { entry } = await client.regions.get(regionId, { signal })
       // A forced transfer is meant for a busy region, whose numbers are not worth waiting for.
       const result = await countReplicas(client, entry, { signal, timeoutMs: force ? 0 : undefined })
@@ -50,7 +52,13 @@ export async function transferLeader(
       const missingStoreIds = result.missingStoreIds.filter((id) => id === storeId)
       requireEqualCounts(regionId, { ...result, lackingStoreIds, missingStoreIds }, options)
     } else if (store !== undefined) await requireWorkingDisk(client, store, regionId, signal)
-    await writerOf(cluster).regions.planTransfer(regionId, storeId, { ...requestOptions(options), wait: true, force })
+    const isDone = isDingoDb ? (job: Job) => hasLostItsStore(cluster, job, regionId, storeId, signal) : undefined
+    await writerOf(cluster).regions.planTransfer(regionId, storeId, {
+      ...requestOptions(options),
+      wait: true,
+      force,
+      isDone,
+    })
     cluster.invalidateTables?.()
   } catch (thrown) {
     const isRefusal = SandboxError.is(thrown, 'DINGODB_ERROR') || SandboxError.is(thrown, 'CLIENT_UNSAFE_MOVE')
@@ -59,6 +67,36 @@ export async function transferLeader(
     const node = await contactStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(ignoreCallFailure)
     throw node === undefined ? storeDownError(thrown) : thrown
   }
+}
+
+/**
+ * Cancels a transfer whose old leader is gone. DingoDB would send it the command for ever, and refuse other changes of the region.
+ * @returns true if it has cancelled the job, and the wanted store has won the election
+ * @throws SandboxError RPC_UNAVAILABLE if it has cancelled the job, and that store does not lead
+ */
+async function hasLostItsStore(
+  cluster: OperatedCluster,
+  job: Job,
+  regionId: number,
+  storeId: number,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const client = cluster.client()
+  const oldId = job.steps[job.nextStep]?.[0]?.storeId
+  const old = (await readStores(client, client.clock.wallTimeMs(), { signal })).find(({ id }) => id === oldId)
+  if (old === undefined) return false
+  // A store that is only slow still has its heartbeats.
+  const isRefusing = () =>
+    contactStore(client, old, { signal, timeoutMs: PROBE_TIMEOUT_MS }).then(
+      () => false,
+      (thrown: unknown) => SandboxError.is(thrown, 'RPC_UNAVAILABLE'),
+    )
+  if (old.state === 'STORE_NORMAL' && !(await isRefusing())) return false
+  await writerOf(cluster).regions.cancelJob(job.id, { signal })
+  if ((await client.regions.get(regionId, { signal })).status.lastLeaderId === storeId) return true
+  throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.oldLeaderDown', { store: old.id, region: regionId }), {
+    details: { regionId, storeId: old.id },
+  })
 }
 
 /**
