@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { noBytes } from '#base/bytes/bytes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
@@ -34,6 +35,7 @@ async function setUp(namespace = 'r') {
   const reader = new ClusterReader(() => client, clock)
   const keyspace = new ClusterKeyspaceViews(reader)
   return {
+    clock,
     cluster,
     region,
     followerId,
@@ -42,6 +44,19 @@ async function setUp(namespace = 'r') {
     countCalls: () => cluster.stores.flatMap(({ calls }) => calls).filter((call) => call.includes('Debug')).length,
     exportInWindow: (skipsComparison = false) =>
       clock.finish(keyspace.exportRows(region.tableId, 'csv', undefined, [], { skipsComparison })),
+    /** Reads region 70002 as Data does, and returns each page until one fails. */
+    async *pages(limit: number) {
+      const { start: rangeStart, end: rangeEnd } = region.range
+      let rowsBefore = 0
+      for (let from: Uint8Array | undefined = noBytes; from !== undefined;) {
+        const page: Awaited<ReturnType<typeof keyspace.page>> = await clock.finish(
+          keyspace.page({ from, rangeStart, rangeEnd, limit, rowsBefore }),
+        )
+        yield page
+        rowsBefore += page.pairs.length
+        from = page.nextKey
+      }
+    },
     damage(storeId = region.leaderStoreId) {
       cluster.store(storeId).damagedKey = Uint8Array.of(...region.range.start.subarray(0, -1), ...Buffer.from('y'))
     },
@@ -53,8 +68,32 @@ describe.each(['r', 'x'])('a table of DingoDB in the namespace %s', (namespace) 
     const { run, exportInWindow } = await setUp(namespace)
     const { status, stdout } = await run(`${EXPORT} --json`)
     expect([status, JSON.parse(stdout)]).toMatchObject([0, { rows: 5, replicas: 'equal' }])
-    expect(await run(COUNT)).toEqual({ status: 0, stdout: '5\n', stderr: '' })
+    expect(await run(COUNT)).toMatchObject({ status: 0, stdout: '5\n' })
     expect(await exportInWindow()).toMatchObject({ rows: 5, check: { outcome: 'equal' } })
+  })
+
+  it('says what DingoDB does not guarantee', async () => {
+    const { run, exportInWindow, pages } = await setUp(namespace)
+    const isRaw = namespace === 'r'
+    const note = isRaw ? /^These stores have no snapshots.*$/ : /^DingoDB is collecting garbage.*$/
+    for (const command of [COUNT, `${COUNT} --no-compare`, 'scan --table T', 'scan --table T --limit 1'])
+      expect((await run(command)).stderr, command).toMatch(note)
+    expect(JSON.parse((await run(`${EXPORT} --json`)).stdout)).toMatchObject({ isSnapshot: false })
+    expect((await exportInWindow()).check?.isSnapshot).toBe(false)
+    expect((await pages(10).next()).value?.check?.isSnapshot).toBe(isRaw ? false : undefined)
+  })
+
+  it('fails a list of rows that a damaged block has ended, after the rows before it', async () => {
+    const { run, damage, region } = await setUp(namespace)
+    if (namespace === 'r') region.reportedRows = 3
+    damage()
+    for (const command of ['scan --table T', 'scan --table T --keys', 'scan --region 70002']) {
+      const { status, stdout, stderr } = await run(command)
+      expect(stdout, command).toMatch(/^x\b/m)
+      expect(stderr, command).toContain(`Store ${region.leaderStoreId} lacks rows`)
+      expect(status).toBe(1)
+    }
+    expect(await run('scan --table T --no-compare')).toMatchObject({ status: 0 })
   })
 
   it('is neither exported nor counted if a damaged block ends the scan, and an older file stays', async () => {
@@ -72,14 +111,79 @@ describe.each(['r', 'x'])('a table of DingoDB in the namespace %s', (namespace) 
   })
 })
 
+describe('a list of rows from DingoDB', () => {
+  it.each([1, 10])('never ends on Data at a damaged block, with %i rows on a page', async (limit) => {
+    const { damage, region, pages } = await setUp()
+    region.reportedRows = 3
+    damage()
+    const listing = pages(limit)
+    expect((await listing.next()).value?.pairs).toHaveLength(1)
+    await expect(listing.next()).rejects.toMatchObject({ details: { reason: 'replicasDiffer' } })
+  })
+
+  it('asks no replica if the pages add up to the reported number, or cover only a part of a region', async () => {
+    const { cluster, run, region, pages, countCalls } = await setUp()
+    region.reportedRows = 3
+    cluster.region(90_001).reportedRows = 2
+    const callsBefore = countCalls()
+    for await (const { pairs } of pages(1)) expect(pairs).toHaveLength(1)
+    for (const command of ['scan --table T', 'scan y --table T', 'scan --table T --limit 3'])
+      expect(await run(command)).toMatchObject({ status: 0 })
+    expect(countCalls()).toBe(callsBefore)
+  })
+
+  it('is whole if the report is only old', async () => {
+    const { run, region, pages } = await setUp()
+    region.reportedRows = 5_000
+    expect(await run('scan --table T')).toMatchObject({ status: 0 })
+    expect((await pages(10).next()).value).toMatchObject({ nextKey: undefined, check: { doubtfulRegionIds: [] } })
+  })
+
+  it('is incomplete if it is short of the report, and no other replica can explain that', async () => {
+    const { run, region, pages } = await setUp()
+    region.reportedRows = 5_000
+    region.storeIds = [region.leaderStoreId]
+    const { status, stderr } = await run('scan --table T')
+    expect(stderr).toMatch(/region 70002 has returned 3 rows, but its store last reported 5,?000/)
+    expect(status).toBe(6)
+    expect((await pages(10).next()).value?.check?.doubtfulRegionIds).toEqual([70_002])
+  })
+
+  it('does not fail for a damaged follower', async () => {
+    const { run, damage, followerId } = await setUp('x')
+    damage(followerId)
+    expect(await run('scan --table T')).toMatchObject({ status: 0 })
+  })
+
+  it('releases every scan, also at the end of its rows', async () => {
+    const { cluster, run } = await setUp()
+    for (const command of [EXPORT, 'scan --table T', 'scan zz --table T']) await run(command)
+    expect(cluster.stores.map(({ openScans }) => openScans.size)).toEqual(cluster.stores.map(() => 0))
+  })
+})
+
 describe('the comparison of replicas after a read from DingoDB', () => {
   it('gives advice that leads to a whole export', async () => {
-    const { run, damage, file } = await setUp()
+    const { run, damage, file, region } = await setUp()
     damage()
-    const [transfer = ''] = /region transfer \d+ \d+/.exec((await run(EXPORT)).stderr) ?? []
+    // The export itself has just used the region.
+    region.isBusy = true
+    const [transfer = ''] = /region transfer [^"]+/.exec((await run(EXPORT)).stderr) ?? []
     expect(await run(transfer)).toMatchObject({ status: 0 })
     expect(await run(`${EXPORT} --no-compare`)).toMatchObject({ status: 0 })
     expect(file()).toBe(ROWS)
+  })
+
+  it('ends the advised transfer at once if the damaged leader aborts, and leaves no job', async () => {
+    const { clock, cluster, run, region, followerId } = await setUp()
+    const leader = cluster.store(region.leaderStoreId)
+    await clock.finish(cluster.stop(leader))
+    const startedMs = clock.monotonicMs()
+    const { status, stderr } = await run(`region transfer 70002 ${followerId} --force`)
+    expect(stderr).toContain(`store ${leader.id}, which led it, no longer answers`)
+    expect(status).not.toBe(0)
+    expect(clock.monotonicMs() - startedMs).toBeLessThan(30_000)
+    expect(cluster.jobs.filter(({ name, finishTime }) => name === 'TransferLeader' && !finishTime)).toEqual([])
   })
 
   it('fails for a follower, too, which may have led during the scan', async () => {
@@ -88,15 +192,15 @@ describe('the comparison of replicas after a read from DingoDB', () => {
     expect(await run(EXPORT)).toMatchObject({ status: 1 })
   })
 
-  it('does not run with --no-compare, for a list of rows, or for a count that has reached its limit', async () => {
+  it('does not run with --no-compare, or for a count that has reached its limit', async () => {
     const { run, damage, countCalls, exportInWindow } = await setUp()
     damage()
     const callsBefore = countCalls()
     expect(await run(`${EXPORT} --no-compare`)).toMatchObject({ status: 0, stdout: 'Saved 3 rows to t.csv.\n' })
     expect(await run(`${COUNT} --no-compare`)).toMatchObject({ status: 0, stdout: '3\n' })
     expect(await run(`${COUNT} --limit 2`)).toMatchObject({ status: 0, stdout: '2\n' })
-    expect(await run('scan --table T')).toMatchObject({ status: 0 })
-    expect(await exportInWindow(true)).toMatchObject({ rows: 3, check: undefined })
+    expect(await run('scan --table T --no-compare')).toMatchObject({ status: 0 })
+    expect(await exportInWindow(true)).toMatchObject({ rows: 3, check: { outcome: undefined } })
     expect(countCalls()).toBe(callsBefore)
   })
 

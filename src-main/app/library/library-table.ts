@@ -9,12 +9,12 @@ import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
 import { storeIdsOf } from '#database/model/region'
 import type { TraceView } from '#database/tracing/tracing-views'
-import { text } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { checkListedRows } from '#tools/inspection/comparison/check-read'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
 import { type PossibleKeys, storeKeysOf, typedKeys, typedBoundary } from '#tools/inspection/keys/typed-key'
-import { expectNoRecreatedRegion, readRegionIds } from '#tools/inspection/regions/recreated-regions'
 import { lacksKeys } from '#tools/inspection/regions/region-map'
 import {
   type CatalogueTable,
@@ -31,7 +31,7 @@ import { shortName } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { putRow, readRow, deleteRow, expectPairFits } from '#tools/operations/rows'
 import { type TracedRowRequest, planTracedPut, planTracedGet, tracedValue } from '#tools/stepping/traced-rows'
-import type { Bytes, NodeName, Region, Row, ScanOptions, Table, Trace } from './library-types'
+import type { Bytes, NodeName, Region, Row, Scan, ScanOptions, Table, Trace } from './library-types'
 import { readOptions, readBytes, readNode } from './read-options'
 
 /** The state that all tables of one client share. */
@@ -89,16 +89,31 @@ export class LibraryTable implements Table {
     return (await this.#whileExisting(deleteRow(this.#reader, this.keysOf(key)))).existed
   }
 
-  async *scan(options?: ScanOptions): AsyncIterableIterator<Row> {
+  scan(options?: ScanOptions): Scan {
+    const notes: string[] = []
+    return Object.assign(this.#scanSnapshot(options, notes), { notes })
+  }
+
+  async *#scanSnapshot(options: ScanOptions | undefined, notes: string[]): AsyncIterableIterator<Row> {
     const client = this.#reader.client()
-    const snapshot = client.snapshot('copy')
     const ranges = this.#rangesToScan(options)
-    const regionIds = await readRegionIds(client, ranges)
-    yield* this.scanWith(options, (range, required) =>
-      scanPairs(client, this.#catalogue, range, { snapshot, required }),
-    )
-    await snapshot.verify()
-    await expectNoRecreatedRegion(client, ranges, regionIds)
+    const snapshot = client.snapshot('copy', { ranges, required: ranges })
+    const verify = async () => {
+      await snapshot.verify()
+      for (const note of (await checkListedRows(client, snapshot, {}))?.notes ?? []) notes.push(english(note))
+    }
+    let hasFailed = false
+    try {
+      yield* this.scanWith(options, (range, required) =>
+        scanPairs(client, this.#catalogue, range, { snapshot, required }),
+      )
+    } catch (thrown) {
+      hasFailed = true
+      throw thrown
+    } finally {
+      // A caller that leaves its loop early relies on the rows so far.
+      if (!hasFailed) await this.#whileExisting(verify())
+    }
   }
 
   async regions(): Promise<readonly Region[]> {

@@ -172,8 +172,11 @@ export interface Table {
   get(key: Bytes): Promise<Uint8Array | undefined>
   /** Deletes a key, and returns whether it had a value. @throws as {@link put} */
   delete(key: Bytes): Promise<boolean>
-  /** Yields the rows as they were when the scan began, in key order. A table with hash partitions yields one after another. */
-  scan(options?: ScanOptions): AsyncIterableIterator<Row>
+  /**
+   * Yields the rows as they were when the scan began, in key order. A table with hash partitions yields one after another.
+   * @throws SandboxError CLIENT_INCOMPLETE_READ at the end of the loop if rows were missing
+   */
+  scan(options?: ScanOptions): Scan
   /** Returns the regions in key order. */
   regions(): Promise<readonly Region[]>
   /** Returns the store that leads the region of a key. During an election, it waits for the winner. */
@@ -209,6 +212,12 @@ export interface Region {
   readonly stores: readonly string[]
   /** The leader that the stores confirm, if there is one. */
   readonly leader: string | undefined
+}
+
+/** The rows of a table. */
+export interface Scan extends AsyncIterableIterator<Row> {
+  /** After the loop, the sentences that say what DingoDB does not guarantee for these rows. Our own clusters have none. */
+  readonly notes: readonly string[]
 }
 
 /** A transaction over rows of any transactional tables. It sees its own writes, and no later commits of others. */

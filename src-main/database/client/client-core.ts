@@ -69,6 +69,8 @@ export class ClientCore {
   readonly learned: {
     /** The version of the scan protocol to use. It falls back to 1 once a store has refused version 2. */
     scanVersion: 1 | 2
+    /** Whether a store has refused ReadPointService, which only this program's stores have. */
+    lacksReadPoints?: boolean
     /** The last answer of `InspectionClient.isSandbox`, and its monotonic time. */
     program?: { readonly isSandbox: boolean; readonly askedAtMs: number }
   } = { scanVersion: 2 }

@@ -1,15 +1,18 @@
 import type { Clock, Random } from '#base/env'
+import type { KeyRange } from '../model/key-range'
 import { AddressMap } from '../rpc/address-map'
 import { ClusterIdentity } from '../rpc/cluster-identity'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import type { RpcChannels } from '../rpc/rpc-channel'
+import type { OperationOptions } from './calls/deadline'
 import { ClientChannels } from './client-channels'
 import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
-import { ClusterSnapshot, type SnapshotPurpose } from './cluster-snapshot'
+import { ClusterSnapshot, type SnapshotPurpose, type SnapshotScope } from './cluster-snapshot'
 import type { CoordinatorOutage } from './common/coordinator-outage'
 import { ComposedClient } from './composed-client'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
+import { ReadPoints } from './read-points'
 import { RegionClient } from './regions/region-client'
 import { SchedulingClient } from './scheduling-client'
 import { StoreClient } from './store-client'
@@ -179,9 +182,19 @@ export class ClusterClient {
     return client
   }
 
-  /** Returns a reader for one timestamp: the given one, or that of its first read. */
-  snapshot(purpose: SnapshotPurpose, timestamp?: bigint): ClusterSnapshot {
-    return new ClusterSnapshot(this.#core, purpose, timestamp)
+  /** Returns a reader for one moment: that of its first read, or that of an earlier snapshot. */
+  snapshot(purpose: SnapshotPurpose, scope: SnapshotScope): ClusterSnapshot {
+    return new ClusterSnapshot(this.#core, purpose, scope)
+  }
+
+  /** Returns the timestamp of the last write without a transaction in each range, on our own stores; see {@link ReadPoints.peek}. */
+  lastWrites(ranges: readonly KeyRange[], options: OperationOptions = {}): Promise<readonly bigint[]> {
+    return new ReadPoints(this.#core).peek(ranges, options)
+  }
+
+  /** Whether the stores answer in place of the coordinators. */
+  get readsStoresAlone(): boolean {
+    return this.#core.readsStoresAlone
   }
 
   /** Clears the route cache. */

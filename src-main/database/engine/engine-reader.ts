@@ -15,6 +15,8 @@ export interface EngineScanOptions {
   readonly range: KeyRange
   /** The timestamp to read at, or undefined for the newest versions. */
   readonly ts?: bigint | undefined
+  /** The wall time in ms at which values count as expired. The default is now. */
+  readonly atMs?: number | undefined
   /** Whether to leave the values empty. */
   readonly keysOnly?: boolean | undefined
 }

@@ -73,6 +73,11 @@ export interface VersionBounds {
   readonly maxEndingTs: bigint
   /** The timestamp up to which old versions are removed, so that earlier reads are refused; 0 if none was removed. */
   readonly safePoint: bigint
+  /**
+   * The timestamp of the last range deletion, or else of the first write. A read below it may miss rows that its keys
+   * had then. With transactions, it counts the range deletions, which have no timestamp there.
+   */
+  readonly historyStartTs?: bigint | undefined
 }
 
 /** The point at which a region stopped so that its neighbour can merge it. It is the same on every replica. */

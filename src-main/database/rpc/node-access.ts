@@ -5,6 +5,7 @@ import { text } from '#locales/database/text'
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
 import { ContactService } from '#proto/sandbox/contact_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
+import { ReadPointService } from '#proto/sandbox/read_point_pb'
 import { SchedulingService, SplitKeyService } from '#proto/sandbox/scheduling_pb'
 import { StepService } from '#proto/sandbox/step_pb'
 import { callRefused } from './errors/grpc-status'
@@ -36,8 +37,8 @@ export interface Caller {
 }
 
 /**
- * The services of this program that need no secret: those that nodes call on each other, and the one that reports the
- * coordinators' scheduling decisions.
+ * The services of this program that need no secret: those that nodes call on each other, and those that report the
+ * coordinators' scheduling decisions and the read points of regions.
  */
 const servicesWithoutSecret: ReadonlySet<string> = new Set([
   'dingodb.sandbox.peer.PeerService',
@@ -45,6 +46,7 @@ const servicesWithoutSecret: ReadonlySet<string> = new Set([
   ConsistencyService.typeName,
   ContactService.typeName,
   SchedulingService.typeName,
+  ReadPointService.typeName,
 ])
 
 /** Whether callers of a method need the node's secret. The methods of DingoDB's own services never do. */

@@ -155,6 +155,7 @@ const servicePolicies: Readonly<Record<string, MethodPolicy>> = {
   'dingodb.pb.cluster.store_operation': statusPagePolicy,
   'dingodb.pb.cluster.archive_job': statusPagePolicy,
   'dingodb.sandbox.scheduling.SchedulingService': { reads: ['GetScheduling'] },
+  'dingodb.sandbox.read_point.ReadPointService': { reads: ['GetReadPoint'] },
   'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: splitNames(`
       GetRaftState ReadRaftLog ReadRaftLogEntry WatchEngineCalls ListCallFiles ReadCallFile

@@ -19,6 +19,7 @@ const TIMEOUT_MS = 3_000
 const RETRY_PAUSE_MS = 100
 /** The time for which a refusal is remembered, unless a later request gets timestamps. */
 const RECENT_REFUSAL_MS = 30_000
+const MAX_LEASE_ID = 2 ** 32 - 1
 
 interface Batch {
   next: bigint
@@ -40,6 +41,9 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
   readonly #batchSize: number
   readonly #sharedCalls: SharedTimestampCalls
   readonly #closeController = new AbortController()
+  /** The leases of readers, by id; see {@link beginLease}. Their ends are on the monotonic clock. */
+  readonly #leases = new Map<number, { readonly holder: string; readonly endsAtMs: number }>()
+  #lastLeaseId: number
   #currentBatch: Batch | undefined
   #nextBatch: Batch | undefined
   /** The fetch in flight. It never rejects, but resolves with the error if the request failed. */
@@ -55,13 +59,56 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
     this.#coordinators = coordinators
     this.#clock = clock
     this.#batchSize = batchSize
+    // An id from before a restart must not name a new lease.
+    this.#lastLeaseId = Math.floor(clock.wallTimeMs()) % MAX_LEASE_ID
     this.#sharedCalls = new SharedTimestampCalls(clock)
     // Each call in flight listens to this signal, so Node would warn of a leak.
     setMaxListeners(0, this.#closeController.signal)
   }
 
   next(afterTs: bigint): bigint | Promise<bigint> {
+    if (this.#leases.size > 0 && this.#hasLease()) return this.#nextFresh(afterTs)
     return this.#takeCached(afterTs) ?? this.#waitForTimestamp(afterTs)
+  }
+
+  /** The greatest timestamp that {@link next} has returned, or 0. All later ones are greater. */
+  get last(): bigint {
+    return this.#lastTimestamp
+  }
+
+  /**
+   * Makes {@link next} fetch each timestamp from the coordinators, so that a reader can separate the writes that begin
+   * after its own timestamp. That lasts until {@link endLease}, or for `durationMs`. Returns the id of the lease.
+   */
+  beginLease(holder: string, durationMs: number): number {
+    this.#hasLease()
+    this.#lastLeaseId = (this.#lastLeaseId % MAX_LEASE_ID) + 1
+    this.#leases.set(this.#lastLeaseId, { holder, endsAtMs: this.#clock.monotonicMs() + durationMs })
+    return this.#lastLeaseId
+  }
+
+  /** Ends a lease, and returns whether `holder` had it until now. */
+  endLease(id: number, holder: string): boolean {
+    const lease = this.#leases.get(id)
+    if (lease?.holder !== holder) return false
+    this.#leases.delete(id)
+    return this.#clock.monotonicMs() < lease.endsAtMs
+  }
+
+  /** Forgets expired leases up to the first one that lasts, and returns whether there is one. */
+  #hasLease(): boolean {
+    for (const [id, { endsAtMs }] of this.#leases) {
+      if (this.#clock.monotonicMs() < endsAtMs) return true
+      this.#leases.delete(id)
+    }
+    return false
+  }
+
+  async #nextFresh(afterTs: bigint): Promise<bigint> {
+    const ts = await this.fresh()
+    // Another region can have got a later one meanwhile. Whatever is above `ts` is fresh, too.
+    if (ts <= afterTs || ts <= this.#lastTimestamp) return this.#takeCached(afterTs) ?? this.#waitForTimestamp(afterTs)
+    return (this.#lastTimestamp = ts)
   }
 
   async fresh(): Promise<bigint> {

@@ -8,6 +8,7 @@ import { PushService } from '#proto/dingodb/push_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { UtilService } from '#proto/dingodb/util_pb'
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
+import { ReadPointService } from '#proto/sandbox/read_point_pb'
 import { SplitKeyService } from '#proto/sandbox/scheduling_pb'
 import type { ServiceHandlers } from '../rpc/call'
 import { dingoError, toErrorMessage } from '../rpc/errors/dingo-error'
@@ -16,9 +17,11 @@ import { plainOf } from '../rpc/messages/plain'
 import type { ServiceRegistry } from '../rpc/service-registry'
 import type { ConsistencyChecker } from './consistency/consistency-checker'
 import type { RegionController } from './controller/region-controller'
+import type { CoordinatorTimestampProvider } from './coordinator-timestamp-provider'
 import { createDebugService, type InspectionContext } from './inspection/debug-service'
 import { createNodeService } from './inspection/node-service'
 import type { StoreServerMeta } from './meta/store-meta-manager'
+import { createReadPointService } from './service/read-point-service'
 import type { StoreServiceContext } from './service/region-handler'
 import { createStoreService, helloHandlers } from './service/store-service'
 import { storageContext } from './storage'
@@ -42,6 +45,7 @@ export function registerStoreServices(
       readonly controller: RegionController
       readonly server: StoreServerMeta
       readonly consistency: ConsistencyChecker
+      readonly timestamps: CoordinatorTimestampProvider
     },
 ): void {
   const nodeService = guard.wrap<typeof NodeService>(createNodeService(context))
@@ -58,6 +62,7 @@ export function registerStoreServices(
     .add(NodeService, nodeService)
     .add(DebugService, guard.wrap<typeof DebugService>(createDebugService(context)))
     .add(SplitKeyService, guard.wrap<typeof SplitKeyService>(createSplitKeyService(context)))
+    .add(ReadPointService, guard.wrap<typeof ReadPointService>(createReadPointService(context)))
     .add(ConsistencyService, guard.wrap<typeof ConsistencyService>(context.consistency.service))
     .add(PushService, guard.wrap<typeof PushService>(createPushService(context.controller, context.server)))
   ports.raft.add(NodeService, nodeService)

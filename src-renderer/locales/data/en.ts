@@ -96,7 +96,7 @@ export const en = {
   inTable: '{table}: {title}',
   undoChange: 'Undo change of rows',
   noChangeToUndo: 'This table has no change of rows to undo.',
-  undoLosesExpiry: 'Undo cannot restore a time to live, because DingoDB does not report it.',
+  undoLosesExpiry: 'Undo cannot restore a time to live, because DingoDB reports it only in a dump of the whole region.',
   restored: { one: 'Restored the row {key}.', several: 'Restored {count} rows.' },
   notRestored: { one: '{key} was not restored', several: '{count} rows were not restored' },
   restore: {
@@ -174,7 +174,8 @@ export const en = {
     tooLarge:
       'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "dingo-sandbox table export TABLE --output FILE".',
     escaped: 'Control characters were copied as escapes. To keep them, copy the rows as JSON, or save all rows.',
-    unknownExpiry: 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.',
+    unknownExpiry:
+      "DingoDB's scans do not return the time to live of rows. If they have one, their copies will not expire.",
     damaged:
       '{count} row has values that cannot be decoded. The file contains their bytes. | {count} rows have values that cannot be decoded. The file contains their bytes.',
     import: 'Import rows …',

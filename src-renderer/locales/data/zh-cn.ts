@@ -96,7 +96,7 @@ export const zhCN: Texts<typeof en> = {
   inTable: '{table}：{title}',
   undoChange: '撤销对行的修改',
   noChangeToUndo: '这张表没有可撤销的行修改。',
-  undoLosesExpiry: '撤销无法恢复存活时间，因为 DingoDB 不返回该信息。',
+  undoLosesExpiry: '撤销无法恢复存活时间，因为 DingoDB 只在整个 Region 的转储中返回该信息。',
   restored: { one: '已恢复行 {key}。', several: '已恢复 {count} 行。' },
   notRestored: { one: '未能恢复 {key}', several: '未能恢复 {count} 行' },
   restore: {
@@ -172,7 +172,7 @@ export const zhCN: Texts<typeof en> = {
     tooLarge:
       '该表太大，无法在此完整保存：文件只包含前 {count} 行。要保存全部行，请运行“dingo-sandbox table export TABLE --output FILE”。',
     escaped: '控制字符已复制为转义序列。如需保留，请复制为 JSON 或保存所有行。',
-    unknownExpiry: 'DingoDB 不返回行的存活时间。即使原来的行会过期，复制出的行也不会过期。',
+    unknownExpiry: 'DingoDB 的扫描不返回行的存活时间。即使原来的行会过期，复制出的行也不会过期。',
     damaged: '{count} 行含有无法解码的值，文件中保存的是这些值的字节。',
     import: '导入行……',
     importTitle: '将行导入 {table}',

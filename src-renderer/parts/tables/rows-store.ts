@@ -9,6 +9,7 @@ import { toApiError, useApiClient } from '#renderer/services/connection/api-clie
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import { useKeyLineStore } from './key-line-store'
@@ -38,6 +39,8 @@ export interface RegionRows extends RegionRange {
   readonly next: Uint8Array | undefined
   /** The error that prevents reading the remaining rows. */
   readonly error: SerializedSandboxError | undefined
+  /** What DingoDB does not guarantee for the last page of these rows. */
+  readonly check?: ReadCheck | undefined
 }
 
 /** The store of the list of rows, grouped by region and read page by page. It skips regions whose leader does not respond. */
@@ -116,6 +119,7 @@ export const useRowsStore = defineStore('rows', () => {
           rangeStart: firstRegion.range.start ?? noBytes,
           rangeEnd: regionList[lastIndex]?.range.end ?? noBytes,
           limit: Math.min(remainingRows, MAX_ROWS_PER_REQUEST),
+          rowsBefore: firstRegion.rows.length,
         })
         if (signal.aborted) break
         addTables(page.tables)
@@ -245,7 +249,11 @@ function addPage(
   regionList: RegionRows[],
   firstIndex: number,
   lastIndex: number,
-  { pairs, nextKey }: { readonly pairs: readonly PairView[]; readonly nextKey: Uint8Array | undefined },
+  {
+    pairs,
+    nextKey,
+    check,
+  }: { readonly pairs: readonly PairView[]; readonly nextKey: Uint8Array | undefined } & Pick<RegionRows, 'check'>,
 ): number {
   let used = 0
   for (let regionIndex = firstIndex; regionIndex <= lastIndex; regionIndex += 1) {
@@ -259,6 +267,7 @@ function addPage(
       rows: [...region.rows, ...pairs.slice(firstPairIndex, used)],
       next: isPartial ? nextKey : undefined,
       error: undefined,
+      check,
     }
     if (isPartial) return regionIndex
   }

@@ -1,9 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRowsStore } from '#renderer/parts/tables/rows-store'
+import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 
-/** Warns that the folders of stopped nodes lack rows of the open table. Its list simply continues after them. */
+/** Says what the list of the open table may lack: rows that are damaged in folders, and what DingoDB does not guarantee. */
 const { tableId } = defineProps<{
   /** The open table, or undefined for all keys. */
   tableId: number | undefined
@@ -17,10 +19,17 @@ const warning = computed(() => {
   const tableIds = findings.flatMap((finding) => finding.tableIds ?? [])
   return tableIds.some((id) => id === (tableId ?? id)) ? t('openFolders.lacksRows') : undefined
 })
+const rows = useRowsStore()
+const checks = computed(() => [...new Set(rows.regions.flatMap(({ check }) => check ?? []))])
+const notes = computed(
+  () => new Set(checks.value.flatMap((check) => check.notes.map((note) => translateText(t, note)))),
+)
+const isDoubtful = computed(() => checks.value.some(({ outcome }) => outcome === 'incomplete'))
 </script>
 
 <template>
   <p v-if="warning" class="alarm" role="alert">
     {{ warning }} <RouterLink class="accent" to="/overview">{{ t('openFolders.showMissing') }}</RouterLink>
   </p>
+  <p v-for="note in notes" :key="note" :class="isDoubtful ? 'alarm' : 'quiet'">{{ note }}</p>
 </template>

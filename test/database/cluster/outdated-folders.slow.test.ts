@@ -121,7 +121,7 @@ describe('coordinators that are all restored', () => {
     await cluster.startExcept()
     expect((await cluster.doctor()).text).toMatch(/table export NAME --folder/)
     const range = { start: keyOf('a'), end: keyOf('y') }
-    const rows = cluster.client.snapshot('copy').scanRaw(range, { required: [range] })
+    const rows = cluster.client.snapshot('copy', { ranges: [range] }).scanRaw(range, { required: [range] })
     await expect(cluster.run(rows.next())).rejects.toMatchObject({ code: expect.stringMatching(/^CLIENT_/) as string })
   })
 })

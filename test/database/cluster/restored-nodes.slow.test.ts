@@ -182,8 +182,8 @@ test(
     await client.kv.put(keyOf('a'), bytes('1'))
     await restore('before')
     const keys = []
-    for await (const { key } of client.snapshot('copy').scanRaw({ start: keyOf('a'), end: keyOf('b') }, {}))
-      keys.push(key)
+    const range = { start: keyOf('a'), end: keyOf('b') }
+    for await (const { key } of client.snapshot('copy', { ranges: [range] }).scanRaw(range, {})) keys.push(key)
     expect(keys).toHaveLength(1)
   }),
 )

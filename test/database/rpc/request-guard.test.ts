@@ -69,7 +69,7 @@ describe('the request guard', () => {
     const allowed = others.filter((method) => {
       return guardRequest(nameOf(method), create(method.input), { isRequested: true }).isAllowed
     })
-    expect(allowed.map(({ name }) => name)).toEqual(['WatchEngineCalls', 'GetScheduling'])
+    expect(allowed.map(({ name }) => name)).toEqual(['WatchEngineCalls', 'GetReadPoint', 'GetScheduling'])
   })
 
   it('sends or refuses an empty request of each method, as its class demands', () => {

@@ -181,8 +181,8 @@ export class FakeDingoDB {
   }
 
   /** Does not count the rows of transactions, as DingoDB. */
-  rawRowsOf({ id }: FakeRegion): number {
-    return this.#rawRows.get(id) ?? 0
+  rawRowsOf({ id, reportedRows }: FakeRegion): number {
+    return reportedRows ?? this.#rawRows.get(id) ?? 0
   }
 
   definitionOf(region: FakeRegion): MessageInitShape<typeof RegionDefinitionSchema> & { readonly peers: object[] } {

@@ -10,8 +10,7 @@ import { plainRange } from './transactional-reads'
 
 /** The methods that read tables without transactions. */
 export function rawReads(cluster: FakeDingoDB, store: FakeStore): ServiceHandlers<typeof StoreService> {
-  /** The pairs that were not returned yet, by id. */
-  const scans = new Map<bigint, KeyValue[]>()
+  const scans = store.openScans
   const nextPage = (scanId: bigint, maxFetchCnt: bigint) => {
     const rest = scans.get(scanId)
     if (rest === undefined) throw dingoError(Errno.ESCAN_NOTFOUND, 'Not found scan id.')

@@ -32,6 +32,8 @@ export interface FakeRegion {
   isForgotten?: boolean
   /** Whether it has had a request in the last 6 s. */
   isBusy?: boolean
+  /** The number of rows that its leader counted last, which can be five minutes ago. */
+  reportedRows?: number
   /** Whether a transfer's target fails to take over. DingoDB's job succeeds nevertheless, because it has no check. */
   keepsLeader?: boolean
   /** Wall time from which the coordinators have a report of its newest replica. */

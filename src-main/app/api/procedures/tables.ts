@@ -57,10 +57,14 @@ const MAX_VALUE_BYTES = 8 * 1024 * 1024
 const value = bytesUpTo(MAX_VALUE_BYTES)
 /** Accepts a value that is already stored, which can be larger than a request can write. */
 const storedValue = bytesUpTo(8 * MAX_VALUE_BYTES)
+const timestamp = z.int64().min(0n)
+const range = z.strictObject({ start: keyBytes, end: keyBytes })
+const readPoint = z.strictObject({ range, timestamp })
 const exportPosition = z.strictObject({
   key: keyBytes,
-  timestamp: z.int64().min(0n).optional(),
-  regionIds: z.array(id).max(MAX_REGIONS).readonly(),
+  timestamp: timestamp.optional(),
+  moment: z.strictObject({ points: z.array(readPoint).max(MAX_REGIONS).readonly(), atMs: z.int() }).optional(),
+  regions: z.array(z.strictObject({ id, range })).max(MAX_REGIONS).readonly().optional(),
 })
 
 /** The procedures that browse, edit, import and export keys and rows. */
@@ -90,7 +94,13 @@ export const keyspaceRouter = router({
     .query(({ ctx, input }) => ctx.keyspace.find(input.tableIds, input.text)),
   page: procedure
     .input(
-      z.strictObject({ from: keyBytes, rangeStart: keyBytes, rangeEnd: keyBytes, limit: z.int().min(1).max(1000) }),
+      z.strictObject({
+        from: keyBytes,
+        rangeStart: keyBytes,
+        rangeEnd: keyBytes,
+        limit: z.int().min(1).max(1000),
+        rowsBefore: z.int().min(0).optional(),
+      }),
     )
     .query(({ ctx, input }) => ctx.keyspace.page(input)),
   value: procedure.input(z.strictObject({ key: keyInput })).query(({ ctx, input }) => ctx.keyspace.value(input.key)),

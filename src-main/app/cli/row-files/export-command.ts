@@ -18,7 +18,7 @@ import { exportVectors } from './vector-files'
 
 /** The `table export` command, which writes all rows of a table as CSV or JSON lines. */
 export const exportCommand: Command = {
-  details: `A table with transactions is read at one timestamp, so the export contains only whole transactions. Other tables and
+  details: `The export has the rows of one moment, and only whole transactions. In DingoDB, tables without transactions and
 vectors may include some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
 In CSV, NULL is an empty field, and the empty text is "".
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
@@ -82,12 +82,13 @@ async function exportTable(
   const client = reader.client()
   const names = await reader.catalogue()
   const ranges = client.tables.keys(table).ranges(noBytes, undefined)
-  const snapshot = client.snapshot('copy')
+  const required = rangesOfTables([table])
+  const snapshot = client.snapshot('copy', { ranges, required })
   expectDefinition(client, table)
-  const readOptions = { snapshot, required: rangesOfTables([table]), signal: context.signal, onRegion: () => undefined }
+  const readOptions = { snapshot, required, signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
   const source = await createTableSource(client, table, format, scan, context.signal)
-  const status = await exportFile(reader, { ...source, ranges }, options, context)
+  const status = await exportFile(reader, { ...source, ranges, snapshot }, options, context)
   for (const loss of source.losses()) context.output.note(loss)
   if (!options.flag('format') && !options.flag('json')) noteFormat(exportPath(options) ?? '', context)
   return status

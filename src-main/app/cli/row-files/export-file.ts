@@ -1,8 +1,8 @@
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
+import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { KeyRange } from '#database/model/key-range'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
-import { expectNoRecreatedRegion, readRegionIds } from '#tools/inspection/regions/recreated-regions'
 import { readTableRegions, sizeOfRegions } from '#tools/inspection/tables/tables'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
@@ -16,6 +16,8 @@ export interface ExportSource {
   readonly name: string
   /** The key ranges that `read` covers. */
   readonly ranges: readonly KeyRange[]
+  /** The snapshot that `read` uses and verifies. */
+  readonly snapshot: ClusterSnapshot
   /** Passes the text of each row to `addRow`, and any text before the first one to `addHead`. */
   read(addRow: (row: string) => Promise<void>, addHead: (head: string) => void): Promise<void>
 }
@@ -58,7 +60,6 @@ export async function exportFile(
   let check: ReadCheck | undefined
   const { signal } = context
   try {
-    const regionIds = await readRegionIds(reader.client(), source.ranges, { signal })
     await source.read(
       async (row) => {
         rowCount += 1
@@ -68,8 +69,7 @@ export async function exportFile(
       (head) => (bufferedText = head),
     )
     await flush()
-    await expectNoRecreatedRegion(reader.client(), source.ranges, regionIds, { signal })
-    check = await checkCommandRead(reader, source.ranges, options, signal)
+    check = await checkCommandRead(reader, source.snapshot, source.ranges, options, signal)
     await file?.finish()
   } catch (thrown) {
     // A failure of this flush is ignored, so that the original error is reported.

@@ -30,7 +30,7 @@ export async function createTableSource(
   format: RowFileFormat,
   scan: TableScan,
   signal: AbortSignal,
-): Promise<Omit<ExportSource, 'ranges'> & { losses(): Iterable<string> }> {
+): Promise<Omit<ExportSource, 'ranges' | 'snapshot'> & { losses(): Iterable<string> }> {
   const fileTable = fileTableOf(table)
   const canExpire = canRowsExpire(client, table)
   const readsExpiry = canExpire && (foldersOf(client) !== undefined || (await client.inspection.isSandbox({ signal })))
@@ -63,7 +63,7 @@ export async function createTableSource(
       if (damaged > 0) yield `Wrote the bytes of values that cannot be decoded in ${pluralize(damaged, 'row')}.`
       if (skipped > 0) yield `Skipped ${pluralize(skipped, 'pair')} without a valid row key.`
       if (canExpire && !readsExpiry)
-        yield 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.'
+        yield "DingoDB's scans do not return the time to live of rows. If they have one, their copies will not expire."
     },
   }
 }

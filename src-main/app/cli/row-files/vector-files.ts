@@ -52,10 +52,17 @@ export async function exportVectors(
       'The export has no ttl and no table_data. DingoDB does not return the ttl, and reading table_data can crash a node.',
     )
   }
-  const read = async (addRow: (row: string) => Promise<void>) => {
-    for await (const row of reader.client().snapshot('copy').scanVectors(table, { signal: context.signal }))
-      await addRow(`${vectorRowJson(row)}\n`)
-  }
+  const { signal } = context
   const ranges = table.partitions.map(({ range }) => range)
-  return exportFile(reader, { tableId: table.indexId, name: shortName(table), ranges, read }, options, context)
+  const snapshot = reader.client().snapshot('copy', { ranges, required: ranges })
+  const read = async (addRow: (row: string) => Promise<void>) => {
+    for await (const row of snapshot.scanVectors(table, { signal })) await addRow(`${vectorRowJson(row)}\n`)
+    await snapshot.verify({ signal })
+  }
+  return exportFile(
+    reader,
+    { tableId: table.indexId, name: shortName(table), ranges, snapshot, read },
+    options,
+    context,
+  )
 }

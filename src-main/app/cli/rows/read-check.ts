@@ -1,8 +1,9 @@
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
+import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { KeyRange } from '#database/model/key-range'
 import { english } from '#locales/app/text'
-import { checkRead, type ReadCheck } from '#tools/inspection/comparison/check-read'
+import { checkListedRows, checkRead, type ReadCheck } from '#tools/inspection/comparison/check-read'
 import { foldersOf } from '#tools/inspection/folder-source'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { exitStatus, jsonLine, type Output } from '../command'
@@ -17,20 +18,34 @@ export const noCompareOption: Option = {
 /** The clients whose command says itself what its read lacks. */
 export const checkedClients = new WeakSet<ClusterClient>()
 
-/** Runs {@link checkRead} unless the user has turned it off, or reads a saved cluster. */
+const checkOptionsOf = (options: ParsedOptions, signal: AbortSignal) => ({
+  skipsComparison: options.flag('no-compare'),
+  isSaved: options.text('saved') !== undefined,
+  signal,
+})
+
+/** Runs {@link checkRead} with the command's options. */
 export async function checkCommandRead(
   cluster: OperatedCluster,
+  snapshot: ClusterSnapshot,
   ranges: readonly KeyRange[],
   options: ParsedOptions,
   signal: AbortSignal,
   required = ranges,
 ): Promise<ReadCheck | undefined> {
-  const skipsComparison = options.flag('no-compare') || options.text('saved') !== undefined
   const client = cluster.client()
   const names = foldersOf(client) && (await cluster.catalogue())
   checkedClients.add(client)
-  return checkRead(client, ranges, { skipsComparison, required, names, signal })
+  return checkRead(client, snapshot, ranges, { ...checkOptionsOf(options, signal), required, names })
 }
+
+/** Runs {@link checkListedRows} with the command's options. */
+export const checkCommandList = (
+  cluster: OperatedCluster,
+  snapshot: ClusterSnapshot,
+  options: ParsedOptions,
+  signal: AbortSignal,
+): Promise<ReadCheck | undefined> => checkListedRows(cluster.client(), snapshot, checkOptionsOf(options, signal))
 
 /** Prints what was not compared, and returns the exit status. */
 export function reportReadCheck(check: ReadCheck | undefined, output: Output): number {
@@ -52,5 +67,6 @@ export async function printCount(
   return reportReadCheck(check, output)
 }
 
-/** Returns the fields that `--json` has if replicas were to be compared, or folders were read. */
-export const readCheckJson = (check: ReadCheck | undefined) => check && { replicas: check.outcome, ...check.ofFolders }
+/** Returns the fields that `--json` has after a read of DingoDB or of folders. */
+export const readCheckJson = (check: ReadCheck | undefined) =>
+  check && { replicas: check.outcome, isSnapshot: check.isSnapshot, ...check.ofFolders }

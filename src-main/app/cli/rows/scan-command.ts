@@ -14,7 +14,7 @@ import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
 import { rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
-import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type Command, type Output } from '../command'
+import { jsonLine, OUTPUT_BUFFER_CHARACTERS, type Command, type Output } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, type ParsedOptions } from '../options'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
@@ -36,7 +36,7 @@ import {
   type UserKeyCodec,
 } from './byte-arguments'
 import { incompleteResultError, readByRegion } from './pairs-by-region'
-import { checkCommandRead, noCompareOption, printCount } from './read-check'
+import { checkCommandList, checkCommandRead, noCompareOption, printCount, reportReadCheck } from './read-check'
 import { listVectors } from './vector-rows'
 
 /** A key that sorts after every stored key, because stores accept none of this length. */
@@ -51,8 +51,9 @@ values above 120 bytes are shortened, and a backslash begins an escape:
 Rows of a table with columns are printed with their values, separated by tabs. START and END are then values of the first
 key column: "scan 100 200 --table SHOP.ORDERS --limit 20". --prefix is its value, or the beginning of a text.
 In a vector table, START and END are ids.
+The rows are those of one moment. In DingoDB, that holds only for tables with transactions.
 In DingoDB, --count fails if the counts of a region's replicas differ, and has exit status 6 if they cannot be compared.
-A list of rows is not checked in this way; to save a table, use "table export".`,
+A list of rows compares them for each whole region that has returned fewer rows than its store has reported.`,
   options: [
     ...keyOptions,
     { name: 'prefix', placeholder: 'KEY', help: 'all keys that begin with this; replaces START and END' },
@@ -69,8 +70,6 @@ A list of rows is not checked in this way; to save a table, use "table export".`
   async run(options, context) {
     const { output, signal } = context
     options.refuseTogether('count', ['keys'])
-    if (options.flag('no-compare') && !options.flag('count'))
-      throw usageError(text('commandErrors.needsOption', { option: 'no-compare', other: 'count' }))
     options.refuseTogether('region', ['table', 'schema', 'prefix'])
     const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
     if (regionId !== undefined) options.expectPositionals()
@@ -126,16 +125,20 @@ A list of rows is not checked in this way; to save a table, use "table export".`
           output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
         }
         const ranges = region ? [region.range] : scanRanges(options, codec, output)
-        const snapshot = client.snapshot('list')
         const required =
           codec.table === undefined
             ? [...rangesOfTables(catalogue.tables), ...(await mappedRanges(client, signal))]
             : rangesOfTables([codec.table])
+        const snapshot = client.snapshot('list', { ranges, required })
         const readOptions = { snapshot, required, limit, keysOnly, signal, onRegion, onIndexRegion }
         failures = await readByRegion(client, catalogue, ranges, readOptions, printPair)
         // Missing rows cannot change a count that has reached its limit.
-        if (options.flag('count') && count < limit && failures.length === 0)
-          check = await checkCommandRead(cluster, ranges, options, signal, required)
+        if (failures.length === 0) {
+          await flush()
+          check = await (options.flag('count') && count < limit
+            ? checkCommandRead(cluster, snapshot, ranges, options, signal, required)
+            : checkCommandList(cluster, snapshot, options, signal))
+        }
         if (snapshot.doubtfulRows > 0) {
           const rows = pluralize(snapshot.doubtfulRows, 'row')
           output.note(
@@ -146,7 +149,9 @@ A list of rows is not checked in this way; to save a table, use "table export".`
         // Print the rows that were read before an error, too.
         await flush()
       }
-      const status = options.flag('count') ? await printCount(count, check, options, output) : exitStatus.ok
+      const status = options.flag('count')
+        ? await printCount(count, check, options, output)
+        : reportReadCheck(check, output)
       if (failures.length > 0) throw incompleteResultError(failures)
       return status
     })

@@ -19,7 +19,7 @@ import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { putVector, deleteVector } from '#tools/operations/rows'
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
-import { checkCommandRead, printCount } from './read-check'
+import { checkCommandList, checkCommandRead, printCount, reportReadCheck } from './read-check'
 
 type VectorCommandArguments = readonly [
   cluster: OperatedCluster,
@@ -105,16 +105,18 @@ export async function listVectors(
   const [start, end] = options.positionals.map((word) =>
     word === '' ? undefined : word === '0' ? 0n : parseVectorId(word),
   )
+  const ranges = vectorRangesOf(table, { start, end })
+  const snapshot = client.snapshot('list', { ranges, required: ranges })
   if (options.flag('count')) {
-    const count = Math.min(limit, await client.vectors.count(table, { start, end, signal, isRequested: true }))
-    const ranges = vectorRangesOf(table, { start, end })
-    const check = count < limit ? await checkCommandRead(cluster, ranges, options, signal) : undefined
+    const count = Math.min(limit, await snapshot.countVectors(table, { start, end, signal, isRequested: true }))
+    await snapshot.verify({ signal })
+    const check = await checkCommandRead(cluster, snapshot, count < limit ? ranges : [], options, signal)
     return printCount(count, check, options, output)
   }
   let outputBuffer = options.flag('json') ? '' : options.flag('keys') ? 'id\n' : 'id\tvector\tscalars\n'
   try {
     const scanOptions = { start, end, limit, signal, idsOnly: options.flag('keys') }
-    for await (const row of client.snapshot('list').scanVectors(table, scanOptions)) {
+    for await (const row of snapshot.scanVectors(table, scanOptions)) {
       outputBuffer += vectorLine(row, options)
       if (outputBuffer.length < OUTPUT_BUFFER_CHARACTERS) continue
       const chunk = outputBuffer
@@ -125,7 +127,8 @@ export async function listVectors(
     // Print the rows that were read before an error, too.
     if (outputBuffer !== '') await output.write(outputBuffer)
   }
-  return exitStatus.ok
+  await snapshot.verify({ signal })
+  return reportReadCheck(await checkCommandList(cluster, snapshot, options, signal), output)
 }
 
 const badDimensionJson = ({ hasBadDimension }: VectorRow): string =>

@@ -2,6 +2,7 @@ import { PROGRESS_DELAY_MS, commandInterrupted, formatError, type CommandContext
 
 export class ShellCommandOutput implements Output {
   isEmpty = true
+  hasNotes = false
   readonly #context: CommandContext
   readonly #progressTimer: { cancel(): unknown }
   #showsProgress = false
@@ -17,7 +18,7 @@ export class ShellCommandOutput implements Output {
   }
 
   note(line: string): void {
-    this.isEmpty = false
+    this.hasNotes = true
     // An interruption needs no message: the user has just pressed Ctrl+C, or left the pager.
     if (!(this.#context.signal.aborted && line === formatError(commandInterrupted(), false)))
       this.#context.output.note(line)

@@ -299,7 +299,12 @@ export class ShellSession {
     const connectedContext = usesCluster(parsedCommand.command) ? await this.#withConnection(context, options) : context
     const status = await run(args, { ...connectedContext, ...input, output }).finally(() => output.end())
     if (this.#terminal === undefined) return status
-    if (status === exitStatus.ok && output.isEmpty && commandName !== 'txn')
+    if (
+      status === exitStatus.ok &&
+      output.isEmpty &&
+      commandName !== 'txn' &&
+      (commandName === 'scan' || !output.hasNotes)
+    )
       output.note(commandName === 'scan' ? emptyScanNote(options) : 'OK')
     const isRefused = status === exitStatus.usage || status === exitStatus.notFound
     if (isRefused && lacksTable(path, options))

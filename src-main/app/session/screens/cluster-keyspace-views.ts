@@ -100,7 +100,7 @@ export class ClusterKeyspaceViews {
   async page(request: PairPageRequest) {
     const client = this.#getClient()
     const catalogue = await this.#reader.catalogue()
-    return readPairs(client, catalogue, request)
+    return readPairs(client, catalogue, request, this.#reader.isSaved)
   }
 
   /** Reads the whole value of a key, even a large one. */
@@ -153,7 +153,7 @@ export class ClusterKeyspaceViews {
     { skipsComparison = false, signal }: ReadCheckOptions = {},
   ): Promise<RowFilePart> {
     const table = await findTableById(this.#reader, tableId)
-    const checkOptions = { skipsComparison: skipsComparison || this.#reader.isSaved, signal }
+    const checkOptions = { skipsComparison, isSaved: this.#reader.isSaved, signal }
     return exportRows(this.#getClient(), await this.#reader.catalogue(), table, format, from, extras, checkOptions)
   }
 
@@ -199,7 +199,7 @@ export class ClusterKeyspaceViews {
   }
 
   /**
-   * Deletes a key, and returns the timestamp that {@link restore} needs. DingoDB cannot list the versions of a raw key,
+   * Deletes a key, and returns the timestamp that {@link restore} needs. DingoDB lists raw versions only by region,
    * so the result then also has a `copy` of the value, which the caller writes back to undo the deletion.
    */
   async delete(input: KeyInput) {

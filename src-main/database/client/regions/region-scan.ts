@@ -93,8 +93,10 @@ export interface ScanOptions extends OperationOptions, CoverageOptions {
   readonly pageSize?: number | undefined
   /** The maximum number of pairs to return. The default is no limit. */
   readonly limit?: number | undefined
-  /** The TSO timestamp to read at, so that all regions are read as of one moment. By default the newest versions are read. */
+  /** The TSO timestamp to read at. By default the newest versions are read. To read one moment, use `ClusterSnapshot`. */
   readonly timestamp?: bigint | undefined
+  /** The wall time in ms at which our stores judge expiry. The default is now. */
+  readonly atMs?: number | undefined
 }
 
 /** A scan of one region, kept open by its leader. */
@@ -147,7 +149,7 @@ async function openCursorV2(
       request: (context, currentRoute) => ({
         // Each attempt takes a new id, because one whose response was lost may have left its scan open.
         scanId: (scanId = newScanId(core)),
-        context,
+        context: { ...context, sandbox: BigInt(options.atMs ?? 0) },
         range: clampRangeToRegion(range, currentRoute),
         maxFetchCnt,
         keyOnly: options.keysOnly ?? false,
@@ -161,6 +163,7 @@ async function openCursorV2(
   const channel = core.channels.to(address)
   const context = requestContextOf(route)
   let isOpen = response.kvs.length > 0
+  let isReleased = false
   return {
     address,
     route,
@@ -174,8 +177,9 @@ async function openCursorV2(
       return page.kvs.length > 0 || isOpen ? pairsOf(page) : undefined
     },
     async release() {
-      if (!isOpen) return
-      isOpen = false
+      // DingoDB keeps the iterator for 300 s unless it is released, even after the last pair (scan/scan.cc).
+      if (isReleased) return
+      isReleased = true
       checkResponse(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions))
     },
   }

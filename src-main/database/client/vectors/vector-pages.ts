@@ -1,6 +1,7 @@
 import { vectorIdOf } from '#database/model/keys/vector-key'
 import type { VectorRow } from '#database/model/vector-row'
 import type { ClusterClient } from '../cluster-client'
+import { readVerifiedPage } from '../verified-page'
 import type { VectorListOptions } from './vector-reads'
 import type { VectorTable } from './vector-table'
 
@@ -9,14 +10,16 @@ import type { VectorTable } from './vector-table'
  * @throws the errors of a scan
  */
 export async function firstVectors(
-  { vectors }: Pick<ClusterClient, 'vectors'>,
+  client: Pick<ClusterClient, 'snapshot'>,
   table: VectorTable,
   options: VectorListOptions & { readonly limit: number },
 ): Promise<VectorRow[]> {
   const { partitions } = table
   const isRangePartitioned = new Set(partitions.map(({ range }) => vectorIdOf(range.start))).size === partitions.length
   const parts = isRangePartitioned ? [table] : partitions.map((partition) => ({ ...table, partitions: [partition] }))
-  const rows: VectorRow[] = []
-  for (const part of parts) for await (const row of vectors.scan(part, options)) rows.push(row)
-  return rows.sort((left, right) => Number(left.id - right.id)).slice(0, options.limit)
+  return readVerifiedPage(client, async (snapshot) => {
+    const rows: VectorRow[] = []
+    for (const part of parts) for await (const row of snapshot.scanVectors(part, options)) rows.push(row)
+    return rows.sort((left, right) => Number(left.id - right.id)).slice(0, options.limit)
+  })
 }

@@ -14,6 +14,7 @@ import { AdaptivePageSize } from '../calls/call-sizes'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import { missingRegionError, type ClientCore } from '../client-core'
 import type { RegionRoute } from '../regions/region-route'
+import type { ScanOptions } from '../regions/region-scan'
 import type { VectorTable } from './vector-table'
 
 /** The ids from `start` (included) to `end` (excluded). Default: all. */
@@ -23,12 +24,10 @@ export interface VectorIdBounds {
 }
 
 /** Options for a scan of vectors. `timeoutMs` applies to each page. */
-export interface VectorListOptions extends OperationOptions, VectorIdBounds {
+export interface VectorListOptions extends OperationOptions, VectorIdBounds, Pick<ScanOptions, 'timestamp' | 'atMs'> {
   readonly limit?: number | undefined
   /** Whether to leave out the vector components and the scalar values. */
   readonly idsOnly?: boolean | undefined
-  /** The TSO timestamp to read at. By default the newest versions are read. */
-  readonly timestamp?: bigint | undefined
 }
 
 /** Options for a nearest-neighbor search. */
@@ -121,8 +120,9 @@ async function visitRegions(
 export async function countVectors(
   core: ClientCore,
   table: VectorTable,
-  options: OperationOptions & VectorIdBounds,
+  options: Omit<VectorListOptions, 'limit' | 'idsOnly'>,
 ): Promise<number> {
+  const { timestamp: ts = 0n, atMs = 0 } = options
   const deadline = core.deadline(options)
   let count = 0
   await visitRegions(core, vectorRangesOf(table, options), deadline, async ({ start, end }) => {
@@ -133,7 +133,7 @@ export async function countVectors(
         effect: 'read',
         request: (context, { range }) => {
           const ids = vectorIdRangeOf({ start, end: smallerKey(end, range.end) })
-          return { context, vectorIdStart: ids.start, vectorIdEnd: ids.end }
+          return { context: { ...context, sandbox: BigInt(atMs) }, vectorIdStart: ids.start, vectorIdEnd: ids.end, ts }
         },
       },
       deadline,
@@ -225,14 +225,15 @@ export async function* scanVectors(
   }
 }
 
-async function readPage(core: ClientCore, key: Uint8Array, page: object, wanted: number, options: OperationOptions) {
+async function readPage(core: ClientCore, key: Uint8Array, page: object, wanted: number, options: VectorListOptions) {
+  const sandbox = BigInt(options.atMs ?? 0)
   const { response, route } = await core.caller
     .call(
       {
         method: IndexService.method.vectorScanQuery,
         key,
         effect: 'read',
-        request: (context) => ({ context, ...page, maxScanCount: BigInt(wanted) }),
+        request: (context) => ({ context: { ...context, sandbox }, ...page, maxScanCount: BigInt(wanted) }),
       },
       core.deadline(options),
     )

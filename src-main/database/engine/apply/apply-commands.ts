@@ -143,11 +143,14 @@ export async function applyCommands(
       return outcome.kind === 'answered' && timings !== undefined ? { ...outcome, timings } : outcome
     }
     const result = applyCommand(command, changes, timings)
-    if (result.kind === 'applied' && result.ts > maxAppliedTs) maxAppliedTs = result.ts
+    if (result.kind !== 'applied' || result.ts <= maxAppliedTs) return result
+    // These keys may have had rows before: in a region that was dropped, or in MemEngine before a restart.
+    if (maxAppliedTs === 0n) changes.historyStartTs = result.ts
+    maxAppliedTs = result.ts
     return result
   })
-  const { batch, maxEndingTs, safePoint } = changes
-  return { batch, results, bounds: { maxAppliedTs, maxEndingTs, safePoint } }
+  const { batch, maxEndingTs, safePoint, historyStartTs } = changes
+  return { batch, results, bounds: { maxAppliedTs, maxEndingTs, safePoint, historyStartTs } }
 }
 
 /** Prefetches the locks and commit records that the commands of transactions will read. */
@@ -179,6 +182,7 @@ function applyTransaction(
       }),
     }
   }
+  if (request.case === 'deleteRange') changes.historyStartTs = (changes.historyStartTs ?? 0n) + 1n
   if (request.case === 'removeRecords') changes.raiseSafePoint(request.value.safePoint)
   // Refuse locks up to the safe point: GC may have removed the commits and rollbacks that they would conflict with.
   const takesLocks = request.case === 'prewrite' || request.case === 'pessimisticLock'

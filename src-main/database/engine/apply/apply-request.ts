@@ -39,6 +39,7 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges): 
     }
     case 'delete-range':
       for (const range of request.ranges) changes.deleteRange(range)
+      changes.historyStartTs = request.ts
       return NO_STATES
     case 'delete-versions':
       changes.raiseSafePoint(request.ts)

@@ -203,14 +203,21 @@ export const tombstoneChange = (id: number, jobId: number): ReplicaChange => ({
 })
 
 /** Returns only the version bounds of a record, without its other fields. */
-export const onlyVersionBounds = ({ maxAppliedTs, maxEndingTs, safePoint }: VersionBounds): VersionBounds => ({
+export const onlyVersionBounds = ({
   maxAppliedTs,
   maxEndingTs,
   safePoint,
+  historyStartTs,
+}: VersionBounds): VersionBounds => ({
+  maxAppliedTs,
+  maxEndingTs,
+  safePoint,
+  historyStartTs,
 })
 
 const maxBounds = (left: VersionBounds, right: VersionBounds): VersionBounds => ({
   maxAppliedTs: maxBigInt(left.maxAppliedTs, right.maxAppliedTs),
   maxEndingTs: maxBigInt(left.maxEndingTs, right.maxEndingTs),
   safePoint: maxBigInt(left.safePoint, right.safePoint),
+  historyStartTs: maxBigInt(left.historyStartTs ?? 0n, right.historyStartTs ?? 0n) || undefined,
 })

@@ -29,6 +29,7 @@ export class PendingChanges {
   /** The {@link VersionBounds} field of the same name, updated with all commands so far. */
   maxEndingTs: bigint
   safePoint: bigint
+  historyStartTs: bigint | undefined
 
   private constructor(
     newestValues: Map<string, Uint8Array | undefined>,
@@ -39,6 +40,7 @@ export class PendingChanges {
     this.#newestValues = newestValues
     this.maxEndingTs = bounds.maxEndingTs
     this.safePoint = bounds.safePoint
+    this.historyStartTs = bounds.historyStartTs
   }
 
   /**

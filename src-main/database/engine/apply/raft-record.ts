@@ -23,6 +23,7 @@ const MEMBERSHIP_FIELD = 1000
 const MAX_APPLIED_TS_FIELD = 1001
 const MAX_ENDING_TS_FIELD = 1003
 const SAFE_POINT_FIELD = 1004
+const HISTORY_START_TS_FIELD = 1005
 const TIMESTAMP_TAG_BYTES = tagSize(SAFE_POINT_FIELD)
 
 /** A replica's apply position, written in the same batch as its data. */
@@ -56,7 +57,7 @@ export async function readRaftRecord(reader: RawReader, regionId: number): Promi
  * batch of applied entries.
  */
 export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Array {
-  const { maxAppliedTs, maxEndingTs, safePoint } = record
+  const { maxAppliedTs, maxEndingTs, safePoint, historyStartTs = 0n } = record
   const { last } = record.applied
   const membership = toStoredMembership(record.applied.membership)
   const membershipSize = storedMembershipSize(membership)
@@ -68,7 +69,8 @@ export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Arr
         bytesFieldSize(membershipSize, MEMBERSHIP_FIELD) +
         timestampSize(maxAppliedTs) +
         timestampSize(maxEndingTs) +
-        timestampSize(safePoint),
+        timestampSize(safePoint) +
+        timestampSize(historyStartTs),
     ),
   )
   writer.number(1, regionId)
@@ -79,6 +81,7 @@ export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Arr
   writer.bigint(MAX_APPLIED_TS_FIELD, maxAppliedTs)
   writer.bigint(MAX_ENDING_TS_FIELD, maxEndingTs)
   writer.bigint(SAFE_POINT_FIELD, safePoint)
+  writer.bigint(HISTORY_START_TS_FIELD, historyStartTs)
   return writer.bytes
 }
 
@@ -89,8 +92,9 @@ export function decodeRaftRecord(bytes: Uint8Array): RaftRecord {
   const record = fromBinary(RaftMetaSchema, bytes)
   const { term, appliedIndex, membership } = record
   const last = { index: Number(appliedIndex), term: Number(term) }
-  const { maxAppliedTs, maxEndingTs, safePoint } = record
-  return { applied: { last, membership: fromStoredMembership(membership) }, maxAppliedTs, maxEndingTs, safePoint }
+  const { maxAppliedTs, maxEndingTs, safePoint, historyStartTs } = record
+  const applied = { last, membership: fromStoredMembership(membership) }
+  return { applied, maxAppliedTs, maxEndingTs, safePoint, historyStartTs }
 }
 
 /** Deletes a region's data and its Raft record in one batch. It also discards the rest of an interrupted snapshot. */

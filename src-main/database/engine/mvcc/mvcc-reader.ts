@@ -86,9 +86,9 @@ export class MvccReader implements EngineReader {
     }
   }
 
-  scan({ range, ts, keysOnly = false }: EngineScanOptions): EngineScan {
+  scan({ range, ts, atMs = this.#nowMs(), keysOnly = false }: EngineScanOptions): EngineScan {
     const versions = this.#store.rawEngine.iterate({ range: encodeRange(range) })
-    const scan = new MvccScan(versions, ts, keysOnly, this.#nowMs())
+    const scan = new MvccScan(versions, ts, keysOnly, atMs)
     try {
       this.#checkSafePoint(ts)
     } catch (error) {

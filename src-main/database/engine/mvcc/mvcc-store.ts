@@ -30,8 +30,8 @@
 // removes both versions of bob. A value whose TTL has expired counts as a tombstone. Deleting a range is the exception
 // to all this: it removes the versions at once.
 //
-// Stores fetch timestamps a few seconds ahead, so a new write can still appear below a recent read. Only transactions
-// rule that out.
+// Stores fetch timestamps a few seconds ahead, so a new write can still appear below a recent read. It is always above
+// the region's last write, though, which client/read-points.ts uses to read many regions as of one moment.
 //
 // A seek needs an iterator, which costs far more than a get. So `MvccStore` caches the newest timestamp of recent keys,
 // which gives it their exact stored keys, and can build a Bloom filter to recognize new keys.

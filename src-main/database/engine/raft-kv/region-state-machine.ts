@@ -14,7 +14,7 @@ import { stage, stageOfRawWrite, type Tracer } from '#database/tracing/stage'
 import { noProbe, type TraceProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import { applyCommands, regionRefusalOf, type ApplyTimings, type ApplyResult } from '../apply/apply-commands'
-import { decideChange, decidePeerChange } from '../apply/decide-change'
+import { decideChange, onlyVersionBounds, decidePeerChange } from '../apply/decide-change'
 import {
   discardIncompleteIngests,
   EMPTY_RAFT_RECORD,
@@ -278,8 +278,8 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
 
   async #restore(applied: AppliedState, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     const [preamble, dataOffset] = await readPreamble(bytes)
-    const { regionId, maxAppliedTs, maxEndingTs, safePoint, frozen } = preamble
-    const record = { applied, maxAppliedTs, maxEndingTs, safePoint }
+    const { regionId, safePoint, frozen } = preamble
+    const record = { applied, ...onlyVersionBounds(preamble) }
     if (regionId !== this.#region.id) {
       throw damagedSnapshotStream(text('damageReasons.snapshot.otherRegion', { regionId, expected: this.#region.id }))
     }

@@ -62,12 +62,13 @@ export async function readPreamble(snapshot: AsyncIterable<Uint8Array>): Promise
 
 function readPreambleMessage(preamble: PreambleMessage): SnapshotPreamble {
   const { regionId, startKey, endKey, members, lastChangeJobId, frozen } = preamble
-  const { maxAppliedTs, maxEndingTs, safePoint } = preamble
+  const { maxAppliedTs, maxEndingTs, safePoint, historyStartTs } = preamble
   if (members === undefined) throw damagedSnapshotStream(text('damageReasons.snapshot.noMembers'))
   return {
     maxAppliedTs,
     maxEndingTs,
     safePoint,
+    historyStartTs,
     ...plainOf({ regionId, members, lastChangeJobId }),
     range: { start: startKey, end: endKey },
     epoch: epochOf(preamble),

@@ -363,3 +363,15 @@ export function checkNoCoprocessor<Desc extends DescMessage>(
   if (coprocessor === undefined || toBinary(schema, coprocessor).length === 0) return
   throw dingoError(Errno.ENOT_SUPPORT, text('storeRequests.coprocessor'))
 }
+
+/** Returns the timestamp of a scan, and the wall time in ms at which it judges expiry. Either is undefined for now. */
+export const scanMomentOf = ({
+  ts = 0n,
+  context,
+}: {
+  readonly ts?: bigint
+  readonly context?: Context | undefined
+}) => ({
+  ts: readTimestampOf(ts),
+  atMs: Number(context?.sandbox ?? 0n) || undefined,
+})

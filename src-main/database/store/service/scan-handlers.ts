@@ -9,7 +9,7 @@ import {
   checkRange,
   checkRangeInRegion,
   plainRangeOf,
-  readTimestampOf,
+  scanMomentOf,
   checkEpoch,
   checkNoCoprocessor,
   checkNotNegative,
@@ -58,7 +58,7 @@ export function scanHandlers(context: StoreServiceContext) {
     const session = scans.open(id, { regionId, version: epoch.version, autoRelease: !request.disableAutoRelease })
     try {
       const reader = await storage.newReader(call)
-      await session.attach(reader.scan({ range, ts: readTimestampOf(request.ts), keysOnly: request.keyOnly }))
+      await session.attach(reader.scan({ range, ...scanMomentOf(request), keysOnly: request.keyOnly }))
       return await fetchPage(call, session, id, request.maxFetchCnt > 0n ? request.maxFetchCnt : 0n)
     } catch (thrown) {
       scans.discard(id, session)

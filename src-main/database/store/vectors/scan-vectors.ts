@@ -5,7 +5,7 @@ import { vectorIdOf, vectorKeyIn } from '#database/model/keys/vector-key'
 import { text } from '#locales/database/text'
 import type { Context } from '#proto/dingodb/store_pb'
 import { checkRegionUnchanged, type RegionRequestContext, type StoreServiceContext } from '../service/region-handler'
-import { checkNotNegative, checkState, readTimestampOf } from '../service/request-checks'
+import { checkNotNegative, checkState, scanMomentOf } from '../service/request-checks'
 import type { StoredVector } from './stored-vector'
 
 // The limits of a page keep the work between two turns of the event loop at a few ms.
@@ -40,8 +40,7 @@ export async function* scanVectors(
   { start, end, costPerRow = 1 }: ScanOptions = {},
 ): AsyncGenerator<readonly StoredVector[], void> {
   const { region, rpc } = call
-  const { ts = 0n } = request
-  checkNotNegative(ts, 'ts')
+  checkNotNegative(request.ts ?? 0n, 'ts')
   checkState(region)
   const reader = await context.storage.newReader(call)
   const range = intersectRanges(region.range, {
@@ -50,7 +49,7 @@ export async function* scanVectors(
   })
   if (range === undefined) return
   const pageRows = Math.min(MAX_PAGE_ROWS, Math.ceil(MAX_PAGE_COST / costPerRow))
-  const scan = reader.scan({ range, ts: readTimestampOf(ts) })
+  const scan = reader.scan({ range, ...scanMomentOf(request) })
   try {
     for (;;) {
       const rows = await scan.next(pageRows, MAX_PAGE_BYTES)

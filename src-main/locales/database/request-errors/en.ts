@@ -67,6 +67,14 @@ export const en = {
     'The row {key} is locked by a transaction that has neither committed nor rolled back. Try again, or end the transaction with "lock resolve".',
   committedDuringRead:
     'The result is missing a change to {key}, whose transaction committed during the read. Read again.',
+  rangeDeleted:
+    'The result may lack rows from {key} on: during the read, a range was deleted there, or a region was dropped or emptied. Read again.',
+  regionDropped: 'Rows may be missing: region {region} was dropped during the read. Try again.',
+  noSnapshot:
+    'These stores have no snapshots without transactions, so each region was read at its own moment. If the rows were changed meanwhile, the result may be a state that never existed.',
+  collecting: 'DingoDB is collecting garbage, so a row that was deleted during the read may be missing.',
+  changedDuringRead: 'The rows from {key} on changed while other regions were read. Read again.',
+  findingMoment: 'Finding one moment of all regions',
   versionsCollected:
     'Garbage collection may have removed versions that this read needs. Read again, or let the cluster keep old versions longer.',
   mayBeCollected:

@@ -63,6 +63,13 @@ export const zhCN: Texts<typeof en> = {
   missingRegion: '结果不完整，因为从 {key} 起的 key 没有 Region。请检查该表或它的某个 Region 是否已被删除。',
   undecidedRow: '行 {key} 被一个既未提交也未回滚的事务锁定。请重试，或用“lock resolve”结束该事务。',
   committedDuringRead: '结果缺少对 {key} 的更改，其事务在读取期间提交。请重新读取。',
+  rangeDeleted: '结果可能缺少从 {key} 开始的行：读取期间那里有范围被删除，或有 Region 被删除或清空。请重新读取。',
+  regionDropped: '可能缺少行：读取期间 Region {region} 被删除。请重试。',
+  noSnapshot:
+    '不使用事务时，这些 Store 没有快照，因此每个 Region 是在不同时刻读取的。如果其间行有变化，结果可能是一个从未存在过的状态。',
+  collecting: 'DingoDB 正在进行垃圾回收，因此读取期间被删除的行可能缺失。',
+  changedDuringRead: '读取其他 Region 期间，从 {key} 开始的行发生了变化。请重新读取。',
+  findingMoment: '确定所有 Region 的同一时刻',
   versionsCollected: '垃圾回收可能已清除本次读取所需的版本。请重新读取，或让集群将旧版本保留更久。',
   mayBeCollected: '行 {key} 在读取期间被写入，DingoDB 可能已清除它的旧版本。请停止垃圾回收或写入，然后重新读取。',
   notOnStores: {

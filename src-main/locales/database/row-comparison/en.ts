@@ -69,11 +69,13 @@ export const en = {
     optionHint:
       'DingoDB can leave out the rows of a damaged file without an error. To notice that, every replica counts its rows.',
     differs: 'DingoDB may have left out rows. {findings}',
-    transfer: 'Run "region transfer {region} {store}", so that the replica with the most rows leads.',
+    transfer: 'Run "region transfer {region} {store} --force", so that the replica with the most rows leads.',
     advice:
       'To accept the rows that the leaders have, try again without comparing the replicas (--no-compare). "region compare --rows" explains how to replace a replica.',
     unchecked:
       'Rows may be missing: not all replicas of region {region} were compared. {reason} | Rows may be missing: not all replicas of {count} regions were compared. Region {region}: {reason}',
+    short:
+      'Rows may be missing: region {region} has returned {count} row, but its store last reported {reported}. {reason} | Rows may be missing: region {region} has returned {count} rows, but its store last reported {reported}. {reason}',
     regionsChanged:
       'Rows may be missing: regions have changed since the read, so not all replicas were compared. Try again.',
     failed: 'Rows may be missing: not all replicas were compared. {reason}',

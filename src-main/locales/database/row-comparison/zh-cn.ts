@@ -60,10 +60,11 @@ export const zhCN: Texts<typeof en> = {
     option: '对比各副本',
     optionHint: '文件损坏时，DingoDB 可能漏掉其中的行而不报错。为了发现这种情况，每个副本都会统计自己的行。',
     differs: 'DingoDB 可能漏掉了一些行。{findings}',
-    transfer: '请运行“region transfer {region} {store}”，让行数最多的副本成为 leader。',
+    transfer: '请运行“region transfer {region} {store} --force”，让行数最多的副本成为 leader。',
     advice:
       '如果接受各 leader 现有的行，请关闭副本对比（--no-compare）后重试。“region compare --rows”会说明如何替换副本。',
     unchecked: '可能缺少行：有 {count} 个 Region 的副本未全部对比。Region {region}：{reason}',
+    short: '可能缺少行：Region {region} 返回了 {count} 行，但它的 Store 上次报告的是 {reported} 行。{reason}',
     regionsChanged: '可能缺少行：读取之后 Region 发生了变化，因此副本未全部对比。请重试。',
     failed: '可能缺少行：副本未全部对比。{reason}',
     single: '有 {count} 个 Region 只有一个副本，因此无法发现因文件损坏而漏掉的行。',

@@ -11,8 +11,6 @@ export const en = {
     'The cluster has {count} store, so each region gets {count} replica instead of {usual}. | The cluster has {count} stores, so each region gets {count} replicas instead of {usual}.',
   fewerIndexNodes:
     'The cluster has {count} index node, so each region gets {count} replica instead of {usual}. | The cluster has {count} index nodes, so each region gets {count} replicas instead of {usual}.',
-  regionRecreated:
-    'Rows may be missing: a region was dropped during the read, and region {region} was created. Try again.',
   keyMayExist: 'The key was not found, but it may exist: the columns and partitions of {table} are unknown.',
   needsRow: '{table} has columns, so it needs a row instead of a key and a value.',
   notTransactional: 'The table {table} is not for transactions.',

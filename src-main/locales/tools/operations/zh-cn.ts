@@ -11,7 +11,6 @@ export const zhCN: Texts<typeof en> = {
   otherName: '请换一个名称。',
   fewerStores: '集群有 {count} 个 Store，因此每个 Region 有 {count} 个副本，而不是 {usual} 个。',
   fewerIndexNodes: '集群有 {count} 个索引节点，因此每个 Region 有 {count} 个副本，而不是 {usual} 个。',
-  regionRecreated: '可能缺少行：读取期间有 Region 被删除，并新建了 Region {region}。请重试。',
   keyMayExist: '没有找到这个键，但它可能存在：{table} 的列和分区未知。',
   needsRow: '{table} 有列，因此需要一行数据，而不是键和值。',
   notTransactional: '表 {table} 不能用于事务。',

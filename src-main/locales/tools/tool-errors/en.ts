@@ -1,7 +1,7 @@
 /** Errors of lessons, simulations and saved clusters. */
 export const en = {
   noRawVersions:
-    'A running DingoDB cannot list the versions of a key outside of transactions. The folder of a stopped store has them.',
+    'Outside of transactions, a running DingoDB lists versions only for a whole region, which this program does not read for one key. The folder of a stopped store has them.',
   saveCancelled: 'Saving the cluster was cancelled.',
   regionNotOnNode: '{address} did not have region {ids}.',
   noSavedRegion: 'The saved cluster has no region {regionId}.',

@@ -2,7 +2,8 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  noRawVersions: '运行中的 DingoDB 无法列出事务之外的键的版本。已停止的 Store 的文件夹中有这些版本。',
+  noRawVersions:
+    '在事务之外，运行中的 DingoDB 只能列出整个 Region 的版本，本程序不会为一个键读取整个 Region。已停止的 Store 的文件夹中有这些版本。',
   saveCancelled: '已取消保存集群。',
   regionNotOnNode: '{address} 当时没有 Region {ids}。',
   noSavedRegion: '已保存的集群没有 Region {regionId}。',

@@ -1,12 +1,14 @@
 // DingoDB answers a scan that meets a damaged block of an SST file as if the data ended there. The store's count of its
-// replica ends at the same block, so the counts of the other replicas reveal the loss. The number of rows that were read
-// cannot be compared with these counts, which include old versions and deletions.
+// replica ends at the same block, so the counts of the other replicas reveal the loss. Counting makes every replica read
+// its whole region. So a list of rows asks for it only if the rows do not match the number that the store last reported.
 
-import { Budget } from '#base/budget'
+import { Budget, MEBIBYTE } from '#base/budget'
 import { compareBytes } from '#base/bytes/bytes'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { Semaphore } from '#base/queues'
 import type { ClusterClient } from '#database/client/cluster-client'
+import type { ClusterSnapshot, RegionRead } from '#database/client/cluster-snapshot'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
@@ -24,10 +26,17 @@ import {
 
 /** The result of {@link checkRead} if no replicas differ. */
 export interface ReadCheck {
-  /** The outcome is `incomplete` if a replica was not compared, or else `single` if a region has only one replica. */
-  readonly outcome: 'equal' | 'single' | 'incomplete'
-  /** The sentences that say what was not compared. */
+  /**
+   * The outcome is `incomplete` if a replica was not compared, or else `single` if a region has only one replica. It is
+   * undefined if no comparison was needed or wanted.
+   */
+  readonly outcome: 'equal' | 'single' | 'incomplete' | undefined
+  /** False if the rows may not be those of one moment. */
+  readonly isSnapshot?: false
+  /** The sentences that say what is not guaranteed, and what was not compared. */
   readonly notes: readonly Text[]
+  /** The regions of a list that have returned fewer rows than reported, for an unknown reason. */
+  readonly doubtfulRegionIds?: readonly number[]
   /** The gaps of a read of folders, as `--json` prints them. */
   readonly ofFolders?: {
     readonly code: 'FOLDER_MAY_BE_OLD' | 'FOLDER_ROWS_MISSING'
@@ -47,6 +56,8 @@ export interface ReadCheck {
 export interface ReadCheckOptions {
   /** Whether the user has turned the check off. */
   readonly skipsComparison?: boolean | undefined
+  /** Whether the rows come from a saved cluster, which needs no check. */
+  readonly isSaved?: boolean | undefined
   /** The ranges that must have regions. By default, all must. */
   readonly required?: readonly KeyRange[]
   /** The tables, which name the keys that folders lack. Only a read of folders needs them. */
@@ -55,25 +66,107 @@ export interface ReadCheckOptions {
 }
 
 const MAX_PARALLEL_REGIONS = 4
+/** The share of the reported rows that a list may lack without a comparison. The report can be five minutes old. */
+const TOLERATED_SHORTFALL = 0.01
+const MAX_NOTES = 5
 
 /**
  * Checks a finished read of DingoDB by comparing the replicas of all regions in the ranges. Every replica reads its whole
  * region, so call it only if the user has asked to count or save rows. For folders, it says what they lack.
  *
- * @returns undefined if the check is turned off, and for our own stores, which report damage themselves
+ * @returns undefined if there is nothing to say, as for our own stores, which report damage themselves
  * @throws SandboxError CLIENT_INCOMPLETE_READ if replicas differ; CANCELLED, CLIENT_CLOSED
  */
 export async function checkRead(
   client: ClusterClient,
+  snapshot: ClusterSnapshot | undefined,
   ranges: readonly KeyRange[],
-  { skipsComparison = false, required = ranges, names, signal }: ReadCheckOptions,
+  options: ReadCheckOptions,
 ): Promise<ReadCheck | undefined> {
+  const { skipsComparison = false, isSaved = false, names } = options
   const folders = foldersOf(client)
   if (folders !== undefined) {
     assert(names !== undefined, 'a read of folders has the names of their tables')
     return (await import('../folder-findings')).checkFolderRead(folders, ranges, names)
   }
-  if (skipsComparison || ranges.length === 0) return undefined
+  if (isSaved) return undefined
+  const check = skipsComparison || ranges.length === 0 ? undefined : await compareReplicas(client, ranges, options)
+  return withCaveats(snapshot, check)
+}
+
+/** The options of {@link checkListedRows}. */
+export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsComparison' | 'isSaved' | 'signal'> {
+  /** For a page: the key at which the earlier pages began, and their number of rows in the page's first region. */
+  readonly earlier?: { readonly start: Uint8Array; readonly rows: number }
+}
+
+/**
+ * Checks the regions that a list of rows has read from their start to their end. It compares the replicas of a region that has
+ * returned fewer rows than its store has reported, or for which DingoDB reports no number, as with transactions.
+ *
+ * @returns `incomplete` only if rows are short of the report, and the replicas could not explain it
+ * @throws as {@link checkRead}
+ */
+export async function checkListedRows(
+  client: ClusterClient,
+  snapshot: ClusterSnapshot,
+  { skipsComparison = false, isSaved = false, signal, earlier }: ListCheckOptions,
+): Promise<ReadCheck | undefined> {
+  if (isSaved || foldersOf(client) !== undefined) return undefined
+  if (skipsComparison || client.readsStoresAlone) return withCaveats(snapshot, undefined)
+  const differing: Array<{ region: number; counts: ReplicaCounts }> = []
+  const notes: Text[] = []
+  const doubtfulRegionIds: number[] = []
+  const checkRegion = async ({ id: region, range, start, rows: newRows, hasEnded }: RegionRead, position: number) => {
+    const before = (position === 0 ? earlier : undefined) ?? { start, rows: 0 }
+    if (!hasEnded || compareBytes(before.start, range.start) > 0) return
+    const rows = before.rows + newRows
+    const { entry, status } = await client.regions.get(region, { signal })
+    const { keyCount: reported = 0, sizeBytes = 0 } = status.size ?? {}
+    const isShort = rows < reported * (1 - TOLERATED_SHORTFALL)
+    // Browsing must stay cheap for the cluster, so a small region that fits on one page is not counted without a sign.
+    const isGlance = earlier !== undefined && before.rows === 0 && sizeBytes <= MEBIBYTE
+    if (!isShort && (reported > 0 || isGlance)) return
+    const counts = entry.peers.length === 1 ? undefined : await countReplicas(client, entry, { signal, timeoutMs: 0 })
+    const lacking = counts?.counts.filter(({ storeId }) => counts.lackingStoreIds.includes(storeId)) ?? []
+    // A follower matters only if the rows are short, which suggests that it led during the read.
+    if (counts !== undefined && lacking.some(({ isLeader }) => isLeader || isShort)) differing.push({ region, counts })
+    const reason = counts === undefined ? [text('rowComparison.read.single', { count: 1 })] : describeUncounted(counts)
+    if (reason.length === 0) return
+    if (isShort) doubtfulRegionIds.push(region)
+    notes.push(
+      isShort
+        ? text('rowComparison.read.short', { region, count: rows, reported, reason })
+        : text('rowComparison.read.unchecked', { count: 1, region, reason }),
+    )
+  }
+  const semaphore = new Semaphore(MAX_PARALLEL_REGIONS)
+  const checks = snapshot.regionReads.map((read, position) =>
+    semaphore
+      .run(() => checkRegion(read, position))
+      .catch((thrown: unknown) => {
+        ignoreCallFailure(thrown)
+        notes.push(text('rowComparison.read.failed', { reason: SandboxError.from(thrown).fullText }))
+      }),
+  )
+  await Promise.allSettled(checks)
+  await Promise.all(checks)
+  if (differing.length > 0) throw differenceError(differing)
+  const outcome = doubtfulRegionIds.length > 0 ? 'incomplete' : undefined
+  return withCaveats(snapshot, { outcome, notes: notes.slice(0, MAX_NOTES), doubtfulRegionIds })
+}
+
+function withCaveats(snapshot: ClusterSnapshot | undefined, check: ReadCheck | undefined): ReadCheck | undefined {
+  const caveats = snapshot?.caveats ?? []
+  if (caveats.length === 0) return check
+  return { ...check, outcome: check?.outcome, isSnapshot: false, notes: [...(check?.notes ?? []), ...caveats] }
+}
+
+async function compareReplicas(
+  client: ClusterClient,
+  ranges: readonly KeyRange[],
+  { required = ranges, signal }: ReadCheckOptions,
+): Promise<ReadCheck | undefined> {
   const listParts = () => splitByRegion(client, ranges, { signal, budget: new Budget('regions') })
   const countsByRegion = new Map<number, ReplicaCounts | 'single'>()
   const doubts: Text[] = []

@@ -7,7 +7,8 @@ const TIMEOUT_MS = 3_000
 /**
  * Asks stores for the exact row counts of regions; their reports are estimates and can be a minute old. Counting reads
  * every key, so a remote cluster is never asked.
- * @returns the counts by region id, without regions whose store did not answer or whose range has changed
+ * @returns the counts by region id, without regions whose store did not answer or whose range has changed. It
+ * is empty if one of several regions had a write meanwhile, because the sum could then be a number that the table never had.
  */
 export async function countRegionRows(
   reader: ClusterReader,
@@ -15,6 +16,9 @@ export async function countRegionRows(
 ): Promise<Map<number, number>> {
   const counts = new Map<number, number>()
   if (reader.isRemote) return counts
+  const readLastWrites = async () =>
+    replicas.length > 1 ? (await reader.client().lastWrites(replicas, { timeoutMs: TIMEOUT_MS })).join() : ''
+  const lastWrites = await readLastWrites()
   await Promise.allSettled(
     replicas.map(async ({ regionId, storeId, start, end }) => {
       const { node } = await inspectNode(reader, storeId)
@@ -22,5 +26,5 @@ export async function countRegionRows(
       if (rows !== undefined) counts.set(regionId, rows)
     }),
   )
-  return counts
+  return lastWrites === (await readLastWrites()) ? counts : new Map()
 }

@@ -1,12 +1,14 @@
 import { Budget } from '#base/budget'
-import { keyAfter, largerKey } from '#base/bytes/bytes'
+import { compareBytes, keyAfter, largerKey } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
+import { readVerifiedPage } from '#database/client/verified-page'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import { checkListedRows } from '../comparison/check-read'
 import { rangesOfTables, type Catalogue } from '../tables/catalogue'
 import { keyViewOf, type KeyView } from './key-view'
 import { rowTable, rowView, type RowTable, type RowView } from './row-view'
@@ -36,6 +38,8 @@ export interface PairPageRequest {
   readonly rangeEnd: Uint8Array
   /** The maximum number of pairs to return, from 1 to 1,000. */
   readonly limit: number
+  /** The number of pairs from `rangeStart` to `from`, if earlier pages have had them all and they are in one region. */
+  readonly rowsBefore?: number | undefined
 }
 
 export const VALUE_PREVIEW_BYTES = 4096
@@ -45,7 +49,6 @@ const MAX_CELL_LENGTH = 1024
 const MAX_PAGE_BYTES = 1024 * 1024
 /** The limit for reading one page, which counts whole values rather than their previews. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
-const MAX_ATTEMPTS = 5
 const LOCKS_TIMEOUT_MS = 3_000
 /** Skips index regions silently: the screen already says that vectors and documents are not listed. */
 const onIndexRegion = () => undefined
@@ -53,21 +56,31 @@ const onIndexRegion = () => undefined
 /**
  * Reads a page of pairs from one snapshot, so that it never shows half a transaction. The page ends at the limit, at 1
  * MiB, or before unreadable pairs, for which the next page throws.
- * @returns the pairs, their tables with columns, and the start of the next page, if there is one
- * @throws the errors of a scan
+ * @returns the pairs, their tables with columns, the start of the next page if there is one, and what is not guaranteed
+ * @throws the errors of a scan, and of {@link checkListedRows}
  */
-export async function readPairs(client: ClusterClient, catalogue: Catalogue, request: PairPageRequest) {
-  let snapshot = client.snapshot('page')
-  for (let attempt = 1; ; attempt += 1) {
-    const page = await readUnverifiedPage(client, snapshot, catalogue, request)
-    try {
-      await snapshot.verify()
-      return page
-    } catch (thrown) {
-      if (!SandboxError.is(thrown, 'CLIENT_INCOMPLETE_READ') || attempt === MAX_ATTEMPTS) throw thrown
-    }
-    // With the same timestamp, each attempt meets fewer undecided transactions.
-    snapshot = client.snapshot('page', snapshot.timestamp)
+export async function readPairs(
+  client: ClusterClient,
+  catalogue: Catalogue,
+  request: PairPageRequest,
+  isSaved = false,
+) {
+  const { from, rangeStart, rowsBefore } = request
+  const { snapshot, ...page } = await readVerifiedPage(client, async (snapshot) => ({
+    ...(await readUnverifiedPage(client, snapshot, catalogue, request)),
+    snapshot,
+  }))
+  const earlier = { start: rowsBefore === undefined ? largerKey(from, rangeStart) : rangeStart, rows: rowsBefore ?? 0 }
+  try {
+    return { ...page, check: await checkListedRows(client, snapshot, { isSaved, earlier }) }
+  } catch (thrown) {
+    // Show the rows up to the damage. The request for the next page reports the error.
+    const { regionIds } = SandboxError.from(thrown).details
+    const damaged = snapshot.regionReads.find(({ id }) => Array.isArray(regionIds) && regionIds.includes(id))
+    const pairs = page.pairs.filter(({ key }) => damaged && compareBytes(key.bytes, damaged.range.end) < 0)
+    const lastPair = pairs.at(-1)
+    if (lastPair === undefined) throw thrown
+    return { ...page, pairs, nextKey: keyAfter(lastPair.key.bytes), check: undefined }
   }
 }
 

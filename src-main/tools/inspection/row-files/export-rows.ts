@@ -1,11 +1,11 @@
 import { noBytes } from '#base/bytes/bytes'
 import { missingRegionError } from '#database/client/client-core'
 import type { ClusterClient } from '#database/client/cluster-client'
+import type { SnapshotState } from '#database/client/cluster-snapshot'
 import { rangeContains } from '#database/model/key-range'
 import { isUnreadable } from '#database/model/rows/cells'
 import { checkRead, type ReadCheck, type ReadCheckOptions } from '../comparison/check-read'
 import { scanPairs } from '../keys/scan-pairs'
-import { expectNoRecreatedRegion, readRegionIds } from '../regions/recreated-regions'
 import { expectDefinition, rangesOfTables, type Catalogue, type CatalogueTable } from '../tables/catalogue'
 import type { ExtraColumn } from './common/extra-columns'
 import type { RowFileFormat } from './common/file-table'
@@ -18,13 +18,9 @@ const MAX_SKIPPED_PAIRS = 100_000
 /** The number of pairs in each read. */
 const PAGE_SIZE = 1_000
 
-/** The place at which an export continues. */
-export interface ExportPosition {
+/** The place at which an export continues, and the snapshot of its first part. */
+export interface ExportPosition extends SnapshotState {
   readonly key: Uint8Array
-  /** The snapshot timestamp of the first part, at which all later parts are read. */
-  readonly timestamp?: bigint | undefined
-  /** The regions that the table had before the first part. */
-  readonly regionIds: readonly number[]
 }
 
 /** One chunk of a table's export file. */
@@ -69,16 +65,15 @@ export async function exportRows(
   const partition = partitions[partitionIndex]
   if (partition === undefined) throw missingRegionError(from?.key ?? noBytes)
   const remainingRange = { start: from?.key ?? partition.start, end: partition.end }
-  const snapshot = client.snapshot('copy', from?.timestamp)
+  const required = rangesOfTables([table])
+  const snapshot = client.snapshot('copy', { ...from, ranges: partitions, required })
   expectDefinition(client, table)
-  const regionIds = from?.regionIds ?? (await readRegionIds(client, partitions))
   const endPartBefore = async (key: Uint8Array | undefined) => {
     await snapshot.verify()
-    if (key === undefined) await expectNoRecreatedRegion(client, partitions, regionIds)
-    const check = key === undefined ? await checkRead(client, partitions, { ...checkOptions, names }) : undefined
-    return { ...part, check, next: key && { key, timestamp: snapshot.timestamp, regionIds } }
+    const check =
+      key === undefined ? await checkRead(client, snapshot, partitions, { ...checkOptions, names }) : undefined
+    return { ...part, check, next: key && { key, ...snapshot.state } }
   }
-  const required = rangesOfTables([table])
   for await (const pair of scanPairs(client, names, remainingRange, { snapshot, required, pageSize: PAGE_SIZE })) {
     if (part.text.length >= PART_CHARACTERS || part.skipped >= MAX_SKIPPED_PAIRS) return endPartBefore(pair.key)
     const cells = rowOfPair(table, pair)

@@ -11,6 +11,7 @@ import { readRaftStatuses } from '#database/client/regions/read-raft-statuses'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { Region } from '#database/model/region'
 import { roleOfReplicas, roleOfStore, type Store } from '#database/model/store'
@@ -146,13 +147,15 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader(() => sourceClient, clock).maps()
     const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && maySample(entry, names))
-    const snapshot = sourceClient.snapshot('list')
-    await inParallel(wanted, async ({ entry: { id, range }, status }) => {
+    // Waiting for silent stores again would take long.
+    const isSilent = ({ status }: MappedRegion) => silentStoreIds.includes(status.lastLeaderId ?? 0)
+    const answering = wanted.filter((region) => !isSilent(region))
+    const snapshot = sourceClient.snapshot('list', { ranges: answering.map(({ entry }) => entry.range) })
+    await inParallel(wanted, async (region) => {
+      const { id, range } = region.entry
       throwIfCancelled(signal)
       onProgress(`keys of region ${id}`)
-      // Waiting for silent stores again would take long.
-      const isSilent = silentStoreIds.includes(status.lastLeaderId ?? 0)
-      const sample = isSilent
+      const sample = isSilent(region)
         ? undefined
         : await readSample(sourceClient, snapshot, names, range, keysPerRegion, clock).catch(() => undefined)
       budget.take(sample?.saved.pairs.length ?? 0)
@@ -167,7 +170,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
     await snapshot.verify({ signal })
   }
   const wholeRanges = wholeSamples.map(({ saved }) => ({ start: saved.startKey, end: saved.endKey }))
-  const check = await checkRead(sourceClient, wholeRanges, options)
+  const check = await checkRead(sourceClient, undefined, wholeRanges, options)
   // Without the comparison, the file must not claim that no rows follow those that were read.
   for (const { saved, afterLastKey } of check?.outcome === 'incomplete' ? wholeSamples : []) {
     unreadRanges.push(unreadRange({ start: afterLastKey, end: saved.endKey }))

@@ -41,8 +41,9 @@ export function countRows(
 ): RowCount | undefined {
   let count = 0
   let isExact = true
-  for (const { regionId, rows, next } of regions) {
-    const exactCount = next === undefined ? rows.length : exactCounts?.get(regionId)
+  for (const { regionId, rows, next, check } of regions) {
+    const isWhole = next === undefined && check?.doubtfulRegionIds?.includes(regionId) !== true
+    const exactCount = isWhole ? rows.length : exactCounts?.get(regionId)
     const estimate = exactCount ?? estimateOf(regionId)
     if (estimate === undefined) return undefined
     count += Math.max(estimate, rows.length)

@@ -28,11 +28,12 @@ export function useRowSummary(
   const client = useApiClient()
   const session = useSessionStore()
 
-  /** Asks the leaders for exact row counts of the regions that the list has not read to their end. */
+  /** Asks the leaders for the exact row counts of all regions, unless the list has read them to their end. */
   async function countUnlisted(): Promise<ReadonlyMap<number, number> | undefined> {
-    const unreadSegments = rows.regions.flatMap(({ regionId, next }) => (next && line.segmentsById.get(regionId)) ?? [])
-    const bytes = unreadSegments.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)
-    const replicas = unreadSegments.flatMap(({ regionId, leaderStoreId: storeId, startKey, endKey }) =>
+    if (rows.regions.every(({ next }) => next === undefined)) return undefined
+    const segments = rows.regions.flatMap(({ regionId }) => line.segmentsById.get(regionId) ?? [])
+    const bytes = segments.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)
+    const replicas = segments.flatMap(({ regionId, leaderStoreId: storeId, startKey, endKey }) =>
       storeId ? { regionId, storeId, start: startKey.bytes, end: endKey.bytes } : [],
     )
     if (isFiltered.value || session.remote !== undefined || replicas.length === 0 || bytes > MAX_COUNTED_BYTES) {
@@ -41,7 +42,11 @@ export function useRowSummary(
     rows.counts ??= new Map()
     // Unless all stores answer, the estimates are shown.
     const counts = await client.keyspace.countRows.query({ replicas }).catch(() => undefined)
-    return counts?.size === replicas.length ? counts : undefined
+    // Rows that were listed earlier belong in the sum only if their number still holds.
+    const isCurrent = rows.regions.every(
+      (region) => region.next !== undefined || counts?.get(region.regionId) === region.rows.length,
+    )
+    return counts?.size === replicas.length && isCurrent ? counts : undefined
   }
   const counting = useCustomQuery(['keyspace.countRows'], countUnlisted, {
     isManual: true,

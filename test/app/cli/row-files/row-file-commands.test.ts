@@ -206,8 +206,9 @@ describe('commands table export and table import', () => {
     expect(await line.run('table', 'export', 'people', '--no-compare')).toEqual({
       status: 0,
       stdout: 'id,name,seen\r\n1,0x0100000001ff,\r\n',
-      stderr:
-        'Wrote the bytes of values that cannot be decoded in 1 row.\nDingoDB does not return the time to live of rows. If they have one, their copies will not expire.',
+      stderr: expect.stringMatching(
+        /^These stores have no snapshots.*\nWrote the bytes of values that cannot be decoded in 1 row\.\nDingoDB's scans do not return the time to live of rows\. If they have one, their copies will not expire\.$/,
+      ) as string,
     })
   })
 

@@ -157,6 +157,14 @@ describe.each(['r', 'x'] as const)('a range without a region (namespace %s)', (n
     await expect(saveInWindow(() => cluster.run(recreateRegionOf(zoe)))).rejects.toMatchObject(incomplete)
   })
 
+  it.each(['table export bank --format json', 'scan --table bank'])(
+    'fails "%s" if the new region also splits',
+    async (command) => {
+      afterFirstPage(() => recreateRegionOf(zoe).then(() => cluster.client.regions.split(zoe, { wait: true })))
+      expect(await run(command)).toMatchObject(failure('was dropped'))
+    },
+  )
+
   it('does not fail an export if regions split or merge meanwhile', async () => {
     const { regions } = cluster.client
     const regionIds = async () =>
@@ -260,7 +268,7 @@ describe('a locked row', () => {
 
   it('fails a read that has left it out, if it then commits before the timestamp of the read', async () => {
     const commit = { startTs: await lockForEver(cluster, [ada, zoe]), commitTs: await newTimestamp() }
-    const snapshot = connect().snapshot('list')
+    const snapshot = connect().snapshot('list', { ranges: [] })
     await cluster.run(snapshot.scanRows({ start: ada, end: keyAfter(zoe) }, {}).next())
     await callStore(cluster, txnCommit, ada, { ...commit, keys: [ada] })
     await expect(cluster.run(snapshot.verify())).rejects.toMatchObject(incomplete)
@@ -297,15 +305,6 @@ describe('garbage collection during an export', () => {
 })
 
 describe('an export without transactions', () => {
-  it('leaves out a write that comes more than five seconds after its start', async () => {
-    await createBank('r')
-    const saved = await saveInWindow(async () => {
-      await cluster.run(cluster.client.clock.sleep(6_000))
-      await run('put zoe 7 --table bank')
-    })
-    expect(valuesIn(saved)).toEqual(['100', '100'])
-  })
-
   it('fails if its vector table is dropped', async () => {
     const { vectors } = cluster.client
     await run('table create points --vector 2')

@@ -78,7 +78,7 @@ describe('a shell that reads a pipe', () => {
     expect(await piped(line, script, '--coordinators', 'a:1')).toEqual({
       status: 0,
       stdout: 'two\nlines\nwb\n',
-      stderr: '',
+      stderr: expect.stringMatching(/^These stores have no snapshots.*$/) as string,
     })
     expect(line.connections.map(({ coordinators }) => coordinators)).toEqual([['a:1']])
   })

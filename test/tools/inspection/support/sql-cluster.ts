@@ -44,7 +44,12 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
     clock,
     timed: () => client,
     transactionalReads,
-    snapshot: () => ({ scanRows: transactionalReads.scan.bind(transactionalReads), verify: () => Promise.resolve() }),
+    snapshot: () => ({
+      scanRows: transactionalReads.scan.bind(transactionalReads),
+      verify: () => Promise.resolve(),
+      regionReads: [],
+      caveats: [],
+    }),
     tables: {
       schemas: () => Promise.resolve([create(SchemaSchema, { id: { entityId: 2n }, name: 'DINGO' })]),
       list: () => Promise.resolve([]),

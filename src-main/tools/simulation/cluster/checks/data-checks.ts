@@ -89,8 +89,8 @@ async function dumpRegions(
   for (const { id } of regions) {
     const record = await readRaftRecord(rawEngine, id)
     boundsByRegion.set(id, record)
-    const { maxAppliedTs, maxEndingTs, safePoint } = record
-    dumpByRegion.set(id, [`the timestamps ${[maxAppliedTs, maxEndingTs, safePoint].join(', ')}`])
+    const { maxAppliedTs, maxEndingTs, safePoint, historyStartTs } = record
+    dumpByRegion.set(id, [`the timestamps ${[maxAppliedTs, maxEndingTs, safePoint, historyStartTs].join(', ')}`])
   }
   const ranges = regions.map(({ id, range }) => ({ id, range: encodeRange(range) }))
   for (const columnFamily of dataFamilies(rawEngine)) {

@@ -1,0 +1,56 @@
+import { maxBigInt } from '#base/collections'
+import { readRaftRecord } from '#database/engine/apply/raft-record'
+import type { Replica } from '#database/model/replica'
+import type { ServiceHandlers } from '#database/rpc/call'
+import type { ReadPointService } from '#proto/sandbox/read_point_pb'
+import type { CoordinatorTimestampProvider } from '../coordinator-timestamp-provider'
+import { storageContext } from '../storage'
+import type { StoreServiceContext } from './region-handler'
+import { withHints } from './region-hints'
+import { checkEpoch, checkState, requireRegion } from './request-checks'
+
+const MAX_LEASE_MS = 30_000
+
+/** Creates the handler that tells a client at which timestamp to read a region. client/read-points.ts explains its use. */
+export function createReadPointService({
+  clock,
+  regions,
+  server,
+  storage,
+  settings,
+  timestamps,
+}: StoreServiceContext & { readonly timestamps: CoordinatorTimestampProvider }): ServiceHandlers<
+  typeof ReadPointService
+> {
+  async function readPointOf(region: Replica) {
+    await storage.newReader(storageContext(region, settings.readMode))
+    // The record is written in one batch with the rows, so it covers every write that a read can see.
+    const { maxAppliedTs, historyStartTs = 0n } = await readRaftRecord(storage.rawEngineOf(region), region.id)
+    // A user's engine may save its record late or never, but it takes its timestamps from this store.
+    const handedOutTs = region.addedEngine === undefined ? 0n : timestamps.last || (await timestamps.next(0n))
+    return { timestamp: maxBigInt(maxBigInt(maxAppliedTs, historyStartTs), handedOutTs), historyStartTs }
+  }
+
+  return {
+    async getReadPoint({ context, leaseMs, leaseId }) {
+      const region = requireRegion(regions, context, server.storeId)
+      try {
+        checkEpoch(region, context?.regionEpoch, server)
+        checkState(region)
+        const point = await readPointOf(region)
+        checkEpoch(region, context?.regionEpoch, server)
+        checkState(region)
+        // Another leader, or the other part of a split, could have used reserved timestamps.
+        const holder = [region.id, region.epoch.version, storage.statusOf(region)?.term].join()
+        return {
+          ...point,
+          wallTimeMs: BigInt(Math.floor(clock.wallTimeMs())),
+          hadLease: timestamps.endLease(leaseId, holder),
+          leaseId: leaseMs === 0 ? 0 : timestamps.beginLease(holder, Math.min(leaseMs, MAX_LEASE_MS)),
+        }
+      } catch (thrown) {
+        throw withHints(thrown, region, server)
+      }
+    },
+  }
+}

@@ -1,0 +1,249 @@
+import { beforeEach, describe, expect, it } from 'vitest'
+import { keyAfter, noBytes } from '#base/bytes/bytes'
+import { ClusterClient } from '#database/client/cluster-client'
+import { wrapChannels } from '#database/rpc/rpc-channel'
+import { StoreService } from '#proto/dingodb/store_pb'
+import { sendToStore } from '#test/support/call-store'
+import { TestCluster } from '#test/support/test-cluster'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { readPairs } from '#tools/inspection/keys/pair-page'
+import { exportRows, type ExportPosition } from '#tools/inspection/row-files/export-rows'
+import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { CommandLine } from '../support'
+
+const bytes = (text: string) => new TextEncoder().encode(text)
+const textOf = (value: Uint8Array) => new TextDecoder().decode(value)
+const READS = ['KvScanBeginV2', 'TxnScan', 'VectorScanQuery', 'VectorCount']
+
+let cluster: TestCluster
+let line: CommandLine
+let names: Catalogue
+let table: CatalogueTable
+/** Runs after each answer, before the reading client gets it. */
+let onAnswer: (method: string) => unknown
+
+function connect(readOnly = true): ClusterClient {
+  const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => async (method, request, options) => {
+    const answer = await channel.unary(method, request, options)
+    await onAnswer(method.name)
+    return answer
+  })
+  return new ClusterClient({ ...cluster.env, channels, readOnly, coordinators: cluster.host.addresses().coordinators })
+}
+
+beforeEach(async () => {
+  cluster = await TestCluster.start()
+  line = new CommandLine()
+  line.connect = ({ readOnly }) => connect(readOnly)
+  onAnswer = () => undefined
+})
+
+const run = (command: string) => cluster.run(line.run(...command.split(' ')))
+const keyOf = (name: string) => cluster.client.tables.keys(table).encode(bytes(name))
+const put = (name: string, value: string, ttlMs?: number) => cluster.client.kv.put(keyOf(name), bytes(value), { ttlMs })
+const sleep = (ms: number) => cluster.client.clock.sleep(ms)
+
+async function regionOf(name: string) {
+  const [route] = await cluster.client.regions.scan({ start: keyOf(name), end: keyAfter(keyOf(name)) })
+  return (await cluster.client.regions.get(route?.id ?? 0)).entry
+}
+
+/** Creates a table with the rows ada=1 and zoe=1 in two regions. */
+async function createTable(options = ''): Promise<void> {
+  expect(await run(`table create jobs --split-at m ${options}`.trim())).toMatchObject({ status: 0 })
+  names = await cluster.run(new ClusterReader(() => cluster.client, cluster.client.clock).catalogue())
+  table = names.tables.find(({ name }) => name === 'jobs') as CatalogueTable
+  for (const name of ['ada', 'zoe']) await run(`put ${name} 1 --table jobs`)
+}
+
+function afterFirstRead(disturb: () => Promise<unknown>): void {
+  onAnswer = (method) => {
+    if (!READS.includes(method)) return undefined
+    onAnswer = () => undefined
+    return disturb()
+  }
+}
+
+const rowsIn = (text: string) => [...text.matchAll(/^(\w+)[,\t](\d+)/gm)].map(([, key, value]) => `${key}=${value}`)
+
+async function printedRows(command: string): Promise<string[]> {
+  const { status, stdout, stderr } = await run(command)
+  if (status !== 0) throw new Error(stderr)
+  return rowsIn(stdout)
+}
+
+const streamingReaders = {
+  'table export': () => printedRows('table export jobs --format csv'),
+  scan: () => printedRows('scan --table jobs'),
+  async 'saving in the window'() {
+    let text = ''
+    let next: ExportPosition | undefined
+    do {
+      const part = await cluster.run(exportRows(connect(), names, table, 'csv', next, ['expires_at']))
+      text += part.text
+      next = part.next
+    } while (next !== undefined)
+    return rowsIn(text)
+  },
+}
+
+async function readPage(): Promise<string[]> {
+  const request = { from: noBytes, rangeStart: keyOf('a'), rangeEnd: keyOf('zz'), limit: 10 }
+  const { pairs } = await cluster.run(readPairs(connect(), names, request))
+  const keys = cluster.client.tables.keys(table)
+  return pairs.map(({ key, value }) => `${textOf(keys.decode(key.bytes) ?? noBytes)}=${textOf(value)}`)
+}
+
+async function moveJob(): Promise<void> {
+  await put('job', '1')
+  await cluster.client.kv.delete(keyOf('zoe'))
+}
+
+const deleteSecondRegion = () => cluster.client.kv.deleteRange({ start: keyOf('n'), end: keyOf('zz') })
+
+describe.each(Object.entries(streamingReaders))('%s, of a table without transactions', (_name, read) => {
+  it.each(['raft', 'rocks', 'memory'])('has no write that began after its first row (engine %s)', async (engine) => {
+    await createTable(`--engine ${engine}`)
+    afterFirstRead(moveJob)
+    expect(await read()).toEqual(['ada=1', 'zoe=1'])
+  })
+
+  it('has no later write of a new leader that had reserved timestamps', async () => {
+    await createTable()
+    const { id, peers } = await cluster.run(regionOf('zoe'))
+    const leadInTurn = async () => {
+      for (const { storeId } of peers) {
+        await cluster.client.regions.transferLeadership(id, storeId)
+        await put('zoe', '2')
+      }
+    }
+    await cluster.run(leadInTurn().then(() => put('zoe', '1')))
+    afterFirstRead(leadInTurn)
+    expect(await read()).toEqual(['ada=1', 'zoe=1'])
+  })
+
+  it('keeps a row whose time to live is renewed meanwhile', async () => {
+    await createTable()
+    await cluster.run(put('zoe', '1', 3_000))
+    afterFirstRead(async () => {
+      await put('zoe', '2', 60_000)
+      await sleep(4_000)
+    })
+    expect(await read()).toEqual(['ada=1', 'zoe=1'])
+  })
+
+  it('fails if a range is deleted meanwhile', async () => {
+    await createTable()
+    afterFirstRead(deleteSecondRegion)
+    await expect(read()).rejects.toThrow(/deleted/)
+  })
+
+  it('still fails if the region splits after the deletion', async () => {
+    await createTable()
+    afterFirstRead(async () => {
+      await deleteSecondRegion()
+      await cluster.client.regions.split(keyOf('x'), { wait: true })
+    })
+    await expect(read()).rejects.toThrow(/deleted/)
+  })
+
+  it('fails if a region is dropped, created again, split and written meanwhile', async () => {
+    await createTable()
+    afterFirstRead(async () => {
+      const { id, range } = await regionOf('zoe')
+      await cluster.client.regions.drop(id)
+      await sleep(2_000)
+      await cluster.client.regions.create({ name: 'again', range })
+      await put('nia', '1')
+      await cluster.client.regions.split(keyOf('x'), { wait: true })
+    })
+    await expect(read()).rejects.toThrow(/deleted|dropped/)
+  })
+
+  it('succeeds after a range deletion that ended before it', async () => {
+    await createTable()
+    await cluster.run(deleteSecondRegion())
+    expect(await read()).toEqual(['ada=1'])
+  })
+
+  it('succeeds if garbage collection passes the last write of an idle region meanwhile', async () => {
+    await createTable()
+    await cluster.run(put('zoe', '1'))
+    await cluster.run(sleep(9 * 60_000))
+    afterFirstRead(() => sleep(3 * 60_000))
+    expect(await read()).toEqual(['ada=1', 'zoe=1'])
+  })
+})
+
+describe.each(Object.entries({ ...streamingReaders, 'a page of Data': readPage }))('%s', (_name, read) => {
+  it('shows a state that the table had, if writes follow every call of the reader', async () => {
+    await createTable()
+    let count = 1
+    // Each store then has timestamps in reserve, and one has older ones than the other.
+    await cluster.run(sleep(3_000).then(() => put('ada', '1')))
+    let writing = Promise.resolve()
+    onAnswer = () =>
+      (writing = writing.then(async () => {
+        count += 1
+        for (const name of ['ada', 'zoe']) await put(name, String(count))
+      }))
+    const [ada = 0, zoe = 0] = (await read()).map((row) => Number(row.slice(4)))
+    expect([0, 1], `ada=${ada} zoe=${zoe}`).toContain(ada - zoe)
+  })
+})
+
+it('reads a page of Data again if a range is deleted meanwhile', async () => {
+  await createTable()
+  afterFirstRead(async () => {
+    await put('ada', '2')
+    await deleteSecondRegion()
+  })
+  expect(await readPage()).toEqual(['ada=2'])
+})
+
+it('counts the rows of one moment', async () => {
+  await createTable()
+  afterFirstRead(moveJob)
+  expect(await run('scan --table jobs --count')).toMatchObject({ status: 0, stdout: '2\n' })
+})
+
+it.each(['scan --table points --count', 'scan --table points --keys --json', 'table export points'])(
+  '"%s" has the vectors of one moment',
+  async (command) => {
+    const { vectors, regions } = cluster.client
+    await run('table create points --vector 2')
+    const points = await cluster.run(vectors.table('points'))
+    const rowOf = (id: bigint) => ({ id, values: Float32Array.of(1, 1) })
+    await cluster.run(vectors.put(points, [1n, 900n].map(rowOf)))
+    expect(await run('region split 500 --table points')).toMatchObject({ status: 0 })
+    expect(await cluster.run(regions.scan(points.partitions[0]!.range))).toHaveLength(2)
+    afterFirstRead(async () => {
+      await vectors.put(points, [rowOf(2n)])
+      await vectors.delete(points, [900n])
+    })
+    expect((await run(command)).stdout).toMatch(/^2\n$|"id":"?1\b.*\n.*"id":"?900\b.*\n$/)
+  },
+)
+
+it('fails the export of a table with transactions if a range is deleted meanwhile', async () => {
+  await createTable('--namespace x --replicas 1')
+  afterFirstRead(() => {
+    const range = { startKey: keyOf('n'), endKey: keyOf('zz') }
+    return sendToStore(cluster, StoreService.method.txnDeleteRange, keyOf('n'), range)
+  })
+  await expect(streamingReaders['table export']()).rejects.toThrow(/deleted/)
+})
+
+it('lists whole transactions if a coordinator whose clock is behind takes over meanwhile', async () => {
+  await createTable('--namespace x')
+  await cluster.run(sleep(60_000))
+  afterFirstRead(async () => {
+    cluster.simulated.machine(22_001).clock.setWallOffset(-30_000)
+    await cluster.host.killNode(22_001)
+    await cluster.host.startNode(22_001)
+    await cluster.client.transactions.run(async (transaction) => {
+      for (const name of ['ada', 'zoe']) await transaction.put(keyOf(name), bytes('2'))
+    })
+  })
+  expect(await streamingReaders.scan()).toEqual(['ada=1', 'zoe=1'])
+})
