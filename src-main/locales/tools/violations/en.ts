@@ -75,6 +75,7 @@ export const en = {
   noOrderSince:
     'At event {event}, {store} gave {client} a wrong answer for region {region}: {operation}, although {write} was confirmed at event {since}.',
   scanOrder: 'A scan of {client} returned the key {key} twice, out of order, or outside of its range.',
+  scanMoment: 'A scan of {client} returned a state that the table never had: {key} does not fit the other rows.',
   vectorSearch: 'A search of {client} in {table} near [{point}] got an impossible answer: {reason}',
   vectorSearchOdd: 'A search of {client} in {table} for odd vectors near [{point}] got an impossible answer: {reason}',
   vectorOrder: 'it has the vector {id} twice, out of order, or beyond its limit.',

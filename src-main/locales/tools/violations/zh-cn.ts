@@ -62,6 +62,7 @@ export const zhCN: Texts<typeof en> = {
   noOrderSince:
     '在事件 {event}，{store} 为 Region {region} 给了 {client} 错误的结果：{operation}，但 {write} 在事件 {since} 已确认。',
   scanOrder: '{client} 的扫描返回的 key {key} 重复、顺序错误或超出范围。',
+  scanMoment: '{client} 的扫描返回了表从未有过的状态：{key} 与其他行不属于同一时刻。',
   vectorSearch: '{client} 在 {table} 中搜索 [{point}] 附近的向量，得到了不可能的结果：{reason}',
   vectorSearchOdd: '{client} 在 {table} 中搜索 [{point}] 附近的奇数向量，得到了不可能的结果：{reason}',
   vectorOrder: '向量 {id} 重复、顺序错误或超出数量上限。',

@@ -21,8 +21,7 @@ export interface RangeOperation {
  */
 export function operationsByKey(operation: RangeOperation): readonly KeyValueOperation[] {
   const { client, table, ranges, rows, calledAt, returnedAt } = operation
-  const keys = [...table.used].filter(([, encodedKey]) => ranges.some((range) => rangeContains(range, encodedKey)))
-  return keys.map(([name]): KeyValueOperation => {
+  return keysIn(table, ranges).map((name): KeyValueOperation => {
     const key = table.historyKey(name)
     const call = { client, calledAt }
     if (returnedAt === undefined) return { ...call, outcome: 'unknown', input: { kind: 'delete', key } }
@@ -31,3 +30,7 @@ export function operationsByKey(operation: RangeOperation): readonly KeyValueOpe
     return { ...completedCall, input: { kind: 'get', key, isScanned: true }, output: rows.get(name) ?? null }
   })
 }
+
+/** Returns the names of the keys in the ranges that clients have used during the run. */
+export const keysIn = (table: WorkloadTable, ranges: readonly KeyRange[]): readonly string[] =>
+  [...table.used].flatMap(([name, key]) => (ranges.some((range) => rangeContains(range, key)) ? name : []))

@@ -11,7 +11,8 @@ import { Errno } from '#proto/dingodb/error_pb'
 import type { CheckName } from '#tools/lab/common/lab-rules'
 import { ClientHistory, type HistoryViolation } from '#tools/simulation/client-history'
 import type { KeyValueInput, KeyValueOutput } from '#tools/simulation/linearizability/models/key-value'
-import { operationsByKey, type RangeOperation } from '../checks/range-history'
+import { keysIn, operationsByKey, type RangeOperation } from '../checks/range-history'
+import { createMomentCheck } from '../checks/scan-moments'
 import { WrittenVersions } from '../checks/written-versions'
 import { sendWriteBatch } from './client-batches'
 import type { ClientPool } from './client-pool'
@@ -78,6 +79,8 @@ export class KeyValueWorkload {
   readonly history = new ClientHistory()
   readonly #options: KeyValueWorkloadOptions
   readonly #rangeOperations: RangeOperation[] = []
+  /** The scans that have succeeded, each with the position of its first row. */
+  readonly #wholeScans: Array<RangeOperation & { readonly firstRowAt: number }> = []
   readonly #versions = new WrittenVersions()
   /** The newest timestamp of confirmed writes, by key in the history. */
   readonly #newestTs = new Map<string, bigint>()
@@ -208,7 +211,7 @@ export class KeyValueWorkload {
     return (await Promise.all(reads)).find((response) => SandboxError.is(response)) ?? rows
   }
 
-  /** Scans a range, records it, and checks the order of its keys. Returns the values by key, or the error. */
+  /** Scans a range from one snapshot, records it, and checks the order of its keys. Returns the values by key, or the error. */
   async scan(
     table: WorkloadTable,
     [start, end]: KeyNames,
@@ -223,11 +226,15 @@ export class KeyValueWorkload {
     let error: SandboxError | undefined
     const reportMisplaced = (key: string) =>
       this.#options.report('complete-scans', text('violations.scanOrder', { client: name, key }), table, key)
-    for (const range of table.ranges(start, end)) {
+    const requestedRanges = table.ranges(start, end)
+    const snapshot = client.snapshot('list', { ranges: requestedRanges })
+    let firstRowAt: number | undefined
+    for (const range of requestedRanges) {
       let scannedUpTo = range.start
       let remainingRows = limit ?? Infinity
       try {
-        for await (const { key, value } of client.kv.scan(range, { pageSize: page, limit, timeoutMs })) {
+        for await (const { key, value } of snapshot.scanRaw(range, { pageSize: page, limit, timeoutMs })) {
+          firstRowAt ??= this.history.nextPosition()
           const keyName = table.decode(key) ?? ''
           if (!rangeContains({ start: scannedUpTo, end: range.end }, key)) reportMisplaced(keyName)
           scannedUpTo = keyAfter(key)
@@ -237,6 +244,7 @@ export class KeyValueWorkload {
           if (pauseMs !== undefined) await client.clock.sleep(pauseMs)
         }
         if (remainingRows > 0) scannedUpTo = range.end
+        if (range === requestedRanges.at(-1)) await snapshot.verify({ timeoutMs })
       } catch (thrown) {
         if (!SandboxError.is(thrown)) throw thrown
         // The client rejects a page with a misplaced key. It is still a violation, because no fault can cause it.
@@ -254,8 +262,27 @@ export class KeyValueWorkload {
     if (error === undefined) log.recordResponse(request, rows.size)
     else log.recordFailure(request, error)
     const returnedAt = this.#reservePosition(request)
-    if (!table.isDropped) this.#rangeOperations.push({ client: name, table, ranges, rows, calledAt, returnedAt })
+    if (table.isDropped) return error ?? rows
+    const operation = { client: name, table, ranges, rows, calledAt, returnedAt }
+    this.#rangeOperations.push(operation)
+    if (error === undefined) this.#wholeScans.push({ ...operation, firstRowAt: firstRowAt ?? returnedAt })
     return error ?? rows
+  }
+
+  /** Reports the first scan that shows a state which its table never had, or a write that began after its first row. */
+  checkMoments(): void {
+    const findKey = createMomentCheck([...this.history.history(), ...this.#rangeOperations.flatMap(operationsByKey)])
+    for (const scan of this.#wholeScans) {
+      const { client, table, ranges, rows } = scan
+      const names = keysIn(table, ranges)
+      const misfit = findKey({
+        ...scan,
+        values: new Map(names.map((key) => [table.historyKey(key), rows?.get(key) ?? null])),
+      })
+      const key = names.find((name) => table.historyKey(name) === misfit)
+      if (key !== undefined)
+        return this.#options.report('complete-scans', text('violations.scanMoment', { client, key }), table, key)
+    }
   }
 
   /** Deletes a range, and records it. Returns the error if it fails. */

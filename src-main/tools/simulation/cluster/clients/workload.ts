@@ -294,12 +294,12 @@ export class Workload {
     return await this.transactions.readAll(this.clients.next().client, table)
   }
 
-  /** Checks the key-value history for linearizability, and reports the response that violates it. */
+  /** Checks the key-value history for linearizability, and then the moments of scans. Reports the first violation. */
   checkLinearizability(): void {
     const violation = this.keyValues.findViolation()
     const { blocked, lastWrite } = violation ?? {}
     // The checker gives up on a key with too many concurrent requests, which is no defect of the cluster.
-    if (violation === undefined || blocked === undefined) return
+    if (violation === undefined || blocked === undefined) return this.keyValues.checkMoments()
     const path = this.#pathOfHistoryKey(blocked.input.key)
     const origin = blocked.outcome === 'known' ? this.keyValues.originOf(blocked.returnedAt) : undefined
     const lastWriteOrigin = lastWrite && this.keyValues.originOf(lastWrite.returnedAt)

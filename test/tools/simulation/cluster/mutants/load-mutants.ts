@@ -11,6 +11,17 @@ const scanned = `
 @0/5500ms  scan t/a to t/z page=1
 @0/6000ms  finish`
 
+/** The row t/y moves to t/b, in the other region, while the scan pauses after its first row. */
+const movedDuringScan = `
+@0/3000ms  table t
+@0/4000ms  split t/m
+@0/8000ms  put t/a 1
+@0/8010ms  put t/y 2
+@0/8500ms  scan t/a to t/z pause=500
+@0/8700ms  put t/b 2
+@0/8800ms  delete t/y
+@0/11000ms finish`
+
 const readTogether = `
 cluster 1+1
 @0/3000ms table t
@@ -47,6 +58,18 @@ export const loadMutants: readonly ClusterMutant[] = [
           })
           return rows
         })
+        return reader
+      })
+    }),
+  },
+  {
+    name: 'a scan reads the newest versions of each region',
+    caughtBy: ['complete-scans'],
+    actions: movedDuringScan,
+    plant: inStore(({ storage }) => {
+      replaceMethod(storage, 'newReader', (newReader) => async (context) => {
+        const reader = await newReader(context)
+        replaceMethod(reader, 'scan', (scan) => (options) => scan({ ...options, ts: undefined }))
         return reader
       })
     }),
