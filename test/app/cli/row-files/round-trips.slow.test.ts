@@ -254,7 +254,7 @@ describe('a row that expires', () => {
     await run('table create bank --namespace x')
     const spy = vi.spyOn(InspectionClient.prototype, 'isSandbox').mockResolvedValue(false)
     onTestFinished(() => spy.mockRestore())
-    expect((await run('table export t')).stderr).toContain('DingoDB does not return')
+    expect((await run('table export t')).stderr).toContain("DingoDB's scans do not return")
     await quietly('table export bank --no-compare')
   })
 })

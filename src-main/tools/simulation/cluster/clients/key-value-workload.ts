@@ -265,7 +265,9 @@ export class KeyValueWorkload {
     if (table.isDropped) return error ?? rows
     const operation = { client: name, table, ranges, rows, calledAt, returnedAt }
     this.#rangeOperations.push(operation)
-    if (error === undefined) this.#wholeScans.push({ ...operation, firstRowAt: firstRowAt ?? returnedAt })
+    // A cluster that poses as DingoDB promises no snapshot, and its result says so.
+    if (error === undefined && snapshot.caveats.length === 0)
+      this.#wholeScans.push({ ...operation, firstRowAt: firstRowAt ?? returnedAt })
     return error ?? rows
   }
 
