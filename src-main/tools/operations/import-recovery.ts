@@ -80,7 +80,7 @@ export class ImportRecovery {
   async retryOverwrite<Result>(
     client: ClusterClient,
     rows: ReadonlyArray<{ readonly line: number; readonly key: Uint8Array }>,
-    write: () => Promise<Result>,
+    write: (failure: SandboxError | undefined) => Promise<Result>,
   ): Promise<Result> {
     const lateKeys = this.#lateKeys
     const endangered = lateKeys.size === 0 ? undefined : rows.find(({ key }) => lateKeys.has(bytesToHex(key)))
@@ -89,7 +89,7 @@ export class ImportRecovery {
     }
     return this.retry(client, async (failure) => {
       if (await mayStillArrive(client, failure)) for (const { key } of rows) lateKeys.add(bytesToHex(key))
-      return write()
+      return write(failure)
     })
   }
 }

@@ -7,8 +7,8 @@ import { ImportRecovery } from './import-recovery'
 import { explainShortRows, mayReplace, type ImportOptions, type RefusedRow } from './import-rows'
 
 /**
- * Writes the valid vectors of a batch. Stores have no put-if-absent for vectors, so without `replaces` it reads first,
- * and may overwrite a vector that another client writes meanwhile.
+ * Writes the valid vectors of a batch. DingoDB has no put-if-absent for vectors, so without `replaces` it reads first.
+ * There, it may overwrite a vector that another client writes meanwhile.
  * @returns the refused vectors, in the order of their lines
  * @throws the errors of the client
  */
@@ -30,7 +30,7 @@ export async function importVectors(
       if (row === undefined) throw error
       vectors.check(table, row)
       if (!replaces && (existingIds.has(row.id) || acceptedById.has(row.id))) {
-        throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idExists'))
+        throw idExistsError()
       }
       const duplicateError = checkedKeys?.add(String(row.id), line)
       if (!replaces && duplicateError !== undefined) throw duplicateError
@@ -41,6 +41,19 @@ export async function importVectors(
   }
   const acceptedRows = [...acceptedById.values()]
   const rows = acceptedRows.map(({ row }) => row)
-  if (!isDry) await recovery.retryOverwrite(client, acceptedRows, () => vectors.put(table, rows, { signal }))
+  const write = async (failure: SandboxError | undefined) => {
+    const keptIds = [...(await vectors.put(table, rows, { signal, ifAbsent: !options.replaces }))]
+    // After a lost response, a vector that exists may be the import's own.
+    const storedRows = failure === undefined ? [] : await vectors.get(table, keptIds, { signal })
+    return keptIds.filter((id, index) => !isSameVector(storedRows[index], acceptedById.get(id)?.row))
+  }
+  for (const id of isDry ? [] : await recovery.retryOverwrite(client, acceptedRows, write))
+    refusedRows.push({ line: acceptedById.get(id)?.line ?? 0, error: idExistsError() })
+  refusedRows.sort((one, other) => one.line - other.line)
   return options.replaces ? explainShortRows(refusedRows) : refusedRows
 }
+
+const idExistsError = () => new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idExists'))
+
+const isSameVector = (stored: VectorRow | undefined, row: VectorRow | undefined): boolean =>
+  stored !== undefined && stored.values.join() === row?.values.join()

@@ -220,16 +220,18 @@ export async function findKeyInTransaction(
 
 /**
  * Writes a whole row of a vector table.
- * @throws SandboxError INVALID_ARGUMENT for a row that does not fit or has expired, and as {@link assertTableWritable}
+ * @throws SandboxError INVALID_ARGUMENT for a row that does not fit or has expired, and as {@link assertTableWritable};
+ * CLIENT_KEY_EXISTS with `ifAbsent`
  */
 export async function putVector(
   cluster: OperatedCluster,
   table: VectorTable,
   row: VectorRow,
-  options: OperationOptions = {},
-) {
+  options: OperationOptions & { readonly ifAbsent?: boolean } = {},
+): Promise<void> {
   await checkVectorPut(cluster, table, row)
-  await writerOf(cluster).vectors.put(table, [row], options)
+  if ((await writerOf(cluster).vectors.put(table, [row], options)).size === 0) return
+  throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
 }
 
 /** Makes the checks of {@link putVector}, for a caller that traces the write. */

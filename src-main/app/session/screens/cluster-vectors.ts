@@ -103,11 +103,12 @@ export class ClusterVectors {
   /** Validates and writes a row. @throws the errors of {@link preparePut} */
   async put(...args: Parameters<ClusterVectors['preparePut']>): Promise<void> {
     const { cluster, table, row } = await this.preparePut(...args)
-    await putVector(cluster, table, row)
+    const [, , replaces] = args
+    await putVector(cluster, table, row, { ifAbsent: !replaces })
   }
 
   /**
-   * Validates a put, and returns the table and row to write. Stores have no put-if-absent for vectors, so it reads the
+   * Validates a put, and returns the table and row to write. DingoDB has no put-if-absent for vectors, so it reads the
    * row first. A replaced row keeps its scalar types and, unless it `isPartial`, its `table_data` and expiry.
    * @throws SandboxError CLIENT_KEY_EXISTS without `replaces`; INVALID_ARGUMENT for a vector that does not fit, for an index of the SQL layer, and for replacing a row whose scalar values are not read
    */

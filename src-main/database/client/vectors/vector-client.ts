@@ -175,9 +175,16 @@ export class VectorClient {
    * Adds or replaces vectors. All are checked first. The write is atomic only if they have the same region and expiry time, and
    * fit into one call.
    *
+   * @param options.ifAbsent keeps the vectors that exist. DingoDB cannot do that, and replaces them.
+   * @returns the ids whose vectors were kept
    * @throws SandboxError INVALID_ARGUMENT
    */
-  async put(table: VectorTable, rows: readonly VectorRow[], options: OperationOptions = {}): Promise<void> {
+  async put(
+    table: VectorTable,
+    rows: readonly VectorRow[],
+    { ifAbsent = false, ...options }: OperationOptions & { readonly ifAbsent?: boolean } = {},
+  ): Promise<ReadonlySet<bigint>> {
+    const keptIds = new Set<bigint>()
     expectDefaultTenant(table)
     const ids = new Set<bigint>()
     const items = rows.map((row) => {
@@ -196,24 +203,28 @@ export class VectorClient {
     // A request has only one ttl.
     for (const [expiresAtMs, group] of groupBy(items, (item) => item.expiresAtMs)) {
       await this.#forEachRegion(table, group, options, async (take, key, deadline) => {
-        await this.#core.caller.call(
+        let sent: typeof group = []
+        const { response } = await this.#core.caller.call(
           {
             method: IndexService.method.vectorAdd,
             key,
-            effect: 'write',
+            effect: ifAbsent ? 'conditional' : 'write',
             stage: 'client.kvPut',
             expiresAtMs,
             request: (context, route) => ({
               context,
               isUpdate: true,
               ttl: requestTtl(this.#core.clock, { expiresAtMs }),
-              vectors: take(route).map(({ message }) => message),
+              vectors: (sent = take(route)).map(({ message }) => message),
+              sandbox: ifAbsent,
             }),
           },
           deadline,
         )
+        for (const [index, { id }] of sent.entries()) if (response.keyStates[index] === false) keptIds.add(id)
       })
     }
+    return keptIds
   }
 
   /** Returns the rows in the order of the ids, with undefined for each id that has no vector. */

@@ -60,8 +60,10 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
         if (definition.type.endsWith('flat')) checkNoRepeatedId(ids)
         for (const { vector } of vectors) checkVectorValues(definition, vector)
         noteChecksPassed(context, call)
-        const { ts } = await storage.write(call, { kind: 'put', entries, expiresAtMs: expiry })
-        return { ts, keyStates: ids.map(() => true) }
+        const condition = { kind: 'put-if-absent', isAtomic: false, decidedAtMs: clock.wallTimeMs() } as const
+        const datum = { ...(request.sandbox ? condition : ({ kind: 'put' } as const)), entries, expiresAtMs: expiry }
+        const { ts, keyStates } = await storage.write(call, datum)
+        return { ts, keyStates: request.sandbox ? [...keyStates] : ids.map(() => true) }
       },
     }),
 

@@ -225,6 +225,23 @@ it.each(['scan --table points --count', 'scan --table points --keys --json', 'ta
   },
 )
 
+it('keeps a vector that another client adds while an import checks its ids', async () => {
+  const { vectors } = cluster.client
+  await run('table create points --vector 2')
+  const points = await cluster.run(vectors.table('points'))
+  line.files.set('points.jsonl', bytes('{"id":"1","vector":[1,1]}\n{"id":"2","vector":[2,2]}\n'))
+  onAnswer = (method) => {
+    if (method !== 'VectorBatchQuery') return undefined
+    onAnswer = () => undefined
+    return vectors.put(points, [{ id: 2n, values: Float32Array.of(7, 7) }])
+  }
+  const { status, stdout, stderr } = await run('table import points points.jsonl')
+  const rows = await cluster.run(vectors.get(points, [1n, 2n]))
+  expect(rows.map((row) => row?.values[0])).toEqual([1, 7])
+  expect(stdout + stderr).toMatch(/line 2/i)
+  expect(status).not.toBe(0)
+})
+
 it('fails the export of a table with transactions if a range is deleted meanwhile', async () => {
   await createTable('--namespace x --replicas 1')
   afterFirstRead(() => {
