@@ -16,8 +16,18 @@ export interface Env {
   readonly secrets?: NodeSecrets | undefined
   /** The means to connect to remote machines, which a simulation does not have. */
   readonly remoteAccess?: RemoteAccess | undefined
+  /** The evidence that files are copies, which a simulated disk does not have. */
+  readonly fileOrigins?: FileOrigins | undefined
   /** Returns the number of open files and their limit, or undefined if the system does not report them. */
   readonly openFiles?: () => OpenFiles | undefined
+}
+
+/** Tells files from their copies. Paths are Disk paths, and a file that cannot be examined gives no evidence. */
+export interface FileOrigins {
+  /** Returns a text that changes when the file is written or replaced, but not when its folder is renamed. */
+  stampOf(path: string): Promise<string | undefined>
+  /** Whether a file in a folder was created after the file `since` was written, but dated back, as `rsync` does. */
+  hasBackdatedFile(directory: string, since: string): Promise<boolean>
 }
 
 /** The memory in use now, in bytes. */

@@ -11,6 +11,7 @@ import { readRawEngineSpec, type RawEngineSpec } from './engines/user-engine'
 import { readNodeSettings, type NodeSettings } from './node/node-settings'
 import { PlainData } from './plain-data'
 import { joinDiskPath } from './workspace/disk-path'
+import type { FolderRecord } from './workspace/folder-generations'
 
 /** The content of `workspace.json`. */
 export interface ClusterRecord {
@@ -34,7 +35,7 @@ export interface ClusterRecord {
   /** The ports of the nodes. The next start uses them again if they are free. */
   readonly ports: readonly NodePorts[]
   /** The nodes that have been started before, each with the last generation of its folder; see workspace/folder-generations.ts. */
-  readonly startedNodes: ReadonlyArray<{ readonly nodeId: number; readonly generation: number }>
+  readonly startedNodes: ReadonlyArray<FolderRecord & { readonly nodeId: number }>
 }
 
 /** Returns the nodes of a recorded cluster: the coordinators and then the stores, each in id order. */
@@ -138,7 +139,12 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
     startedNodes: data
       .field('startedNodes')
       .list()
-      .map((node) => ({ nodeId: node.field('nodeId').integer(1), generation: node.field('generation').integer(1) })),
+      .map((node) => ({
+        nodeId: node.field('nodeId').integer(1),
+        generation: node.field('generation').integer(1),
+        stamp: node.optional('stamp')?.text(),
+        isRunning: node.optional('isRunning')?.boolean(),
+      })),
   }
 }
 

@@ -1,6 +1,6 @@
 import type { DingoEnumName } from './dingo-enum-name'
 import type { Epoch } from './epoch'
-import type { KeyRange } from './key-range'
+import { rangesOverlap, type KeyRange } from './key-range'
 import type { Peer } from './peer'
 import type { VectorIndexDefinition } from './vector-index'
 
@@ -103,3 +103,9 @@ export const peerOn = ({ peers }: Pick<Region, 'peers'>, storeId: number): Peer 
 
 /** Whether a region has vectors, so that only IndexService may write its rows. */
 export const isIndexRegion = ({ vectorIndex }: Region): boolean => vectorIndex !== undefined
+
+/** Whether a region has got keys of another one through splits and merges, which raise the version and create greater ids. */
+export const hasSucceeded = (successor: Region, region: Region): boolean =>
+  successor.id > region.id &&
+  successor.epoch.version > region.epoch.version &&
+  rangesOverlap(successor.range, region.range)

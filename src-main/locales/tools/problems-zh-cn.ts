@@ -7,6 +7,14 @@ export const problemsZhCN = {
     advice:
       '请检查各 Store 启动时是否使用了自己的数据目录。如果数据已丢失，没有命令能找回，请从备份恢复该表。如果该 Region 从未创建成功，错误信息见{jobs}。',
   },
+  'region-replaced': {
+    label: '已在 Store 上被取代',
+    title: 'Store 已取代 {count} 个 Region，而 Coordinator 并不知情',
+    effect:
+      'Coordinator 错过了分裂与合并（例如从备份恢复之后）。对这些 key 的读写会失败，尽管 Store 在其他 Region 中保存着它们。',
+    advice:
+      '如果还有 Coordinator 最新的文件夹，请放回原处。否则请停止 Store，并用“dingo-sandbox table export NAME --folder FOLDER”保存这些行。',
+  },
   'unknown-region': {
     label: 'Coordinator 中无记录',
     title: '{count} 个 Region 在 Store 上，但 Coordinator 中没有记录',

@@ -127,6 +127,15 @@ const en = {
     advice:
       'Check whether the stores were started with their own data folders. If the data is lost, no command brings it back: restore the table from a backup. If the region was never created, {jobs} has the error.',
   },
+  'region-replaced': {
+    label: 'replaced on the stores',
+    title:
+      'The stores have replaced {count} region without the knowledge of the coordinators | The stores have replaced {count} regions without the knowledge of the coordinators',
+    effect:
+      'The coordinators have missed splits and merges, as after a restore. Reads and writes of these keys fail, although the stores have them in other regions.',
+    advice:
+      'If you have the newest folders of the coordinators, put them back. Otherwise stop the stores, and save the rows with "dingo-sandbox table export NAME --folder FOLDER".',
+  },
   'no-leader': {
     label: 'no leader',
     title: '{count} region has no leader | {count} regions have no leader',

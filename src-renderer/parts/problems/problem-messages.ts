@@ -45,7 +45,8 @@ export function useProblemMessages() {
     const { leaderless, tiles = [] } = overview.overview ?? {}
     if (kind === 'no-leader' && location.voters === undefined) return leaderless ?? location
     const tableOf = (id: number | undefined) => tiles.find(({ regionId }) => regionId === id)?.tableId
-    if (kind === 'no-leader' && tableOf(location.regionId) === (tableOf(leaderless?.regionId) ?? NaN))
+    const hasRescue = kind === 'no-leader' || kind === 'region-replaced'
+    if (hasRescue && tableOf(location.regionId) === (tableOf(leaderless?.regionId) ?? NaN))
       return { ...location, rescue: leaderless?.rescue }
     const firstAffected = tiles.find(({ concerns }) => concerns.some((concern) => concern === kind))
     return { ...location, regionId: location.regionId ?? firstAffected?.regionId }

@@ -26,6 +26,7 @@ interface SquaresOfTable {
 /** The kinds of differences that make a region's requests fail even if it has a leader. */
 const failingKinds: readonly DifferenceKind[] = [
   'region-on-no-store',
+  'region-replaced',
   'index-failed',
   'index-not-ready',
   'index-incomplete',

@@ -122,7 +122,7 @@ describe('coordinators that are all restored', () => {
     expect((await cluster.doctor()).text).toMatch(/table export NAME --folder/)
     const range = { start: keyOf('a'), end: keyOf('y') }
     const rows = cluster.client.snapshot('copy', { ranges: [range] }).scanRaw(range, { required: [range] })
-    await expect(cluster.run(rows.next())).rejects.toMatchObject({ code: expect.stringMatching(/^CLIENT_/) as string })
+    await expect(cluster.run(rows.next())).rejects.toThrow('The coordinators are older than the stores')
   })
 })
 

@@ -24,6 +24,7 @@ const keylessPatterns: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   degraded: WHOLE_LINE,
   'under-replicated': WHOLE_LINE,
   'region-on-no-store': WHOLE_LINE,
+  'region-replaced': WHOLE_LINE,
   'no-leader': WHOLE_LINE,
   'unknown-region': WHOLE_LINE,
   'missing-replica': WHOLE_LINE,

@@ -3,6 +3,7 @@ import type { Env } from '../env'
 import { SeededRandom } from '../seeded-random'
 import { RealClock } from '../time/real-clock'
 import { AccountSecrets } from './account-secrets'
+import { fileOrigins } from './file-origins'
 import { memoryUsage } from './memory-usage'
 import { openFiles } from './open-file-limit'
 import { RealDisk } from './real-disk'
@@ -20,5 +21,6 @@ export function realEnv(options: { readonly secretsDirectory?: string } = {}): E
     remoteAccess: realRemoteAccess,
     memory: memoryUsage,
     openFiles,
+    fileOrigins,
   }
 }

@@ -1,8 +1,13 @@
-import type { Disk } from '#base/env'
+import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { joinDiskPath } from '../workspace/disk-path'
-import { FolderGenerations, GENERATION_FILE_NAME, parseGeneration } from '../workspace/folder-generations'
+import {
+  FolderGenerations,
+  GENERATION_FILE_NAME,
+  parseGeneration,
+  type FolderRecord,
+} from '../workspace/folder-generations'
 import { recordPathOf, type NodeConfig } from './node-config'
 
 /**
@@ -11,7 +16,7 @@ import { recordPathOf, type NodeConfig } from './node-config'
  * @throws SandboxError DISK_* if the node's own folder cannot be read
  */
 export async function standaloneGenerations(
-  disk: Disk,
+  { disk, fileOrigins }: Pick<Env, 'disk' | 'fileOrigins'>,
   config: NodeConfig,
   onWarning: (error: SandboxError) => void,
 ): Promise<FolderGenerations> {
@@ -22,16 +27,29 @@ export async function standaloneGenerations(
     onWarning(new SandboxError(cause.code, message, { advice: text('advice.recordDirectory'), cause }))
   }
   const hasRun = (await disk.status(joinDiskPath(config.directory, GENERATION_FILE_NAME))) !== undefined
-  let recorded = await disk.readFile(file).then(parseGeneration, (thrown: unknown) => {
+  let recorded: FolderRecord = await disk.readFile(file).then(parseRecord, (thrown: unknown) => {
     if (hasRun || !SandboxError.is(thrown, 'DISK_NOT_FOUND')) warn(thrown)
-    return 0
+    return { generation: 0 }
   })
-  return new FolderGenerations({
+  const generations = new FolderGenerations({
     nodeDisk: () => disk,
-    recorded: () => recorded,
-    record: (_nodeId, generation) => {
-      recorded = generation
-      return disk.replaceFile(file, new TextEncoder().encode(`${generation}\n`)).catch(warn)
+    fileOrigins,
+    recorded: () => recorded.generation,
+    record: (_nodeId, record) => {
+      recorded = record
+      const stampLine = record.isRunning === true ? `${record.stamp}\n` : ''
+      return disk.replaceFile(file, new TextEncoder().encode(`${record.generation}\n${stampLine}`)).catch(warn)
     },
   })
+  if ((await generations.identify(config, recorded)) === 'copy') recorded = { generation: recorded.generation + 1 }
+  return generations
+}
+
+/** Parses a record: a line with the generation and, while the node runs, a line with the stamp. */
+function parseRecord(bytes: Uint8Array): FolderRecord {
+  const [generation = '', stamp = ''] = new TextDecoder().decode(bytes).split('\n')
+  return {
+    generation: parseGeneration(new TextEncoder().encode(generation)),
+    ...(stamp !== '' && { stamp, isRunning: true }),
+  }
 }

@@ -116,8 +116,19 @@ export async function openClusterWorkspace(
         await save()
       }
     }
+    const generations = new FolderGenerations({
+      nodeDisk,
+      fileOrigins: env.fileOrigins,
+      recorded: (nodeId) => record.startedNodes.find((node) => node.nodeId === nodeId)?.generation ?? 0,
+      record: (nodeId, folderRecord) => {
+        const others = record.startedNodes.filter((node) => node.nodeId !== nodeId)
+        record = { ...record, startedNodes: [...others, { nodeId, ...folderRecord }] }
+        return save()
+      },
+    })
     if (stored !== undefined) {
       await killLeftoverProcesses(nodeFolderNames(stored).map((name) => joinDiskPath(directory, name)))
+      record = { ...record, startedNodes: await withCopiesOutdated(generations, directory, stored) }
       await deleteRemovedFolders()
     }
     const assignPorts = async (): Promise<readonly PortChange[]> => {
@@ -168,15 +179,7 @@ export async function openClusterWorkspace(
         await save()
       },
       deleteRemovedFolders,
-      generations: new FolderGenerations({
-        nodeDisk,
-        recorded: (nodeId) => record.startedNodes.find((node) => node.nodeId === nodeId)?.generation ?? 0,
-        record: (nodeId, generation) => {
-          const others = record.startedNodes.filter((node) => node.nodeId !== nodeId)
-          record = { ...record, startedNodes: [...others, { nodeId, generation }] }
-          return save()
-        },
-      }),
+      generations,
       close: () => (closePromise ??= close()),
     }
   } catch (thrown) {
@@ -377,4 +380,26 @@ export function localOnlyWarning(formerHost: string): SerializedSandboxError {
     advice: text('advice.allowOthers'),
     details: { formerHost },
   }).serialize()
+}
+
+/**
+ * Returns the records of the folders, in which those that were replaced by copies are outdated. If no folder is the same as
+ * before, the workspace was copied or restored as a whole, which is a state that it once had.
+ */
+async function withCopiesOutdated(
+  generations: FolderGenerations,
+  directory: string,
+  { startedNodes }: ClusterRecord,
+): Promise<ClusterRecord['startedNodes']> {
+  const identities = await Promise.all(
+    startedNodes.map((started) => {
+      const name = nodeNameOf(started.nodeId)
+      return generations.identify({ nodeId: started.nodeId, name, directory: joinDiskPath(directory, name) }, started)
+    }),
+  )
+  return startedNodes.map((started, index) => {
+    if (identities[index] === 'same') return started
+    const isOutdated = identities[index] === 'copy' && identities.includes('same')
+    return { nodeId: started.nodeId, generation: started.generation + (isOutdated ? 1 : 0) }
+  })
 }

@@ -3,8 +3,11 @@
 // started by hand. A folder with a lower generation has been restored, and one without the file and without a log has been wiped.
 //
 // The folder always gets a new generation first. So a crash can leave the record behind the folder, but never ahead of it.
+//
+// A run that is killed gets no generation at its end, so a copy from that run has the right one. The record therefore also has
+// a stamp of the file, which no copy shares.
 
-import { makeDurableDirectory, type Disk } from '#base/env'
+import { makeDurableDirectory, type Disk, type Env } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
@@ -21,12 +24,22 @@ export type FolderState = 'current' | 'outdated' | 'lost'
 
 type NodeFolder = Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>
 
+/** The record of a node's folder. */
+export interface FolderRecord {
+  readonly generation: number
+  /** The stamp of the file with the generation, if the disk has stamps. */
+  readonly stamp?: string | undefined
+  /** Whether the generation was given at a start, so that the node may have written since. */
+  readonly isRunning?: boolean | undefined
+}
+
 export interface FolderGenerationsParts {
+  readonly fileOrigins?: Env['fileOrigins']
   readonly nodeDisk: (name: string) => Disk
   /** Returns a node's generation in the record, or 0 if the node has never run. */
   readonly recorded: (nodeId: number) => number
   /** Saves a node's generation durably in the record. */
-  readonly record: (nodeId: number, generation: number) => Promise<void>
+  readonly record: (nodeId: number, record: FolderRecord) => Promise<void>
 }
 
 /** Finds the folders that were restored or wiped. Calls for one node must not overlap. */
@@ -44,7 +57,7 @@ export class FolderGenerations {
    */
   async beforeStart(node: NodeFolder, onWarning: (error: SandboxError) => void): Promise<FolderState> {
     if (this.#parts.recorded(node.nodeId) === 0) return 'current'
-    await this.advance(node).catch((thrown: unknown) => onWarning(SandboxError.from(thrown)))
+    await this.advance(node, true).catch((thrown: unknown) => onWarning(SandboxError.from(thrown)))
     // The last step is a read, because the folder can also be replaced during a write.
     for (let state: FolderState = 'current'; ; state = 'outdated') {
       const generation = await this.#read(node)
@@ -57,7 +70,7 @@ export class FolderGenerations {
       }
       if (generation >= recorded) return state
       await markOutdated(this.#parts.nodeDisk(node.name), node.directory)
-      await this.#write(node, recorded + 1)
+      await this.#write(node, recorded + 1, true)
     }
   }
 
@@ -71,17 +84,31 @@ export class FolderGenerations {
     if (recorded > 0 && generation !== undefined) return
     await makeDurableDirectory(this.#parts.nodeDisk(node.name), node.directory)
     // A folder that has moved away from its record must stay ahead of its own backups.
-    await this.#write(node, (generation ?? recorded) + 1)
+    await this.#write(node, (generation ?? recorded) + 1, true)
   }
 
   /**
    * Raises the generation of a current folder, so that all its earlier copies are outdated.
    * @throws SandboxError DISK_*
    */
-  async advance(node: NodeFolder): Promise<void> {
+  async advance(node: NodeFolder, isRunning = false): Promise<void> {
     const generation = await this.#read(node)
     if (generation !== undefined && generation >= Math.max(1, this.#parts.recorded(node.nodeId)))
-      await this.#write(node, generation + 1)
+      await this.#write(node, generation + 1, isRunning)
+  }
+
+  /**
+   * Compares a folder with its record. A `copy` has the recorded generation of a run that was killed, in other files. Raise
+   * its recorded generation to make it outdated. It never rejects: `beforeStart` reports a folder that cannot be read.
+   */
+  async identify(node: NodeFolder, { generation, stamp, isRunning }: FolderRecord): Promise<'same' | 'copy' | 'other'> {
+    const { fileOrigins } = this.#parts
+    if (fileOrigins === undefined || stamp === undefined) return 'other'
+    const path = joinDiskPath(node.directory, GENERATION_FILE_NAME)
+    const hasSameStamp = (await fileOrigins.stampOf(path)) === stamp
+    if (isRunning !== true) return hasSameStamp ? 'same' : 'other'
+    if (hasSameStamp) return (await fileOrigins.hasBackdatedFile(node.directory, path)) ? 'copy' : 'same'
+    return (await this.#read(node).catch(() => undefined)) === generation ? 'copy' : 'other'
   }
 
   /** Returns undefined for a wiped folder, and 0 for one of unknown age. */
@@ -92,9 +119,11 @@ export class FolderGenerations {
     return (await disk.status(joinDiskPath(directory, 'raft'))) === undefined ? undefined : 0
   }
 
-  async #write(node: NodeFolder, generation: number): Promise<void> {
+  async #write(node: NodeFolder, generation: number, isRunning: boolean): Promise<void> {
     await this.#replaceFile(node, `${generation}\n`)
-    await this.#parts.record(node.nodeId, generation)
+    const { fileOrigins, record } = this.#parts
+    const stamp = fileOrigins && (await fileOrigins.stampOf(joinDiskPath(node.directory, GENERATION_FILE_NAME)))
+    await record(node.nodeId, stamp === undefined ? { generation } : { generation, stamp, isRunning })
   }
 
   #replaceFile({ name, directory }: NodeFolder, content: string): Promise<void> {

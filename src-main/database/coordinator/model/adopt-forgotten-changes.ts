@@ -9,30 +9,66 @@
 import { areSameBytes, compareBytes } from '#base/bytes/bytes'
 import { maxOf } from '#base/collections'
 import { assert } from '#base/errors/assert'
+import { shellQuote } from '#base/strings/shell-words'
 import { isSameRange, rangesOverlap } from '#database/model/key-range'
-import type { Region, RegionEntry } from '#database/model/region'
+import { hasSucceeded, storeIdsOf, type Region, type RegionEntry } from '#database/model/region'
+import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
+import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
+import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
-import { archivedJobs, deletedRegions, jobs, regions } from '../meta/meta-table'
+import {
+  archivedJobs,
+  deletedRegions,
+  indexes,
+  jobs,
+  regions,
+  schemas,
+  tables,
+  type MetaView,
+} from '../meta/meta-table'
 import { coveredRange, replaceRegions } from './apply-region-change'
 import { isNewer } from './regions'
 
 /** Whether a store reports keys for a region that the map does not give it, or a region that the coordinators do not know. */
-export function isAheadOfMap(draft: MetaDraft, reported: Region): boolean {
+export function isAheadOfMap(draft: MetaView, reported: Region): boolean {
   const known = draft.get(regions, reported.id)
   if (known === undefined) return draft.get(deletedRegions, reported.id) === undefined
   return isNewer(reported, known) && !isSameRange(reported.range, known.range)
 }
 
-/** Updates the map with the splits and merges that the leaders report, and that no job explains. */
-export function adoptForgottenChanges(draft: MetaDraft, { reports }: ControlContext): void {
-  const ahead = reports
+/** Returns the regions whose leaders report splits and merges that no job explains. */
+const unexplainedRegions = (view: MetaView, { reports }: ControlContext): readonly Region[] =>
+  reports
     .leaderReports()
     // A report is recorded before it is applied. If a job explains it, that job must record the source of a merge as deleted.
-    .filter(({ lastChangeJobId: id }) => (draft.get(jobs, id) ?? draft.get(archivedJobs, id)) === undefined)
+    .filter(({ lastChangeJobId: id }) => (view.get(jobs, id) ?? view.get(archivedJobs, id)) === undefined)
     .flatMap(({ state, region }) =>
-      state === 'NORMAL' && region !== undefined && isAheadOfMap(draft, region) ? region : [],
+      state === 'NORMAL' && region !== undefined && isAheadOfMap(view, region) ? region : [],
     )
+
+/**
+ * Refuses to send a client to a region that all its stores have replaced by one that the map lacks. The client would retry
+ * until its timeout.
+ * @throws SandboxError DINGODB_ERROR EINTERNAL
+ */
+export function requireNotReplaced(view: MetaView, context: ControlContext, region: RegionEntry): void {
+  if (storeIdsOf(region).some((storeId) => context.reports.mayHave(storeId, region.id))) return
+  const successor = unexplainedRegions(view, context).find(
+    (each) => view.get(regions, each.id) === undefined && hasSucceeded(each, region),
+  )
+  if (successor === undefined) return
+  const table = view.get(tables, region.tableId) ?? view.get(indexes, region.indexId)?.definition
+  const schema = view.get(schemas, region.schemaId)?.name ?? DEFAULT_SCHEMA
+  const name = table && shellQuote(schema === DEFAULT_SCHEMA ? table.name : `${schema}.${table.name}`)
+  const facts = { region: String(region.id), successor: String(successor.id), table: name ?? 'NAME' }
+  throw dingoError(Errno.EINTERNAL, text('coordinatorRequests.regionReplaced', facts))
+}
+
+/** Updates the map with the splits and merges that the leaders report, and that no job explains. */
+export function adoptForgottenChanges(draft: MetaDraft, context: ControlContext): void {
+  const ahead = unexplainedRegions(draft, context)
   const partitionIds = new Set(ahead.flatMap(({ id }) => draft.get(regions, id)?.partitionId ?? []))
   for (const partitionId of partitionIds) {
     const mapped = draft.list(regions).filter((region) => region.partitionId === partitionId)

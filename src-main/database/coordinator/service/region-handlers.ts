@@ -22,6 +22,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { counterOf, deletedRegions, regions } from '../meta/meta-table'
+import { requireNotReplaced } from '../model/adopt-forgotten-changes'
 import { documentsNotSupported, requireIndexParameter, requireVectorRange } from '../model/index-parameters'
 import { regionsInRange, requireFreeRange } from '../model/key-ranges'
 import { dropRegions } from '../model/plan-drop'
@@ -74,7 +75,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     scanRegions({ key, rangeEnd, limit }) {
-      const { control, messages } = service()
+      const { control, context, messages } = service()
       if (key.length === 0) {
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noScanStart'))
       }
@@ -83,10 +84,11 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const isUnbounded = rangeEnd.length === 1 && rangeEnd[0] === 0
       const end = rangeEnd.length === 0 ? undefined : isUnbounded ? null : rangeEnd
       return control.read((state) => ({
-        regions: regionsInRange(state, key, end, maxRegions).map((region) => ({
-          regionId: BigInt(region.id),
-          ...messages.routingInfo(state, region),
-        })),
+        regions: regionsInRange(state, key, end, maxRegions).map((region) => {
+          // A list of regions must still show the others. A request then looks up its key.
+          if (end === undefined) requireNotReplaced(state, context, region)
+          return { regionId: BigInt(region.id), ...messages.routingInfo(state, region) }
+        }),
       }))
     },
 

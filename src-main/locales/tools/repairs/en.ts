@@ -4,6 +4,10 @@ export const en = {
   start: 'Start or resume {stores}, or repair the network.',
   storeFirst: 'Repair store {store} first, as described above.',
   coordinatorFirst: 'Repair the disk of the coordinator first, and then check again.',
+  mayBeReplaced:
+    'No store has region {region}, but the restored coordinators may have missed that another region has its rows. Run "dingo-sandbox doctor" to find out.',
+  exportReplaced:
+    'If you have the newest folders of the coordinators, put them back. Otherwise save the rows of {table}:\n  1. Copy the folders, while their nodes are stopped.{copy}\n  2. Export from the copies.{export}',
   returned:
     'Store {store} answers, but the coordinators still call it offline. It may just have returned, so check again. If this stays, check its network.',
   missingFirst: 'A store lacks its replica. Follow the advice for the missing replica first.',

@@ -6,6 +6,10 @@ export const zhCN: Texts<typeof en> = {
   start: '请启动或唤醒 {stores}，或恢复网络。',
   storeFirst: '请先按上述建议修复 Store {store}。',
   coordinatorFirst: '请先修复 Coordinator 的磁盘，然后再次检查。',
+  mayBeReplaced:
+    '没有 Store 持有 Region {region}，但恢复后的 Coordinator 可能不知道它的行已在另一个 Region 中。请运行“dingo-sandbox doctor”查明。',
+  exportReplaced:
+    '如果还有 Coordinator 最新的文件夹，请放回原处。否则请保存 {table} 的行：\n  1. 停止节点，复制文件夹。{copy}\n  2. 从复制出的文件夹导出。{export}',
   returned:
     'Store {store} 有应答，但 Coordinator 仍认为它离线。它可能刚刚恢复，请再次检查。如果问题依旧，请检查它的网络。',
   missingFirst: '有 Store 缺少副本。请先按“缺少副本”的建议处理。',

@@ -37,7 +37,7 @@ import { isIncomplete, isPlanned } from '../regions/region-map'
 import { isRemovedState, replicaInfoOf } from '../regions/replica-info'
 import { storeIdLookup } from '../regions/replica-raft'
 import { hasVectorIndex } from '../vectors/query-index-states'
-import { differenceKinds, type RegionDifference } from './common/region-differences'
+import { differenceKinds, isOnNoStore, type RegionDifference } from './common/region-differences'
 import { compareIndexes } from './compare-indexes'
 import { compareRanges } from './compare-ranges'
 import {
@@ -198,7 +198,7 @@ async function withCurrentLeaderless(
 ): Promise<ClusterComparison> {
   const idsOf = (wantedKind: RegionDifference['kind']) =>
     new Set(comparison.differences.filter(({ kind }) => kind === wantedKind).map(({ regionId }) => regionId))
-  const idsOnNoStore = idsOf('region-on-no-store')
+  const idsOnNoStore = new Set(comparison.differences.filter(isOnNoStore).map(({ regionId }) => regionId))
   const findLeaderless = async (maps: ClusterMaps) => {
     const context = contextOf(maps)
     const missingLeaders: RegionDifference[] = []
@@ -342,6 +342,7 @@ async function runPass(
   const isCompared = (id: number) => isWanted(id) && (regionsLeftOut === 0 || regions.has(id))
   const resultBudget = new Budget('differences', { entries: 5 * MAX_REGIONS })
   const ledBy = groupBy(vectorRegions, (region) => runningLeader(region, context.running, context.leaders))
+  const unknownRegions: Region[] = []
   let uncountedIndexes = 0
   await Promise.all(
     storesToAsk.map((store) =>
@@ -361,6 +362,7 @@ async function runPass(
           for (const each of compareReplica(regions.get(id), storeId, replica, names)) {
             resultBudget.take(each.store.length + each.coordinators.length + (each.tableName?.length ?? 0))
             storeDifferences.push(each)
+            if (each.kind === 'unknown-region' && replica !== undefined) unknownRegions.push(replica.region)
           }
         }
         try {
@@ -393,7 +395,7 @@ async function runPass(
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
     ...(uncountedIndexes > 0 && { uncountedIndexes }),
     replicaCoverage: worstCoverage(gaps),
-    differences: collapseToCauses(differences, regions, names).sort(bySeverity),
+    differences: collapseToCauses(differences, regions, names, unknownRegions).sort(bySeverity),
     unread: unreadStores.sort((left, right) => left.storeId - right.storeId),
   }
 }

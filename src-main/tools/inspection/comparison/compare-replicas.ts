@@ -2,7 +2,7 @@ import { groupBy } from '#base/collections'
 import { formatEpoch, isSameEpoch } from '#database/model/epoch'
 import { isSameRange, type KeyRange } from '#database/model/key-range'
 import type { MappedRegion } from '#database/model/mapped-region'
-import { peerOn, storeIdsOf, type Region } from '#database/model/region'
+import { hasSucceeded, peerOn, storeIdsOf, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import { LAG_THRESHOLD_ENTRIES } from '../regions/common/region-metadata'
 import type { LeaderProbeResult } from '../regions/probe-leaders'
@@ -19,6 +19,7 @@ const MIN_ERROR_LAG = 10_000
 
 const severities: Readonly<Record<DifferenceKind, RegionDifference['severity']>> = {
   'region-on-no-store': 'error',
+  'region-replaced': 'error',
   'no-leader': 'error',
   'unknown-region': 'warning',
   hole: 'error',
@@ -131,11 +132,13 @@ export function compareReplica(
 /**
  * Replaces differences by their common cause. A region that all its stores lack is one problem, which a change of peers cannot
  * repair. A region that the coordinators lack is an error if its table has keys without a region.
+ * @param unknownRegions the regions that stores have and the coordinators lack
  */
 export function collapseToCauses(
   differences: readonly RegionDifference[],
   regions: ReadonlyMap<number, MappedRegion>,
   names: Catalogue,
+  unknownRegions: readonly Region[] = [],
 ): RegionDifference[] {
   const ofKind = (wantedKind: DifferenceKind) => differences.filter(({ kind }) => kind === wantedKind)
   const idsWithExtraReplicas = new Set(ofKind('extra-replica').map(({ regionId }) => regionId))
@@ -144,7 +147,12 @@ export function collapseToCauses(
     const entry = regions.get(regionId)?.entry
     if (length !== entry?.peers.length || idsWithExtraReplicas.has(regionId)) continue
     if (entry.state === 'REGION_MERGING' && showsUnrecordedChange(differences, storeIdsOf(entry))) continue
-    lost.set(regionId, createDifference('region-on-no-store', entry, names, { coordinators: formatPeers(entry) }))
+    const ids = new Set(unknownRegions.flatMap((each) => (hasSucceeded(each, entry) ? each.id : [])))
+    const kind = ids.size > 0 ? 'region-replaced' : 'region-on-no-store'
+    lost.set(
+      regionId,
+      createDifference(kind, entry, names, { coordinators: formatPeers(entry), store: [...ids].join(', ') }),
+    )
   }
   const tablesWithHoles = new Set(ofKind('hole').map(({ tableName }) => tableName))
   const otherDifferences = differences

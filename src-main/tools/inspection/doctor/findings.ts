@@ -189,6 +189,7 @@ export function describeRegionDifference(difference: RegionDifference, nodes: No
     return `${location}: ${pluralize(Number(store), 'entry', 'entries')}`
   if (kind.startsWith('index-')) return `${location}: ${formatStoreValue(difference)}`
   if (kind === 'region-on-no-store') return `${location}: expected on ${coordinators}`
+  if (kind === 'region-replaced') return `${location}: now in region ${store}`
   if (kind === 'no-leader' && coordinators !== '') return `${location}: last led by ${coordinators.split(' ')[0] ?? ''}`
   if (storeId === undefined) return coordinators === '' ? location : `${location}: ${coordinators}`
   if (kind === 'missing-replica' || kind === 'extra-replica' || kind === 'unknown-region') return location

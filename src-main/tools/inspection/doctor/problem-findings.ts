@@ -138,11 +138,13 @@ const uniqueIds = (ids: ReadonlyArray<number | undefined>): readonly number[] =>
 function regionFacts(problem: ProblemAbout<'concern' | 'difference'>, evidence: ClusterEvidence): FindingFacts {
   const { leaderless } = evidence.overview
   const lines = regionLines(problem, evidence)
+  const isReplaced =
+    problem.kind === 'region-replaced' && lines.some(({ regionId }) => regionId === leaderless?.regionId)
   return {
     details: lines.map(({ detail }) => detail),
     regionIds: uniqueIds(lines.map(({ regionId }) => regionId)),
     storeIds: uniqueIds(lines.map(({ storeId }) => storeId)),
-    places: problem.kind === 'no-leader' && leaderless !== undefined ? [leaderless] : lines,
+    places: leaderless !== undefined && (problem.kind === 'no-leader' || isReplaced) ? [leaderless] : lines,
   }
 }
 

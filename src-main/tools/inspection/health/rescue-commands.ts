@@ -41,7 +41,8 @@ export async function readRescueCommands(
       ({ leaderStoreId, storeIds }) =>
         leaderStoreId ?? storeIds.filter((id) => !lost.some((each) => each.storeId === id)),
     )
-  const survivors = stores.filter(({ storeId, answers }) => answers && neededIds.includes(storeId))
+  const needsSuccessor = voters.every(({ state }) => state === 'empty')
+  const survivors = stores.filter(({ storeId, answers }) => answers && (needsSuccessor || neededIds.includes(storeId)))
   if (!survivors.some(({ storeId }) => voters.some((voter) => voter.storeId === storeId))) return undefined
 
   const nodes = []
@@ -65,6 +66,7 @@ export async function readRescueCommands(
   const run = (...words: readonly string[]) => shellJoin(['dingo-sandbox', ...words])
   return {
     table: oldName,
+    needsSuccessor,
     copy: [
       ...nodes.map(({ name }) => run('fault', 'stop', name)),
       // With the dot, a second attempt replaces the files of the first. Otherwise they would stay, and be read.

@@ -40,7 +40,7 @@ export async function runNode(
   ended.catch(() => undefined)
   // The folder of another node must keep its generation.
   if ((await env.disk.status(config.directory)) !== undefined) await claimFolder(env.disk, config)
-  const generations = await standaloneGenerations(env.disk, config, onWarning)
+  const generations = await standaloneGenerations(env, config, onWarning)
   const warnOfGeneration = (thrown: unknown) => onWarning(SandboxError.from(thrown))
   const folderState = await generations.beforeStart(config, onWarning)
   if (folderState !== 'current') onWarning(folderWarning(folderState, config))

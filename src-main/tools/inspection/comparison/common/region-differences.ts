@@ -5,6 +5,8 @@ import type { NodeNames } from '#database/model/node-names'
 export const differenceKinds = [
   /** All stores of the region answer, and none has a replica. */
   'region-on-no-store',
+  /** The same, but stores have its keys in a later region that the coordinators do not know. */
+  'region-replaced',
   /** No store leads the region, or its leader is down. */
   'no-leader',
   /** A store has a region that the coordinators do not have. */
@@ -35,6 +37,10 @@ export const differenceKinds = [
   'orphan-region',
 ] as const
 export type DifferenceKind = (typeof differenceKinds)[number]
+
+/** Whether a difference says that none of a region's stores has it, which also explains why it has no leader. */
+export const isOnNoStore = ({ kind }: Pick<RegionDifference, 'kind'>): boolean =>
+  kind === 'region-on-no-store' || kind === 'region-replaced'
 
 /** A disagreement between the coordinators and a store about a region, or a defect in the region map. */
 export interface RegionDifference {

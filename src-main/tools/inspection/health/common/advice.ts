@@ -156,6 +156,11 @@ const hasStalledCoordinator = ({ conditions }: AdviceContext): boolean =>
       each.nodes.some(({ storeId }) => storeId === undefined),
   )
 
+const hasRestoredCoordinator = ({ conditions }: AdviceContext): boolean =>
+  conditions.some(
+    (each) => each.kind === 'node-was-outdated' && each.nodes.some(({ storeId }) => storeId === undefined),
+  )
+
 /** Returns the advice for stores that may lack a replica without a loss: they could not create it yet, or have merged it. */
 function explainAbsence(storeIds: readonly number[], place: ProblemPlace, context: AdviceContext): Advice | undefined {
   const cutOffId = storesWithFault(context.conditions, 'node-cut-off').find((id) => storeIds.includes(id))
@@ -266,12 +271,15 @@ const addReplica: Rule = (place, context) => {
     : say(text('repairs.noFreeStore'))
 }
 
-function describeRescue({ table, ...steps }: RescueCommands): Text {
+function describeRescue(
+  id: 'election.rescue' | 'exportReplaced',
+  { table, needsSuccessor: _, ...steps }: RescueCommands,
+): Text {
   const lines = Object.entries(steps).map(([step, commands]) => [
     step,
     commands.map((each) => `\n    ${each}`).join(''),
   ])
-  return text('repairs.election.rescue', { table, ...Object.fromEntries(lines) })
+  return text(`repairs.${id}`, { table, ...Object.fromEntries(lines) })
 }
 
 const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
@@ -296,6 +304,8 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   // A replica from a restored folder stays closed until the others can do without it.
   const outdatedIds = storesWithFault(context.conditions, 'node-outdated').filter((id) => idsOf('stopped').includes(id))
   const emptyIds = [...idsOf('empty'), ...outdatedIds]
+  if (idsOf('empty').length === voters.length && hasRestoredCoordinator(context))
+    return say(text('repairs.mayBeReplaced', { region: String(regionId) }))
   const leftIds = idsOf('silent').filter((id) => hasLeft(id, context))
   const lostIds = [...emptyIds, ...leftIds]
   const sentences = [text('repairs.election.tooFew', { ...counts, voting: idsOf('voting', 'unknown').length })]
@@ -306,7 +316,12 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   if (!canRecover)
     return (
       explainAbsence(emptyIds, { regionId }, context) ?? {
-        sentences: [...sentences, rescue ? describeRescue(rescue) : text('conditions.lostMajority')],
+        sentences: [
+          ...sentences,
+          rescue?.needsSuccessor === false
+            ? describeRescue('election.rescue', rescue)
+            : text('conditions.lostMajority'),
+        ],
         steps: stepsFor('restore-backup', lostIds),
       }
     )
@@ -335,6 +350,7 @@ const rules: Readonly<Record<ProblemKind, Rule>> = {
 
   'no-leader': electLeader,
   'region-on-no-store': restoreRegion,
+  'region-replaced': ({ rescue }) => (rescue ? say(describeRescue('exportReplaced', rescue)) : NO_STEPS),
   hole: onNode('restore-backup'),
   'missing-replica': withLeader(restoreReplica),
   'other-range': withLeader(replaceReplica),

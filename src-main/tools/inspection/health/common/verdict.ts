@@ -6,7 +6,7 @@ import { isIndexConcern, regionConcerns, type RegionConcern } from '#database/mo
 import type { Text } from '#locales/text'
 import { compareBySeverity, type ConditionKind, type NodeProblem, type RegionProblem } from '#locales/tools/problems'
 import { text } from '#locales/tools/text'
-import type { DifferenceGroup } from '#tools/inspection/comparison/common/region-differences'
+import { isOnNoStore, type DifferenceGroup } from '#tools/inspection/comparison/common/region-differences'
 import type { CheckName, ComparisonCheck, Coverage, CoverageOf, OverviewCheck } from './checks'
 
 /** The facts about a cluster from which {@link verdictOf} derives its problems. */
@@ -423,7 +423,7 @@ function findRegionProblems(evidence: Evidence): FoundProblem[] {
 
 /** Whether the only leaderless regions are ones that no store has, for which advice about elections would be wrong. */
 function areLeaderlessOnNoStore({ overview, comparison }: Evidence): boolean {
-  const lostRegions = (comparison?.differences ?? []).filter(({ kind }) => kind === 'region-on-no-store')
+  const lostRegions = (comparison?.differences ?? []).filter(isOnNoStore)
   const isFirstLost = lostRegions.some(({ regionId }) => regionId === overview.leaderless?.regionId)
   return isFirstLost && overview.concerns['no-leader'] <= lostRegions.length
 }

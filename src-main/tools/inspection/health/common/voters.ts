@@ -18,6 +18,8 @@ export interface Voter {
 export interface RescueCommands extends Readonly<Record<'copy' | 'export' | 'import' | 'drop', readonly string[]>> {
   /** The name of the table. */
   readonly table: string
+  /** Whether no voter has the region, so that the commands find its rows only if another region has them now. */
+  readonly needsSuccessor: boolean
 }
 
 const VOTING_STATES: readonly string[] = ['STATE_LEADER', 'STATE_TRANSFERRING', 'STATE_CANDIDATE', 'STATE_FOLLOWER']

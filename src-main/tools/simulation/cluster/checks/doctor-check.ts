@@ -38,6 +38,7 @@ const expectations: Readonly<Record<Problem, 'ends' | 'stays' | 'false'>> = {
   'job-stuck': 'ends',
   'no-leader': 'ends',
   'region-on-no-store': 'ends',
+  'region-replaced': 'ends',
   degraded: 'ends',
   'missing-replica': 'ends',
   'extra-replica': 'ends',
