@@ -272,14 +272,14 @@ const addReplica: Rule = (place, context) => {
 }
 
 function describeRescue(
-  id: 'election.rescue' | 'exportReplaced',
+  id: 'repairs.election.rescue' | 'repairs.exportReplaced',
   { table, needsSuccessor: _, ...steps }: RescueCommands,
 ): Text {
   const lines = Object.entries(steps).map(([step, commands]) => [
     step,
     commands.map((each) => `\n    ${each}`).join(''),
   ])
-  return text(`repairs.${id}`, { table, ...Object.fromEntries(lines) })
+  return text(id, { table, ...Object.fromEntries(lines) })
 }
 
 const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
@@ -319,7 +319,7 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
         sentences: [
           ...sentences,
           rescue?.needsSuccessor === false
-            ? describeRescue('election.rescue', rescue)
+            ? describeRescue('repairs.election.rescue', rescue)
             : text('conditions.lostMajority'),
         ],
         steps: stepsFor('restore-backup', lostIds),
@@ -350,7 +350,7 @@ const rules: Readonly<Record<ProblemKind, Rule>> = {
 
   'no-leader': electLeader,
   'region-on-no-store': restoreRegion,
-  'region-replaced': ({ rescue }) => (rescue ? say(describeRescue('exportReplaced', rescue)) : NO_STEPS),
+  'region-replaced': ({ rescue }) => (rescue ? say(describeRescue('repairs.exportReplaced', rescue)) : NO_STEPS),
   hole: onNode('restore-backup'),
   'missing-replica': withLeader(restoreReplica),
   'other-range': withLeader(replaceReplica),
