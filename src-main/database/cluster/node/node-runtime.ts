@@ -462,11 +462,13 @@ export class NodeRuntime implements RunnableNode {
   }
 
   #silence(): void {
-    const { network, role } = this.#parts
+    const { network, role, raftManager } = this.#parts
     this.#probe.events.close()
     this.#servers.closeNow()
     void network?.close()
     role?.silence()
+    // Closing the other parts takes time, in which a resumed write would still reach the log. A kill ignores errors.
+    for (const node of raftManager?.nodes ?? []) node.stop().catch(() => undefined)
   }
 
   /** Ends tracing, watches, waiting calls, pauses and delays, which would keep the node from closing. */

@@ -49,6 +49,10 @@ export class ReplicaReporter {
     this.#manager = manager
     manager.onEvent(({ regionId, event }) => {
       if (reportsAll || this.#regionIds.includes(regionId)) this.#onEvent(regionId, event)
+      if (event.kind !== 'changed' || reportsAll) return
+      // The regions share a log, so the sync of another one also saves an entry whose own sync is paused.
+      for (const replica of this.#replicas.values())
+        if (replica.node.regionId !== regionId && replica.node.waitingSaves.length > 0) this.#reportChanges(replica)
     })
   }
 
@@ -99,7 +103,12 @@ export class ReplicaReporter {
 
   #reportState(replica: WatchedReplica, status: RaftStatus, event: RaftEvent | undefined): void {
     const { regionId, heartbeats } = replica.node
-    const state = { ...replicaState(status), heartbeats, isQuiescent: status.isQuiescent }
+    const state = {
+      ...replicaState(status),
+      savedIndex: savedIndexOf(replica.node, status),
+      heartbeats,
+      isQuiescent: status.isQuiescent,
+    }
     const json = JSON.stringify(state)
     if (event === undefined && json === replica.reportedJson) return
     replica.reportedJson = json
@@ -107,6 +116,13 @@ export class ReplicaReporter {
     const entries = replica.entries.filter(({ index = 0 }) => index >= state.firstIndex && index <= state.lastIndex)
     this.#report({ kind: 'replica', regionId, event, silentMs, state, entries })
   }
+}
+
+/** Returns the last index on disk. The core learns of a save only after its own sync, which a breakpoint can pause. */
+function savedIndexOf({ waitingSaves, log }: ManagedNode, status: RaftStatus): number {
+  const { index = 0, term } = waitingSaves[0]?.entries.at(-1) ?? {}
+  const isSaved = index >= log.firstIndex && index <= log.savedIndex && log.term(index) === term
+  return isSaved ? Math.max(status.log.savedIndex, Math.min(index, status.log.lastIndex)) : status.log.savedIndex
 }
 
 /** Returns the last entries of a log after a save request. */
