@@ -56,11 +56,15 @@ export const procedure = trpc.procedure.use(async (call) => {
   const isChange = type === 'mutation' && CLUSTER_PATHS.test(path)
   if (isChange && ctx.shownCluster !== undefined && ctx.shownCluster !== clusterKeyOf(ctx.session.view))
     throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
+  if (isChange && !LOOKING_PATHS.test(path)) ctx.lessons.clusterChangedByUser()
   return call.next()
 })
 
 /** Matches the procedures whose mutations change the shown cluster. */
 const CLUSTER_PATHS = /^(nodes|regions|scheduling|tables|keyspace|vectors|tracing|writeLoad|inspection)\./
+
+/** Matches those of them that leave the nodes, the rows and the paused requests as they are. */
+const LOOKING_PATHS = /\.(allowScalars|setMode|setRule|addBreakpoint)$|^writeLoad\.stop$/
 
 /** The one mutation that accepts lone surrogates: the page truncates its texts anywhere, and the log escapes them. */
 const REPORT_FAILURE_PATH = 'system.reportFailure'

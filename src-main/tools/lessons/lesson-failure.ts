@@ -11,6 +11,7 @@ export type LessonFailure =
   | 'unexpectedValue'
   | 'noFiles'
   | 'otherRun'
+  | 'changedByUser'
   | 'notAnswered'
   | 'other'
 

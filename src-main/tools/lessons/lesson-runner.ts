@@ -152,6 +152,24 @@ export class LessonRunner {
     if (this.#activeLesson !== undefined && this.#activeLesson.lesson.lab === undefined) await this.stop()
   }
 
+  /**
+   * Fails the lesson, because its texts describe only a cluster that the lesson alone has changed. The cluster stays, so
+   * that the user sees the effect of the change.
+   */
+  clusterChangedByUser(): void {
+    const activeLesson = this.#activeLesson
+    if (activeLesson === undefined || activeLesson.lesson.lab !== undefined) return
+    if (activeLesson.progress.state === 'done') return
+    this.#fail(activeLesson, lessonFailed('changedByUser'))
+    activeLesson.stopController.abort()
+    activeLesson.proceed()
+  }
+
+  #fail(activeLesson: ActiveLesson, error: SandboxError): void {
+    const failure = { state: 'failed', error: error.serialize() } as const
+    this.#updateProgress(activeLesson, { ...failure, question: undefined, action: undefined })
+  }
+
   async #stop(): Promise<void> {
     const activeLesson = this.#activeLesson
     if (activeLesson === undefined) return
@@ -171,9 +189,7 @@ export class LessonRunner {
       await this.#endPauses(activeLesson)
       this.#updateProgress(activeLesson, { state: 'done' })
     } catch (thrown) {
-      const error = toLessonError(thrown)
-      const failure = { state: 'failed', error: error.serialize() } as const
-      this.#updateProgress(activeLesson, { ...failure, question: undefined, action: undefined })
+      this.#fail(activeLesson, toLessonError(thrown))
       await this.#endPauses(activeLesson)
     } finally {
       activeLesson.detachDebugger()
@@ -219,12 +235,12 @@ export class LessonRunner {
   }
 
   /** Resumes what the lesson has paused. It ignores errors, because the user can see any pause that remains. */
-  async #endPauses({ environment, stopController }: ActiveLesson): Promise<void> {
-    if (!stopController.signal.aborted) await environment.resume?.().catch(() => undefined)
+  async #endPauses(activeLesson: ActiveLesson): Promise<void> {
+    if (this.#activeLesson === activeLesson) await activeLesson.environment.resume?.().catch(() => undefined)
   }
 
   #updateProgress(active: ActiveLesson, fields: Partial<LessonProgress>): void {
-    if (this.#activeLesson !== active) return
+    if (this.#activeLesson !== active || active.progress.state === 'failed') return
     const { regionId, traceId, search, message, position, values, scene } = active.environment
     active.progress = { ...active.progress, regionId, traceId, search, message, position, values, scene, ...fields }
     this.#progressEmitter.fire()

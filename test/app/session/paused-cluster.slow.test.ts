@@ -3,6 +3,7 @@ import type { TracingState } from '#database/tracing/tracing-views'
 import { SimulatedProgram, type PageCall } from '#test/renderer/claims/live/simulated-program'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
 import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { LessonProgress } from '#tools/lessons/lesson'
 import { getRequest, putRequest } from '#tools/stepping/common/composed-request'
 
 /** This is longer than a new region may take to settle. A few such steps outlast a lock and a client's deadline. */
@@ -155,6 +156,26 @@ it('"Repair everything" finishes a request while a lesson waits on another scree
   await mutate('nodes.kill', { nodeId: storeIds[0] })
   await mutate('nodes.repairAll')
   await pass(2_000)
+  expect((await tracing()).isFrozen).toBe(false)
+})
+
+it.each([
+  ['choose-a-leader', 'nodes.repairAll', undefined],
+  ['one-write', 'nodes.kill', { nodeId: 20_002 }],
+  ['one-write', 'tracing.continueAll', undefined],
+  ['catch-up', 'nodes.disconnectLink', { from: 20_001, to: 20_002, direction: 'both' }],
+])('the lesson %s ends, and says why, if the user calls %s on its cluster', async (lessonId, path, input) => {
+  const progress = () => call<LessonProgress>('query', 'lessons.progress')
+  await mutate('lessons.start', { lessonId })
+  await pass(30_000)
+  await mutate('tracing.setMode', { mode: (await tracing()).mode })
+  expect((await progress()).state).toBe('waiting')
+  await mutate(path, input)
+  await pass(5_000)
+  expect(await progress()).toMatchObject({
+    state: 'failed',
+    error: { message: expect.stringMatching(/You have changed/) as unknown },
+  })
   expect((await tracing()).isFrozen).toBe(false)
 })
 

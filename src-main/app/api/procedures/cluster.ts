@@ -108,11 +108,7 @@ export const nodesRouter = router({
    * to do.
    */
   repairAll: procedure.mutation(async ({ ctx }) => {
-    const { state, picture, lab } = ctx.lessons.progress ?? {}
-    const isOnLiveScreen = lab === undefined && picture !== 'storage'
-    const isInLiveLesson = isOnLiveScreen && (state === 'waiting' || state === 'working')
-    const resumePromise = isInLiveLesson ? undefined : ctx.stepping.running().controller.continueAll()
-    await Promise.all([resumePromise, hostOf(ctx).repairAll()])
+    await Promise.all([ctx.stepping.running().controller.continueAll(), hostOf(ctx).repairAll()])
   }),
 })
 

@@ -12,6 +12,8 @@ export const en = {
   unexpectedValue: 'The row does not have the value that this lesson expects.',
   noFiles: 'This lesson needs a cluster that stores its rows with RocksDB.',
   otherRun: 'Another run was opened in the Lab, so the lesson cannot continue.',
+  changedByUser:
+    'You have changed the cluster, so the lesson no longer describes it. Explore it as you like, or start again.',
   notAnswered: 'The cluster did not answer in time.',
   other: 'The cluster did not behave as this lesson expects.',
 

@@ -12,6 +12,7 @@ export const zhCN: Texts<typeof en> = {
   unexpectedValue: '这行数据的值与课程预期的不同。',
   noFiles: '这节课需要使用 RocksDB 存储数据的集群。',
   otherRun: '实验室中打开了另一个运行，课程无法继续。',
+  changedByUser: '你改动了集群，课程的描述已不再适用。你可以随意探索，也可以重新开始。',
   notAnswered: '集群没有及时应答。',
   other: '集群的行为与课程预期的不同。',
   tooMuchData: '一个运行最多创建 {regions} 个 Region，写入 {vectors} 个向量。请使用更小的数字。',
