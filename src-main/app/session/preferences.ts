@@ -18,6 +18,8 @@ export interface Preferences {
   readonly language: LanguagePreference
   /** The ids of the finished lessons, in the order of their first completion. */
   readonly finishedLessons: readonly string[]
+  /** The numbers of the statements that the user has seen in the tour. */
+  readonly seenStatements?: readonly number[]
   /** The columns that the user has resized, with the latest last. */
   readonly columnWidths?: readonly ColumnWidth[]
 }
@@ -99,11 +101,14 @@ function parsePreferences(json: string): Preferences | undefined {
   } catch {
     return undefined
   }
-  const { theme, language, finishedLessons, columnWidths } = Object(data) as Record<string, unknown>
+  const { theme, language, finishedLessons, seenStatements, columnWidths } = Object(data) as Record<string, unknown>
   return {
     theme: themePreferences.find((option) => option === theme) ?? defaultPreferences.theme,
     language: languagePreferences.find((option) => option === language) ?? defaultPreferences.language,
     finishedLessons: Array.isArray(finishedLessons) ? finishedLessons.filter((id) => typeof id === 'string') : [],
+    ...(Array.isArray(seenStatements) && {
+      seenStatements: seenStatements.filter((number) => typeof number === 'number'),
+    }),
     ...(Array.isArray(columnWidths) && { columnWidths: columnWidths.filter(isColumnWidth) }),
   }
 }

@@ -20,7 +20,7 @@ export function useLessonSteps(progress: () => LessonProgress, canContinue: () =
   )
   /** The text about the user's guess. It gains a verdict once the cluster has shown the answer, and then disappears. */
   const guess = computed(() => {
-    if (lessonStore.guess === undefined) return undefined
+    if (!lessonStore.guess) return undefined
     const { step: questionStep, question, answer: chosenAnswer } = lessonStore.guess
     const { step, state } = progress()
     const verdictStep = questionStep + 1 + question.verdictAfter
@@ -34,7 +34,7 @@ export function useLessonSteps(progress: () => LessonProgress, canContinue: () =
   })
 
   function submitGuess(question: LessonQuestion, chosenAnswer: LessonQuestion['answers'][number]): void {
-    lessonStore.guess = { step: progress().step, question, answer: chosenAnswer }
+    lessonStore.guess = { lessonId: progress().lessonId, step: progress().step, question, answer: chosenAnswer }
     void perform(proceed)
   }
 

@@ -1,3 +1,4 @@
+import { StorageSerializers, useSessionStorage } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
 import type { LessonProgress, LessonQuestion, LessonSummary } from '#tools/lessons/lesson'
@@ -6,6 +7,7 @@ import { useApiQuery } from '../connection/queries'
 
 /** The answer that the user has chosen in a step of the lesson. */
 interface LessonGuess {
+  readonly lessonId: string
   readonly step: number
   readonly question: LessonQuestion
   readonly answer: LessonQuestion['answers'][number]
@@ -25,7 +27,11 @@ export const useLessonStore = defineStore('lesson', () => {
     onData: receive,
   })
   const lessons = shallowRef<readonly LessonSummary[]>([])
-  const guess = shallowRef<LessonGuess>()
+  /** The user's guess, which a reload keeps. */
+  const guess = useSessionStorage<LessonGuess | undefined>('lesson-guess', undefined, {
+    serializer: StorageSerializers.object,
+    flush: 'sync',
+  })
   /** The progress if the lesson plays on the Stores screen. Each lesson belongs to one of three screens. */
   const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
   const inLab = computed(() => (progress.value?.lab === undefined ? undefined : progress.value))
@@ -34,7 +40,7 @@ export const useLessonStore = defineStore('lesson', () => {
   const isGuessing = computed(() => ['see', 'guess'].includes(progress.value?.part ?? ''))
 
   function receive(next: LessonProgress | undefined): void {
-    const hasRestarted = next?.lessonId !== progress.value?.lessonId || (next?.step ?? 0) < (progress.value?.step ?? 0)
+    const hasRestarted = next?.lessonId !== guess.value?.lessonId || (next?.step ?? 0) < (guess.value?.step ?? 0)
     if (hasRestarted) guess.value = undefined
     progress.value = next
   }

@@ -11,6 +11,7 @@ export const usePreferencesStore = defineStore('preferences', () => {
   const theme = ref<ThemePreference>('system')
   const language = ref<LanguagePreference>('system')
   const finishedLessons = shallowRef<readonly string[]>([])
+  const seenStatements = shallowRef<readonly number[]>([])
   const columnWidths = shallowRef<readonly ColumnWidth[]>([])
   const error = shallowRef<SerializedSandboxError>()
 
@@ -18,6 +19,7 @@ export const usePreferencesStore = defineStore('preferences', () => {
     theme.value = preferences.theme
     language.value = preferences.language
     finishedLessons.value = preferences.finishedLessons
+    seenStatements.value = preferences.seenStatements ?? seenStatements.value
     columnWidths.value = preferences.columnWidths ?? columnWidths.value
   }
 
@@ -32,5 +34,5 @@ export const usePreferencesStore = defineStore('preferences', () => {
     }
   }
 
-  return { theme, language, finishedLessons, columnWidths, error, receive, change }
+  return { theme, language, finishedLessons, seenStatements, columnWidths, error, receive, change }
 })

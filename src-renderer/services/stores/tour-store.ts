@@ -2,6 +2,7 @@ import { useLocalStorage, useSessionStorage } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import { designStatements, type DesignStatement } from '#app/browser/common/design-statements'
+import { usePreferencesStore } from './preferences-store'
 
 /** The address of the list of all statements. */
 export const TOUR_ADDRESS = '/learn?view=design'
@@ -9,7 +10,10 @@ export const TOUR_ADDRESS = '/learn?view=design'
 /** The user's position in the tour of the design document. `shell/tour` follows it, and opens the places. */
 export const useTourStore = defineStore('tour', () => {
   const number = useSessionStorage('tour-statement', 0)
-  const seenNumbers = useLocalStorage<number[]>('tour-seen', [])
+  const preferences = usePreferencesStore()
+  /** The progress that version 1.0 has kept in the page's storage, which a browser has for each port. */
+  const seenInPage = useLocalStorage<number[]>('tour-seen', [], { writeDefaults: false })
+  const seenNumbers = computed(() => [...new Set([...seenInPage.value, ...preferences.seenStatements])])
   /** Counts the user's moves, so that the same statement can be shown again. */
   const moveCount = ref(0)
   /** The statement whose code is open. */
@@ -23,7 +27,8 @@ export const useTourStore = defineStore('tour', () => {
   }
 
   function markSeen(statement: DesignStatement): void {
-    if (!seenNumbers.value.includes(statement.number)) seenNumbers.value.push(statement.number)
+    if (!preferences.seenStatements.includes(statement.number))
+      void preferences.change({ seenStatements: [...new Set([...seenNumbers.value, statement.number])] })
   }
 
   function showCode(statement: DesignStatement): void {

@@ -63,9 +63,9 @@ describe('openPreferences', () => {
   )
 
   it('keeps the valid preferences of a partly invalid file', async () => {
-    await put('{"theme":"dark","language":"tlh","finishedLessons":["one",2]}')
+    await put('{"theme":"dark","language":"tlh","finishedLessons":["one",2],"seenStatements":[3,"x"]}')
     const { current } = await openPreferences(disk, PATH)
-    expect(current).toEqual({ theme: 'dark', language: 'system', finishedLessons: ['one'] })
+    expect(current).toEqual({ theme: 'dark', language: 'system', finishedLessons: ['one'], seenStatements: [3] })
   })
 
   it('reports a disk error to the caller of the change, and continues', async () => {

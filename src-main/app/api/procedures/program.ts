@@ -82,6 +82,7 @@ const preferencesChange = z.strictObject({
   language: z.enum(languagePreferences).exactOptional(),
   /** The ids of the finished lessons. The program adds a lesson itself when the user finishes it. */
   finishedLessons: z.array(lessonId).max(1_000).readonly().exactOptional(),
+  seenStatements: z.array(z.int().positive()).max(1_000).readonly().exactOptional(),
   columnWidths: z
     .array(
       z.strictObject({ table: z.string().max(1_000), column: z.string().max(1_000), widthPx: z.number().positive() }),

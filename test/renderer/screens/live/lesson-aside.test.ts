@@ -1,11 +1,13 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import { expect, it } from 'vitest'
+import { afterEach, expect, it } from 'vitest'
 import { h, KeepAlive, shallowReactive } from 'vue'
 import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import type { LessonProgress } from '#tools/lessons/lesson'
+
+afterEach(() => sessionStorage.clear())
 
 const same = (text: string) => ({ en: text, zh: text })
 const question = {
@@ -72,6 +74,13 @@ it.each([
   expect(page.get('.guess').text()).toBe(`${verdict} Two are a majority.`)
   await change({ step: 6 })
   expect(page.find('.guess').exists()).toBe(false)
+})
+
+it('keeps the guess after a reload, but not when the lesson starts again', async () => {
+  await (await open({ part: 'guess', step: 2, question })).press('Two')
+  expect((await open({ part: 'do', step: 3 })).page.get('.guess').text()).toBe('Your guess: Two')
+  await open({ step: 1 })
+  expect((await open({ part: 'do', step: 3 })).page.find('.guess').exists()).toBe(false)
 })
 
 it('offers a step only once, also before the program reports what follows', async () => {
