@@ -107,8 +107,6 @@ export interface RequestProgress extends Pick<TraceView, 'summary' | 'stages' | 
   readonly choices: StepChoices | undefined
   /** The last step. It is undefined at a breakpoint, and once the user has finished the request. */
   readonly taken?: TakenStep | undefined
-  /** The stages that never ran, because their node ended while they were paused. */
-  readonly abandonedIds?: readonly string[] | undefined
   /** The store key of the request's first row, in hex. It is known only for the requests of this program. */
   readonly rowKey?: string | undefined
 }

@@ -71,7 +71,6 @@ export const en = {
     stopped: 'Your program has stopped',
     committed: 'You got no answer, but your entry is committed.',
     committedIf: 'You got no answer. Your entry is committed, and takes effect only if its condition is met.',
-    lost: 'Lost with {store}, which had neither saved nor sent your request.',
     replaced: 'Lost with its leader: the new leader does not have your entry.',
   },
   call: {
@@ -119,6 +118,7 @@ export const en = {
   yes: 'Yes',
   no: 'No',
   slowMotion: 'Slow motion',
+  moreAfterEnding: '“Next step” shows what has happened since',
   role: {
     leader: 'Leader',
     candidate: 'Candidate',
@@ -140,11 +140,12 @@ export const en = {
   leftOut: '{count} entry is not shown | {count} entries are not shown',
   slowDisk: 'Slow disk: +{delay} ms',
   brokenDisk: { hang: 'Disk hangs', fail: 'Disk fails' },
-  entryWord: { committed: 'committed', saved: 'saved', saving: 'unsaved' },
+  entryWord: { committed: 'committed', saved: 'saved', saving: 'unsaved', unknown: 'saved?' },
   entryState: {
     committed: 'committed',
     saved: 'on disk, not committed',
     saving: 'not on disk yet',
+    unknown: 'may have reached the disk before the store ended',
     missing: 'missing here',
   },
   ...steps,

@@ -105,10 +105,6 @@ export const steps = {
       title: 'Does your program know?',
       text: 'No. To your program, a lost answer looks like a lost request. It must read the row to find out.',
     },
-    lost: {
-      title: 'Is a promise broken?',
-      text: 'No. The write was only in the memory of one store, and was never confirmed. Your program can send it again.',
-    },
     replaced: {
       title: 'Is a promise broken?',
       text: 'No. The entry was never committed or confirmed. A store that still has it replaces it with the entry of the new leader.',

@@ -105,10 +105,6 @@ export const steps: Texts<typeof en> = {
       title: '你的程序知道吗？',
       text: '不知道。对程序来说，应答丢失和请求丢失没有区别。它必须读取该行才能确定。',
     },
-    lost: {
-      title: '这违背承诺了吗？',
-      text: '没有。这次写入只在一个 Store 的内存中，从未得到确认。你的程序可以重新发送。',
-    },
     replaced: {
       title: '这违背承诺了吗？',
       text: '没有。该条目从未提交，也从未得到确认。仍保有它的 Store 会用新 leader 的条目替换它。',

@@ -72,7 +72,6 @@ export const zhCN: Texts<typeof en> = {
     stopped: '你的程序已停止',
     committed: '你没有收到应答，但你的条目已提交。',
     committedIf: '你没有收到应答。你的条目已提交，但只有满足条件时才会生效。',
-    lost: '请求随 {store} 丢失：它既未保存，也未发出。',
     replaced: '写入随原 leader 丢失：新 leader 没有你的条目。',
   },
   call: {
@@ -120,6 +119,7 @@ export const zhCN: Texts<typeof en> = {
   yes: '同意',
   no: '不同意',
   slowMotion: '慢动作',
+  moreAfterEnding: '点击“下一步”查看此后发生的事',
   role: {
     leader: 'Leader',
     candidate: 'Candidate',
@@ -141,11 +141,12 @@ export const zhCN: Texts<typeof en> = {
   leftOut: '{count} 个条目未显示',
   slowDisk: '磁盘慢 {delay} 毫秒',
   brokenDisk: { hang: '磁盘卡住', fail: '磁盘出错' },
-  entryWord: { committed: '已提交', saved: '已保存', saving: '未保存' },
+  entryWord: { committed: '已提交', saved: '已保存', saving: '未保存', unknown: '已保存？' },
   entryState: {
     committed: '已提交',
     saved: '已写入磁盘，尚未提交',
     saving: '尚未写入磁盘',
+    unknown: 'Store 终止前可能已写入磁盘',
     missing: '此处缺失',
   },
   ...steps,

@@ -8,13 +8,15 @@ import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { LogColumn } from './log-columns'
 
 /** Draws the newest entries of a replica's log as tiles, aligned with those of the other replicas. */
-const { replica, columns, ownIndex, ownTerm } = defineProps<{
+const { replica, columns, ownIndex, ownTerm, mayHaveSaved } = defineProps<{
   replica: ReplicaMoment
   columns: readonly LogColumn[]
   /** The log index of the user's request. */
   ownIndex: number | undefined
   /** The term of the entry at `ownIndex`. A later leader can put another one at its index. */
   ownTerm?: number | undefined
+  /** Whether the store may have saved more entries after its last report. */
+  mayHaveSaved?: boolean | undefined
   /** The index of the entry that the shown step has changed. An index before the log's first entry marks the snapshot. */
   markedIndex?: number | undefined
   /** The indexes of the entries that another log has too. They are drawn less prominently. */
@@ -60,7 +62,8 @@ const tiles = computed(() =>
     if (entry === undefined)
       return { index, isThin, number, isOwn, state: 'missing', title: t('live.entryState.missing') } as const
     const isSaved = index <= replica.savedIndex
-    const state = isSaved && index <= replica.committedIndex ? 'committed' : isSaved ? 'saved' : 'saving'
+    const unsavedState = mayHaveSaved ? 'unknown' : 'saving'
+    const state = isSaved && index <= replica.committedIndex ? 'committed' : isSaved ? 'saved' : unsavedState
     // The dashes of an unsaved entry would hide that the store counts it as committed.
     const word = !isSaved && index <= replica.committedIndex ? 'committed' : isOwn && state
     const showsRow = hasRow(entry) && entry.rowCount === undefined
@@ -234,7 +237,8 @@ i {
   background: none;
 }
 
-.saving {
+.saving,
+.unknown {
   border: 1.5px dashed var(--color-line-strong);
   background: none;
 }

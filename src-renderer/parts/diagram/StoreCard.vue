@@ -64,6 +64,8 @@ const {
   news?: CardMark['news']
   /** Whether the row is marked in addition to that part, because the same step has changed it. */
   isRowChanged?: boolean
+  /** Whether the replica of a store that is down is only its last report, and was not read from its disk. */
+  isLastReport?: boolean
   isSmall?: boolean
   /** The side that the store is on, while the user draws a line through the network. */
   group: 0 | 1 | undefined
@@ -155,6 +157,7 @@ const ringDashArray = computed(() => {
       :columns
       :own-index="ownIndex"
       :own-term="ownTerm"
+      :may-have-saved="isDown && isLastReport"
       :marked-index="mark === 'log' ? (markedIndex ?? replica.lastIndex) : undefined"
     />
     <div

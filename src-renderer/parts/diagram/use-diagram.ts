@@ -65,7 +65,7 @@ export function useDiagram(
     () =>
       leader.value?.lastIndex ??
       maxOf(
-        replicas.value.map((replica) => replica.lastIndex),
+        replicas.value.map(({ storeId, lastIndex, savedIndex }) => (isRunning(storeId) ? lastIndex : savedIndex)),
         0,
       ),
   )

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 // The Live screen: draws one region's replicas, and lets the user step through requests and elections.
 
-import { createReusableTemplate, useMediaQuery } from '@vueuse/core'
+import { createReusableTemplate, useMediaQuery, useSessionStorage } from '@vueuse/core'
 import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute, useRouter } from 'vue-router'
@@ -234,8 +234,8 @@ const explainsRequest = computed(() => {
   if (viewMode.value === 'stages' || selected.value !== undefined) return true
   return !headline.isElection.value && (job.view.value !== undefined || !isAfterRequest(live.shown))
 })
-/** The selected explanation tab, kept here because the right column is replaced between requests. */
-const tab = ref<ExplanationTab>('why')
+/** The selected explanation tab, kept here because the right column is replaced between requests. A reload keeps it. */
+const tab = useSessionStorage<ExplanationTab>('live-tab', 'why')
 /** Whether the column has room for code. It keeps that at steps without code, or the buttons would move. */
 const showsCode = computed(() => tab.value === 'code' && !shownLesson.value)
 /** The explanation in the side panel while no request is shown. */
@@ -317,7 +317,9 @@ provideCommands([
     </template>
     <template #commands>
       <PausedTime />
-      <span v-if="!live.isNow && live.isFollowing" class="slow">{{ t('live.slowMotion') }}</span>
+      <span v-if="!live.isNow && live.isFollowing" class="slow">{{
+        t(live.isAtEnding ? 'live.moreAfterEnding' : 'live.slowMotion')
+      }}</span>
       <SegmentedControl v-model="viewMode" class="views" :label="t('ui.showAs')" :options="viewOptions" />
     </template>
     <EmptyState v-if="isEmpty" :title="t('live.noTable')" :text="shownLesson ? '' : t('live.noTableText')">

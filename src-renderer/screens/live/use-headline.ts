@@ -69,7 +69,6 @@ export function useLiveHeadline(region: LiveRegion) {
     const { summary, entry, stages } = request
     const time = formatDurationMs(summary.durationMs ?? 0, locale.value)
     const isReading = isRead(summary.operation)
-    const store = nameOf(request.replicas.leaderId ?? 0)
     // In a lesson, the user finds out what became of a write without an answer.
     const ending = summary.state === 'unknown' && moment.lesson !== undefined ? 'unknown' : request.ending
     if (ending === 'unknown')
@@ -82,7 +81,7 @@ export function useLiveHeadline(region: LiveRegion) {
       return t('live.requestFailed', { why: summary.error.code === 'DINGODB_ERROR' ? why : what })
     }
     if (ending === 'committed' && isConditional(summary.operation)) return t('live.ending.committedIf')
-    if (ending !== 'done' && ending !== undefined) return t(`live.ending.${ending}`, { store })
+    if (ending !== 'done' && ending !== undefined) return t(`live.ending.${ending}`)
     if (isReading) return readText(time, stages)
     if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, request)
     if (transactionOf(request) !== undefined) return t('live.transaction.done', { time })

@@ -16,7 +16,7 @@ import { useHostNowMs } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { RequestControls } from '#renderer/services/live/request-controls'
 import type { PausedMessage } from '#renderer/services/live/request-moment'
-import { EMPTY_SCENE, replicasOnDisk } from '#renderer/services/live/scene'
+import { EMPTY_SCENE } from '#renderer/services/live/scene'
 import { emptiedStoresOf } from '#renderer/services/live/traced-changes'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -256,10 +256,8 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     request.value && request.value.summary.regionId === region.regionId.value ? emptiedStoresOf(request.value) : [],
   )
   const storeIds = computed(() => region.storeIds.value.filter((id) => !emptiedStoreIds.value.includes(id)))
-  const keptReplicas = computed(() => replicasOnDisk(live.shown ?? EMPTY_SCENE))
   const scene = () => ({
     ...(live.shown ?? EMPTY_SCENE),
-    replicas: keptReplicas.value,
     storeIds: storeIds.value,
   })
 
@@ -272,6 +270,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     card: (storeId, replica) => ({
       ordinal: overview.storesById.get(storeId)?.ordinal ?? region.storeIds.value.indexOf(storeId) + 1,
       hasRaft: region.hasRaft.value,
+      isLastReport: true,
       line: lineOf(storeId, replica),
       epoch: clientView.epochOn(storeId),
       ownTerm: request.value?.entry?.term,

@@ -29,6 +29,8 @@ export const useLiveStore = defineStore('live', () => {
   const story = shallowRef(EMPTY_STORY)
   let subject: Subject = { regionId: undefined, traceId: undefined, engine: undefined }
   let log: { readonly logId: string; readonly entries: LiveEntry[] } | undefined
+  /** The id of the log that the moments follow from. */
+  const logId = ref<string>()
   /** The entries that have arrived before the ones that they follow. */
   let earlyEntries: LiveEntries[] = []
   let loadsInFlight = 0
@@ -42,11 +44,12 @@ export const useLiveStore = defineStore('live', () => {
     entries.reduce((told, entry) => momentsAfter(told, entry, subject), start)
 
   /** Adds entries to the page's copy of the log. Returns false if earlier ones are missing. */
-  function add({ logId, after, entries }: LiveEntries): boolean {
-    const lastPosition = log?.logId === logId ? (log.entries.at(-1)?.position ?? 0) : 0
+  function add({ logId: id, after, entries }: LiveEntries): boolean {
+    const lastPosition = log?.logId === id ? (log.entries.at(-1)?.position ?? 0) : 0
     if (after > lastPosition) return false
     if (after === 0 && (entries.at(-1)?.position ?? 0) >= lastPosition) {
-      log = { logId, entries: [...entries] }
+      log = { logId: id, entries: [...entries] }
+      logId.value = id
       story.value = tell(EMPTY_STORY, entries)
       return true
     }
@@ -133,7 +136,7 @@ export const useLiveStore = defineStore('live', () => {
     () => session.generation,
     (_generation, previousGeneration) => {
       if (previousGeneration === 0) return
-      log = undefined
+      log = logId.value = undefined
       story.value = EMPTY_STORY
       void load()
     },
@@ -142,6 +145,7 @@ export const useLiveStore = defineStore('live', () => {
 
   return {
     ...position,
+    logId,
     regionId,
     moments,
     error,

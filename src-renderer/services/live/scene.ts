@@ -97,16 +97,6 @@ export function sceneAfter(scene: Scene, change: SceneChange): Scene {
 export const isRunningIn = ({ nodes }: Pick<Scene, 'nodes'>, storeId: number): boolean =>
   (nodes.get(storeId) ?? 'running') === 'running'
 
-/** Returns the replicas of a scene, without the entries that a store had only in memory when it was killed. */
-export function replicasOnDisk({ replicas, nodes }: Pick<Scene, 'replicas' | 'nodes'>): Scene['replicas'] {
-  const keptOf = (replica: ReplicaMoment): ReplicaMoment => {
-    if (!['killed', 'failed', 'stopped'].includes(nodes.get(replica.storeId) ?? '')) return replica
-    const { savedIndex, entries } = replica
-    return { ...replica, lastIndex: savedIndex, entries: entries.filter(({ index }) => index <= savedIndex) }
-  }
-  return new Map([...replicas].map(([storeId, replica]) => [storeId, keptOf(replica)]))
-}
-
 /** Returns the stores of the region as its most advanced replica knows them, or undefined if none has reported. */
 export function membersIn({ replicas }: Pick<Scene, 'replicas'>): readonly number[] | undefined {
   return [...replicas.values()].sort((one, other) => other.appliedIndex - one.appliedIndex)[0]?.memberIds

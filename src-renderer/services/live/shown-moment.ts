@@ -1,7 +1,8 @@
 import { useSessionStorage, useTimeoutFn } from '@vueuse/core'
-import { computed, ref, type Ref } from 'vue'
+import { computed, ref, watch, type Ref } from 'vue'
 import type { ReplicaEvent } from '#tools/inspection/regions/live-region'
 import type { Moment } from './moment'
+import { leaderIn, reachesMajority } from './scene'
 
 /** The longest backlog of moments played in slow motion. Several elections in a row would be too much to follow. */
 const MAX_SLOW_MOTION_BACKLOG = 50
@@ -24,7 +25,21 @@ function slowMotionMs(moment: Moment | undefined): number {
 }
 
 /**
- * Keeps the position among the moments. It follows the newest one, until the user goes back.
+ * Returns the request's ending if an election follows it by itself, because its region had no working leader. A fault, a
+ * repair or another request shows that the user has gone on.
+ */
+function endingBeforeElection(moments: readonly Moment[]): Moment | undefined {
+  const lastActionIndex = moments.findLastIndex(({ trigger }) => trigger?.kind === 'fault' || trigger?.kind === 'step')
+  return moments.slice(lastActionIndex + 1, -1).find((moment) => {
+    if (moment.trigger?.kind !== 'result' || moment.lesson !== undefined) return false
+    const leader = leaderIn(moment)
+    return moment.replicas.size > 1 && (leader === undefined || !reachesMajority(leader, moment))
+  })
+}
+
+/**
+ * Keeps the position among the moments. It follows the newest one, until the user goes back. It stays at an ending until
+ * the user goes on.
  * @param subjectKey identifies the log, the region and the request. A position survives a reload with the same ones.
  */
 export function useShownMoment(moments: Readonly<Ref<readonly Moment[]>>, subjectKey: () => string) {
@@ -42,16 +57,21 @@ export function useShownMoment(moments: Readonly<Ref<readonly Moment[]>>, subjec
   )
   const shown = computed(() => moments.value[shownIndex.value])
   const isNow = computed(() => shownIndex.value >= moments.value.length - 1)
+  /** The ending that stays on the screen, unless the user has passed it. */
+  const ending = computed(() => endingBeforeElection(moments.value.slice(shownIndex.value)))
+  const isAtEnding = computed(() => isFollowing.value && ending.value?.id === shownId.value)
+  watch(isAtEnding, (stays) => (saved.value = { key: stays ? subjectKey() : '', id: shownId.value }), { flush: 'sync' })
   const slowMotion = useTimeoutFn(follow, () => slowMotionMs(shown.value), { immediate: false })
   const newestId = () => moments.value.at(-1)?.id ?? 0
 
   /** Advances towards the newest moment, playing elections in slow motion. */
   function follow(): void {
     if (!isFollowing.value || slowMotion.isPending.value) return
-    const backlog = moments.value.filter(({ id }) => id > shownId.value)
+    const lastId = ending.value?.id ?? newestId()
+    const backlog = moments.value.filter(({ id }) => id > shownId.value && id <= lastId)
     const slowMoment =
       backlog.length < MAX_SLOW_MOTION_BACKLOG ? backlog.find((moment) => slowMotionMs(moment) > 0) : undefined
-    shownId.value = slowMoment?.id ?? newestId()
+    shownId.value = slowMoment?.id ?? lastId
     if (slowMoment !== undefined) slowMotion.start()
   }
 
@@ -71,11 +91,18 @@ export function useShownMoment(moments: Readonly<Ref<readonly Moment[]>>, subjec
     shown,
     isNow,
     isFollowing,
+    /** Whether an ending stays on the screen, although more has happened. */
+    isAtEnding,
     canGoBack: computed(() => shownIndex.value > 0),
     follow,
     show,
     /** Shows the moment that the user had chosen, or else the newest one, without replaying those in between. */
-    restore: () => goTo(saved.value.key === subjectKey() ? saved.value.id : undefined),
+    restore(): void {
+      const { key, id } = saved.value
+      if (isAtEnding.value && key === subjectKey()) return
+      goTo(key === subjectKey() ? id : undefined)
+      isFollowing.value ||= ending.value?.id === shownId.value
+    },
     /** Moves forward by `steps` moments, or back if `steps` is negative. */
     move(steps: number): void {
       const nextMoment = moments.value[shownIndex.value + steps]

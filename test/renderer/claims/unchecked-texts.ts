@@ -23,12 +23,12 @@ export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
   live: `
     explanation you stage noTableText back readIt openInData next finish toNow
-    watchVote write read delete seeHistory tryIt splitHint slowMotion tools raftLog engine.name aboutStop`,
+    watchVote write read delete seeHistory tryIt splitHint slowMotion moreAfterEnding tools raftLog engine.name aboutStop`,
   // The label of the same tile says this in a sentence, which has a claim.
-  'live.entryWord': 'committed saved saving',
+  'live.entryWord': 'committed saved saving unknown',
   'live.whyEnding': `
     row-differs.title row-differs.text row-missing.title row-missing.text committed.title committed.text
-    lost.title lost.text replaced.title replaced.text unknown.title unknown.text`,
+    replaced.title replaced.text unknown.title unknown.text`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
     check replicate apply read answer read-rows lock commit-rows unlock plan report

@@ -342,6 +342,21 @@ describe("the page's copy of the log", () => {
     expect(live.moments).toEqual(moments)
   })
 
+  it('stays at an ending that an election follows, also after a reload, until the user causes the next event', async () => {
+    for (const storeId of [20_001, 20_002, 20_003]) report(storeId, 1)
+    step(1)
+    log.kill(20_001)
+    finish()
+    report(20_002, 10, { kind: 'elected' }, { role: 'leader' })
+    vi.advanceTimersByTime(5_000)
+    const shown = [live.shown?.trigger?.kind]
+    await openPage()
+    shown.push(live.shown?.trigger?.kind)
+    log.kill(20_003)
+    vi.advanceTimersByTime(5_000)
+    expect([...shown, live.shown?.trigger?.kind]).toEqual(['result', 'result', 'fault'])
+  })
+
   it('shows the same earlier moment after a reload, and follows again if the user had returned', async () => {
     for (const number of [1, 2, 3]) step(number)
     live.move(-1)

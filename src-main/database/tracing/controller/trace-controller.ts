@@ -206,7 +206,6 @@ export class TraceController implements TracingControl {
       isMoving: this.#moves.isMoving(traceId),
       choices: trace.choices,
       taken: trace.taken,
-      abandonedIds: trace.abandonedIds,
       rowKey: trace.rowKey,
     }
   }
@@ -489,10 +488,6 @@ export class TraceController implements TracingControl {
   }
 
   #forgetRun(nodeId: number, atMs: number): void {
-    for (const { event } of this.#nodes.pauses()) {
-      const trace = this.#traceStore.find(event.traceId ?? '')
-      if (trace && event.nodeId === nodeId) trace.abandonedIds = [...(trace.abandonedIds ?? []), stageId(event)]
-    }
     this.#endPauses(({ event }) => event.nodeId === nodeId, atMs)
     for (const event of this.#traceStore.unreportedPauses(nodeId)) this.#addStage(event)
     this.#restartedNodes.recordEnd(nodeId)

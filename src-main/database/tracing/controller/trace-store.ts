@@ -44,7 +44,6 @@ export interface Trace {
   /** The choices with which the user has last advanced the request. */
   choices?: StepChoices
   taken?: RequestProgress['taken']
-  abandonedIds?: RequestProgress['abandonedIds']
   rowKey?: RequestProgress['rowKey']
   /** The detector of the operation's end. Requests composed here have none, because their client reports the end. */
   readonly endDetector: TraceEndDetector | undefined

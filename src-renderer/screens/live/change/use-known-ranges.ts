@@ -1,7 +1,8 @@
 import { useIntervalFn } from '@vueuse/core'
-import { computed, shallowRef, watch } from 'vue'
+import { computed, watch } from 'vue'
 import { changesRanges } from '#database/tracing/common/change-steps'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { useKeptSamples } from '#renderer/services/live/kept-samples'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { endOfMoment, type Moment } from '#renderer/services/live/moment'
 import type { KnownRanges, NodeRanges } from '#tools/inspection/changes/known-ranges'
@@ -31,7 +32,7 @@ export function useKnownRanges(isStepping: () => boolean, isInFront: () => boole
   const { regions: api } = useApiClient()
   const live = useLiveStore()
   /** The samples of all moments, oldest first. */
-  const samples = shallowRef<readonly Sample[]>([])
+  const samples = useKeptSamples<readonly Sample[]>('ranges', [])
   const newest = computed(() => live.moments.at(-1))
   const shouldPoll = computed(() => isInFront() && !isStepping() && changeIdOf(newest.value) !== undefined)
   let isReading = false

@@ -1,7 +1,8 @@
 import { useIntervalFn } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { reactive, ref, shallowRef, watch } from 'vue'
+import { reactive, ref, watch } from 'vue'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { useKeptSamples } from '#renderer/services/live/kept-samples'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { endOfMoment, isAfterRequest, type Moment } from '#renderer/services/live/moment'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -24,12 +25,11 @@ interface ContentsSample {
 export const useInsideStore = defineStore('inside', () => {
   const { inspection } = useApiClient()
   const live = useLiveStore()
-  const session = useSessionStore()
   const selectedPart = ref<StorePart>()
   /** Whether to request row counts. Counting reads the rows, so only the view inside a store asks for it. */
   const countsRows = ref(false)
   /** The recorded contents of each store, oldest first. */
-  const recorded = shallowRef<ReadonlyMap<number, readonly ContentsSample[]>>(new Map())
+  const recorded = useKeptSamples<ReadonlyMap<number, readonly ContentsSample[]>>('contents', new Map())
   /** The stores that have responded since the view was opened. Earlier samples can be minutes old. */
   const freshStoreIds = reactive(new Set<number>())
   /** The stores with a request in flight, each with whether to poll it again afterwards. */
@@ -88,10 +88,6 @@ export const useInsideStore = defineStore('inside', () => {
       ?.findLast(({ momentId, contents }) => momentId <= shownMomentId && (contents?.atMs ?? 0) < endMs)
   }
 
-  watch(
-    () => session.generation,
-    () => (recorded.value = new Map()),
-  )
   return { selected: selectedPart, countsRows, record, shownSampleOf, markStale: () => freshStoreIds.clear() }
 })
 

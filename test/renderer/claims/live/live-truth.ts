@@ -79,6 +79,8 @@ export class LiveTruth extends Truth {
       .flatMap(({ entries }) => entries)
       .find((each) => each.index === index && each.term <= term)
     // The store may be killed before it appends the write.
+    if (appended === undefined && role === 'follower' && this.leader?.term === term)
+      return this.entry(this.leader.storeId, index)
     const call = this.program.calls.findLast(({ at, storeId }) => at <= this.event && storeId === idOf(store))
     const [key, value] = Object.entries(call?.rows ?? {})[0] ?? []
     return (

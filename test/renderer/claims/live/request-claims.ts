@@ -331,7 +331,6 @@ export const requestClaims = ofLive({
   'live.withoutEffect': (...given) => wroteNothing(...given) && isSafe(atAnswer(given[1])),
   'live.ending.row-differs': (_said, truth) => truth.isDone && hasCondition(truth),
   'live.ending.row-missing': missesRow,
-  'live.ending.lost': isLost,
   'live.ending.replaced': isLost,
   'live.writeDone': (said, truth) =>
     took(said, truth) &&

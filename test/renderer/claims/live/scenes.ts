@@ -281,10 +281,7 @@ const scenesOfUser = {
 
   async 'writes that are lost with their leader'(user: User) {
     await user.createTable()
-    for (const [step, ending] of [
-      ['append-entry', /^Lost with S/],
-      ['leader-saves', /^Lost with its leader/],
-    ] as const) {
+    for (const step of ['append-entry', 'leader-saves']) {
       const { leader, page } = user
       await user.put(step, 'blue')
       await user.stepTo('append-entry')
@@ -292,8 +289,10 @@ const scenesOfUser = {
       await user.stepTo(step)
       await user.node('kill', leader)
       await user.stepTo()
-      await page.until(() => ending.test(page.headline))
       await user.awaitLeader(leader)
+      await page.until(() => page.live.moments.at(-1)?.request?.ending === 'replaced')
+      await user.goBackTo(/^Lost with its leader/)
+      page.live.show(undefined)
       await user.repair()
     }
   },

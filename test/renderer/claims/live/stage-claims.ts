@@ -103,6 +103,7 @@ export const stageClaims = ofLive({
       (then) => count === then.newest - (truth.replica(card)?.last ?? 0),
     ),
   'live.snapshot.short': ({ card, index }, truth) => truth.replica(card)?.first === Number(index) + 1,
+  'live.entryState.unknown': ({ card }, truth) => !truth.isRunning(card),
   'live.entryState.missing': ({ card, index }, truth) =>
     (truth.replica(card)?.[truth.isRunning(card) ? 'last' : 'durable'] ?? 0) < Number(index),
   'live.slowDisk': ({ card, delay }, truth) => diskDelay(truth, card) === Number(delay),

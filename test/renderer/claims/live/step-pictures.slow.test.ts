@@ -2,17 +2,19 @@
 // engines of the simulated nodes, and not from the log of events that the page draws.
 
 import { afterAll, expect, it } from 'vitest'
+import { bytesToHex } from '#base/bytes/hex'
+import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { deleteRequest } from '#tools/stepping/common/composed-request'
 import { idOf } from '../truth'
 import type { LivePage } from './live-page'
 import { LivePlayer } from './live-player'
 import { LiveTruth } from './live-truth'
-import { LOOK_MS, User } from './user'
+import { bytesOf, LOOK_MS, User } from './user'
 
 const player = new LivePlayer()
 afterAll(() => player.close())
 
-/** The last index of each state in a log, and the row `ada`. A store that is down has only `last` and `saved`. */
+/** The last index of each state in a log, and the row `ada`. A store that is down has only `saved`. */
 type Card = Readonly<Partial<Record<'last' | 'saved' | 'committed' | 'applied' | 'row', unknown>>>
 type Picture = ReturnType<typeof pictureOf>
 
@@ -28,7 +30,7 @@ function pictureOf(page: LivePage) {
       if (texts(` ${selector}[data-marked]`).length > 0) marks.push(`${name} ${part}`)
     const [row] = texts(' .stored')
     cards[name] = {
-      last: lastOf('saving', 'saved', 'committed'),
+      ...(texts('.down').length === 0 && { last: lastOf('saving', 'saved', 'committed') }),
       saved: lastOf('saved', 'committed'),
       ...(texts('.down').length === 0 && {
         committed: lastOf('committed'),
@@ -44,7 +46,7 @@ function pictureOf(page: LivePage) {
 
 function trueCard(truth: LiveTruth, store: string, hasRow: boolean): Card {
   const { last, durable = 0, committed = 0, applied } = truth.replica(store) ?? {}
-  if (!truth.isRunning(store)) return { last: durable, saved: durable }
+  if (!truth.isRunning(store)) return { saved: durable }
   const { value, lock } = truth.row('ada', store)
   const row = `${value === undefined ? 'no row ada' : `ada = ${value}`}${lock ? ', locked' : ''}`
   return { last, saved: durable, committed: Math.min(committed, durable), applied, ...(hasRow && { row }) }
@@ -115,13 +117,15 @@ class Watcher extends User {
     const { page } = this
     const { live } = page
     for (let left = count; left > 0; left--) {
-      await page.until(() => live.isNow && !live.isMoving && live.shown?.request?.summary.state !== 'running')
+      await page.until(
+        () => live.isAtEnding || (live.isNow && !live.isMoving && live.shown?.request?.summary.state !== 'running'),
+      )
       if (live.shown?.request?.step === undefined) return
       const before = this.look()
       const id = live.shown?.id
       await page.until(() => live.isNow && page.click('live.next'))
       // The first picture of a step must already have its effect.
-      await page.until(() => live.shown?.id !== id && live.isNow)
+      await page.until(() => live.shown?.id !== id && (live.isNow || live.isAtEnding))
       // A press after the last step leads to the result, or lets an election begin.
       if (live.shown?.trigger?.kind !== 'step') continue
       expect(live.moments.at(-2)?.id, `the moment before "${page.headline}"`).toBe(id)
@@ -250,25 +254,101 @@ it('marks the snapshot that a new replica gets, and not the entries that follow 
   await watch(play, { stores: 4, table: { replicas: 3 } })
 })
 
-it.each(Array.from({ length: 16 }, (_none, at) => at + 1))(
-  'shows what became of a put whose leader is killed at step %i',
+const STEPS_OF_PUT = Array.from({ length: 16 }, (_none, at) => at + 1)
+
+/** Lets the election that follows the user's ending pass, and returns that ending, which must have stayed on the screen. */
+async function endingAfterElection(user: Watcher, formerLeader: number): Promise<string> {
+  const { page } = user
+  await page.until(() => ![0, formerLeader].includes(user.leader))
+  await page.wait(10_000)
+  return page.headline
+}
+
+it.each(STEPS_OF_PUT)('shows what became of a put whose leader is killed at step %i', async (step) => {
+  await watch(async (user) => {
+    const { page, leader } = user
+    await user.put('ada', 'blue')
+    await user.press(step - 1)
+    expect(user.presses).toHaveLength(step - 1)
+    await user.node('kill', leader)
+    user.look()
+    // The card cannot know whether the entry has reached the disk after the last report.
+    expect(page.texts('.stage article.down .entry.unknown')).toHaveLength(step === 3 || step === 4 ? 1 : 0)
+    await user.press()
+    if ([2, 3, 10, 11].includes(step))
+      expect(await endingAfterElection(user, leader)).toMatch(/not confirmed|is committed|^Written/)
+    await user.awaitLeader(leader)
+    await user.press()
+    const isLost = step === 2 || step === 3
+    const rows = Object.values(user.look().cards).flatMap(({ row }) => row ?? [])
+    expect(rows).toEqual(Array(2).fill(isLost ? 'ada = red' : 'ada = blue'))
+    page.live.show(page.live.moments.findLast(({ trigger }) => trigger?.kind === 'result')?.id)
+    await page.wait(1)
+    expect(page.headline).toMatch(
+      step === 2
+        ? /not confirmed/
+        : isLost
+          ? /^Lost with its leader/
+          : step === 1 || step > 10
+            ? /^Written/
+            : /is committed/,
+    )
+  })
+})
+
+it.each(STEPS_OF_PUT.slice(0, 12))(
+  'says nothing that a restart refutes, if another client writes and a majority is killed at step %i',
   async (step) => {
     await watch(async (user) => {
-      const { page, leader } = user
+      const { page, leader, followers } = user
+      const key = { kind: 'raw', hex: bytesToHex(await user.key('ada')) } as const
+      await user.do(page.router.replace({ query: { region: user.regionId } }))
+      await user.do(page.client.tables.create.mutate({ name: 'other', replicas: 3 }), 12_000)
+      const jobs = await page.run(page.client.tables.jobs.query())
+      const tableId = jobs.find(({ table }) => table === 'other')?.tableId ?? 0
       await user.put('ada', 'blue')
+      const traceId = page.live.shown?.request?.summary.traceId
       await user.press(step - 1)
-      expect(user.presses).toHaveLength(step - 1)
+      // The regions of a store share a log, so this write syncs the log of the paused one, too.
+      await user.do(
+        page.client.keyspace.put.mutate({ key: { kind: 'table', tableId, text: 'b' }, value: bytesOf('1') }),
+      )
+      user.look()
+      await user.node('kill', followers[0])
       await user.node('kill', leader)
       user.look()
-      await user.press()
-      await user.awaitLeader(leader)
-      await user.press()
-      const isLost = step === 2 || step === 3
-      const rows = Object.values(user.look().cards).flatMap(({ row }) => row ?? [])
-      expect(rows).toEqual(Array(2).fill(isLost ? 'ada = red' : 'ada = blue'))
-      page.live.show(page.live.moments.findLast(({ trigger }) => trigger?.kind === 'result')?.id)
-      await page.wait(1)
-      expect(page.headline).toMatch(isLost ? /^Lost with S/ : step === 1 || step > 10 ? /^Written/ : /is committed/)
+      await user.do(page.client.tracing.continueAll.mutate(), 30_000)
+      await user.node('start', leader)
+      await page.wait(30_000)
+      const { value } = await page.run(page.client.keyspace.value.query({ key }))
+      const endings = page.live.moments.flatMap(
+        ({ trigger, request }) =>
+          (trigger?.kind === 'result' && request?.summary.traceId === traceId && request?.ending) || [],
+      )
+      const isWritten = new TextDecoder().decode(value) === 'blue'
+      const refuted = isWritten ? ['replaced', 'failed'] : ['done', 'committed']
+      expect(endings.filter((ending) => refuted.includes(ending))).toEqual([])
+      // With an entry, the logs decide in the end.
+      if (step > 2) expect(endings.at(-1)).not.toBe('unknown')
     })
   },
 )
+
+it('shows an entry as saved if the write of another region has synced it during a pause', async () => {
+  await watch(async (user) => {
+    const { page } = user
+    await user.do(page.router.replace({ query: { region: user.regionId } }))
+    await user.do(page.client.tables.create.mutate({ name: 'other', replicas: 3 }), 12_000)
+    const tableId =
+      (await page.run(page.client.tables.jobs.query())).find(({ table }) => table === 'other')?.tableId ?? 0
+    await user.do(
+      page.client.tracing.addBreakpoint.mutate({
+        ...newBreakpoint({ stage: 'log.sync', nodeId: user.leader }),
+        regionId: user.regionId,
+      }),
+    )
+    await user.put('ada', 'blue', false)
+    await user.do(page.client.keyspace.put.mutate({ key: { kind: 'table', tableId, text: 'b' }, value: bytesOf('1') }))
+    user.look()
+  })
+})

@@ -94,13 +94,20 @@ export class User {
     await this.do(this.page.router.replace({ name: 'live', query: { trace: traceId } }))
   }
 
+  /** Whether the present is shown. The user goes on from an ending that stays on the screen. */
+  isAtNow(): boolean {
+    const { live } = this.page
+    if (live.isAtEnding) live.show(undefined)
+    return live.isNow
+  }
+
   /** Clicks "Next step" until this step is shown, or until the request has ended. */
   async stepTo(kind?: string): Promise<void> {
     const { page } = this
     const request = () => page.live.moments.at(-1)?.request
     const isOver = () => request()?.step === undefined && !['running', 'held'].includes(request()?.summary.state ?? '')
     for (let clicks = 0; clicks < 200; clicks++) {
-      await page.until(() => page.live.isNow && (isOver() || request()?.step !== undefined))
+      await page.until(() => this.isAtNow() && (isOver() || request()?.step !== undefined))
       if (isOver() || (kind !== undefined && request()?.step?.kind === kind)) return
       page.click('live.next')
       await page.wait(LOOK_MS)
@@ -128,7 +135,7 @@ export class User {
 
   /** Until another store leads. Then it looks at each moment of the vote again. */
   async awaitLeader(former: number): Promise<void> {
-    await this.page.until(() => ![0, former].includes(this.leader) && this.page.live.isNow)
+    await this.page.until(() => ![0, former].includes(this.leader) && this.isAtNow())
     await this.page.wait(LOOK_MS)
     await this.page.lookBack(this.#seenId)
     this.#seenId = this.page.live.shown?.id ?? 0

@@ -1,5 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
+import { createApp } from 'vue'
 import { useInsideStore } from '#renderer/screens/live/inside/inside-store'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { FakeApi } from '#test/renderer/support/fake-api'
@@ -29,4 +30,26 @@ it('shows no answer of a store that is newer than the end of an earlier moment',
   expect(inside.shownSampleOf(STORE)?.contents).toEqual({ atMs: 150 })
   live.show(2)
   expect(inside.shownSampleOf(STORE)?.contents).toEqual({ atMs: 210 })
+})
+
+it('keeps the answers for earlier moments after a reload', async () => {
+  const api = new FakeApi()
+  const log = new FakeLiveLog(api)
+  async function openPage() {
+    const app = createApp({ render: () => null }).use(api.plugin())
+    const live = app.runWithContext(useLiveStore)
+    const inside = app.runWithContext(useInsideStore)
+    live.look({ regionId: 80_001, traceId: undefined })
+    await flushPromises()
+    return { live, inside }
+  }
+  const { live, inside } = await openPage()
+  log.kill(20_002, 100)
+  api.answers.set('inspection.storeContents', () => ({ atMs: 150 }))
+  await inside.record(STORE, () => false)
+  log.kill(20_003, 200)
+  live.move(-1)
+  window.dispatchEvent(new Event('pagehide'))
+
+  expect((await openPage()).inside.shownSampleOf(STORE)?.contents).toEqual({ atMs: 150 })
 })
