@@ -7,6 +7,7 @@ const PASSING_REASONS: ReadonlySet<unknown> = new Set([
   'committedDuringRead',
   'changedDuringRead',
   'rangeDeleted',
+  'newOracle',
   'versionsCollected',
 ])
 
@@ -29,10 +30,9 @@ export async function readVerifiedPage<Page>(
     } catch (thrown) {
       const reason = SandboxError.is(thrown, 'CLIENT_INCOMPLETE_READ') ? thrown.details['reason'] : undefined
       if (!PASSING_REASONS.has(reason) || attempt === MAX_ATTEMPTS) throw thrown
-      const { timestamp, moment } = snapshot.state
-      const ranges = moment?.points.map(({ range }) => range) ?? []
+      const ranges = snapshot.state.moment?.points.map(({ range }) => range) ?? []
       // With the same timestamp, each attempt meets fewer undecided transactions.
-      scope = reason === 'committedDuringRead' ? { ranges, timestamp, moment } : { ranges }
+      scope = reason === 'committedDuringRead' ? { ...snapshot.state, ranges } : { ranges }
     }
   }
 }

@@ -31,3 +31,21 @@ it('acknowledges no write to a table that it has dropped, although the regions s
   for (const use of [() => table.put('b', '2'), () => sameTable.get('a'), () => table.scan().next()])
     await expect(run<unknown>(use())).rejects.toMatchObject({ code: 'CLIENT_NOT_FOUND' })
 })
+
+it('says that a scan is no snapshot, and fails one that a damaged block has ended', async () => {
+  const { cluster, client, run } = await setUp()
+  const table = await run(client.createTable('damaged'))
+  for (const key of ['a', 'b', 'c']) await run(table.put(key, '1'))
+  const readAll = async () => {
+    const rows = table.scan()
+    const keys: string[] = []
+    for await (const { key } of rows) keys.push(String(key))
+    return { keys, notes: rows.notes }
+  }
+  expect(await run(readAll())).toEqual({ keys: ['a', 'b', 'c'], notes: [expect.stringContaining('no snapshots')] })
+  const [{ id = 0 } = {}] = await run(table.regions())
+  const region = cluster.region(id)
+  region.reportedRows = 3
+  cluster.store(region.leaderStoreId).damagedKey = Uint8Array.of(...region.range.start, ...Buffer.from('b'))
+  await expect(run(readAll())).rejects.toMatchObject({ code: 'CLIENT_INCOMPLETE_READ' })
+})

@@ -63,6 +63,7 @@ const readPoint = z.strictObject({ range, timestamp })
 const exportPosition = z.strictObject({
   key: keyBytes,
   timestamp: timestamp.optional(),
+  oracle: z.strictObject({ term: timestamp, bound: timestamp }).optional(),
   moment: z.strictObject({ points: z.array(readPoint).max(MAX_REGIONS).readonly(), atMs: z.int() }).optional(),
   regions: z.array(z.strictObject({ id, range })).max(MAX_REGIONS).readonly().optional(),
 })

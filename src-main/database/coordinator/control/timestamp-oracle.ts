@@ -83,10 +83,10 @@ export class TimestampOracle {
   }
 
   /**
-   * Returns the next timestamp and the bound. Exports read just below that timestamp, so this coordinator allocates no lower
+   * Returns the next timestamp, the bound and the leader's term. Exports read just below that timestamp, so this coordinator allocates no lower
    * one later, even if its clock is set back.
    */
-  announce(): { readonly next: TimestampRun; readonly bound: number } {
+  announce(): { readonly next: TimestampRun; readonly bound: number; readonly term: number } {
     const isCurrentTerm = this.#term !== 0 && this.#term === this.#leadership.ledTerm
     const storedBound = this.#control.state.get(timestampBounds, 0) ?? 0
     const nextReserved = isCurrentTerm ? this.#nextTimestamp : { physical: storedBound, logical: 0 }
@@ -94,7 +94,7 @@ export class TimestampOracle {
     this.#announcedMs = nowMs
     // DingoDB's oracle catches up with the clock continuously, and one that lags counts as stalled.
     const next = nextReserved.physical < nowMs ? { physical: nowMs, logical: 0 } : nextReserved
-    return { next, bound: isCurrentTerm ? this.#bound : storedBound }
+    return { next, bound: isCurrentTerm ? this.#bound : storedBound, term: this.#leadership.ledTerm }
   }
 
   /** Returns the oracle's time, in ms since {@link TIMESTAMP_EPOCH_MS}. Only a leader may call it. */

@@ -25,7 +25,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
         case TsoOpType.OP_GEN_TSO:
           return generateTimestamps(service(), request)
         case TsoOpType.OP_QUERY_TSO_INFO:
-          return tsoInfo(service(), request.sandbox)
+          return tsoInfo(service())
         case TsoOpType.OP_NONE:
         case TsoOpType.OP_RESET_TSO:
         case TsoOpType.OP_UPDATE_TSO: {
@@ -37,7 +37,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
       }
     },
 
-    getTsoInfo: () => tsoInfo(service(), false),
+    getTsoInfo: () => tsoInfo(service()),
 
     getAutoIncrement(request) {
       return service().control.read((state) => ({
@@ -85,13 +85,17 @@ async function generateTimestamps({ oracle }: CoordinatorServiceContext, request
   return messageOf(TsoResponseSchema, { opType: request.opType, startTimestamp, count })
 }
 
-/** @param isBinding whether a later leader must stay above the answer, too, which takes a stored bound above it */
-async function tsoInfo({ oracle, control, context }: CoordinatorServiceContext, isBinding: boolean) {
+async function tsoInfo({ oracle, control, context }: CoordinatorServiceContext) {
   await control.ready()
-  const allocated = isBinding ? await oracle.generate(1) : undefined
-  const { next: announced, bound } = oracle.announce()
-  const next = allocated ?? announced
+  // A deposed leader could name a timestamp below writes that are acknowledged.
+  const { next, bound, term } = await control.read(() => oracle.announce())
   const nowMs = Math.floor(context.wallTimeMs()) - TIMESTAMP_EPOCH_MS
   const opType = TsoOpType.OP_QUERY_TSO_INFO
-  return messageOf(TsoResponseSchema, { opType, startTimestamp: next, savePhysical: bound, systemTime: nowMs })
+  return messageOf(TsoResponseSchema, {
+    opType,
+    startTimestamp: next,
+    savePhysical: bound,
+    systemTime: nowMs,
+    sandbox: term,
+  })
 }

@@ -74,6 +74,8 @@ export const en = {
     'These stores have no snapshots without transactions, so each region was read at its own moment. If the rows were changed meanwhile, the result may be a state that never existed.',
   collecting: 'DingoDB is collecting garbage, so a row that was deleted during the read may be missing.',
   changedDuringRead: 'The rows from {key} on changed while other regions were read. Read again.',
+  newOracle:
+    'The coordinators elected a new leader during the read, so the result may have part of a transaction. Read again.',
   findingMoment: 'Finding one moment of all regions',
   versionsCollected:
     'Garbage collection may have removed versions that this read needs. Read again, or let the cluster keep old versions longer.',

@@ -69,6 +69,7 @@ export const zhCN: Texts<typeof en> = {
     '不使用事务时，这些 Store 没有快照，因此每个 Region 是在不同时刻读取的。如果其间行有变化，结果可能是一个从未存在过的状态。',
   collecting: 'DingoDB 正在进行垃圾回收，因此读取期间被删除的行可能缺失。',
   changedDuringRead: '读取其他 Region 期间，从 {key} 开始的行发生了变化。请重新读取。',
+  newOracle: '读取期间 Coordinator 选出了新的 leader，因此结果可能只包含某个事务的一部分。请重新读取。',
   findingMoment: '确定所有 Region 的同一时刻',
   versionsCollected: '垃圾回收可能已清除本次读取所需的版本。请重新读取，或让集群将旧版本保留更久。',
   mayBeCollected: '行 {key} 在读取期间被写入，DingoDB 可能已清除它的旧版本。请停止垃圾回收或写入，然后重新读取。',

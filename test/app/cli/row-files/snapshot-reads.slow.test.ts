@@ -21,9 +21,11 @@ let names: Catalogue
 let table: CatalogueTable
 /** Runs after each answer, before the reading client gets it. */
 let onAnswer: (method: string) => unknown
+let beforeCall: () => unknown
 
 function connect(readOnly = true): ClusterClient {
   const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => async (method, request, options) => {
+    await beforeCall()
     const answer = await channel.unary(method, request, options)
     await onAnswer(method.name)
     return answer
@@ -36,6 +38,7 @@ beforeEach(async () => {
   line = new CommandLine()
   line.connect = ({ readOnly }) => connect(readOnly)
   onAnswer = () => undefined
+  beforeCall = () => undefined
 })
 
 const run = (command: string) => cluster.run(line.run(...command.split(' ')))
@@ -176,13 +179,11 @@ describe.each(Object.entries(streamingReaders))('%s, of a table without transact
 })
 
 describe.each(Object.entries({ ...streamingReaders, 'a page of Data': readPage }))('%s', (_name, read) => {
-  it('shows a state that the table had, if writes follow every call of the reader', async () => {
+  it('shows a state that the table had, if writes come before every call of the reader', async () => {
     await createTable()
     let count = 1
-    // Each store then has timestamps in reserve, and one has older ones than the other.
-    await cluster.run(sleep(3_000).then(() => put('ada', '1')))
     let writing = Promise.resolve()
-    onAnswer = () =>
+    beforeCall = () =>
       (writing = writing.then(async () => {
         count += 1
         for (const name of ['ada', 'zoe']) await put(name, String(count))
@@ -199,6 +200,24 @@ it('reads a page of Data again if a range is deleted meanwhile', async () => {
     await deleteSecondRegion()
   })
   expect(await readPage()).toEqual(['ada=2'])
+})
+
+it.each(['r', 'x'])('exports a table of the namespace %s while all disks are full', async (namespace) => {
+  await createTable(`--namespace ${namespace}`)
+  await cluster.run(sleep(60_000))
+  for (const { nodeId } of cluster.host.nodes())
+    cluster.simulated
+      .machine(nodeId)
+      .disk.faults.add({ operations: ['write'], fault: { kind: 'fail', code: 'DISK_FULL' } })
+  expect(await streamingReaders['table export']()).toEqual(['ada=1', 'zoe=1'])
+})
+
+it('writes with reserved timestamps again after a scan', async () => {
+  await createTable()
+  onAnswer = () => put('ada', '1')
+  await streamingReaders.scan()
+  await cluster.run(put('ada', '2').then(() => cluster.host.killNode(22_001)))
+  await expect(cluster.run(put('ada', '3'))).resolves.toBeGreaterThan(0n)
 })
 
 it('counts the rows of one moment', async () => {
@@ -251,16 +270,30 @@ it('fails the export of a table with transactions if a range is deleted meanwhil
   await expect(streamingReaders['table export']()).rejects.toThrow(/deleted/)
 })
 
-it('lists whole transactions if a coordinator whose clock is behind takes over meanwhile', async () => {
-  await createTable('--namespace x')
-  await cluster.run(sleep(60_000))
-  afterFirstRead(async () => {
-    cluster.simulated.machine(22_001).clock.setWallOffset(-30_000)
+describe('a table with transactions, while a coordinator whose clock is behind takes over', () => {
+  async function takeOver(): Promise<void> {
     await cluster.host.killNode(22_001)
     await cluster.host.startNode(22_001)
-    await cluster.client.transactions.run(async (transaction) => {
-      for (const name of ['ada', 'zoe']) await transaction.put(keyOf(name), bytes('2'))
-    })
+    cluster.simulated.machine(22_001).clock.setWallOffset(-40_000)
+  }
+
+  beforeEach(async () => {
+    await createTable('--namespace x')
+    await cluster.run(sleep(50_000))
   })
-  expect(await streamingReaders.scan()).toEqual(['ada=1', 'zoe=1'])
+
+  it.each(Object.entries(streamingReaders))('fails %s if a transaction commits meanwhile', async (_name, read) => {
+    afterFirstRead(async () => {
+      await takeOver()
+      await cluster.client.transactions.run(async (transaction) => {
+        for (const name of ['ada', 'zoe']) await transaction.put(keyOf(name), bytes('2'))
+      })
+    })
+    await expect(read()).rejects.toThrow(/new leader/)
+  })
+
+  it('is read if nothing is written', async () => {
+    afterFirstRead(takeOver)
+    expect(await streamingReaders.scan()).toEqual(['ada=1', 'zoe=1'])
+  })
 })

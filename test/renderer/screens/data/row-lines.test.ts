@@ -18,6 +18,11 @@ describe('number of rows', () => {
     expect(countRows([regionRows(1, 6, true), regionRows(2, 7, true)], () => 105)).toEqual({ count: 13, isExact: true })
   })
 
+  it('keeps the estimate of a region whose rows are short of it for an unknown reason', () => {
+    const check = { outcome: 'incomplete', notes: [], doubtfulRegionIds: [1] } as const
+    expect(countRows([{ ...regionRows(1, 6, true), check }], () => 100)).toEqual({ count: 100, isExact: false })
+  })
+
   it('uses the estimate only for regions that are not read completely', () => {
     expect(countRows([regionRows(1, 6, true), regionRows(2, 7, false)], () => 100)).toEqual({
       count: 106,
