@@ -42,15 +42,35 @@ function withQuotedNumbers(text: string): string {
   let copiedLength = 0
   for (let match = quoteOrNumber.exec(text); match !== null; match = quoteOrNumber.exec(text)) {
     if (match[0] === '"') {
-      let closingQuoteIndex = text.indexOf('"', match.index + 1)
-      while (isEscaped(text, closingQuoteIndex)) closingQuoteIndex = text.indexOf('"', closingQuoteIndex + 1)
-      quoteOrNumber.lastIndex = closingQuoteIndex + 1
+      quoteOrNumber.lastIndex = endOfString(text, match.index)
     } else {
       quotedJson += `${text.slice(copiedLength, match.index)}"${match[0]}"`
       copiedLength = quoteOrNumber.lastIndex
     }
   }
   return quotedJson + text.slice(copiedLength)
+}
+
+/** Returns the offset after the string that begins at `start`. */
+function endOfString(text: string, start: number): number {
+  let quoteIndex = text.indexOf('"', start + 1)
+  while (quoteIndex >= 0 && isEscaped(text, quoteIndex)) quoteIndex = text.indexOf('"', quoteIndex + 1)
+  return quoteIndex < 0 ? text.length : quoteIndex + 1
+}
+
+const MAX_KEPT_STRING_LENGTH = 64 * 1024
+
+/** Empties the long strings of a JSON text, for jsonc-parser: it takes 40 bytes of memory for each escape. */
+export function withoutLongStrings(text: string): string {
+  if (text.length <= MAX_KEPT_STRING_LENGTH) return text
+  let shortened = ''
+  let end = 0
+  for (let start = text.indexOf('"'); start >= 0; start = text.indexOf('"', end)) {
+    shortened += text.slice(end, start)
+    end = endOfString(text, start)
+    shortened += end - start > MAX_KEPT_STRING_LENGTH ? '""' : text.slice(start, end)
+  }
+  return shortened + text.slice(end)
 }
 
 function isEscaped(text: string, index: number): boolean {

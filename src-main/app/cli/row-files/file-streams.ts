@@ -1,6 +1,8 @@
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
+import { setFlagsFromString } from 'node:v8'
+import { MEBIBYTE } from '#base/budget'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
 import { readableError } from '../../files/file-errors'
@@ -12,7 +14,13 @@ import { readableError } from '../../files/file-errors'
 export async function* readChunks(path: string, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
   const input = path === '-' ? process.stdin : createReadStream(path)
   try {
-    for await (const chunk of addAbortSignal(signal, input)) yield chunk as Uint8Array
+    let lineBytes = 0
+    for await (const chunk of addAbortSignal(signal, input) as AsyncIterable<Buffer>) {
+      lineBytes = chunk.includes('\n') ? 0 : lineBytes + chunk.length
+      // Each step of an import leaves a copy of a long value behind, and V8 would let its heap grow to hold them all.
+      if (lineBytes > MEBIBYTE) setFlagsFromString('--optimize-for-size')
+      yield chunk
+    }
   } catch (thrown) {
     if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.readInterrupted'), { cause: thrown })
     throw readableError(text('commandErrors.readFile', { path }), thrown)

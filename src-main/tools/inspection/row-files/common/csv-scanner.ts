@@ -57,8 +57,16 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
     plain = plain.slice(0, plain.length - returns.length)
     endField()
     const hasWrongQuotes = record.hasWrongQuotes || state === 'inQuotes'
+    const { fields, quotedPositions } = record
     state = 'betweenLines'
-    return { ...record, hasWrongQuotes, lastLine: line, lineBreak: end && returns + end }
+    return {
+      line: record.line,
+      lastLine: line,
+      fields,
+      quotedPositions,
+      hasWrongQuotes,
+      lineBreak: end && returns + end,
+    }
   }
 
   return function* scan(chunk: string | undefined): Generator<ScannedRecord, void, undefined> {
@@ -81,7 +89,8 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
       } else if (state === 'inQuotes') {
         UP_TO_CLOSING_QUOTE.lastIndex = at
         const part = UP_TO_CLOSING_QUOTE.exec(chunk)?.[0] ?? ''
-        quoted += part.replace(/""/g, '"')
+        // The result of `replace` would keep an object for each quote.
+        quoted += part.split('""').join('"')
         for (let found = part.indexOf(newline); found >= 0; found = part.indexOf(newline, found + 1)) line += 1
         at += part.length
         if (at < chunk.length) state = 'outsideQuotes'

@@ -1,7 +1,7 @@
 import { createScanner, visit } from 'jsonc-parser'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { ExactNumber, parseExactJson } from '#base/strings/exact-json'
+import { ExactNumber, parseExactJson, withoutLongStrings } from '#base/strings/exact-json'
 import { decodeText } from '#base/strings/visible-text'
 import type { Cell, ScalarValue } from '#database/model/rows/cells'
 import type { RowFormat, ValueKind } from '#database/model/rows/row-columns'
@@ -36,7 +36,7 @@ export function cellsOfJson(
   }
   const cellIndexOf = (name: string) => findCellIndex(format, name)
   // Every name ends in `":`, so counting these rules out duplicates cheaply for most lines.
-  if (line.match(/"\s*:/g)?.length !== Object.keys(given).length) checkNoDuplicateNames(line)
+  if (withoutLongStrings(line).match(/"\s*:/g)?.length !== Object.keys(given).length) checkNoDuplicateNames(line)
   const row = cellIndexOf('row') < 0 || isPrintedRow(given, format) ? unwrapRow(given, WRAPPER_MEMBERS) : given
   const filledIndexes = new Set<number>()
   const cells = columns.map((): Cell => null)
@@ -55,7 +55,8 @@ export function cellsOfJson(
 }
 
 /** Returns the error INVALID_ARGUMENT if a text is invalid JSON because of NaN or Infinity, as Python writes them. */
-export function invalidNumberError(json: string): SandboxError | undefined {
+export function invalidNumberError(source: string): SandboxError | undefined {
+  const json = withoutLongStrings(source)
   const scanner = createScanner(json)
   for (scanner.scan(); scanner.getTokenOffset() < json.length; scanner.scan()) {
     const word = /^-?(?:NaN|Infinity)/.exec(json.slice(scanner.getTokenOffset(), scanner.getTokenOffset() + 9))?.[0]
@@ -82,7 +83,7 @@ export const duplicateNameError = (name: string): SandboxError =>
  */
 export function checkNoDuplicateNames(json: string): void {
   const nameStack: Array<Set<string>> = []
-  visit(json, {
+  visit(withoutLongStrings(json), {
     onObjectBegin: () => void nameStack.push(new Set()),
     onObjectEnd: () => void nameStack.pop(),
     onObjectProperty(name) {
