@@ -36,6 +36,16 @@ it(
     await see('1 row will be imported.')
     expect(await page.getByText('one.csv is neither').count()).toBe(0)
 
+    const strayQuotes = Buffer.from('id\titem\n1\t"big one\n2\tsmall\n3\t12"\n')
+    await dialog
+      .locator('input[type=file]')
+      .setInputFiles({ name: 'items.tsv', mimeType: 'text/plain', buffer: strayQuotes })
+    await see('Lines 2 to 4 may be one row or several')
+    expect(await create.isDisabled()).toBe(true)
+    await dialog.getByLabel('Quotes').selectOption('no')
+    await see('3 rows will be imported.')
+    await see('Line 1 is the header.')
+
     await dialog
       .locator('input[type=file]')
       .setInputFiles({ name: 'my towns.csv', mimeType: 'text/csv', buffer: Buffer.from(towns, 'latin1') })

@@ -1,5 +1,5 @@
-import Papa from 'papaparse'
 import { slicesOf } from './slices'
+import { markText } from './spreadsheet-text'
 
 /** Formats a CSV line (RFC 4180) with its line break. As in PostgreSQL, null is empty, and an empty string is `""`. */
 export const csvLine = (fields: ReadonlyArray<string | null>, delimiter = ','): string =>
@@ -24,8 +24,8 @@ export function* csvParts(fields: ReadonlyArray<string | Uint8Array | null>, del
   yield form.lineBreak
 }
 
-/** Matches a field that is empty or has special characters, or outer whitespace, which some programs trim. */
-const NEEDS_QUOTES = /^$|^\s|\s$|["\r\n\ufeff]/
+/** Matches an empty field, special characters, outer whitespace that programs trim, and a formula after what a spreadsheet may take for a delimiter. */
+const NEEDS_QUOTES = /^$|^\s|\s$|["\r\n\ufeff]|[,;\t]\s?[=+\-@]/
 
 /** The form of the rows of a CSV file. */
 interface RowForm {
@@ -51,13 +51,12 @@ export function mayHoldRows(field: string, { delimiter, lineBreak, width, isSpac
   return 2 * delimiters >= lineBreaks * (width - 1)
 }
 
-/** The cells that OWASP recommends escaping (CSV Injection), except signed numbers, which would no longer be numbers. */
-const FORMULA = /^(?![+-]\d+(?:\.\d+)?(?:e[+-]?\d+)?$)[=+\-@\t\r\n]/i
-
 /** Formats rows as CSV (RFC 4180) with a header line. Cells are escaped, so that spreadsheets do not run them as formulas. */
 export function csvText(
   headings: readonly string[],
   rows: ReadonlyArray<ReadonlyArray<string | number | undefined>>,
 ): string {
-  return `${Papa.unparse([headings, ...rows], { escapeFormulae: FORMULA })}\r\n`
+  const fieldOf = (cell: string | number | undefined) =>
+    typeof cell === 'number' ? String(cell) : cell ? markText(cell) : null
+  return [headings, ...rows].map((cells) => csvLine(cells.map(fieldOf))).join('')
 }

@@ -8,10 +8,10 @@ it('quotes cells with separators', () => {
 })
 
 it('keeps spreadsheets from running cells as formulas', () => {
-  expect(cells('=1+1', '+A1', '-A1', '@SUM(A1)', '\t=1')).toBe(`"'=1+1","'+A1","'-A1","'@SUM(A1)","'\t=1"\r\n`)
-  expect(cells('\r=1,2', '-5+cmd|x')).toBe(`"'\r=1,2","'-5+cmd|x"\r\n`)
+  expect(cells('=1+1', '+A1', '-A1', '@SUM(A1)', '\t=1')).toBe(`'=1+1,'+A1,'-A1,'@SUM(A1),"'\t=1"\r\n`)
+  expect(cells('\r=1,2', '-5+cmd|x')).toBe(`"'\r=1,2",'-5+cmd|x\r\n`)
 })
 
 it('leaves numbers as they are', () => {
-  expect(cells(-5, '-5', '+1.5', '-1e-7')).toBe('-5,-5,+1.5,-1e-7\r\n')
+  expect(cells(-5, '-5', 1.5, -1e-7)).toBe('-5,-5,1.5,-1e-7\r\n')
 })

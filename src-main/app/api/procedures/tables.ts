@@ -126,12 +126,13 @@ export const keyspaceRouter = router({
         tableId: id,
         format: z.enum(rowFileFormats),
         extras: z.array(z.enum(extraColumns)).max(extraColumns.length).readonly().optional(),
+        isExact: z.boolean().optional(),
         from: exportPosition.optional(),
         skipsComparison: z.boolean().optional(),
       }),
     )
-    .query(({ ctx, input: { tableId, format, from, extras, skipsComparison }, signal }) =>
-      ctx.keyspace.exportRows(tableId, format, from, extras, { skipsComparison, signal }),
+    .query(({ ctx, input: { tableId, format, from, extras, ...options }, signal }) =>
+      ctx.keyspace.exportRows(tableId, format, from, extras, { ...options, signal }),
     ),
   /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
   importRows: procedure

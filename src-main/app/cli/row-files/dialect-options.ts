@@ -28,6 +28,7 @@ export const dialectOptions: readonly Option[] = [
   { name: 'no-quotes', help: 'quotes are ordinary characters, as in many TSV files' },
   { name: 'comments', help: 'skip all lines of CSV that begin with #' },
   { name: 'no-comments', help: 'lines below the header that begin with # are rows' },
+  { name: 'exact', help: "keep the apostrophe of CSV fields such as '=1+1, which exports add for spreadsheets" },
 ]
 
 /** Refuses `--format sql`, and a file whose name promises SQL unless `--format` says otherwise. @throws SandboxError INVALID_ARGUMENT */
@@ -57,6 +58,7 @@ export function readDialectOptions(path: string, options: ParsedOptions): Dialec
     hasHeader: readYesOrNo(options, 'header'),
     hasQuotes: readYesOrNo(options, 'quotes'),
     skipsComments: readYesOrNo(options, 'comments'),
+    isExact: options.flag('exact'),
     isWorkbook,
   }
 }

@@ -20,7 +20,8 @@ import { exportVectors } from './vector-files'
 export const exportCommand: Command = {
   details: `The export has the rows of one moment, and only whole transactions. In DingoDB, tables without transactions and
 vectors may include some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
-In CSV, NULL is an empty field, and the empty text is "".
+In CSV, NULL is an empty field, and the empty text is "". A text that a spreadsheet would run or change, such as =1+1, +49 or 007,
+gets an apostrophe in front, which "table import" removes.
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.
 In DingoDB, the export fails if the counts of a region's replicas differ. If they cannot be compared, as during writes,
@@ -40,6 +41,7 @@ missing keys. Without the folder of a coordinator, the columns are unknown, and 
       placeholder: rowFileFormats.join('|'),
       help: 'default: from the file extension, such as .jsonl, or else csv',
     },
+    { name: 'exact', help: 'write the texts of CSV unchanged; import such a file with --exact, too' },
     scalarsOption,
     noCompareOption,
     ...clusterOptions,
@@ -87,7 +89,13 @@ async function exportTable(
   expectDefinition(client, table)
   const readOptions = { snapshot, required, signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
-  const source = await createTableSource(client, table, format, scan, context.signal)
+  const source = await createTableSource(
+    client,
+    table,
+    { format, isExact: options.flag('exact') },
+    scan,
+    context.signal,
+  )
   const status = await exportFile(reader, { ...source, ranges, snapshot }, options, context)
   for (const loss of source.losses()) context.output.note(loss)
   if (!options.flag('format') && !options.flag('json')) noteFormat(exportPath(options) ?? '', context)

@@ -18,8 +18,8 @@ export interface ExportSource {
   readonly ranges: readonly KeyRange[]
   /** The snapshot that `read` uses and verifies. */
   readonly snapshot: ClusterSnapshot
-  /** Passes the text of each row to `addRow`, and any text before the first one to `addHead`. */
-  read(addRow: (row: string) => Promise<void>, addHead: (head: string) => void): Promise<void>
+  /** Passes the text of each row in parts to `addRow`, and any text before the first one to `addHead`. */
+  read(addRow: (parts: Iterable<string>) => Promise<void>, addHead: (head: string) => void): Promise<void>
 }
 
 /** The delay before the first estimate of the row count. Long exports repeat it, because the stores' counts lag. */
@@ -61,9 +61,17 @@ export async function exportFile(
   const { signal } = context
   try {
     await source.read(
-      async (row) => {
+      async (parts) => {
         rowCount += 1
-        bufferedText += row
+        let rowLength = 0
+        for (const part of parts) {
+          bufferedText += part
+          rowLength += part.length
+          // Only a long row is written in parts, so that an interrupted export ends with a whole row.
+          if (rowLength < OUTPUT_BUFFER_CHARACTERS) continue
+          await flush()
+          rowLength = 0
+        }
         if (bufferedText.length >= OUTPUT_BUFFER_CHARACTERS) await flush()
       },
       (head) => (bufferedText = head),

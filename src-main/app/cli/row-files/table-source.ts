@@ -27,7 +27,7 @@ export type TableScan = (
 export async function createTableSource(
   client: ClusterClient,
   table: CatalogueTable,
-  format: RowFileFormat,
+  { format, isExact }: { readonly format: RowFileFormat; readonly isExact: boolean },
   scan: TableScan,
   signal: AbortSignal,
 ): Promise<Omit<ExportSource, 'ranges' | 'snapshot'> & { losses(): Iterable<string> }> {
@@ -42,7 +42,7 @@ export async function createTableSource(
     async read(addRow, addHead) {
       const extras =
         hasHeaderLine(format) && (readsExpiry || !hasColumns) ? await findExtraColumns(scan, hasColumns) : []
-      const writer = createRowWriter(format, fileTable, extras)
+      const writer = createRowWriter(format, fileTable, extras, isExact)
       addHead(writer.head)
       let hasChanged = false
       const failures = await scan(async (pair) => {
@@ -51,7 +51,7 @@ export async function createTableSource(
         else if (hasHeaderLine(format) && missingExtraColumns(fileTable, cells, extras).length > 0) hasChanged = true
         else {
           if (cells.some(isUnreadable)) counts.damaged += 1
-          await addRow(writer.row(cells))
+          await addRow(writer.parts(cells))
         }
       }, false)
       if (failures.length > 0) throw incompleteResultError(failures)

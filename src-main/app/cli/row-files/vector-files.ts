@@ -55,8 +55,8 @@ export async function exportVectors(
   const { signal } = context
   const ranges = table.partitions.map(({ range }) => range)
   const snapshot = reader.client().snapshot('copy', { ranges, required: ranges })
-  const read = async (addRow: (row: string) => Promise<void>) => {
-    for await (const row of snapshot.scanVectors(table, { signal })) await addRow(`${vectorRowJson(row)}\n`)
+  const read = async (addRow: (parts: Iterable<string>) => Promise<void>) => {
+    for await (const row of snapshot.scanVectors(table, { signal })) await addRow([vectorRowJson(row), '\n'])
     await snapshot.verify({ signal })
   }
   return exportFile(

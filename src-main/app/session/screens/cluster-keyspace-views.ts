@@ -8,7 +8,6 @@ import { changeRow } from '#database/model/rows/change-row'
 import { encodeRow } from '#database/model/rows/encode-row'
 import { equivalentRowKeys } from '#database/model/rows/possible-keys'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import type { ReadCheckOptions } from '#tools/inspection/comparison/check-read'
 import { findKeys } from '#tools/inspection/keys/find-keys'
 import { type KeyLineOptions, type KeyLine, buildKeyLine } from '#tools/inspection/keys/key-line'
 import { type KeyView, keyViewOf } from '#tools/inspection/keys/key-view'
@@ -31,7 +30,12 @@ import { typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import type { ExtraColumn } from '#tools/inspection/row-files/common/extra-columns'
 import type { RowFileFormat } from '#tools/inspection/row-files/common/file-table'
 import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import { type ExportPosition, type RowFilePart, exportRows } from '#tools/inspection/row-files/export-rows'
+import {
+  type ExportOptions,
+  type ExportPosition,
+  type RowFilePart,
+  exportRows,
+} from '#tools/inspection/row-files/export-rows'
 import { findTableById, assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { ImportRecovery } from '#tools/operations/import-recovery'
 import { type ImportOptions, importRows } from '#tools/operations/import-rows'
@@ -150,11 +154,11 @@ export class ClusterKeyspaceViews {
     format: RowFileFormat,
     from: ExportPosition | undefined,
     extras?: readonly ExtraColumn[],
-    { skipsComparison = false, signal }: ReadCheckOptions = {},
+    { skipsComparison = false, isExact, signal }: ExportOptions = {},
   ): Promise<RowFilePart> {
     const table = await findTableById(this.#reader, tableId)
-    const checkOptions = { skipsComparison, isSaved: this.#reader.isSaved, signal }
-    return exportRows(this.#getClient(), await this.#reader.catalogue(), table, format, from, extras, checkOptions)
+    const options = { skipsComparison, isExact, isSaved: this.#reader.isSaved, signal }
+    return exportRows(this.#getClient(), await this.#reader.catalogue(), table, format, from, extras, options)
   }
 
   /**

@@ -57,6 +57,8 @@ export const en = {
   header: 'Line {line} is the header.',
   noHeader: 'No line is the header, so the columns are numbered.',
   skippedLines: 'Line 1 is skipped as a title or comment. | The first {count} lines are skipped as titles or comments.',
+  markedRows:
+    'In line {line}, an apostrophe that marks a text for spreadsheets is removed. To keep it, use --exact, or "Exact texts" in the window. | In {count} rows, the first in line {line}, apostrophes that mark texts for spreadsheets are removed. To keep them, use --exact, or "Exact texts" in the window.',
   shortRows:
     'The row in line {line} has fewer fields than there are columns. If it is written, its last columns become NULL. | {count} rows have fewer fields than there are columns, the first in line {line}. If they are written, their last columns become NULL.',
   shortRowRefused:

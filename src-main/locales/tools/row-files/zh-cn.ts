@@ -54,6 +54,8 @@ export const zhCN: Texts<typeof en> = {
   header: '第 {line} 行是表头。',
   noHeader: '文件没有表头，因此各列按序号命名。',
   skippedLines: '前 {count} 行被视为标题或注释，不会导入。',
+  markedRows:
+    '有 {count} 行中为电子表格标记文本的撇号被去掉，最早的是第 {line} 行。如需保留，请使用 --exact，或在窗口中选择“文本保持原样”。',
   shortRows: '有 {count} 行的字段数少于列数，最早的是第 {line} 行。如果写入，末尾缺少的列将为 NULL。',
   shortRowRefused: '此行缺少末尾的字段或换行符，因此不会替换键相同的行。请检查文件是否被截断。',
   noLineBreak: '警告：最后一行（第 {line} 行）末尾没有换行符。如果文件被截断，最后一个值可能不完整。',

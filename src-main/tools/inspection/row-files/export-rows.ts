@@ -23,6 +23,11 @@ export interface ExportPosition extends SnapshotState {
   readonly key: Uint8Array
 }
 
+export interface ExportOptions extends ReadCheckOptions {
+  /** Whether CSV has the texts unchanged, and not marked for spreadsheets. */
+  readonly isExact?: boolean | undefined
+}
+
 /** One chunk of a table's export file. */
 export interface RowFilePart {
   readonly text: string
@@ -54,10 +59,10 @@ export async function exportRows(
   format: RowFileFormat,
   from: ExportPosition | undefined,
   extras: readonly ExtraColumn[] = [],
-  checkOptions: ReadCheckOptions = {},
+  { isExact, ...checkOptions }: ExportOptions = {},
 ): Promise<RowFilePart> {
   const fileTable = fileTableOf(table)
-  const writer = createRowWriter(format, fileTable, extras)
+  const writer = createRowWriter(format, fileTable, extras, isExact)
   const canExpire = canRowsExpire(client, table)
   const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0, canExpire }
   const partitions = client.tables.keys(table).ranges(noBytes, undefined)

@@ -2,6 +2,7 @@
 import { clamp, useElementSize } from '@vueuse/core'
 import { computed, onMounted, ref, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { markText } from '#base/strings/spreadsheet-text'
 import { columnTypeOf } from '#database/model/rows/row-columns'
 import { withTypedText } from '#renderer/parts/tables/cell-input'
 import { keyName } from '#renderer/parts/tables/key-ranges'
@@ -81,11 +82,12 @@ function leavesCell({ key, shiftKey, ctrlKey, altKey, metaKey }: KeyboardEvent):
   return cell.isTyped || (/Up|Down/.test(key) && !wraps)
 }
 
-/** Removes the quotes and the line break that a copy adds to a cell. Tab opens the editor, so users often paste a cell into it. */
+/** Removes the quotes, the apostrophe and the line break that a copy adds to a cell. Tab opens the editor, so users often paste a cell into it. */
 function onPaste(event: ClipboardEvent): void {
   const copied = event.clipboardData?.getData('text/plain') ?? ''
   const value = parseCellBlock(copied)[0]?.[0] ?? ''
-  const isOneCell = value !== '' && quoteForSpreadsheet(value) === copied.replace(/\r?\n$/, '')
+  const isOneCell =
+    value !== '' && [value, markText(value)].map(quoteForSpreadsheet).includes(copied.replace(/\r?\n$/, ''))
   if (event.defaultPrevented || value === copied || !isOneCell) return
   event.preventDefault()
   document.execCommand('insertText', false, value)

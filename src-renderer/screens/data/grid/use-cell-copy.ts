@@ -1,7 +1,9 @@
 import { useI18n } from 'vue-i18n'
+import { markText } from '#base/strings/spreadsheet-text'
 import { decodeText, printableText, textOfBytes } from '#base/strings/visible-text'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { cellText } from '#database/model/rows/cells'
+import { isDecimal } from '#database/model/rows/decimals'
 import { typeableCellText } from '#renderer/parts/tables/cell-input'
 import { isFullyLoaded, rawKey, useRowStore } from '#renderer/parts/tables/row-store'
 import { useCopyLoaded } from '#renderer/services/copy-loaded'
@@ -41,7 +43,10 @@ export function useCellCopy(showsWholeKeys: () => boolean) {
     async function load(): Promise<string> {
       for (const pair of pairs) {
         const texts = await textsOf(pair, columns)
-        if (texts !== undefined) lines.push(texts.map(quoteForSpreadsheet).join('\t'))
+        const marked = texts?.map((text, at) =>
+          columns[at]?.isNumber === true && isDecimal(text) ? text : markText(text),
+        )
+        if (marked !== undefined) lines.push(marked.map(quoteForSpreadsheet).join('\t'))
       }
       // A paste ignores one line break at the end, as spreadsheets do, so an empty last line needs its own.
       return lines.join('\n') + (lines.at(-1) === '' ? '\n' : '')

@@ -1,6 +1,7 @@
 import Papa from 'papaparse'
 import { onScopeDispose, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { unmarkText } from '#base/strings/spreadsheet-text'
 import { bytesOfEscapedText, decodeText } from '#base/strings/visible-text'
 import { valueOfInput } from '#renderer/parts/tables/cell-input'
 import { isTransactionalKeyView } from '#renderer/parts/tables/key-ranges'
@@ -19,13 +20,14 @@ import type { CellEdit } from './use-cell-edit'
 /** The texts of a rectangle of cells, row by row. */
 export type CellBlock = ReadonlyArray<readonly string[]>
 
-/** Parses the text that a spreadsheet copies. Quotes that no spreadsheet would write stay in the text. */
+/** Parses the text that a spreadsheet or the grid copies, and removes its marks. Quotes that no spreadsheet would write stay in the text. */
 export function parseCellBlock(copied: string): CellBlock {
   const source = copied.replace(/\r?\n$/, '')
   // The parser's own guess of the line break takes an inch mark for an opening quote.
   const lines = source.replace(/(?<=^|[\t\r\n])("[^"]*(?:""[^"]*)*")|\r\n?/g, (_, quoted?: string) => quoted ?? '\n')
   const { data, errors } = Papa.parse<string[]>(lines, { delimiter: '\t', newline: '\n' })
-  return errors.length === 0 && data.length > 0 ? data : source.split(/\r?\n/).map((line) => line.split('\t'))
+  const rows = errors.length === 0 && data.length > 0 ? data : source.split(/\r?\n/).map((line) => line.split('\t'))
+  return rows.map((texts) => texts.map(unmarkText))
 }
 
 /** Converts pasted text to a value. Only a value that is not text is copied as `\x` and hex. */

@@ -2,6 +2,7 @@
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ActionButton from '#renderer/ui/ActionButton.vue'
+import CheckField from '#renderer/ui/fields/CheckField.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import {
@@ -127,6 +128,13 @@ function selectFile(files: FileList | null | undefined): void {
       @update:model-value="updateDialect({ nullWords: $event === '' ? [] : [$event] })"
     />
   </div>
+  <CheckField
+    v-if="file && isCsv"
+    :model-value="dialect.isExact ?? false"
+    :label="t('data.files.exact')"
+    :hint="t('data.files.exactImportHint')"
+    @update:model-value="updateDialect({ isExact: $event })"
+  />
   <FirstLines
     v-if="file"
     :file

@@ -2,6 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MEBIBYTE } from '#base/budget'
+import { BYTE_ORDER_MARK } from '#base/strings/spreadsheet-text'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
@@ -11,6 +12,7 @@ import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
+import CheckField from '#renderer/ui/fields/CheckField.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import { formatCount } from '#renderer/ui/format'
 import { saveBlob } from '#renderer/ui/save-file'
@@ -35,6 +37,7 @@ const session = useSessionStore()
 const expiryNote = useExpiryNote()
 const keyLineStore = useKeyLineStore()
 const format = ref<RowFileFormat>('csv')
+const isExact = ref(false)
 const comparesReplicas = ref(true)
 const formatOptions = computed(() => rowFileFormats.map((value) => ({ value, label: t(`data.files.format.${value}`) })))
 /** The number of rows read so far, or undefined before the export begins. */
@@ -78,13 +81,14 @@ function reset(): void {
   exportedBytes = 0
   extras = undefined
 }
-watch(format, reset)
+watch([format, isExact], reset)
 
 /** Reads the next part. The signal cancels the request, which may be counting all replicas. */
 function exportPart(_none: undefined, signal: AbortSignal) {
   const input = {
     tableId: table.tableId,
     format: format.value,
+    isExact: isExact.value,
     from: next,
     extras,
     skipsComparison: !comparesReplicas.value,
@@ -117,9 +121,10 @@ async function save(): Promise<void> {
     damaged += part.damaged
     ;({ next, canExpire, check } = part)
   } while (next !== undefined && exportedBytes < MAX_EXPORT_BYTES && rowCount.value + skipped < MAX_EXPORT_PAIRS)
+  const start = format.value === 'json' || isExact.value ? '' : BYTE_ORDER_MARK
   saveBlob(
     rowFileName(next === undefined ? table.name : `${table.name}-partial`, format.value),
-    new Blob(fileParts, { type: `${rowFileMimeTypes[format.value]};charset=utf-8` }),
+    new Blob([start, ...fileParts], { type: `${rowFileMimeTypes[format.value]};charset=utf-8` }),
   )
   const problems = [
     ...(check?.notes ?? []).map((note) => translateText(t, note)),
@@ -150,6 +155,12 @@ function cancel(): void {
   >
     <template v-if="!isRunning" #form>
       <div><SegmentedControl v-model="format" :label="t('data.files.formatLabel')" :options="formatOptions" /></div>
+      <CheckField
+        v-if="format !== 'json'"
+        v-model="isExact"
+        :label="t('data.files.exact')"
+        :hint="t('data.files.exactSaveHint')"
+      />
       <CompareReplicasField v-model="comparesReplicas" />
     </template>
     <template #status>

@@ -2,6 +2,7 @@
 import { computed, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
+import { BYTE_ORDER_MARK } from '#base/strings/spreadsheet-text'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
@@ -165,7 +166,7 @@ function openRegion(row: RegionDifference): void {
   if (regionId !== undefined) void router.push(`/regions/${regionId}`)
 }
 
-const exportCsv = () => saveFile('region-differences.csv', differencesAsCsv(shown.value), 'text/csv')
+const exportCsv = () => saveFile('region-differences.csv', BYTE_ORDER_MARK + differencesAsCsv(shown.value), 'text/csv')
 const exportJson = () =>
   saveFile('region-differences.json', `${JSON.stringify(shown.value, undefined, 2)}\n`, 'application/json')
 

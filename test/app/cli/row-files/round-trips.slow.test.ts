@@ -123,7 +123,7 @@ it(
         const { status, stderr } = await importText(copy, content, format)
         expect({ status, stderr, rows: await stored(copy, table.kind) }, content).toEqual({
           status: 0,
-          stderr: '',
+          stderr: expect.stringMatching(/^(?:In [^.]* for spreadsheets (?:is|are) removed\. [^.]*\.)?$/) as unknown,
           rows,
         })
         await run(`table drop ${copy}`)

@@ -18,7 +18,7 @@ function withFile(content: string | Uint8Array, path = 'rows.txt') {
   line.files.set(path, Buffer.from(content))
   const run = (...options: readonly string[]) => line.run('table', 'import', 'T', path, ...options)
   const exported = async (format = 'csv') =>
-    (await line.run('table', 'export', 'T', '--format', format)).stdout.replaceAll('\r\n', '\n')
+    (await line.run('table', 'export', 'T', '--format', format, '--exact')).stdout.replaceAll('\r\n', '\n')
   async function plan(...options: readonly string[]): Promise<readonly PlannedColumn[]> {
     const [first = ''] = (await run('--create', '--check', '--json', ...options)).stdout.split('\n')
     return (JSON.parse(first) as { columns: PlannedColumn[] }).columns

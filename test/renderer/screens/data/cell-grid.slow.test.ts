@@ -542,6 +542,18 @@ it('copies the selected cells with the quotes that a spreadsheet needs', async (
   expect(copied).toEqual(['lamp\t2\n"a\tb"\t\n"a\n""b"""\t\n"""a"""\t\n{"a":1}\t'])
 })
 
+it('copies a text that looks like a formula with an apostrophe, and pastes it back without', async () => {
+  const copied = copiedTexts()
+  const formula = keyspace.addRow(1, 2n, '=1+1', -5)
+  await open()
+  await press('ArrowDown')
+  await press('End', { shiftKey: true })
+  await press('c', { ctrlKey: true })
+  expect(copied).toEqual(["'=1+1\t-5"])
+  await paste("''=2\t-6")
+  expect(keyspace.at(formula)?.row?.cells).toEqual([2n, "'=2", -6])
+})
+
 it('stays in the row with Home and End, and goes to a corner with Ctrl', async () => {
   keyspace.addRow(1, 2n, 'desk', 3)
   await open()

@@ -264,9 +264,23 @@ describe('all rows of a table', () => {
     expect(saved.size).toBe(0)
     isBroken = false
     await pressIn('Try again')
-    expect(await saved.get('t1.csv')?.text()).toBe('head of csv\nrest\n')
+    expect(await saved.get('t1.csv')?.text()).toBe('\ufeffhead of csv\nrest\n')
     expect(saved.get('t1.csv')?.type).toBe('text/csv;charset=utf-8')
     expect(dialog()).toBeNull()
+  })
+
+  it('begin with a byte order mark for Excel, unless the texts are to be exact', async () => {
+    api.answers.set('keyspace.exportRows', ({ isExact }: { isExact: boolean }) => {
+      return { text: isExact ? '=' : "'=", rows: 1, skipped: 0, damaged: 0 }
+    })
+    const savedHex = async () => bytesToHex(new Uint8Array((await saved.get('t1.csv')?.arrayBuffer()) ?? []))
+    await run('data.saveAll')
+    await pressIn('Save')
+    expect(await savedHex()).toBe('efbbbf273d')
+    await run('data.saveAll')
+    await new DOMWrapper(dialog()).get('input[type=checkbox]').setValue(true)
+    await pressIn('Save')
+    expect(await savedHex()).toBe('3d')
   })
 
   it('are saved with a warning if not all replicas of DingoDB were compared', async () => {
@@ -274,7 +288,7 @@ describe('all rows of a table', () => {
     api.answers.set('keyspace.exportRows', () => ({ text: 'rows', rows: 1, skipped: 0, damaged: 0, check }))
     await run('data.saveAll')
     await pressIn('Save')
-    expect(await saved.get('t1.csv')?.text()).toBe('rows')
+    expect(await saved.get('t1.csv')?.text()).toBe('\ufeffrows')
     expect(JSON.stringify(notice.value)).toContain('Rows may be missing')
   })
 
@@ -289,7 +303,7 @@ describe('all rows of a table', () => {
     await pressIn('Save')
     expect(saved.size).toBe(0)
     await pressIn('Try again')
-    expect(await saved.get('t1.csv')?.text()).toBe('attempt 2')
+    expect(await saved.get('t1.csv')?.text()).toBe('\ufeffattempt 2')
   })
 
   it('are reported as incomplete if the table lacks a region', async () => {
@@ -307,7 +321,7 @@ describe('all rows of a table', () => {
     })
     await run('data.saveAll')
     await pressIn('Save')
-    expect(await saved.get('t1.csv')?.text()).toBe('expires_at\nexpires_at\n')
+    expect(await saved.get('t1.csv')?.text()).toBe('\ufeffexpires_at\nexpires_at\n')
   })
 
   it('are saved with a notice if the file does not have all values', async () => {

@@ -1,5 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { mayHoldRows } from '#base/strings/csv'
+import { unmarkText } from '#base/strings/spreadsheet-text'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { ambiguityError, isComment, usedWidth } from './ambiguity'
@@ -24,6 +25,7 @@ export async function* csvRecords(
   onNote?: (note: Text) => void,
 ): AsyncGenerator<CsvRecord, void, undefined> {
   const scan = createCsvScanner(dialect)
+  const markedRows = new LineTally('markedRows')
   let first: ScannedRecord | undefined
   function* recordsOf(chunk: string | undefined) {
     for (const record of scan(chunk)) {
@@ -31,13 +33,16 @@ export async function* csvRecords(
       if (record.lineBreak === '') onNote?.(text('rowFiles.noLineBreak', { line: record.lastLine }))
       const error = record.hasWrongQuotes ? wrongQuotesError(record) : encodingError(record.fields, dialect.encoding)
       if (error === undefined) expectOneReading(record, first ?? record, dialect)
+      if (!dialect.isExact && record.fields.some((field) => field !== null && unmarkText(field) !== field))
+        markedRows.add(record.line)
       first ??= record
       yield error === undefined ? record : { ...record, fields: [], error }
     }
   }
   if (dialect.skippedLines > 0) onNote?.(text('rowFiles.skippedLines', { count: dialect.skippedLines }))
-  for await (const chunk of decodeChunks(file, dialect.encoding)) yield* recordsOf(chunk)
+  for await (const chunk of decodeChunks(file, dialect.encoding)) for (const record of recordsOf(chunk)) yield record
   yield* recordsOf(undefined)
+  markedRows.report(onNote)
 }
 
 /** Whether a record has only delimiters and spaces. `""` is a value, unless the file has quotes even around its headings. */
@@ -77,11 +82,11 @@ export async function expectUnambiguous(file: AsyncIterable<Uint8Array>, dialect
 
 /** Counts the lines about which an import has made one assumption, to report them in a single note. */
 export class LineTally {
-  readonly #subject: 'shortRows'
+  readonly #subject: 'markedRows' | 'shortRows'
   #count = 0
   #firstLine: number | undefined
 
-  constructor(subject: 'shortRows') {
+  constructor(subject: 'markedRows' | 'shortRows') {
     this.#subject = subject
   }
 
@@ -103,16 +108,20 @@ const wrongQuotesError = ({ line: first, lastLine: last }: ScannedRecord) =>
   )
 
 /** Returns the names in a header, without the empty ones at its end. Spaces around a name count only within quotes. */
-export const headingsOf = ({ fields, quotedPositions }: CsvRecord): CsvRecord['fields'] =>
-  fields.slice(0, usedWidth(fields)).map((field, at) => (quotedPositions.includes(at) ? field : field?.trim() || null))
+export const headingsOf = ({ fields, quotedPositions }: CsvRecord, dialect: Dialect): CsvRecord['fields'] =>
+  fields
+    .slice(0, usedWidth(fields))
+    .map((field, at) => unmarked(quotedPositions.includes(at) ? field : field?.trim() || null, dialect))
 
-/** Returns the fields of a row, with null for each word that means NULL and has no quotes. */
-export const fieldsWithNulls = ({ fields, quotedPositions }: CsvRecord, { nullWords }: Dialect): CsvRecord['fields'] =>
-  nullWords.length === 0
-    ? fields
-    : fields.map((field, at) =>
-        field !== null && nullWords.includes(field) && !quotedPositions.includes(at) ? null : field,
-      )
+const unmarked = (field: string | null, { isExact }: Dialect) => (field === null || isExact ? field : unmarkText(field))
+
+/** Returns the values of a row: null for each word that means NULL and has no quotes, and texts without their marks. */
+export const valuesOf = ({ fields, quotedPositions }: CsvRecord, dialect: Dialect): CsvRecord['fields'] =>
+  fields.map((field, at) =>
+    field !== null && dialect.nullWords.includes(field) && !quotedPositions.includes(at)
+      ? null
+      : unmarked(field, dialect),
+  )
 
 /**
  * Returns whether a record may lack its end. A NULL at the very end of a file may be a field that was cut off, and a key there
@@ -123,9 +132,7 @@ export function isShortRecord(record: CsvRecord, expected: number, dialect: Dial
   if (record.error !== undefined) return false
   if (record.fields.length < expected) return true
   if (record.lineBreak !== '') return false
-  return (
-    fieldsWithNulls(record, dialect).at(-1) === null || (endsWithKey && !record.quotedPositions.includes(expected - 1))
-  )
+  return valuesOf(record, dialect).at(-1) === null || (endsWithKey && !record.quotedPositions.includes(expected - 1))
 }
 
 /** Returns the error INVALID_ARGUMENT if a record is unreadable or has more values than there are columns. */

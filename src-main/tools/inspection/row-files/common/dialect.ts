@@ -24,6 +24,8 @@ export interface Dialect extends CsvShape {
   readonly skipsComments: boolean | undefined
   /** Whether the first line of CSV names the columns. */
   readonly hasHeader: boolean
+  /** Whether CSV fields keep the apostrophe with which an export marks texts for spreadsheets. */
+  readonly isExact: boolean
   /** Words that mean NULL, such as `NA`. In CSV, a word in quotes is always text. */
   readonly nullWords: readonly string[]
 }
@@ -79,7 +81,7 @@ async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expe
   // Otherwise, each line of an indented document would be refused as a row.
   if (isJson && !isArray && /^\s*(?:[[{]|\{.*[[{])\s*\n/.test(sample)) throw invalidFileError('notJsonRows')
   const newline = !isJson && /\r*\n|\r/.exec(sample.replace(/"[^"]*"/g, ''))?.[0] === '\r' ? '\r' : '\n'
-  const { hasQuotes, skipsComments, hasHeader = true, nullWords = [] } = overrides
+  const { hasQuotes, skipsComments, hasHeader = true, isExact = false, nullWords = [] } = overrides
   const lines = isJson ? [] : sample.split(newline).map((line) => line.replace(/\r{1,2}$/, ''))
   const { shape, ambiguity } = inferShape(lines.join('\n'), {
     delimiters: overrides.delimiter === undefined ? Object.values(DELIMITERS) : [overrides.delimiter],
@@ -89,7 +91,17 @@ async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expe
     names: hasHeader ? expectedColumns : [],
   })
   const format = isJson ? (isArray ? 'json-array' : 'json') : 'csv'
-  const dialect: Dialect = { format, encoding, newline, ...shape, hasQuotes, skipsComments, hasHeader, nullWords }
+  const dialect: Dialect = {
+    format,
+    encoding,
+    newline,
+    ...shape,
+    hasQuotes,
+    skipsComments,
+    hasHeader,
+    isExact,
+    nullWords,
+  }
   return { dialect, ambiguity, lines }
 }
 

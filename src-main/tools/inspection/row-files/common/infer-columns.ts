@@ -1,10 +1,10 @@
 import { parseTree } from 'jsonc-parser'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { ExactNumber } from '#base/strings/exact-json'
+import { ExactNumber, withoutLongStrings } from '#base/strings/exact-json'
 import { text } from '#locales/tools/text'
 import { ambiguityError, usedWidth } from './ambiguity'
 import { uniqueColumnNames } from './column-names'
-import { csvRecords, fieldsWithNulls, headingsOf, type CsvRecord } from './csv-records'
+import { csvRecords, valuesOf, headingsOf, type CsvRecord } from './csv-records'
 import { detectDialect, type Dialect, type DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
 import { pairFormat } from './file-table'
@@ -147,7 +147,7 @@ async function detectHeader(file: PeekableFile, dialect: Dialect): Promise<boole
   const sample: CsvRecord[] = []
   for await (const record of csvRecords(file.peek(), dialect)) {
     // The beginning of a value shows its kind, and the whole values may not fit into memory.
-    const fields = fieldsWithNulls(record, dialect).map((field) => field && [...field.slice(0, 100)].join(''))
+    const fields = valuesOf(record, dialect).map((field) => field && [...field.slice(0, 100)].join(''))
     if (sample.push({ ...record, fields }) === HEADER_SAMPLE_ROWS) break
   }
   const verdict = judgeFirstRow(sample.map(({ fields }) => fields))
@@ -178,7 +178,7 @@ async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInfe
         inference.skipRow(record.line, record.error)
         break
       }
-      for (const heading of headingsOf(record)) inference.addColumn(dialect.hasHeader ? heading : null)
+      for (const heading of headingsOf(record, dialect)) inference.addColumn(dialect.hasHeader ? heading : null)
       if (dialect.hasHeader) {
         inference.headerLine = record.line
         continue
@@ -190,7 +190,7 @@ async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInfe
     }
     while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
     inference.rowCount += 1
-    for (const [at, field] of fieldsWithNulls(record, dialect).entries()) inference.addValue(at, field, record.line)
+    for (const [at, field] of valuesOf(record, dialect).entries()) inference.addValue(at, field, record.line)
   }
   return inference
 }
@@ -232,4 +232,4 @@ const enclosesRows = (object: Readonly<Record<string, unknown>>): boolean =>
 
 /** Returns a JSON object's member names in source order. `Object.keys` would put names like `1962` first. */
 const namesInOrder = (objectJson: string): readonly string[] =>
-  (parseTree(objectJson)?.children ?? []).map((member) => String(member.children?.[0]?.value))
+  (parseTree(withoutLongStrings(objectJson))?.children ?? []).map((member) => String(member.children?.[0]?.value))

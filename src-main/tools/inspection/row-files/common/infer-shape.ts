@@ -1,6 +1,7 @@
 // Finds the table in the first lines of a CSV file: its delimiter, and the titles and comments above it.
 import { minOf } from '#base/collections'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { unmarkText } from '#base/strings/spreadsheet-text'
 import { ambiguityError, isComment, isSpacedLine, usedWidth } from './ambiguity'
 import { createCsvScanner, type ScannedRecord } from './csv-scanner'
 import { judgeFirstRow } from './infer-header'
@@ -102,7 +103,15 @@ function tableWidth(rows: readonly ScannedRecord[]): number {
 }
 
 const countNames = (fields: ScannedRecord['fields'], { names }: ShapeHints): number =>
-  fields.filter((field) => names.some((name) => name.toLowerCase() === field?.trim().toLowerCase())).length
+  fields.filter((field) =>
+    names.some(
+      (name) =>
+        name.toLowerCase() ===
+        unmarkText(field ?? '')
+          .trim()
+          .toLowerCase(),
+    ),
+  ).length
 
 /** Counts the fields that have a value. The first one always counts, because pandas gives its index no name. */
 const countFilled = ({ fields }: ScannedRecord) => 1 + fields.slice(1).filter((field) => field?.trim()).length

@@ -5,15 +5,7 @@ import type { RowFormat } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, rowNumberColumn } from './column-names'
-import {
-  csvRecords,
-  fieldsWithNulls,
-  headingsOf,
-  isShortRecord,
-  LineTally,
-  recordError,
-  type CsvRecord,
-} from './csv-records'
+import { csvRecords, valuesOf, headingsOf, isShortRecord, LineTally, recordError, type CsvRecord } from './csv-records'
 import type { Dialect } from './dialect'
 import { pairFormat, type FileTable } from './file-table'
 import { errorInLine } from './file-text'
@@ -86,7 +78,7 @@ async function* csvRows(
   const shortRows = new LineTally('shortRows')
   for await (const record of csvRecords(file, dialect, onNote)) {
     const isHeader = columnIndexes === undefined && dialect.hasHeader
-    columnIndexes ??= isHeader ? columnIndexesOfHeader(record, table, tableName) : defaultColumnIndexes(table)
+    columnIndexes ??= isHeader ? columnIndexesOfHeader(record, dialect, table, tableName) : defaultColumnIndexes(table)
     if (isHeader) continue
     if (record.error === undefined && record.fields.length < columnIndexes.length) shortRows.add(record.line)
     yield rowOfRecord(record, dialect, columnIndexes, table)
@@ -98,9 +90,14 @@ const defaultColumnIndexes = ({ rows }: FileTable): readonly number[] =>
   [...rows.columns.keys()].filter((columnIndex) => columnIndex !== rowNumberColumn(rows))
 
 /** Maps each field of a CSV header to the index of its column in the table. */
-function columnIndexesOfHeader(header: CsvRecord, { rows }: FileTable, table: string): readonly number[] {
+function columnIndexesOfHeader(
+  header: CsvRecord,
+  dialect: Dialect,
+  { rows }: FileTable,
+  table: string,
+): readonly number[] {
   if (header.error !== undefined) throw errorInLine(header.line, header.error)
-  const fields = headingsOf(header)
+  const fields = headingsOf(header, dialect)
   const columnIndexes = uniqueColumnNames(fields).map((name, fieldIndex) => {
     const field = fields[fieldIndex]
     // A table that was created from this file has other names for empty and repeated headings.
@@ -141,7 +138,7 @@ function rowOfRecord(
   const { line } = record
   const error = recordError(record, columnIndexes.length)
   if (error !== undefined) return { line, error }
-  const fields = fieldsWithNulls(record, dialect)
+  const fields = valuesOf(record, dialect)
   const cells = rows.columns.map((): Cell => null)
   for (const [index, columnIndex] of columnIndexes.entries()) {
     const type = rows.types[columnIndex]

@@ -4,15 +4,7 @@ import { checkVectorRowId, checkVectorRowValues, type VectorRow } from '#databas
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/text'
 import { usedWidth } from './ambiguity'
-import {
-  csvRecords,
-  fieldsWithNulls,
-  headingsOf,
-  isShortRecord,
-  LineTally,
-  recordError,
-  type CsvRecord,
-} from './csv-records'
+import { csvRecords, valuesOf, headingsOf, isShortRecord, LineTally, recordError, type CsvRecord } from './csv-records'
 import type { Dialect } from './dialect'
 import { errorInLine, type PeekableFile } from './file-text'
 import { jsonRecords } from './json-records'
@@ -128,7 +120,7 @@ async function* csvVectors(
       line: record.line,
       isShort: isShortRecord(record, fieldCount, dialect, layout?.header.id === fieldCount - 1),
       parse: (id, lossReporter) =>
-        vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id, lossReporter),
+        vectorOfRecord(index, layout, { ...record, fields: valuesOf(record, dialect) }, id, lossReporter),
     }
   }
   shortRows.report(noteInEnglish)
@@ -157,11 +149,11 @@ async function inferCsvLayout(
   const inferredTypes = new Map<string, ScalarTypeInference>()
   for await (const record of csvRecords(file, dialect)) {
     const { line, quotedPositions, error } = record
-    const fields = fieldsWithNulls(record, dialect)
+    const fields = valuesOf(record, dialect)
     if (headerRecord === undefined) {
       if (error !== undefined) throw errorInLine(line, error)
       if (!parseNumbers(fields).some(Number.isNaN) && !isPandasHeader(fields)) return undefined
-      headerRecord = { ...record, fields: headingsOf(record) }
+      headerRecord = { ...record, fields: headingsOf(record, dialect) }
       continue
     }
     // Ignore a row that the import refuses.

@@ -1,8 +1,10 @@
 import { csvLine, csvParts } from '#base/strings/csv'
 import { slicesOf } from '#base/strings/slices'
+import { markText } from '#base/strings/spreadsheet-text'
 import { decodeText } from '#base/strings/visible-text'
 import { cellText, type Cell, type RowValue } from '#database/model/rows/cells'
 import { withOffset } from '#database/model/rows/date-time'
+import { isDecimal } from '#database/model/rows/decimals'
 import { isVisibleColumn, type RowColumn, type ValueKind } from '#database/model/rows/row-columns'
 import type { TimeZone } from '#database/model/rows/time-zone'
 import { cellJson } from './cell-json'
@@ -35,14 +37,19 @@ function extraField({ rows }: FileTable, cells: readonly Cell[], extra: ExtraCol
   return ['key', 'value'].filter((_, index) => cells[index] instanceof Uint8Array).join(' ') || null
 }
 
-/** Creates a format's writer. `extras` are the {@link missingExtraColumns} of all rows. */
+/**
+ * Creates a format's writer. `extras` are the {@link missingExtraColumns} of all rows.
+ * @param isExact whether CSV has the texts unchanged, and not marked for spreadsheets
+ */
 export function createRowWriter(
   format: RowFileFormat,
   table: FileTable,
   extras: readonly ExtraColumn[] = [],
+  isExact = false,
 ): RowWriter {
   const orderedExtras = extraColumns.filter((extra) => extras.includes(extra))
-  const writer = format === 'json' ? jsonWriter(table) : csvWriter(table, orderedExtras, format === 'tsv' ? '\t' : ',')
+  const writer =
+    format === 'json' ? jsonWriter(table) : csvWriter(table, orderedExtras, format === 'tsv' ? '\t' : ',', isExact)
   return { ...writer, row: (cells) => [...writer.parts(cells)].join('') }
 }
 
@@ -55,12 +62,20 @@ interface WrittenColumn extends RowColumn {
 const columnsOf = ({ rows: { columns, types } }: FileTable): readonly WrittenColumn[] =>
   columns.map((column, index) => ({ ...column, index, kind: types[index]?.kind })).filter(isVisibleColumn)
 
-function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: string): Omit<RowWriter, 'row'> {
+function csvWriter(
+  table: FileTable,
+  extras: readonly ExtraColumn[],
+  delimiter: string,
+  isExact: boolean,
+): Omit<RowWriter, 'row'> {
   const columns = columnsOf(table)
   const { timeZone } = table.rows
   return {
     head: csvLine(
-      [...columns.map(({ name }) => name), ...extras.map((extra) => extraColumnName(table.rows, extra))],
+      [
+        ...columns.map(({ name }) => (isExact ? name : markText(name))),
+        ...extras.map((extra) => extraColumnName(table.rows, extra)),
+      ],
       delimiter,
     ),
     parts: (cells) =>
@@ -69,7 +84,8 @@ function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: 
           ...columns.map(({ index, kind }) => {
             const cell = withZone(cells[index] ?? null, kind, timeZone)
             if (cell === null || cell instanceof Uint8Array) return cell
-            return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
+            const field = isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
+            return isExact || (kind !== 'text' && isDecimal(field)) ? field : markText(field)
           }),
           ...extras.map((extra) => extraField(table, cells, extra)),
         ],
