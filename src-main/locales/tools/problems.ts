@@ -130,7 +130,7 @@ const en = {
   'region-replaced': {
     label: 'replaced on the stores',
     title:
-      'The stores have replaced {count} region without the knowledge of the coordinators | The stores have replaced {count} regions without the knowledge of the coordinators',
+      '{count} region was replaced on the stores, and the coordinators do not know it | {count} regions were replaced on the stores, and the coordinators do not know it',
     effect:
       'The coordinators have missed splits and merges, as after a restore. Reads and writes of these keys fail, although the stores have them in other regions.',
     advice:
