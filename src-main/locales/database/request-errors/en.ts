@@ -71,7 +71,7 @@ export const en = {
     'The result may lack rows from {key} on: during the read, a range was deleted there, or a region was dropped or emptied. Read again.',
   regionDropped: 'Rows may be missing: region {region} was dropped during the read. Try again.',
   noSnapshot:
-    'These stores have no snapshots without transactions, so each region was read at its own moment. If the rows were changed meanwhile, the result may be a state that never existed.',
+    'These stores have no snapshots without transactions, so a row that changed during the read may be missing, or newer than the others.',
   collecting: 'DingoDB is collecting garbage, so a row that was deleted during the read may be missing.',
   changedDuringRead: 'The rows from {key} on changed while other regions were read. Read again.',
   newOracle:
