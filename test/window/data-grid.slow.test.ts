@@ -156,7 +156,7 @@ it(
 
     const fittedPx = await widthOf('Ann')
     await cell('Ann').click()
-    await page.getByRole('columnheader', { name: 'name' }).locator('.edge').dragTo(cell('9.99'))
+    await page.getByRole('columnheader', { name: 'name' }).locator('.edge').dragTo(cell('6.00'))
     const chosenPx = await widthOf('Ann')
     expect(chosenPx).toBeGreaterThan(fittedPx + 20)
     await expect.poll(async () => (await apiOfPage(page).system.info.query()).preferences.columnWidths).toHaveLength(1)
