@@ -11,7 +11,8 @@ export const en = {
     comments: 'Line {line} ({words}) may be a comment or a row.',
   },
   choose: {
-    start: 'Click the first line of the table.',
+    start:
+      'Click the line with the column names. If there is none, click the first row, and choose "Data" under "First line".',
     header: 'Under "First line", choose "Column names" or "Data".',
     quotes: 'Under "Quotes", choose what they mean.',
     comments: 'Under "Lines with #", choose what they are.',

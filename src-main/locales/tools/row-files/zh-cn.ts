@@ -13,7 +13,7 @@ export const zhCN: Texts<typeof en> = {
     comments: '第 {line} 行（{words}）可能是注释，也可能是数据。',
   },
   choose: {
-    start: '请点击表格的第一行。',
+    start: '请点击列名所在的行。如果没有列名，请点击第一行数据，并在“第一行”中选择“数据”。',
     header: '请在“第一行”中选择“列名”或“数据”。',
     quotes: '请在“引号”中选择它们的含义。',
     comments: '请在“以 # 开头的行”中选择它们的含义。',

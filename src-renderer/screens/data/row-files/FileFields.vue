@@ -127,14 +127,15 @@ function selectFile(files: FileList | null | undefined): void {
       :placeholder="t('data.files.nullExample')"
       @update:model-value="updateDialect({ nullWords: $event === '' ? [] : [$event] })"
     />
+    <CheckField
+      v-if="isCsv"
+      class="exact"
+      :model-value="dialect.isExact ?? false"
+      :label="t('data.files.exact')"
+      :hint="t('data.files.exactImportHint')"
+      @update:model-value="updateDialect({ isExact: $event })"
+    />
   </div>
-  <CheckField
-    v-if="file && isCsv"
-    :model-value="dialect.isExact ?? false"
-    :label="t('data.files.exact')"
-    :hint="t('data.files.exactImportHint')"
-    @update:model-value="updateDialect({ isExact: $event })"
-  />
   <FirstLines
     v-if="file"
     :file
@@ -149,5 +150,10 @@ function selectFile(files: FileList | null | undefined): void {
 .dialect {
   grid-template-columns: repeat(auto-fill, minmax(140px, 1fr));
   align-items: start;
+}
+
+.exact {
+  grid-column: span 3;
+  align-self: end;
 }
 </style>

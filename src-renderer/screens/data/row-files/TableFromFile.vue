@@ -129,7 +129,8 @@ async function create(): Promise<void> {
       </div>
       <div
         v-if="shownError || dryRun?.refused || dryRun?.notes.length"
-        class="findings stack gap-3 scroll pt-2"
+        class="stack gap-3 scroll pt-2"
+        :class="{ findings: plan }"
         tabindex="0"
       >
         <template v-if="dryRun">
