@@ -4,18 +4,23 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { Cell, RowValue } from '#database/model/rows/cells'
 import type { RowColumn } from '#database/model/rows/row-columns'
 import { text } from '#renderer/locales/text'
-import { inputOfCell } from '#renderer/parts/tables/cell-input'
-import { rawKey, useRowStore } from '#renderer/parts/tables/row-store'
+import { inputOfCell, type CellInput } from '#renderer/parts/tables/cell-input'
+import { rawKey, useRowStore, type SeenValue } from '#renderer/parts/tables/row-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
+import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowChange, RowChanges } from '../rows/row-changes'
 import { conflictOf } from '../rows/write-conflict'
+import type { ListColumn } from './grid-columns'
 import type { CellFailure } from './pending-cells'
-import type { EditedCell } from './use-cell-edit'
 
 /** A valid value with the row and the column in which it was typed. */
-interface CellWrite extends Pick<EditedCell, 'pair' | 'column' | 'input' | 'seen'> {
+interface CellWrite {
+  readonly pair: PairView
+  readonly column: ListColumn
+  readonly input: CellInput
+  readonly seen: SeenValue
   readonly value: Cell
   /** The columns of the row's table, or undefined for a pair. */
   readonly columns: readonly RowColumn[] | undefined
