@@ -306,3 +306,13 @@ it('keeps the selected tab through a fault and the next request', async () => {
   await showRequest({ traceId: 'b2', state: 'held' }, atCommit)
   expect(screen.get('[role=tab][aria-selected=true]').text()).toBe('Code')
 })
+
+it('keeps the selected tab after a reload', async () => {
+  const before = await mountWithAside()
+  await before.showRequest({ state: 'done', durationMs: 4 })
+  await before.screen.get('[role=tab]:last-child').trigger('click')
+  before.screen.unmount()
+  const { screen, showRequest } = await mountWithAside()
+  await showRequest({ state: 'done', durationMs: 4 })
+  expect(screen.get('[role=tab][aria-selected=true]').text()).toBe('Code')
+})
