@@ -1,5 +1,5 @@
 import { maxBigInt } from '#base/collections'
-import { readRaftRecord } from '#database/engine/apply/raft-record'
+import { readStoredReadPoint } from '#database/engine/read-point'
 import type { Replica } from '#database/model/replica'
 import type { ServiceHandlers } from '#database/rpc/call'
 import type { ReadPointService } from '#proto/sandbox/read_point_pb'
@@ -24,11 +24,10 @@ export function createReadPointService({
 > {
   async function readPointOf(region: Replica) {
     await storage.newReader(storageContext(region, settings.readMode))
-    // The record is written in one batch with the rows, so it covers every write that a read can see.
-    const { maxAppliedTs, historyStartTs = 0n } = await readRaftRecord(storage.rawEngineOf(region), region.id)
+    const { timestamp, historyStartTs } = await readStoredReadPoint(storage.rawEngineOf(region), region.id)
     // A user's engine may save its record late or never, but it takes its timestamps from this store.
     const handedOutTs = region.addedEngine === undefined ? 0n : timestamps.last || (await timestamps.next(0n))
-    return { timestamp: maxBigInt(maxBigInt(maxAppliedTs, historyStartTs), handedOutTs), historyStartTs }
+    return { timestamp: maxBigInt(timestamp, handedOutTs), historyStartTs }
   }
 
   return {
