@@ -30,8 +30,8 @@ export const typedBytes = z.union([
   z.strictObject({ hex }),
 ]) satisfies z.ZodType<TextOrHex>
 
-/** The protocol's limit for a value, here counted in characters. */
-const MAX_TEXT_LENGTH = 8 * 1024 * 1024
+/** The limit for a value, in characters. An import must accept the largest stored value, 64 MiB, in hex. */
+const MAX_TEXT_LENGTH = 128 * 1024 * 1024
 
 /** Accepts a column value that is neither null nor a list. */
 export const scalar = z.union([
