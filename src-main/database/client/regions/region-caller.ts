@@ -221,7 +221,8 @@ export class RegionCaller {
         send,
       )
     } catch (thrown) {
-      this.#replaceLeader(route, address, undefined)
+      // A folder that cannot answer one method still has the rows, and no search would find a leader there.
+      if (!SandboxError.is(thrown, 'NOT_SAVED')) this.#replaceLeader(route, address, undefined)
       retry.recordNoResponse(thrown)
       await retry.backOff()
       return undefined
