@@ -168,6 +168,7 @@ export class FakeKeyspace {
       pairs: found.slice(0, limit).map((pair) => ({ ...pair, checksum: crc32c(wholeOf(pair)) })),
       tables: [...this.tables.values()],
       nextKey: found[limit]?.key.bytes,
+      check: undefined,
     }
   }
 }

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import type { VectorIndexDefinition } from '#database/model/vector-index'
-import { detectDialect } from '#tools/inspection/row-files/common/dialect'
+import { detectDialect } from '#tools/inspection/row-files/common/detect-dialect'
 import { parsePastedVector } from '#tools/inspection/row-files/common/parse-vectors'
 import { readVectors } from '#tools/inspection/row-files/common/read-vectors'
 import { parseVectorRow, vectorRowJson } from '#tools/inspection/row-files/common/vector-json'

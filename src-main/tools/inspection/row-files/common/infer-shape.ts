@@ -4,16 +4,8 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import { unmarkText } from '#base/strings/spreadsheet-text'
 import { ambiguityError, isComment, isSpacedLine, usedWidth } from './ambiguity'
 import { createCsvScanner, type ScannedRecord } from './csv-scanner'
+import type { CsvShape } from './dialect'
 import { judgeFirstRow } from './infer-header'
-
-/** The place and form of the table in a CSV file. */
-export interface CsvShape {
-  readonly delimiter: string
-  /** Whether a space follows each delimiter. It is then no part of the next field. */
-  readonly isSpaced: boolean
-  /** The number of lines above the table. */
-  readonly skippedLines: number
-}
 
 interface ShapeHints {
   /** The delimiters to try. The first one wins a tie. */
