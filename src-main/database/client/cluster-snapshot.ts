@@ -8,6 +8,7 @@ import { isTransactionalKey } from '../model/keys/store-key'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
 import { vectorIdRangeOf, vectorKeyIn } from '../model/keys/vector-key'
 import type { VectorRow } from '../model/vector-row'
+import { isNotServed } from '../rpc/errors/dingo-error'
 import type { OperationOptions } from './calls/deadline'
 import type { ClientCore, CoverageOptions } from './client-core'
 import { needsCoordinatorsError } from './common/coordinator-outage'
@@ -18,7 +19,6 @@ import { expectNoDroppedRegion, listRegions, type ListedRegion } from './regions
 import type { ScanOptions } from './regions/region-scan'
 import type { TransactionalScanOptions } from './transactional-reads'
 import {
-  isNotServed,
   TransactionalSnapshot,
   versionsCollectedError,
   type SnapshotPurpose,

@@ -8,7 +8,7 @@ import type { LockInfo } from '#proto/dingodb/store_pb'
 import type { KeyRange } from '../model/key-range'
 import { formatStoreKey } from '../model/keys/store-key'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
-import { isUnknownMethod } from '../rpc/errors/dingo-error'
+import { isNotServed } from '../rpc/errors/dingo-error'
 import { lastTimestampOf } from '../rpc/messages/timestamps'
 import { RetryBackOff } from './calls/back-off'
 import type { OperationOptions } from './calls/deadline'
@@ -301,9 +301,6 @@ export class TransactionalSnapshot {
 
 const isVisible = (commitTs: bigint | undefined, timestamp: bigint): boolean =>
   commitTs !== undefined && commitTs > 0n && commitTs <= timestamp
-
-/** Whether a call failed because the cluster is a saved one, which never changes, or lacks the method. */
-export const isNotServed = (thrown: unknown): boolean => SandboxError.is(thrown, 'NOT_SAVED') || isUnknownMethod(thrown)
 
 const incompleteReadError = (reason: 'committedDuringRead' | 'undecidedRow' | 'mayBeCollected', key: Uint8Array) =>
   new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: formatStoreKey(key) }), {

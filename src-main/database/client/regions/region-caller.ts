@@ -11,7 +11,7 @@ import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import { wasCutShort } from '#database/rpc/attempt-time'
-import { dingoError } from '#database/rpc/errors/dingo-error'
+import { dingoError, isNotServed } from '#database/rpc/errors/dingo-error'
 import { responseError, throwIfError, type FallibleResponse } from '#database/rpc/errors/response-error'
 import type { LeaderSearch, VoterGroup } from '#database/rpc/leader-search'
 import { messageOf } from '#database/rpc/messages/plain'
@@ -221,8 +221,8 @@ export class RegionCaller {
         send,
       )
     } catch (thrown) {
-      // A folder that cannot answer one method still has the rows, and no search would find a leader there.
-      if (!SandboxError.is(thrown, 'NOT_SAVED')) this.#replaceLeader(route, address, undefined)
+      // A missing method says nothing about the leader, and folders could not name it again.
+      if (!isNotServed(thrown)) this.#replaceLeader(route, address, undefined)
       retry.recordNoResponse(thrown)
       await retry.backOff()
       return undefined

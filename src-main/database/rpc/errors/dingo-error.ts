@@ -64,6 +64,9 @@ export function isUnknownMethod(thrown: unknown): boolean {
   return SandboxError.is(thrown, 'RPC_FAILED') && thrown.details['grpcCode'] === 'UNIMPLEMENTED'
 }
 
+/** Whether a call failed because the node lacks the method, or because a saved cluster or a folder has no answer to it. */
+export const isNotServed = (thrown: unknown): boolean => SandboxError.is(thrown, 'NOT_SAVED') || isUnknownMethod(thrown)
+
 /** Returns the hints that came with a DingoDB error. Other errors have none. */
 export function dingoErrorHints(thrown: unknown): DingoErrorHints {
   return (thrown instanceof SandboxError ? hintsByError.get(thrown) : undefined) ?? {}
