@@ -11,7 +11,7 @@ const args = process.argv.slice(2)
 const [first] = args
 /** Matches the options of the screens that take a value. This file runs before a build, so it cannot import their list. */
 const TAKES_VALUE =
-  /^--(?:workspace|coordinators|stores|(?:add-|test-)?engine|(?:base-)?port|keep-versions|isolation|user-data-dir|host)$/
+  /^--(?:workspace|coordinators|stores|(?:add-|test-)?engine|(?:base-)?port|keep-versions|isolation|user-data-dir|host|chromium)$/
 // Names of files and links have one of these characters, those of commands have none.
 const FILE_OR_LINK = /[.:/\\]/
 const namesCommand = args.some(
