@@ -37,7 +37,10 @@ interface RowForm {
   readonly isSpaced?: boolean
 }
 
-/** Returns whether a field could be rows between two stray quotes: it has their line breaks, and at least half of their delimiters. */
+/**
+ * Returns whether a field could be rows between two stray quotes: it has their line breaks, and at least half of their
+ * delimiters. One tab is enough, because texts rarely have any.
+ */
 export function mayHoldRows(field: string, { delimiter, lineBreak, width, isSpaced = false }: RowForm): boolean {
   function count(part: string): number {
     let total = 0
@@ -45,9 +48,10 @@ export function mayHoldRows(field: string, { delimiter, lineBreak, width, isSpac
     return total
   }
   const lineBreaks = count(lineBreak)
+  if (delimiter === '\t' && lineBreaks > 0 && field.includes('\t')) return true
   // Programs wrap long lists and objects.
   if (lineBreaks === 0 || ['[]', '{}'].includes(field.slice(0, 1) + field.slice(-1))) return false
-  const delimiters = count(delimiter) - (isSpaced || delimiter === '\t' ? 0 : count(`${delimiter} `))
+  const delimiters = count(delimiter) - (isSpaced ? 0 : count(`${delimiter} `))
   return 2 * delimiters >= lineBreaks * (width - 1)
 }
 

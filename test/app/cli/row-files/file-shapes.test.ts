@@ -15,6 +15,7 @@ describe('the shape of an imported file', () => {
     ['a comment with as many fields as a row', '# made by hand, today\n', 'Line 1 is'],
     ['a comment with an open quote', '# a, "b\n#\n', 'The first 2 lines are'],
     ['more comments than a sample has', '# a; b; c\n'.repeat(80), 'The first 80 lines are'],
+    ['the line that names the delimiter for Excel', 'sep=,\n', 'Line 1 is'],
     ['a title', 'Sales\n\n', 'The first 2 lines are'],
     ['a title from a spreadsheet', 'Sales,\n,\n', 'The first 2 lines are'],
   ])('skips %s, and says so, for a new and an existing table', async (_name, above, note) => {
@@ -42,6 +43,7 @@ describe('the shape of an imported file', () => {
     ['# tags\ntag,by,n\n#fun,bob\n#new,ann,3\n', 'tag,by,n\n#fun,bob,\n#new,ann,3\n', 'fewer fields'],
     ['ann,london\nbob,paris\n', 'ann,london\nbob,paris\n', 'Line 1 is the header. If it is a row, add --no-header.'],
     ['Swiss towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 2 is the header'],
+    ['sep=;\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 2 is the header'],
     ['Sales\nNorth\nname,n\nann,1\nbob,2\n', 'name,n\nann,1\nbob,2\n', 'Line 3 is the header'],
     ['id,v\n1,"Hello\nworld, again"\n', 'id,v\n1,"Hello\nworld, again"\n', ''],
     ['id,v\r\n1,"a\n2,b"\r\n', 'id,v\n1,"a\n2,b"\n', ''],
@@ -111,6 +113,9 @@ describe('a file with two plausible readings', () => {
     ['id\tv\n1\t"big\n2\tsmall\n3\t12"\n4\tok\n', /lines 2 to 4.*big.*12/is, { '--quotes': 2, '--no-quotes': 4 }],
     ['id,v,w\n1,"big,x\n\n2,12",y\n', /lines 2 to 4/i, { '--quotes': 1, '--no-quotes': 2 }],
     ['a,b\nx,"big\n12",y\nc,d\ne,f\n', /lines 2 to 3/i, { '--quotes': 3, '--no-quotes': 4 }],
+    ['id,v\r\n1,"big\n2,12"\n', /lines 2 to 3/i, { '--quotes': 1, '--no-quotes': 2 }],
+    ['id\tv\n1\t"[big\n2\t[12]"\n', /lines 2 to 3/i, { '--quotes': 1, '--no-quotes': 2 }],
+    ['id\ta\tb\tc\n1\tx\ty\t"big\n2\n3\t12"\n', /lines 2 to 4/i, { '--quotes': 1, '--no-quotes': 3 }],
     ['v\n"big\n12"\n', /lines 2 to 3/i, { '--quotes': 1, '--no-quotes': 2 }],
     ['# a\nid,v\n#1,a\n# b, c\n#2,b\n', /Line 4 .*# b, c/, { '--comments': 0, '--no-comments': 3 }],
     ['tag,v\nx,a\n#fun\n', /Line 3 .*#fun/, { '--comments': 1, '--no-comments': 2 }],
@@ -127,6 +132,9 @@ describe('a file with two plausible readings', () => {
     ['full name\nAnn Lee\nBob,x\nCy,y\nDi,z\n', /full name/, { '--skip 2': 2, '--skip 0': 4 }],
     ['# of legs\n4\n2\n', /# of legs/, { '--skip 1': 2, '--skip 0': 2 }],
     ['ann,unknown,5\nbob,7,6\n', /Line 1 .*ann,unknown,5/, { '--header': 1, '--no-header': 2 }],
+    ['Sales\nMade on May 5, by Ann\n\nname,n\nann,1\nbob,2\n', /Made on.*name,n/s, { '--skip 3': 2 }],
+    ['ann,1500,2000\nbob,1200,900\n', /Line 1 .*ann,1500/, { '--header': 1, '--no-header': 2 }],
+    ['pen,1999\nink,499\n', /Line 1 .*pen,1999/, { '--header': 1, '--no-header': 2 }],
     ['ann,1999\nbob,2500\n', /Line 1 .*ann,1999/, { '--header': 1, '--no-header': 2 }],
   ])('is refused with its lines and the options that settle it: %j', async (file, lines, rowsByOption) => {
     const { line, run } = withFile(file)
@@ -184,6 +192,8 @@ describe('a file that a spreadsheet has saved', () => {
     'land,2024\nPeru,5\n',
     'land,2024,2023\nPeru,5,6\n',
     'land,2022,2023\nPeru,1800,2950\n',
+    'land,2000,2010,2020\nPeru,1800,2950,900\n',
+    'land,2000,2015\nPeru,18,29\n',
     '2022,2023\n5,6\n',
     'id,land,2024\n1,Peru,2000\n',
   ])('has years as headings: %j', async (file) => {
@@ -195,6 +205,8 @@ describe('a file that a spreadsheet has saved', () => {
   it('keeps a point as text where it may separate thousands', async () => {
     const { run } = withFile('id;price;sold\n1;2,50;1.234\n2;3,00;17\n')
     expect((await run('--create')).stdout).toMatch(/price +DECIMAL\(18,2\).*\nsold +VARCHAR/)
+    const { stdout } = await withFile('id;sold;kg\n1;1.234;1.234\n2;17;2.5\n').run('--create')
+    expect(stdout).toMatch(/sold +VARCHAR.*\nkg +DOUBLE/)
   })
 
   it('reads no decimal comma in a column of whole numbers, or in a file with commas', async () => {
@@ -212,6 +224,15 @@ describe('a file that a spreadsheet has saved', () => {
     const { line } = withFile('')
     const { status, stderr } = await line.run('table', 'import', 'T', 'Sales.XLSX', '--create')
     expect([status, stderr]).toEqual([2, expect.stringMatching(/workbook.*Save As.*CSV UTF-8/)])
+  })
+
+  it.each([
+    '{"id":{"0":1,"1":2},"v":{"0":"a","1":"b"}}',
+    '{"id":[1,2],"v":["a","b"]}',
+    '{"columns":["id","v"],"data":[[1,"a"]]}',
+  ])('is not taken for one row if it is a JSON object of columns: %s', async (file) => {
+    const { status, stderr } = await withFile(file).run('--create')
+    expect([status, stderr]).toEqual([2, expect.stringContaining('not a list of rows')])
   })
 
   it.each(['NaN', '-Infinity'])('names %s as the reason why a line is no JSON', async (word) => {

@@ -101,6 +101,12 @@ describe('an export that is imported with --create', () => {
     expect(await exported('COPY', 'json')).toBe(`${JSON.stringify(rows[0])}\n`)
   })
 
+  it.each([' 1', '1\n', '\t1', ' '])('keeps the spaces of %j among texts that are numbers', async (value) => {
+    const { importText, exported } = await withRows([value, '2'].map((value, at) => ({ key: `k${at}`, value })))
+    await importText('COPY', 'in.csv', await exported('T', 'csv'), '--create')
+    expect(await exported('COPY', 'json')).toBe(await exported('T', 'json'))
+  })
+
   it('keeps the numbers that JSON writes as strings', async () => {
     const rows = [1.5, 'NaN', '-Infinity', '-0'].map((n, id) => ({ id, n }))
     const { importText, exported } = await withRows(rows, '--column', 'id:INTEGER', '--column', 'n:DOUBLE')

@@ -35,6 +35,8 @@ export const usedWidth = (fields: ScannedRecord['fields']): number =>
 export const isSpacedLine = ({ fields, quotedPositions }: ScannedRecord): boolean =>
   fields.every((field, at) => at === 0 || field === null || (field.startsWith(' ') && !quotedPositions.includes(at)))
 
-/** Returns whether a line looks like a comment: `#` and a space, and then a sentence. */
+/** Returns whether a line looks like a comment: `#` and a space, and then a sentence. Excel's first line `sep=;` is one, too. */
 export const isComment = (record: ScannedRecord): boolean =>
-  /^#+(?:\s|$)/.test(record.fields[0] ?? '') && record.quotedPositions[0] !== 0 && isSpacedLine(record)
+  (record.line === 1 ? /^(?:#+(?:\s|$)|sep=.?$)/ : /^#+(?:\s|$)/).test(record.fields[0] ?? '') &&
+  record.quotedPositions[0] !== 0 &&
+  isSpacedLine(record)

@@ -62,7 +62,9 @@ function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: 
   if (lastLine === line || dialect.hasQuotes !== undefined) return
   // A program that quotes every field leaves no stray quotes.
   if (fields.length > 1 && fields.every((field, at) => field === null || quotedPositions.includes(at))) return
-  const form = { ...dialect, lineBreak: first.lineBreak || newline, width: first.fields.length }
+  // Spreadsheets end rows with CR LF, and lines within a cell with LF. Rows that were added later may have LF, too.
+  const lineBreak = record.lineBreak === newline ? newline : first.lineBreak || newline
+  const form = { ...dialect, lineBreak, width: first.fields.length }
   if (fields.length <= form.width && !fields.some((field) => field !== null && mayHoldRows(field, form))) return
   const source = fields.map((field, at) => (quotedPositions.includes(at) ? `"${field ?? ''}"` : field)).join(delimiter)
   const opening = { line, fields: [source.slice(0, source.indexOf(newline)).trimEnd()] }

@@ -14,7 +14,7 @@ import { judgeFirstRow } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
 import { TypeInference, valueAsText, type InferredType } from './infer-type'
 import { jsonRecords } from './json-records'
-import { invalidNumberError, parseJsonObject } from './row-json'
+import { bytesOfJson, invalidNumberError, parseJsonObject } from './row-json'
 
 /** The maximum number of columns in a file. It leaves room for a row number within the limit of the API. */
 const MAX_COLUMNS = 511
@@ -80,10 +80,10 @@ class SchemaInference {
     )
   }
 
-  addValue(position: number, value: unknown, line: number): void {
+  addValue(position: number, value: unknown, line: number, keepsSpaces = false): void {
     if (typeof value !== 'string') this.#forms.add(isBinaryJson(value) ? 'bytes' : 'other')
     if (value === null) return
-    this.columns[position]?.type.add(value, line)
+    this.columns[position]?.type.add(value, line, keepsSpaces)
     this.columns[position]?.key?.add(
       typeof value === 'object' && !(value instanceof ExactNumber) ? '' : valueAsText(value),
     )
@@ -103,10 +103,9 @@ class SchemaInference {
       hasQuotes: this.dialect.hasQuotes ?? true,
       skipsComments: this.dialect.skipsComments ?? false,
     }
-    const hasDecimalCommas = this.columns.some(({ type }) => type.hasDecimalComma)
     const names = uniqueColumnNames(this.columns.map(({ heading }) => heading))
     const namedColumns = this.columns
-      .map((column, position) => ({ ...column, ...column.type.result(hasDecimalCommas), name: names[position] ?? '' }))
+      .map((column, position) => ({ ...column, ...column.type.result(), name: names[position] ?? '' }))
       // In an export, this column says when the rows expire.
       .filter(({ name }) => name !== extraColumnName({ columns: [] }, 'expires_at'))
     const heading = namedColumns.map(({ name }) => name).join()
@@ -174,24 +173,22 @@ async function scanCsvWithBestDialect(
 async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInference> {
   const inference = new SchemaInference(dialect)
   for await (const record of csvRecords(file.peek(), dialect)) {
+    if (record.error !== undefined) {
+      inference.skipRow(record.line, record.error)
+      if (inference.columns.length === 0) break
+      continue
+    }
     if (inference.columns.length === 0) {
-      if (record.error !== undefined) {
-        inference.skipRow(record.line, record.error)
-        break
-      }
       for (const heading of headingsOf(record, dialect)) inference.addColumn(dialect.hasHeader ? heading : null)
       if (dialect.hasHeader) {
         inference.headerLine = record.line
         continue
       }
     }
-    if (record.error !== undefined) {
-      inference.skipRow(record.line, record.error)
-      continue
-    }
     while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
     inference.rowCount += 1
-    for (const [at, field] of valuesOf(record, dialect).entries()) inference.addValue(at, field, record.line)
+    for (const [at, field] of valuesOf(record, dialect).entries())
+      inference.addValue(at, field, record.line, field !== record.fields[at] || record.quotedPositions.includes(at))
   }
   return inference
 }
@@ -224,12 +221,18 @@ async function scanJson(file: PeekableFile, dialect: Dialect): Promise<SchemaInf
 }
 
 /**
- * Returns whether an object wraps a list of rows, like a web API's `{"data": [{…}, {…}]}`. Such a response is often on
- * one line, and would become a single row.
+ * Returns whether an object holds a whole table, like a web API's `{"data": [{…}, {…}]}`, or the columns that pandas and R
+ * write. Such a file is often on one line, and would become a single row.
  */
-const enclosesRows = (object: Readonly<Record<string, unknown>>): boolean =>
-  !('id' in object) &&
-  Object.values(object).some((value) => Array.isArray(value) && value.length > 1 && valueAsText(value).startsWith('[{'))
+function enclosesRows(object: Readonly<Record<string, unknown>>): boolean {
+  const values = Object.values(object)
+  const isNested = (value: unknown) => typeof value === 'object' && /^[[{]/.test(valueAsText(value))
+  if (values.length > 1 && values.every((value) => bytesOfJson(value) === undefined && isNested(value))) return true
+  return (
+    !('id' in object) &&
+    values.some((value) => Array.isArray(value) && value.length > 1 && valueAsText(value).startsWith('[{'))
+  )
+}
 
 /** Returns a JSON object's member names in source order. `Object.keys` would put names like `1962` first. */
 const namesInOrder = (objectJson: string): readonly string[] =>

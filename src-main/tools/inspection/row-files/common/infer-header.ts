@@ -34,6 +34,8 @@ export function judgeFirstRow([firstRow = [], ...rows]: ReadonlyArray<ReadonlyAr
   const below = alike.flatMap((column) => column.below)
   const isSeries = tops.length > 1 && tops.every((top, at) => Math.abs(Number(top) - Number(tops[0])) === at)
   if (below.every(beginsWithYear)) return isSeries ? 'unclear' : 'data'
-  const mayBeValue = tops.length === 1 && (alike[0]?.index === 0 || below.some((value) => /^[12]\d{3}\b/.test(value)))
-  return mayBeValue ? 'unclear' : 'header'
+  if (isSeries || tops.length > 2) return 'header'
+  // One or two such numbers may also be prices or sizes.
+  const hasSimilarValue = below.some((value) => /^(?:[4-9]\d\d|\d{4})\b/.test(value))
+  return hasSimilarValue || (tops.length === 1 && alike[0]?.index === 0) ? 'unclear' : 'header'
 }

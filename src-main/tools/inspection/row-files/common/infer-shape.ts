@@ -140,7 +140,8 @@ function findStarts(rows: readonly ScannedRecord[], width: number, hints: ShapeH
     (row, index) => index > start && countFilled(row) >= Math.max(width, countFilled(first) + 1),
   )
   const isWidest = rows.slice(start + 1).every(({ fields }) => fields.length < usedWidth(first.fields))
-  const other = isWidest ? start + 1 : fuller
+  const isSentence = usedWidth(first.fields) > 1 && isSpacedLine(first)
+  const other = isWidest || isSentence ? start + 1 : fuller
   const isNarrow = usedWidth(first.fields) < width || countFilled(first) <= width / 2
   const isPlausible = other >= 0 && (isNarrow ? judge(other) !== 'data' : judge(other) === 'header')
   return isPlausible ? [start, other] : [start]

@@ -175,8 +175,6 @@ export interface InferredType {
 
 /** Collects the values of one column, and infers its type. It keeps only a few of them. */
 export class TypeInference {
-  /** Whether a number has a decimal comma. */
-  hasDecimalComma = false
   readonly #dialect: Dialect
   readonly #isJson: boolean
   #candidates: readonly Notation[]
@@ -185,6 +183,8 @@ export class TypeInference {
   #hasBlank = false
   /** The first number such as `1.234`, whose point may separate thousands. */
   #groupedNumber: { readonly word: string; readonly line: number } | undefined
+  /** Whether another number shows that the column's points are decimal. */
+  #hasDecimalPoint = false
   /** The value that eliminated the last notation. */
   #disqualifyingValue: { readonly word: string; readonly line: number; readonly isFirst: boolean } | undefined
   /** For each notation, a remark about the first value that an export would write differently. */
@@ -196,10 +196,13 @@ export class TypeInference {
     this.#candidates = this.#isJson ? JSON_NOTATIONS : CSV_NOTATIONS
   }
 
-  /** Narrows the candidate types by one non-null CSV field, or one value from `parseExactJson`. */
-  add(given: unknown, line: number): void {
+  /**
+   * Narrows the candidate types by one non-null CSV field, or one value from `parseExactJson`.
+   * @param keepsSpaces whether spaces around a field are part of it, as within quotes
+   */
+  add(given: unknown, line: number, keepsSpaces: boolean): void {
     if (this.#disqualifyingValue !== undefined) return
-    const field = typeof given === 'string' && !this.#isJson ? given.trim() : undefined
+    const field = typeof given === 'string' && !this.#isJson ? (keepsSpaces ? given : given.trim()) : undefined
     if ((field ?? given) === '') {
       this.#hasBlank = true
       return
@@ -209,8 +212,8 @@ export class TypeInference {
       return
     }
     const value = field === undefined ? given : withDecimalPoint(field, this.#dialect)
-    this.hasDecimalComma ||= field !== undefined && value !== field
     if (field !== undefined && /^-?[1-9]\d{0,2}\.\d{3}$/.test(field)) this.#groupedNumber ??= { word: field, line }
+    else this.#hasDecimalPoint ||= field?.includes('.') === true
     this.#valueCount += 1
     this.#candidates = this.#candidates.filter(({ fits }) => fits(value))
     if (this.#candidates.length === 0)
@@ -223,18 +226,18 @@ export class TypeInference {
     }
   }
 
-  /** Returns the type. In a file with decimal commas, `1.234` may be a whole number, so its column stays text. */
-  result(hasDecimalCommas: boolean): InferredType {
+  /** Returns the type. In a file with semicolons, `1.234` may be a whole number, so its column stays text. */
+  result(): InferredType {
     const [notation] = this.#candidates
     if (notation === undefined || this.#valueCount === 0 || this.#nullWord !== undefined)
       return { sqlType: 'VARCHAR', remark: this.#explainTextFallback() }
-    if (hasDecimalCommas && this.#groupedNumber !== undefined)
+    if (this.#dialect.delimiter === ';' && !this.#hasDecimalPoint && this.#groupedNumber !== undefined)
       return { sqlType: 'VARCHAR', remark: text('rowFiles.remark.thousands', this.#groupedNumber) }
     const { sqlType } = notation
     const remarks = [
       sqlType.startsWith('BIGINT') ? text('rowFiles.remark.bigint') : undefined,
       this.#exportRemarks.get(notation),
-      this.#hasBlank && sqlType !== 'VARCHAR' ? text('rowFiles.remark.blank') : undefined,
+      this.#hasBlank && !/^VAR\w+$/.test(sqlType) ? text('rowFiles.remark.blank') : undefined,
     ]
     const remark = remarks.reduce((first, second) =>
       first && second ? text('rowFiles.remark.both', { first, second }) : (first ?? second),
