@@ -26,6 +26,8 @@ export interface Env {
 export interface FileOrigins {
   /** Returns a text that changes when the file is written or replaced, but not when its folder is renamed. */
   stampOf(path: string): Promise<string | undefined>
+  /** Whether other permissions, another owner or a hard link explain why a file no longer has a stamp. */
+  hasOnlyNewAccess(path: string, stamp: string): Promise<boolean>
   /** Whether a file in a folder was created after the file `since` was written, but dated back, as `rsync` does. */
   hasBackdatedFile(directory: string, since: string): Promise<boolean>
 }

@@ -1,4 +1,4 @@
-import { cp, mkdir, mkdtemp, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises'
+import { chmod, cp, link, mkdir, mkdtemp, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -48,6 +48,25 @@ async function replaceByCopy(folder: string, copy: string): Promise<void> {
 describe('after a run that was killed', () => {
   it('the folders that are left alone are current', async () => {
     expect(await run((await workspaceAfter('killed')).directory, 'killed')).toEqual([])
+  })
+
+  it(
+    'a folder that gets other permissions, or a backup of hard links, is current',
+    needsLinux('birth times'),
+    async () => {
+      const { directory, store, copy } = await workspaceAfter('killed')
+      await chmod(join(store, 'started'), 0o640)
+      expect(await run(directory, 'killed')).toEqual([])
+      await link(join(store, 'started'), copy)
+      expect(await run(directory, 'killed')).toEqual([])
+    },
+  )
+
+  it('a workspace is current if chmod changes only some of its files', async () => {
+    const { directory } = await workspaceAfter('killed')
+    for (const name of ['coordinator-1', 'store-1', 'store-2'])
+      await chmod(join(directory, name, 'started'), name === 'store-1' ? 0o640 : 0o600)
+    expect(await run(directory, 'killed')).toEqual([])
   })
 
   it('a folder that is replaced by its copy is outdated, once', async () => {

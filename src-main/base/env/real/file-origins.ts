@@ -1,3 +1,4 @@
+import type { Stats } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import type { FileOrigins } from '../env'
 
@@ -5,13 +6,21 @@ import type { FileOrigins } from '../env'
 const CLOCK_SKEW_MS = 50
 
 const statIfPossible = (path: string) => stat(path).catch(() => undefined)
+const contentOf = ({ ino, birthtimeMs, mtimeMs }: Stats) => [ino, birthtimeMs, mtimeMs].join()
+const accessOf = ({ mode, uid, gid, nlink }: Stats) => [mode, uid, gid, nlink].join()
 
 /** The {@link FileOrigins} of the real disk. */
 export const fileOrigins: FileOrigins = {
   async stampOf(path) {
     const stats = await statIfPossible(path)
     // A copy often gets the inode of the file that it replaces, but no program can set the time of the last change.
-    return stats && `${stats.ino}@${stats.ctimeMs}`
+    return stats && `${contentOf(stats)} ${accessOf(stats)} ${stats.ctimeMs}`
+  },
+
+  async hasOnlyNewAccess(path, stamp) {
+    const stats = await statIfPossible(path)
+    const [content, access] = stamp.split(' ')
+    return stats !== undefined && contentOf(stats) === content && accessOf(stats) !== access
   },
 
   async hasBackdatedFile(directory, since) {

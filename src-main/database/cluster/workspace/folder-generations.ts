@@ -108,6 +108,7 @@ export class FolderGenerations {
     const hasSameStamp = (await fileOrigins.stampOf(path)) === stamp
     if (isRunning !== true) return hasSameStamp ? 'same' : 'other'
     if (hasSameStamp) return (await fileOrigins.hasBackdatedFile(node.directory, path)) ? 'copy' : 'same'
+    if (await fileOrigins.hasOnlyNewAccess(path, stamp)) return 'other'
     return (await this.#read(node).catch(() => undefined)) === generation ? 'copy' : 'other'
   }
 
