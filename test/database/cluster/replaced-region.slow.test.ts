@@ -43,6 +43,10 @@ test('keys fail at once with the cause, if restored coordinators have missed a s
     const beganMs = client.clock.monotonicMs()
     await expect(client.kv.get(keyOf('a'))).rejects.toThrow(/older than the stores.*table export T --folder/)
     await expect(client.kv.put(keyOf('z'), bytes('1'))).rejects.toThrow('older than the stores')
+    const range = { start: keyOf('a'), end: keyOf('z') }
+    const rows = client.snapshot('copy', { ranges: [range] }).scanRaw(range, { required: [range] })
+    await expect(rows.next()).rejects.toThrow('older than the stores')
+    await expect(client.kv.scan(range, {}).next()).rejects.toThrow('older than the stores')
     expect(client.clock.monotonicMs() - beganMs).toBeLessThan(2_000)
     await client.kv.put(keyOf('a', other), bytes('1'))
 
