@@ -17,6 +17,19 @@ All other options go to the program, such as --ephemeral, --add-engine and --tes
 More: ${new URL('../../../docs/reference/launcher.md', import.meta.url).href}`
 
 const launcherOptions = ['--dev', '--headless']
+/** The options that would be lost without an error. npm takes `--workspace` and `--engine` for its own, which fails. */
+const optionsThatNpmKeeps = [
+  'ephemeral',
+  'headless',
+  'no-cluster',
+  'coordinators',
+  'stores',
+  'add-engine',
+  'isolation',
+  'base-port',
+  'keep-versions',
+  'allow-other-accounts',
+]
 
 /**
  * Opens the window, or serves the same screens to a browser if that is not possible.
@@ -32,7 +45,9 @@ export async function launch(args) {
   }
   // Without `--`, npm turns an option into a variable, and the program would open the last workspace.
   const script = process.env.npm_lifecycle_event
-  const keptOption = ['ephemeral', 'headless'].find((name) => process.env[`npm_config_${name}`] === 'true')
+  const keptOption = optionsThatNpmKeeps.find(
+    (name) => `npm_config_${name.replace(/^no-/, '').replaceAll('-', '_')}` in process.env,
+  )
   if (keptOption !== undefined && (script === 'start' || script === 'dev')) {
     const command = script === 'start' ? 'npm start' : 'npm run dev'
     console.error(`npm has kept --${keptOption} for itself. Put -- before the options: ${command} -- --${keptOption}`)

@@ -103,11 +103,15 @@ describe('npm start', () => {
     expect((await ended).status).toBe(7)
   })
 
-  it('refuses to start if npm has kept an option for itself', async () => {
-    const env = { npm_lifecycle_event: 'start', npm_config_ephemeral: 'true' }
+  it.each([
+    ['--ephemeral', { npm_config_ephemeral: 'true' }],
+    ['--no-cluster', { npm_config_cluster: '' }],
+    ['--base-port', { npm_config_base_port: '0' }],
+  ])('refuses to start if npm has kept %s for itself', async (option, variables) => {
+    const env = { npm_lifecycle_event: 'start', ...variables }
     const { status, stdout, stderr } = await createFakeProject().start([], env)
     expect([status, stdout]).toEqual([2, ''])
-    expect(stderr).toContain('npm start -- --ephemeral')
+    expect(stderr).toContain(`npm start -- ${option}`)
   })
 
   it('prints its options', async () => {
