@@ -566,6 +566,8 @@ export interface EngineScanOptions {
   readonly range: KeyRange
   /** The timestamp to read at, or undefined for the newest versions. */
   readonly ts?: bigint | undefined
+  /** The wall time in ms at which values count as expired. The default is now. */
+  readonly atMs?: number | undefined
   /** Whether to leave the values empty. */
   readonly keysOnly?: boolean | undefined
 }
@@ -713,6 +715,11 @@ export interface VersionBounds {
   readonly maxEndingTs: bigint
   /** The timestamp up to which old versions are removed, so that earlier reads are refused; 0 if none was removed. */
   readonly safePoint: bigint
+  /**
+   * The timestamp of the last range deletion; before that, in a region without Raft, that of the first write. A read below
+   * it may miss rows that its keys had then. With transactions, it counts the range deletions, which have no timestamp there.
+   */
+  readonly historyStartTs?: bigint | undefined
 }
 
 /** The applied position and membership, which change atomically with the data. */

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { ClusterVectors } from '#app/session/screens/cluster-vectors'
 import { noBytes } from '#base/bytes/bytes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
@@ -37,6 +38,7 @@ async function setUp(namespace = 'r') {
   return {
     clock,
     cluster,
+    reader,
     region,
     followerId,
     run,
@@ -249,7 +251,7 @@ describe('the comparison of replicas after a read from DingoDB', () => {
   })
 
   it('covers vector tables', async () => {
-    const { cluster, run } = await setUp()
+    const { clock, cluster, run, reader } = await setUp()
     await run('table create V --vector 2')
     await run('put 1 [1,2] --table V')
     for (const { answers } of cluster.stores) answers['VectorScanQuery'] = () => ({})
@@ -257,6 +259,9 @@ describe('the comparison of replicas after a read from DingoDB', () => {
       answers['Debug'] = () => ({ regionActualMetrics: { regionMetricses: [{ rowCount: BigInt(id) }] } })
     for (const command of ['table export V --scalars', 'scan --table V --count'])
       expect((await run(command)).stderr).toContain('lacks rows')
+    const { indexId } = await clock.finish(reader.client().vectors.table('V'))
+    const lastPage = new ClusterVectors(reader, reader.client).page(indexId, 1n, 10)
+    await expect(clock.finish(lastPage)).rejects.toThrow(/lacks rows/)
   })
 
   it('covers the regions that "snapshot save" would store as whole', async () => {

@@ -67,7 +67,7 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     lab: absentPart(),
     engineCalls: absentPart(),
     callRecorder: absentPart(),
-    lessons: absentPart<LessonRunner>({ progress: undefined }),
+    lessons: absentPart<LessonRunner>({ progress: undefined, clusterChangedByUser: () => undefined }),
     close: () => Promise.resolve(),
   }
   return { sandbox, simulation, env }

@@ -64,7 +64,7 @@ export const procedure = trpc.procedure.use(async (call) => {
 const CLUSTER_PATHS = /^(nodes|regions|scheduling|tables|keyspace|vectors|tracing|writeLoad|inspection)\./
 
 /** Matches those of them that leave the nodes, the rows and the paused requests as they are. */
-const LOOKING_PATHS = /\.(allowScalars|setMode|setRule|addBreakpoint)$|^writeLoad\.stop$/
+const LOOKING_PATHS = /\.(allowScalars|compareRows|setMode|setRule|(add|change|remove)Breakpoint)$|^writeLoad\.stop$/
 
 /** The one mutation that accepts lone surrogates: the page truncates its texts anywhere, and the log escapes them. */
 const REPORT_FAILURE_PATH = 'system.reportFailure'

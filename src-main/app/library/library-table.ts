@@ -1,6 +1,7 @@
 import { type KeyValue, areSameBytes, largerKey, noBytes, compareBytes } from '#base/bytes/bytes'
 import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import type { KeyRange } from '#database/model/key-range'
@@ -97,10 +98,13 @@ export class LibraryTable implements Table {
   async *#scanSnapshot(options: ScanOptions | undefined, notes: string[]): AsyncIterableIterator<Row> {
     const client = this.#reader.client()
     const ranges = this.#rangesToScan(options)
-    const snapshot = client.snapshot('copy', { ranges, required: ranges })
+    const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required: ranges })
     const verify = async () => {
       await snapshot.verify()
-      for (const note of (await checkListedRows(client, snapshot, {}))?.notes ?? []) notes.push(english(note))
+      const check = await checkListedRows(client, snapshot, { skipsComparison: options?.compareReplicas === false })
+      if (check?.outcome === 'incomplete')
+        throw new SandboxError('CLIENT_INCOMPLETE_READ', check.notes, { advice: text('libraryErrors.acceptRows') })
+      for (const note of check?.notes ?? []) notes.push(english(note))
     }
     let hasFailed = false
     try {
@@ -230,7 +234,7 @@ export class LibraryTable implements Table {
   }
 
   #rangesToScan(options: ScanOptions = {}): readonly KeyRange[] {
-    readOptions(options, 'scan', ['start', 'end'])
+    readOptions(options, 'scan', ['start', 'end', 'compareReplicas']).optional('compareReplicas')?.boolean()
     const [start, end] = [options.start, options.end].map((key) =>
       typeof key === 'string' ? typedBoundary(this.definition, key) : key === undefined ? undefined : readBytes(key),
     )

@@ -152,6 +152,8 @@ export interface ScanOptions {
   readonly start?: Bytes | undefined
   /** The key before which the scan ends. */
   readonly end?: Bytes | undefined
+  /** False accepts the rows of DingoDB even if they are short of its count. The default is true. */
+  readonly compareReplicas?: boolean | undefined
 }
 
 /** A row as a scan yields it. */

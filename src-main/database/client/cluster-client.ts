@@ -1,18 +1,14 @@
 import type { Clock, Random } from '#base/env'
-import type { KeyRange } from '../model/key-range'
 import { AddressMap } from '../rpc/address-map'
 import { ClusterIdentity } from '../rpc/cluster-identity'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import type { RpcChannels } from '../rpc/rpc-channel'
-import type { OperationOptions } from './calls/deadline'
 import { ClientChannels } from './client-channels'
 import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
-import { ClusterSnapshot, type SnapshotScope } from './cluster-snapshot'
 import type { CoordinatorOutage } from './common/coordinator-outage'
 import { ComposedClient } from './composed-client'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
-import { ReadPoints } from './read-points'
 import { RegionClient } from './regions/region-client'
 import { SchedulingClient } from './scheduling-client'
 import { StoreClient } from './store-client'
@@ -20,7 +16,6 @@ import { StoresAlone, type StoresAloneOptions } from './stores-alone/stores-alon
 import { surveyStores, type StoreAddress } from './stores-alone/survey-stores'
 import { TableClient } from './table-client'
 import { TransactionalReads } from './transactional-reads'
-import type { SnapshotPurpose } from './transactional-snapshot'
 import { TransactionClient } from './transactions/transaction-client'
 import { VectorClient } from './vectors/vector-client'
 
@@ -183,14 +178,9 @@ export class ClusterClient {
     return client
   }
 
-  /** Returns a reader for one moment: that of its first read, or that of an earlier snapshot. */
-  snapshot(purpose: SnapshotPurpose, scope: SnapshotScope): ClusterSnapshot {
-    return new ClusterSnapshot(this.#core, purpose, scope)
-  }
-
-  /** Returns the timestamp of the last write without a transaction in each range, on our own stores; see {@link ReadPoints.peek}. */
-  lastWrites(ranges: readonly KeyRange[], options: OperationOptions = {}): Promise<readonly bigint[]> {
-    return new ReadPoints(this.#core).peek(ranges, options)
+  /** Creates a part of this client that only some commands load, such as a `ClusterSnapshot`. */
+  open<Args extends unknown[], Part>(Type: new (core: ClientCore, ...args: Args) => Part, ...args: Args): Part {
+    return new Type(this.#core, ...args)
   }
 
   /** Whether the stores answer in place of the coordinators. */

@@ -14,7 +14,7 @@ import type { ClientCore, CoverageOptions } from './client-core'
 import { needsCoordinatorsError } from './common/coordinator-outage'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
-import { ReadPoints, type Moment } from './read-points'
+import { ReadPoints, type ReadPoint } from './read-points'
 import { expectNoDroppedRegion, listRegions, type ListedRegion } from './regions/dropped-regions'
 import type { ScanOptions } from './regions/region-scan'
 import type { TransactionalScanOptions } from './transactional-reads'
@@ -29,7 +29,7 @@ import type { VectorTable } from './vectors/vector-table'
 
 /** What a later {@link ClusterSnapshot} needs to continue an earlier one. */
 export interface SnapshotState extends TransactionalState {
-  readonly moment?: Moment | undefined
+  readonly points?: readonly ReadPoint[] | undefined
   /** The regions before the first row. A page has none. */
   readonly regions?: readonly ListedRegion[] | undefined
 }
@@ -56,6 +56,7 @@ export interface RegionRead extends ListedRegion {
 interface Part {
   readonly range: KeyRange
   readonly timestamp?: bigint
+  readonly atMs?: number
   readonly tally?: RegionRead
 }
 
@@ -91,7 +92,7 @@ export class ClusterSnapshot {
     this.#core = core
     this.#purpose = purpose
     this.#scope = scope
-    this.#readPoints = new ReadPoints(core, scope.moment)
+    this.#readPoints = new ReadPoints(core, scope.points)
     this.#transactions = new TransactionalSnapshot(core, purpose, scope)
     this.#regions = scope.regions
     this.#refuseCopyFromStores()
@@ -99,7 +100,7 @@ export class ClusterSnapshot {
 
   /** The state so far. Its fields are undefined until a read has needed them. */
   get state(): SnapshotState {
-    return { ...this.#transactions.state, moment: this.#readPoints.moment, regions: this.#regions }
+    return { ...this.#transactions.state, points: this.#readPoints.points, regions: this.#regions }
   }
 
   /** The regions that were read from stores without read points, which do not report damaged files either. */
@@ -186,10 +187,7 @@ export class ClusterSnapshot {
       for (let lastItem: Item | undefined; ;) {
         const start = (lastItem === undefined ? undefined : keyAfterItem?.(lastItem)) ?? part.range.start
         try {
-          for await (const item of read(
-            { ...part.range, start },
-            { timestamp, atMs: this.state.moment?.atMs, limit },
-          )) {
+          for await (const item of read({ ...part.range, start }, { timestamp, atMs: part.atMs, limit })) {
             if (tally !== undefined) tally.rows += 1
             yield (lastItem = item)
             if (--limit <= 0) return
@@ -213,7 +211,7 @@ export class ClusterSnapshot {
       if (await (this.#hasReadPoints ??= this.#takeReadPoints(options)))
         return yield* this.#readPoints.partsOf(range, options)
     } catch (thrown) {
-      if (!isNotServed(thrown) || this.state.moment !== undefined) throw thrown
+      if (!isNotServed(thrown) || this.#readPoints.points.length > 0) throw thrown
       this.#core.learned.lacksReadPoints = true
       this.#hasReadPoints = Promise.resolve(false)
     }
@@ -234,12 +232,12 @@ export class ClusterSnapshot {
     }
   }
 
-  async #takeReadPoints({ signal, timeoutMs }: OperationOptions): Promise<boolean> {
+  async #takeReadPoints({ signal, timeoutMs, limit = Infinity }: TransactionalScanOptions): Promise<boolean> {
     const options = { signal, timeoutMs }
-    const { ranges, required, moment } = this.#scope
+    const { ranges, required, points = [] } = this.#scope
     const isPage = this.#purpose === 'page'
     if (!isPage) this.#regions ??= await listRegions(this.#core, ranges, options)
-    if (moment !== undefined) return true
+    if (points.length > 0) return true
     if (this.#core.learned.lacksReadPoints === true) return false
     // A page does not wait for the coordinators, so it finds out by asking a store.
     if (!isPage && !(await new InspectionClient(this.#core).isSandbox(options))) return false
@@ -247,7 +245,7 @@ export class ClusterSnapshot {
       const now = await this.#transactions.readOracle(options)
       return now && minBigInt(now.timestamp, now.bound - 1n)
     }
-    await this.#readPoints.take(ranges, takeTimestamp, { ...options, required })
+    await this.#readPoints.take(ranges, takeTimestamp, { ...options, required, isLimited: !isPage && limit < Infinity })
     if (!isPage) await this.#transactions.initializeOnce(options)
     return true
   }

@@ -13,8 +13,8 @@
 //
 // Writes never wait for a reader, and only pay for a lease during those two rounds. A reader waits for no write.
 //
-// Deleting a range removes all its versions at once. The region then raises its `historyStartTs` above the read point,
-// which `verify` notices.
+// Deleting a range removes all its versions at once. That changes the region's `historyStartTs`, so the reader asks for it
+// again after it has read a region.
 
 import { compareBytes, smallerKey } from '#base/bytes/bytes'
 import { lowerBound, minBigInt } from '#base/collections'
@@ -28,20 +28,19 @@ import { RetryBackOff } from './calls/back-off'
 import type { OperationOptions } from './calls/deadline'
 import { missingRegionError, type ClientCore, type CoverageOptions } from './client-core'
 
-/** The timestamp at which to read the keys of a range. It is 0 if the range has had no write. */
+/** The state of a range's region at one moment. */
 export interface ReadPoint {
   readonly range: KeyRange
+  /** The timestamp at which to read. It is 0 with transactions, and if the range has had no write. */
   readonly timestamp: bigint
-}
-
-/** Read points that belong together, in key order. */
-export interface Moment {
-  readonly points: readonly ReadPoint[]
   /** The wall time in ms at which values count as expired. */
   readonly atMs: number
+  readonly historyStartTs: bigint
+  /** The version in the region's epoch. */
+  readonly version: number
 }
 
-type Answer = ReadPoint & Pick<GetReadPointResponse, 'historyStartTs' | 'wallTimeMs' | 'leaseId' | 'hadLease'>
+type Answer = ReadPoint & Pick<GetReadPointResponse, 'leaseId' | 'hadLease'>
 
 interface Question {
   readonly range: KeyRange
@@ -51,6 +50,10 @@ interface Question {
 const MAX_CONCURRENT_CALLS = 64
 /** The time limit of a call that begins after regions that do not answer have used up the time of the round. */
 const LATE_CALL_TIMEOUT_MS = 2_000
+/** The wait for all regions before a read with a limit, which may never reach those that do not answer. */
+const LIMITED_WAIT_MS = 1_000
+/** Stores whose times differ by less judge expiry at the same time, so that rows that expire together do so in all regions. */
+const SAME_CLOCK_MS = 1_000
 const MIN_LEASE_MS = 1_000
 /** A lease must outlast two rounds, also on a machine that has become busier. */
 const LEASE_PER_ROUND_TIME = 4
@@ -59,25 +62,25 @@ const LEASE_PER_ROUND_TIME = 4
 export class ReadPoints {
   readonly #core: ClientCore
   #points: ReadPoint[]
-  #atMs: number | undefined
-  readonly #failures: Array<{ readonly range: KeyRange; readonly error: unknown }> = []
-  readonly #usedPoints = new Set<ReadPoint>()
+  /** The time that was spent on regions that did not answer. */
+  #waitedMs = 0
+  /** The points whose ranges were read, but not checked afterwards. */
+  readonly #uncheckedPoints = new Set<ReadPoint>()
   /** The last point that was taken after others. It belongs with them only if their regions have had no write since. */
   #latePoint: ReadPoint | undefined
 
-  constructor(core: ClientCore, earlier?: Moment) {
+  constructor(core: ClientCore, earlier: readonly ReadPoint[] = []) {
     this.#core = core
-    this.#points = [...(earlier?.points ?? [])]
-    this.#atMs = earlier?.atMs
+    this.#points = [...earlier]
   }
 
-  /** The points so far, or undefined if there are none. */
-  get moment(): Moment | undefined {
-    return this.#atMs === undefined ? undefined : { points: this.#points, atMs: this.#atMs }
+  /** The points so far, in key order. */
+  get points(): readonly ReadPoint[] {
+    return this.#points
   }
 
   /**
-   * Takes the read points of all regions in the ranges. A region that does not answer fails only when it is read.
+   * Takes the read points of all regions in the ranges. A region that does not answer is asked again when it is read.
    * @param takeTimestamp returns a timestamp that is above all earlier ones of the cluster, and below all later ones; or
    * undefined without coordinators
    * @throws SandboxError CLIENT_TIMED_OUT if leaders or regions keep changing
@@ -85,11 +88,13 @@ export class ReadPoints {
   async take(
     ranges: readonly KeyRange[],
     takeTimestamp: () => Promise<bigint | undefined>,
-    options: OperationOptions & CoverageOptions,
+    { isLimited, ...readOptions }: OperationOptions & CoverageOptions & { readonly isLimited: boolean },
   ): Promise<void> {
     const { clock, random } = this.#core
-    let answers = await this.#askAll(await this.#splitByRegion(ranges, options), options)
-    const deadline = this.#core.deadline(options)
+    const { timeoutMs } = this.#core.deadline(readOptions)
+    const options = { ...readOptions, timeoutMs: isLimited ? Math.min(timeoutMs, LIMITED_WAIT_MS) : timeoutMs }
+    let answers = await this.#askAll(await this.#splitByRegion(ranges, readOptions), options)
+    const deadline = this.#core.deadline(readOptions)
     const backOff = new RetryBackOff(deadline, random)
     let limitTs: bigint | undefined
     for (let attempt = 1; answers.length > 1; attempt++) {
@@ -105,11 +110,7 @@ export class ReadPoints {
       answers = await this.#askAll(answers, options, leaseMs * attempt)
       limitTs = await takeTimestamp()
     }
-    this.#points = answers.map(({ range, timestamp }) => ({
-      range,
-      timestamp: minBigInt(timestamp, limitTs ?? timestamp),
-    }))
-    this.#atMs = earliestTimeOf(answers)
+    this.#points = answers.map((answer) => pointOf(answer, answers[0], limitTs))
   }
 
   /** Returns the present read points of ranges that are each within a region, without those that do not answer. */
@@ -121,7 +122,11 @@ export class ReadPoints {
     return answers.map(({ timestamp }) => timestamp)
   }
 
-  /** Yields the parts of a range in key order, each with its timestamp. It takes missing read points one by one. */
+  /**
+   * Yields the parts of a range in key order, each with its point, and checks each once it is read. It takes missing
+   * points one by one.
+   * @throws as {@link verify}
+   */
   async *partsOf(range: KeyRange, options: OperationOptions & CoverageOptions): AsyncGenerator<ReadPoint, void, void> {
     for (let rest = range; !isEmptyRange(rest);) {
       let point = pointAt(this.#points, rest.start)
@@ -131,9 +136,10 @@ export class ReadPoints {
         rest = { start, end: range.end }
         point = pointAt(this.#points, start) ?? (await this.#takeLate(rest, options))
       }
-      this.#usedPoints.add(point)
+      this.#uncheckedPoints.add(point)
       const end = smallerKey(range.end, point.range.end)
-      yield { range: { start: rest.start, end }, timestamp: point.timestamp }
+      yield { ...point, range: { start: rest.start, end } }
+      await this.#check(point, options)
       rest = { start: end, end: range.end }
     }
   }
@@ -143,33 +149,37 @@ export class ReadPoints {
    * @throws SandboxError CLIENT_INCOMPLETE_READ
    */
   async verify(options: OperationOptions): Promise<void> {
-    const check = async (point: ReadPoint) => {
-      const { range, timestamp } = point
-      // Nothing can vanish from an empty range. With transactions, `timestamp` only counts the range deletions.
-      const canLoseRows = timestamp > 0n || isTransactionalKey(range.start)
-      for (const now of await this.#ask({ range }, options)) {
-        if (now.timestamp < timestamp || (canLoseRows && now.historyStartTs > timestamp))
-          throw changedError('rangeDeleted', range)
-        if (this.#latePoint !== undefined && point !== this.#latePoint && now.timestamp !== timestamp)
-          throw changedError('changedDuringRead', range)
-      }
-    }
+    const late = this.#latePoint
+    const earlierPoints = late === undefined ? [] : this.#points.filter((point) => point !== late)
     const semaphore = new Semaphore(MAX_CONCURRENT_CALLS)
-    const checks = [...this.#usedPoints].map((point) => semaphore.run(() => check(point)))
+    const checks = [...new Set([...earlierPoints, ...this.#uncheckedPoints])].map((point) =>
+      semaphore.run(() => this.#check(point, options, late !== undefined && point !== late)),
+    )
     await Promise.allSettled(checks)
     await Promise.all(checks)
   }
 
+  async #check(point: ReadPoint, { signal, timeoutMs }: OperationOptions, mustBeUnchanged = false): Promise<void> {
+    const { range, timestamp } = point
+    const wasEmpty = timestamp === 0n && !isTransactionalKey(range.start)
+    for (const now of await this.#ask({ range }, { signal, timeoutMs })) {
+      // A merged region continues with the later start of its two parts.
+      const candidates = now.version === point.version ? [point] : this.#points
+      const hasSameHistory = candidates.some(({ historyStartTs }) => historyStartTs === now.historyStartTs)
+      if (!wasEmpty && (now.timestamp < timestamp || !hasSameHistory)) throw changedError('rangeDeleted', range)
+      if (mustBeUnchanged && now.timestamp !== timestamp) throw changedError('changedDuringRead', range)
+    }
+    this.#uncheckedPoints.delete(point)
+  }
+
   /** Takes the read point of the region in which `range` begins. */
   async #takeLate({ start, end }: KeyRange, options: OperationOptions): Promise<ReadPoint> {
-    const failure = this.#failures.find(({ range }) => rangeContains(range, start))
-    if (failure !== undefined) throw failure.error
-    const answer = await this.#askFirst({ range: { start, end } }, options)
+    const timeoutMs = timeLeft(this.#core.deadline(options).timeoutMs, this.#waitedMs)
+    const answer = await this.#askFirst({ range: { start, end } }, { ...options, timeoutMs })
     const position = lowerBound(this.#points, ({ range }) => compareBytes(range.start, start) < 0)
     const range = { start, end: smallerKey(answer.range.end, this.#points[position]?.range.start ?? end) }
-    this.#latePoint = { range, timestamp: answer.timestamp }
+    this.#latePoint = pointOf({ ...answer, range }, this.#points[0])
     this.#points.splice(position, 0, this.#latePoint)
-    this.#atMs ??= earliestTimeOf([answer])
     return this.#latePoint
   }
 
@@ -195,14 +205,16 @@ export class ReadPoints {
     return parts
   }
 
-  /** Runs one round, and keeps the errors for the read. Ends the leases of the last round, and begins new ones if `leaseMs` is set. */
+  /** Runs one round, without the regions that do not answer. Ends the leases of the last round, and begins new ones if `leaseMs` is set. */
   async #askAll(questions: readonly Question[], options: OperationOptions, leaseMs = 0): Promise<Answer[]> {
     const deadline = this.#core.deadline(options)
     const semaphore = new Semaphore(MAX_CONCURRENT_CALLS)
     const askInTime = (question: Question) => {
-      const timeoutMs = Math.max(deadline.remainingMs, Math.min(deadline.timeoutMs, LATE_CALL_TIMEOUT_MS))
-      return this.#ask(question, { ...options, timeoutMs }, leaseMs).catch((error: unknown) => {
-        this.#failures.push({ range: question.range, error })
+      const elapsedMs = () => deadline.timeoutMs - deadline.remainingMs
+      const timeoutMs = timeLeft(deadline.timeoutMs, elapsedMs())
+      // The read asks again, and reports the error.
+      return this.#ask(question, { ...options, timeoutMs }, leaseMs).catch(() => {
+        this.#waitedMs = Math.max(this.#waitedMs, elapsedMs())
         return []
       })
     }
@@ -230,7 +242,9 @@ export class ReadPoints {
       .catch((thrown: unknown) => {
         throw SandboxError.is(thrown, 'CLIENT_NO_REGION') ? missingRegionError(range.start) : thrown
       })
-    return { ...response, range: { start: range.start, end: smallerKey(range.end, route.range.end) } }
+    const end = smallerKey(range.end, route.range.end)
+    const atMs = Number(response.wallTimeMs)
+    return { ...response, range: { start: range.start, end }, atMs, version: route.epoch.version }
   }
 }
 
@@ -240,9 +254,16 @@ function pointAt(points: readonly ReadPoint[], key: Uint8Array): ReadPoint | und
   return point !== undefined && rangeContains(point.range, key) ? point : undefined
 }
 
-/** The earliest time is used, so that a store whose clock is ahead hides no rows of the others. */
-const earliestTimeOf = (answers: readonly Answer[]): number | undefined =>
-  answers.length === 0 ? undefined : Number(answers.map(({ wallTimeMs }) => wallTimeMs).reduce(minBigInt))
+/** Returns the point of an answer, with the time of the first point if their stores have the same clock. */
+function pointOf(answer: Answer, first: ReadPoint = answer, limitTs = answer.timestamp): ReadPoint {
+  const { range, timestamp, historyStartTs, version } = answer
+  const atMs = Math.abs(answer.atMs - first.atMs) < SAME_CLOCK_MS ? first.atMs : answer.atMs
+  return { range, timestamp: minBigInt(timestamp, limitTs), atMs, historyStartTs, version }
+}
+
+/** Returns the time limit of a call after `waitedMs` of `timeoutMs` were spent on regions that do not answer. */
+const timeLeft = (timeoutMs: number, waitedMs: number): number =>
+  Math.max(timeoutMs - waitedMs, Math.min(timeoutMs, LATE_CALL_TIMEOUT_MS))
 
 const changedError = (reason: 'rangeDeleted' | 'changedDuringRead', { start }: KeyRange): SandboxError =>
   new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: formatStoreKey(start) }), {

@@ -17,10 +17,9 @@ import {
   type TxnScanResponse,
   type WriteInfo,
 } from '#proto/dingodb/store_pb'
-import { VersionService } from '#proto/dingodb/version_pb'
 import { rangeContains, type KeyRange } from '../model/key-range'
 import { formatStoreKey } from '../model/keys/store-key'
-import { dingoError, isUnknownMethod } from '../rpc/errors/dingo-error'
+import { dingoError } from '../rpc/errors/dingo-error'
 import { wireRangeOf } from '../rpc/messages/region'
 import { AdaptivePageSize } from './calls/call-sizes'
 import type { OperationOptions } from './calls/deadline'
@@ -223,36 +222,6 @@ export class TransactionalReads {
     )
     // The last timestamp can be old in an idle cluster.
     return Math.max(Number(startTimestamp?.physical ?? 0n), Number(systemTime))
-  }
-
-  /**
-   * Returns the time zone in which the SQL layer stores TIMESTAMP, such as `Asia/Shanghai` or `GMT+08:00`. It is
-   * undefined without an SQL layer, and for abbreviations: CST is a zone in both China and America.
-   */
-  async sqlTimeZone(options: OperationOptions = {}): Promise<string | undefined> {
-    const name = await this.#readSqlVariable('system_time_zone', options)
-    return /^(?:UTC|GMT)|\//.test(name) ? name : undefined
-  }
-
-  /** Returns how long the SQL layer keeps old versions (`txn_history_duration`), or undefined without an SQL layer. */
-  async sqlHistoryMs(options: OperationOptions = {}): Promise<number | undefined> {
-    const seconds = await this.#readSqlVariable('txn_history_duration', options)
-    return /^\d+$/.test(seconds) ? Number(seconds) * 1_000 : undefined
-  }
-
-  /** Reads a global variable of the SQL layer. Returns an empty string if it is not set. */
-  async #readSqlVariable(name: string, options: OperationOptions): Promise<string> {
-    const key = new TextEncoder().encode(`tenant:0:global_variables|0|${name}`)
-    const request = { key, rangeEnd: keyAfter(key), limit: 1n }
-    try {
-      const deadline = this.#core.deadline(options)
-      const { kvs } = await this.#core.callCoordinator(VersionService.method.kvRange, request, deadline)
-      return new TextDecoder().decode(kvs[0]?.kv?.value)
-    } catch (thrown) {
-      // Our own coordinators have no SQL layer.
-      if (isUnknownMethod(thrown)) return ''
-      throw thrown
-    }
   }
 
   /** Reads a range region by region, and each region in pages. */

@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from './cluster-client'
-import type { ClusterSnapshot, SnapshotScope } from './cluster-snapshot'
+import { ClusterSnapshot, type SnapshotScope } from './cluster-snapshot'
 
 const MAX_ATTEMPTS = 5
 const PASSING_REASONS: ReadonlySet<unknown> = new Set([
@@ -17,12 +17,12 @@ const PASSING_REASONS: ReadonlySet<unknown> = new Set([
  * @throws the errors of `read` and of {@link ClusterSnapshot}
  */
 export async function readVerifiedPage<Page>(
-  client: Pick<ClusterClient, 'snapshot'>,
+  client: Pick<ClusterClient, 'open'>,
   read: (snapshot: ClusterSnapshot) => Promise<Page>,
 ): Promise<Page> {
   let scope: SnapshotScope = { ranges: [] }
   for (let attempt = 1; ; attempt += 1) {
-    const snapshot = client.snapshot('page', scope)
+    const snapshot = client.open(ClusterSnapshot, 'page', scope)
     try {
       const page = await read(snapshot)
       await snapshot.verify()
@@ -30,7 +30,7 @@ export async function readVerifiedPage<Page>(
     } catch (thrown) {
       const reason = SandboxError.is(thrown, 'CLIENT_INCOMPLETE_READ') ? thrown.details['reason'] : undefined
       if (!PASSING_REASONS.has(reason) || attempt === MAX_ATTEMPTS) throw thrown
-      const ranges = snapshot.state.moment?.points.map(({ range }) => range) ?? []
+      const ranges = snapshot.state.points?.map(({ range }) => range) ?? []
       // With the same timestamp, each attempt meets fewer undecided transactions.
       scope = reason === 'committedDuringRead' ? { ...snapshot.state, ranges } : { ranges }
     }

@@ -74,8 +74,8 @@ export interface VersionBounds {
   /** The timestamp up to which old versions are removed, so that earlier reads are refused; 0 if none was removed. */
   readonly safePoint: bigint
   /**
-   * The timestamp of the last range deletion, or else of the first write. A read below it may miss rows that its keys
-   * had then. With transactions, it counts the range deletions, which have no timestamp there.
+   * The timestamp of the last range deletion; before that, in a region without Raft, that of the first write. A read below
+   * it may miss rows that its keys had then. With transactions, it counts the range deletions, which have no timestamp there.
    */
   readonly historyStartTs?: bigint | undefined
 }

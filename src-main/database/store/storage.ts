@@ -38,6 +38,8 @@ export class Storage {
   readonly #engines = new Map<string, RegisteredEngine>()
   readonly #standInFor: ((name: string) => RegisteredEngine) | undefined
   readonly #changed = new Set<number>()
+  /** The number of range deletions by region of an added engine. It resolves when they have ended. */
+  readonly #rangeDeletions = new Map<number, Promise<number>>()
 
   /**
    * Creates the storage over a store's engines, whose names must differ.
@@ -56,6 +58,8 @@ export class Storage {
     const engine = this.engineOf(region) // @stage storage.kvPut
     if (trace !== undefined) await stage(trace, 'storage.kvPut', { engine, datum })
     const pendingWrite = engine.asyncWrite(context, datum)
+    if (datum.kind === 'delete-range' && region.addedEngine !== undefined)
+      this.#noteRangeDeletion(region.id, pendingWrite)
     return await stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
   }
 
@@ -151,6 +155,19 @@ export class Storage {
   leadsAlone(region: RegionOfEngine): boolean {
     const engine = this.#findEngine(region)
     return engine?.replication === undefined && engine?.status(region.id) !== undefined
+  }
+
+  /** Returns how many range deletions a region of an added engine has had since the start, once none is in flight. */
+  async countRangeDeletions(regionId: number): Promise<number> {
+    return (await this.#rangeDeletions.get(regionId)) ?? 0
+  }
+
+  #noteRangeDeletion(regionId: number, write: Promise<unknown>): void {
+    const count = this.countRangeDeletions(regionId)
+    this.#rangeDeletions.set(
+      regionId,
+      Promise.allSettled([write]).then(async () => (await count) + 1),
+    )
   }
 
   /** Marks a region as changed, for {@link takeChanged}. Call it after a split or merge. */

@@ -3,6 +3,7 @@ import type { Clock } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { CoordinatorOutage } from '#database/client/common/coordinator-outage'
+import { SqlVariables } from '#database/client/sql-variables'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { RegionEntry } from '#database/model/region'
@@ -540,7 +541,10 @@ export class ClusterReader {
     if (this.#isFresh(cacheEntry, client, TIME_ZONE_TTL_MS)) return cachedTimeZone
     const atMs = this.clock.monotonicMs()
     const timeoutMs = this.#timeoutOr(TIMEOUT_MS)
-    const value = await client.transactionalReads.sqlTimeZone({ timeoutMs }).catch(() => cachedTimeZone)
+    const value = await client
+      .open(SqlVariables)
+      .timeZone({ timeoutMs })
+      .catch(() => cachedTimeZone)
     this.#timeZoneCache = { client, atMs, value }
     return value
   }

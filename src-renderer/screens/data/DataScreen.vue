@@ -296,7 +296,7 @@ provideDataCommands({
         />
         <p v-if="whyReadOnly" class="note">{{ whyReadOnly }}</p>
         <p v-if="regions.detail.value?.lacksRegions" class="alarm" role="alert">{{ t('data.lacksRegions') }}</p>
-        <MissingRows v-if="session.remote" :table-id />
+        <MissingRows v-if="session.remote" :table-id :has-vectors />
         <ErrorCard v-if="error" :error :retry="() => (load(), list.read())" />
         <VectorTableViews
           v-if="vectors"

@@ -4,11 +4,13 @@ import { useI18n } from 'vue-i18n'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useVectorRowsStore } from './vectors/vector-rows-store'
 
 /** Says what the list of the open table may lack: rows that are damaged in folders, and what DingoDB does not guarantee. */
-const { tableId } = defineProps<{
+const { tableId, hasVectors } = defineProps<{
   /** The open table, or undefined for all keys. */
   tableId: number | undefined
+  hasVectors: boolean
 }>()
 
 const { t } = useI18n()
@@ -20,7 +22,8 @@ const warning = computed(() => {
   return tableIds.some((id) => id === (tableId ?? id)) ? t('openFolders.lacksRows') : undefined
 })
 const rows = useRowsStore()
-const checks = computed(() => [...new Set(rows.regions.flatMap(({ check }) => check ?? []))])
+const vectorRows = useVectorRowsStore()
+const checks = computed(() => (hasVectors ? [vectorRows] : rows.regions).flatMap(({ check }) => check ?? []))
 const notes = computed(
   () => new Set(checks.value.flatMap((check) => check.notes.map((note) => translateText(t, note)))),
 )

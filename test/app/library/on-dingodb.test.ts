@@ -36,8 +36,8 @@ it('says that a scan is no snapshot, and fails one that a damaged block has ende
   const { cluster, client, run } = await setUp()
   const table = await run(client.createTable('damaged'))
   for (const key of ['a', 'b', 'c']) await run(table.put(key, '1'))
-  const readAll = async () => {
-    const rows = table.scan()
+  const readAll = async (options = {}) => {
+    const rows = table.scan(options)
     const keys: string[] = []
     for await (const { key } of rows) keys.push(String(key))
     return { keys, notes: rows.notes }
@@ -48,4 +48,7 @@ it('says that a scan is no snapshot, and fails one that a damaged block has ende
   region.reportedRows = 3
   cluster.store(region.leaderStoreId).damagedKey = Uint8Array.of(...region.range.start, ...Buffer.from('b'))
   await expect(run(readAll())).rejects.toMatchObject({ code: 'CLIENT_INCOMPLETE_READ' })
+  region.storeIds = [region.leaderStoreId]
+  await expect(run(readAll())).rejects.toThrow(/returned 1 row, but its store last reported 3/)
+  expect((await run(readAll({ compareReplicas: false }))).keys).toEqual(['a'])
 })

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
 import { simulatedEnv } from '#base/env/simulated'
+import { SqlVariables } from '#database/client/sql-variables'
 import type { KeyRange } from '#database/model/key-range'
 import { ClusterRole, RegionType } from '#proto/dingodb/common_pb'
 import { Op } from '#proto/dingodb/store_pb'
@@ -21,7 +22,7 @@ async function setUp(options: FakeDingoDBOptions = {}) {
   onTestFinished(() => cluster.close())
   const run = <Result>(work: Promise<Result>): Promise<Result> => clock.finish(work)
   const listed = <Item>(items: AsyncIterable<Item>): Promise<Item[]> => run(listOf(items))
-  return { cluster, reads: client.transactionalReads, run, listed }
+  return { cluster, reads: client.transactionalReads, variables: client.open(SqlVariables), run, listed }
 }
 
 async function listOf<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
@@ -143,11 +144,11 @@ describe('reads of transactional data', () => {
   })
 
   it('return the time zone in which the SQL layer stores timestamps', async () => {
-    const { cluster, reads, run } = await setUp()
-    expect(await run(reads.sqlTimeZone())).toBe('UTC')
+    const { cluster, variables, run } = await setUp()
+    expect(await run(variables.timeZone())).toBe('UTC')
     cluster.leaders.kv = -1
-    await expect(run(reads.sqlTimeZone())).rejects.toMatchObject(withoutLeader)
+    await expect(run(variables.timeZone())).rejects.toMatchObject(withoutLeader)
     const old = await setUp({ release: '0.9.0' })
-    expect(await old.run(old.reads.sqlTimeZone())).toBeUndefined()
+    expect(await old.run(old.variables.timeZone())).toBeUndefined()
   })
 })

@@ -1,4 +1,5 @@
 import { assert, describe, expect, it } from 'vitest'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { readClusterRecord } from '#database/cluster/cluster-record'
 import { nodeConfigs } from '#database/cluster/node-configs'
 import { keyOf } from '#test/support/raft-region'
@@ -121,7 +122,7 @@ describe('coordinators that are all restored', () => {
     await cluster.startExcept()
     expect((await cluster.doctor()).text).toMatch(/table export NAME --folder/)
     const range = { start: keyOf('a'), end: keyOf('y') }
-    const rows = cluster.client.snapshot('copy', { ranges: [range] }).scanRaw(range, { required: [range] })
+    const rows = cluster.client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, { required: [range] })
     await expect(cluster.run(rows.next())).rejects.toThrow('The coordinators are older than the stores')
   })
 })

@@ -1,8 +1,9 @@
-// Nodes whose folders are replaced by older copies, in the simulation. restored-folders.slow.test.ts has the cases that
-// need one real disk for all nodes.
 import { posix } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Disk } from '#base/env'
+// Nodes whose folders are replaced by older copies, in the simulation. restored-folders.slow.test.ts has the cases that
+// need one real disk for all nodes.
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { DefinedTable } from '#database/client/table-client'
 import { usedIdsNameOf } from '#database/cluster/node/node-config'
 import * as runtime from '#database/cluster/node/node-runtime'
@@ -183,7 +184,8 @@ test(
     await restore('before')
     const keys = []
     const range = { start: keyOf('a'), end: keyOf('b') }
-    for await (const { key } of client.snapshot('copy', { ranges: [range] }).scanRaw(range, {})) keys.push(key)
+    for await (const { key } of client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, {}))
+      keys.push(key)
     expect(keys).toHaveLength(1)
   }),
 )

@@ -59,12 +59,12 @@ const value = bytesUpTo(MAX_VALUE_BYTES)
 const storedValue = bytesUpTo(8 * MAX_VALUE_BYTES)
 const timestamp = z.int64().min(0n)
 const range = z.strictObject({ start: keyBytes, end: keyBytes })
-const readPoint = z.strictObject({ range, timestamp })
+const readPoint = z.strictObject({ range, timestamp, atMs: z.int(), historyStartTs: timestamp, version: z.int() })
 const exportPosition = z.strictObject({
   key: keyBytes,
   timestamp: timestamp.optional(),
   oracle: z.strictObject({ term: timestamp, bound: timestamp }).optional(),
-  moment: z.strictObject({ points: z.array(readPoint).max(MAX_REGIONS).readonly(), atMs: z.int() }).optional(),
+  points: z.array(readPoint).max(MAX_REGIONS).readonly().optional(),
   regions: z.array(z.strictObject({ id, range })).max(MAX_REGIONS).readonly().optional(),
 })
 

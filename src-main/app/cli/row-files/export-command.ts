@@ -1,4 +1,5 @@
 import { noBytes } from '#base/bytes/bytes'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { text } from '#locales/app/text'
 import { formatOfFile, rowFileFormats, type RowFileFormat } from '#tools/inspection/row-files/common/file-table'
@@ -85,7 +86,7 @@ async function exportTable(
   const names = await reader.catalogue()
   const ranges = client.tables.keys(table).ranges(noBytes, undefined)
   const required = rangesOfTables([table])
-  const snapshot = client.snapshot('copy', { ranges, required })
+  const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required })
   expectDefinition(client, table)
   const readOptions = { snapshot, required, signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)

@@ -2,6 +2,7 @@
 
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { maxVectorRowBytes } from '#database/model/vector-row'
 import { text } from '#locales/app/text'
 import type { Dialect } from '#tools/inspection/row-files/common/dialect'
@@ -54,7 +55,7 @@ export async function exportVectors(
   }
   const { signal } = context
   const ranges = table.partitions.map(({ range }) => range)
-  const snapshot = reader.client().snapshot('copy', { ranges, required: ranges })
+  const snapshot = reader.client().open(ClusterSnapshot, 'copy', { ranges, required: ranges })
   const read = async (addRow: (parts: Iterable<string>) => Promise<void>) => {
     for await (const row of snapshot.scanVectors(table, { signal })) await addRow([vectorRowJson(row), '\n'])
     await snapshot.verify({ signal })

@@ -3,6 +3,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
@@ -129,7 +130,7 @@ A list of rows compares them for each whole region that has returned fewer rows 
           codec.table === undefined
             ? [...rangesOfTables(catalogue.tables), ...(await mappedRanges(client, signal))]
             : rangesOfTables([codec.table])
-        const snapshot = client.snapshot('list', { ranges, required })
+        const snapshot = client.open(ClusterSnapshot, 'list', { ranges, required })
         const readOptions = { snapshot, required, limit, keysOnly, signal, onRegion, onIndexRegion }
         failures = await readByRegion(client, catalogue, ranges, readOptions, printPair)
         // Missing rows cannot change a count that has reached its limit.

@@ -1,7 +1,8 @@
-// The parts of `put`, `get`, `delete` and `scan` that handle vector tables.
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
+// The parts of `put`, `get`, `delete` and `scan` that handle vector tables.
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { vectorRangesOf } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'
 import type { VectorRow } from '#database/model/vector-row'
@@ -106,7 +107,7 @@ export async function listVectors(
     word === '' ? undefined : word === '0' ? 0n : parseVectorId(word),
   )
   const ranges = vectorRangesOf(table, { start, end })
-  const snapshot = client.snapshot('list', { ranges, required: ranges })
+  const snapshot = client.open(ClusterSnapshot, 'list', { ranges, required: ranges })
   if (options.flag('count')) {
     const count = Math.min(limit, await snapshot.countVectors(table, { start, end, signal, isRequested: true }))
     await snapshot.verify({ signal })

@@ -1,3 +1,4 @@
+import { noBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions, VectorTable } from '#database/client/cluster-client'
 import { firstVectors } from '#database/client/vectors/vector-pages'
@@ -7,6 +8,7 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { checkListedRows } from '#tools/inspection/comparison/check-read'
 import { vectorValuesOf } from '#tools/inspection/row-files/common/parse-vectors'
 import { assertTableWritable, findTableById } from '#tools/inspection/tables/catalogue'
 import { readableVectors } from '#tools/inspection/vectors/readable-vectors'
@@ -66,8 +68,12 @@ export class ClusterVectors {
   /** Reads up to `limit` rows in id order, beginning at the id `from`. */
   async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
     const table = await this.table(tableId)
-    const rows = await firstVectors(this.#reader.client(), table, { start: from, limit: limit + 1 })
+    const client = this.#reader.client()
+    const { rows, snapshot } = await firstVectors(client, table, { start: from, limit: limit + 1 })
+    // Pages go by id and not by region, so the earlier rows of a region are not known.
+    const earlier = { start: noBytes, rows: from === undefined ? 0 : undefined }
     return {
+      check: await checkListedRows(client, snapshot, { isSaved: this.#reader.isSaved, earlier }),
       rows: rows.slice(0, limit).map(withPreviewValues),
       next: rows[limit]?.id,
       lacksScalars: table.withoutScalars === true,
@@ -173,7 +179,7 @@ export class ClusterVectors {
       throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.scalarsUnread', { table: table.name }))
     }
     const client = this.#reader.client()
-    const [firstRow] = await firstVectors(client, table, { ...options, limit: 1 })
+    const [firstRow] = (await firstVectors(client, table, { ...options, limit: 1 })).rows
     if (firstRow === undefined) return undefined
     const nameKey = nameKeyOf(firstRow.scalars) ?? 'name'
     const { index } = table
@@ -196,7 +202,7 @@ export class ClusterVectors {
 
 /** Reads one row by id. It uses a scan, which also works in a table that is partitioned by hash. */
 const readRowById = async (client: ClusterClient, table: VectorTable, id: bigint, options: OperationOptions = {}) =>
-  (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+  (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 })).rows[0]
 
 const readWholeRow = async (cluster: OperatedCluster, table: VectorTable, id: bigint): Promise<VectorRowView> => ({
   row: await readRowById(cluster.client(), table, id),

@@ -3,7 +3,7 @@
 import { largerKey, smallerKey } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { commandsOf } from '#database/model/job'
-import type { KeyRange } from '#database/model/key-range'
+import { rangesOverlap, type KeyRange } from '#database/model/key-range'
 import type { Region } from '#database/model/region'
 import { text } from '#locales/database/text'
 import type { OperationOptions } from '../calls/deadline'
@@ -24,16 +24,18 @@ export async function listRegions(
   ranges: readonly KeyRange[],
   options: OperationOptions,
 ): Promise<readonly ListedRegion[]> {
+  return (await listRoutes(core, ranges, options)).map(({ id, range }) => ({ id, range }))
+}
+
+async function listRoutes(core: ClientCore, ranges: readonly KeyRange[], options: OperationOptions) {
   if (ranges.length === 0) return []
   const start = ranges.map((range) => range.start).reduce(smallerKey)
   const end = ranges.map((range) => range.end).reduce(largerKey)
-  return (await fetchRegionsInRange(core, { start, end }, options))
-    .map(listedRouteOf)
-    .map(({ id, range }) => ({ id, range }))
+  return (await fetchRegionsInRange(core, { start, end }, options)).map(listedRouteOf)
 }
 
 /**
- * Checks that each of the regions still exists, or was merged into another.
+ * Checks that each of the regions still exists, or was merged into another, and that no new region has a part of its keys.
  * @throws SandboxError CLIENT_INCOMPLETE_READ
  */
 export async function expectNoDroppedRegion(
@@ -43,19 +45,23 @@ export async function expectNoDroppedRegion(
 ): Promise<void> {
   const missingIds = new Set(regions.map(({ id }) => id))
   const ranges = regions.map(({ range }) => range)
-  for (const { id } of await listRegions(core, ranges, options)) missingIds.delete(id)
+  for (const { id, epoch, range } of await listRoutes(core, ranges, options)) {
+    // Splits and merges raise the version, whereas a created region begins with 1.
+    const isCreated = !missingIds.delete(id) && epoch.version === 1
+    const replaced = isCreated ? regions.find((earlier) => rangesOverlap(earlier.range, range)) : undefined
+    if (replaced !== undefined) throw droppedError(replaced.id)
+  }
   if (missingIds.size === 0) return
   for (const command of (await readJobs(core, MAX_FINISHED_JOBS, core.deadline(options))).flatMap(commandsOf))
     if (command.type === 'CMD_MERGE') missingIds.delete(command.sourceId)
   for (const regionId of missingIds) {
     // A new leader of DingoDB's coordinators lists only some regions at first.
     if ((await findMappedRegion(core, regionId, core.deadline(options)))?.entry.state === 'REGION_NORMAL') continue
-    throw new SandboxError(
-      'CLIENT_INCOMPLETE_READ',
-      text('requestErrors.regionDropped', { region: String(regionId) }),
-      {
-        details: { reason: 'regionDropped', regionId },
-      },
-    )
+    throw droppedError(regionId)
   }
 }
+
+const droppedError = (regionId: number): SandboxError =>
+  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.regionDropped', { region: String(regionId) }), {
+    details: { reason: 'regionDropped', regionId },
+  })

@@ -144,8 +144,8 @@ export async function applyCommands(
     }
     const result = applyCommand(command, changes, timings)
     if (result.kind !== 'applied' || result.ts <= maxAppliedTs) return result
-    // These keys may have had rows before: in a region that was dropped, or in MemEngine before a restart.
-    if (maxAppliedTs === 0n) changes.historyStartTs = result.ts
+    // Without a log, these keys may have had rows before: MemEngine loses them in a restart.
+    if (maxAppliedTs === 0n && terms === undefined) changes.historyStartTs = result.ts
     maxAppliedTs = result.ts
     return result
   })

@@ -1,5 +1,5 @@
 import { maxBigInt } from '#base/collections'
-import { readStoredReadPoint } from '#database/engine/read-point'
+import { readStoredBounds } from '#database/engine/stored-bounds'
 import type { Replica } from '#database/model/replica'
 import type { ServiceHandlers } from '#database/rpc/call'
 import type { ReadPointService } from '#proto/sandbox/read_point_pb'
@@ -22,12 +22,16 @@ export function createReadPointService({
 }: StoreServiceContext & { readonly timestamps: CoordinatorTimestampProvider }): ServiceHandlers<
   typeof ReadPointService
 > {
+  const startedAtMs = Math.floor(clock.wallTimeMs())
+
   async function readPointOf(region: Replica) {
     await storage.newReader(storageContext(region, settings.readMode))
-    const { timestamp, historyStartTs } = await readStoredReadPoint(storage.rawEngineOf(region), region.id)
-    // A user's engine may save its record late or never, but it takes its timestamps from this store.
-    const handedOutTs = region.addedEngine === undefined ? 0n : timestamps.last || (await timestamps.next(0n))
-    return { timestamp: maxBigInt(timestamp, handedOutTs), historyStartTs }
+    const { maxAppliedTs, historyStartTs = 0n } = await readStoredBounds(storage.rawEngineOf(region), region.id)
+    if (region.addedEngine === undefined) return { timestamp: maxAppliedTs, historyStartTs }
+    // A user's engine may keep no record, and no rows in a restart. But its timestamps and its writes come from this store.
+    const rangeDeletions = await storage.countRangeDeletions(region.id)
+    const timestamp = maxBigInt(maxAppliedTs, timestamps.last || (await timestamps.next(0n)))
+    return { timestamp, historyStartTs: BigInt(startedAtMs + rangeDeletions) }
   }
 
   return {

@@ -8,6 +8,7 @@ export const en = {
   invalidNode: '"{node}" is not a node. Give a name such as S1 or C1, or an id such as 20001.',
   notBytes: 'A key or value must be a string or a Uint8Array, not {type}.',
   noSettings: 'The engine {engine} takes no settings. Only your own engines do.',
+  acceptRows: 'If rows were deleted in the last five minutes, scan again later, or with compareReplicas: false.',
   otherTable: 'A transaction needs a table that the same client has found or created.',
   otherRegion: 'The table {table} has no region {region}. See regions() for its ids.',
   changeDone: 'The change was made, but a replica lacks rows now.',

@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
   invalidNode: '“{node}”不是节点。请给出 S1、C1 这样的名称，或 20001 这样的 ID。',
   notBytes: '键或值必须是字符串或 Uint8Array，不能是 {type}。',
   noSettings: '引擎 {engine} 不接受设置，只有你自己的引擎才接受。',
+  acceptRows: '如果最近五分钟内删除过行，请稍后重新扫描，或使用 compareReplicas: false。',
   otherTable: '事务需要由同一个客户端查找或创建的表。',
   otherRegion: '表 {table} 没有 Region {region}。它的 Region ID 见 regions()。',
   changeDone: '更改已完成，但现在有副本缺少行。',

@@ -96,8 +96,8 @@ export async function checkRead(
 
 /** The options of {@link checkListedRows}. */
 export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsComparison' | 'isSaved' | 'signal'> {
-  /** For a page: the key at which the earlier pages began, and their number of rows in the page's first region. */
-  readonly earlier?: { readonly start: Uint8Array; readonly rows: number }
+  /** For a page: the key at which the earlier pages began, and their number of rows in the page's first region, if known. */
+  readonly earlier?: { readonly start: Uint8Array; readonly rows: number | undefined }
 }
 
 /**
@@ -117,12 +117,14 @@ export async function checkListedRows(
   const differing: Array<{ region: number; counts: ReplicaCounts }> = []
   const notes: Text[] = []
   const doubtfulRegionIds: number[] = []
+  let singleCount = 0
   const checkRegion = async ({ id: region, range, start, rows: newRows, hasEnded }: RegionRead, position: number) => {
-    const before = (position === 0 ? earlier : undefined) ?? { start, rows: 0 }
+    const before = (position === 0 || earlier?.rows === undefined ? earlier : undefined) ?? { start, rows: 0 }
     if (!hasEnded || compareBytes(before.start, range.start) > 0) return
-    const rows = before.rows + newRows
+    const rows = (before.rows ?? 0) + newRows
     const { entry, status } = await client.regions.get(region, { signal })
-    const { keyCount: reported = 0, sizeBytes = 0 } = status.size ?? {}
+    const { keyCount = 0, sizeBytes = 0 } = status.size ?? {}
+    const reported = before.rows === undefined ? 0 : keyCount
     const isShort = rows < reported * (1 - TOLERATED_SHORTFALL)
     // Browsing must stay cheap for the cluster, so a small region that fits on one page is not counted without a sign.
     const isGlance = earlier !== undefined && before.rows === 0 && sizeBytes <= MEBIBYTE
@@ -133,12 +135,11 @@ export async function checkListedRows(
     if (counts !== undefined && lacking.some(({ isLeader }) => isLeader || isShort)) differing.push({ region, counts })
     const reason = counts === undefined ? [text('rowComparison.read.single', { count: 1 })] : describeUncounted(counts)
     if (reason.length === 0) return
-    if (isShort) doubtfulRegionIds.push(region)
-    notes.push(
-      isShort
-        ? text('rowComparison.read.short', { region, count: rows, reported, reason })
-        : text('rowComparison.read.unchecked', { count: 1, region, reason }),
-    )
+    if (isShort) {
+      doubtfulRegionIds.push(region)
+      notes.unshift(text('rowComparison.read.short', { region, count: rows, reported, reason }))
+    } else if (counts !== undefined) notes.push(text('rowComparison.read.unchecked', { count: 1, region, reason }))
+    else singleCount += 1
   }
   const semaphore = new Semaphore(MAX_PARALLEL_REGIONS)
   const checks = snapshot.regionReads.map((read, position) =>
@@ -152,6 +153,7 @@ export async function checkListedRows(
   await Promise.allSettled(checks)
   await Promise.all(checks)
   if (differing.length > 0) throw differenceError(differing)
+  if (singleCount > 0) notes.push(text('rowComparison.read.single', { count: singleCount }))
   const outcome = doubtfulRegionIds.length > 0 ? 'incomplete' : undefined
   return withCaveats(snapshot, { outcome, notes: notes.slice(0, MAX_NOTES), doubtfulRegionIds })
 }

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import type { ClusterCondition, ResourceShortage } from '#database/client/common/cluster-conditions'
+import { SqlVariables } from '#database/client/sql-variables'
 import { TIMESTAMP_EPOCH_MS, timestampWallMs } from '#database/model/keys/timestamp'
 import { errnoOf, isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ConditionKind } from '#locales/tools/problems'
@@ -190,6 +191,6 @@ async function checkGarbageCollection(
   if (safePoint === 0n) return { found: [] }
   const safePointMs = timestampWallMs(safePoint)
   const excessLagMs = nowMs - safePointMs - SAFE_POINT_STUCK_MS
-  const keptMs = excessLagMs > 0 ? await client.transactionalReads.sqlHistoryMs(options) : undefined
+  const keptMs = excessLagMs > 0 ? await client.open(SqlVariables).historyMs(options) : undefined
   return { found: excessLagMs > (keptMs ?? Infinity) ? [{ kind: 'safe-point-stuck', safePointMs }] : [], safePointMs }
 }

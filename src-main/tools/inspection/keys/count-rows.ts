@@ -1,3 +1,4 @@
+import { ReadPoints } from '#database/client/read-points'
 import type { KeyRange } from '#database/model/key-range'
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
@@ -17,7 +18,7 @@ export async function countRegionRows(
   const counts = new Map<number, number>()
   if (reader.isRemote) return counts
   const readLastWrites = async () =>
-    replicas.length > 1 ? (await reader.client().lastWrites(replicas, { timeoutMs: TIMEOUT_MS })).join() : ''
+    replicas.length > 1 ? (await reader.client().open(ReadPoints).peek(replicas, { timeoutMs: TIMEOUT_MS })).join() : ''
   const lastWrites = await readLastWrites()
   await Promise.allSettled(
     replicas.map(async ({ regionId, storeId, start, end }) => {

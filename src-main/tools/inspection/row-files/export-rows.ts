@@ -1,7 +1,7 @@
 import { noBytes } from '#base/bytes/bytes'
 import { missingRegionError } from '#database/client/client-core'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { SnapshotState } from '#database/client/cluster-snapshot'
+import { ClusterSnapshot, type SnapshotState } from '#database/client/cluster-snapshot'
 import { rangeContains } from '#database/model/key-range'
 import { isUnreadable } from '#database/model/rows/cells'
 import { checkRead, type ReadCheck, type ReadCheckOptions } from '../comparison/check-read'
@@ -71,7 +71,7 @@ export async function exportRows(
   if (partition === undefined) throw missingRegionError(from?.key ?? noBytes)
   const remainingRange = { start: from?.key ?? partition.start, end: partition.end }
   const required = rangesOfTables([table])
-  const snapshot = client.snapshot('copy', { ...from, ranges: partitions, required })
+  const snapshot = client.open(ClusterSnapshot, 'copy', { ...from, ranges: partitions, required })
   expectDefinition(client, table)
   const endPartBefore = async (key: Uint8Array | undefined) => {
     await snapshot.verify()

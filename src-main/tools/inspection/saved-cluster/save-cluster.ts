@@ -4,11 +4,12 @@ import { compareBytes, keyAfter, type KeyValue } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { readRaftStatuses } from '#database/client/regions/read-raft-statuses'
 import { formatLocation } from '#database/client/regions/region-route'
+import { SqlVariables } from '#database/client/sql-variables'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { MappedRegion } from '#database/model/mapped-region'
@@ -128,7 +129,10 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   const { stores, withVectors } = await recordCoordinators(recordingClient, { signal })
   // Read the version without recording: the rest of that response contains people's names.
   const versionTag = await sourceClient.inspection.versionTag({ signal }).catch(() => '')
-  const sqlTimeZone = await sourceClient.transactionalReads.sqlTimeZone({ signal }).catch(() => undefined)
+  const sqlTimeZone = await sourceClient
+    .open(SqlVariables)
+    .timeZone({ signal })
+    .catch(() => undefined)
   const nodeNames = new NodeNames(isSandboxVersion(versionTag), stores)
   const silentStoreIds: number[] = []
   await inParallel(stores, async (store) => {
@@ -150,7 +154,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
     // Waiting for silent stores again would take long.
     const isSilent = ({ status }: MappedRegion) => silentStoreIds.includes(status.lastLeaderId ?? 0)
     const answering = wanted.filter((region) => !isSilent(region))
-    const snapshot = sourceClient.snapshot('list', { ranges: answering.map(({ entry }) => entry.range) })
+    const snapshot = sourceClient.open(ClusterSnapshot, 'list', { ranges: answering.map(({ entry }) => entry.range) })
     await inParallel(wanted, async (region) => {
       const { id, range } = region.entry
       throwIfCancelled(signal)

@@ -1,4 +1,5 @@
 import type { VectorMatch, VectorRow } from '#database/model/vector-row'
+import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 
 /** The query of a search: a row of the table, by id or name, or a vector. */
 export type SearchSubject = { readonly id: bigint } | { readonly name: string } | { readonly values: readonly number[] }
@@ -10,6 +11,8 @@ export interface VectorPage {
   readonly next: bigint | undefined
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   readonly lacksScalars: boolean
+  /** What DingoDB does not guarantee for these rows. */
+  readonly check?: ReadCheck | undefined
 }
 
 /** A row that was read or deleted. */

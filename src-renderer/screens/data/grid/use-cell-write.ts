@@ -53,15 +53,17 @@ export function useCellWrite(changes: RowChanges) {
     // A deleted row has no stored expiry to keep.
     const { expiresAtMs = 0 } = pair
     const expiry = isAddition && expiresAtMs > nowMs.value ? { expiresAtMs } : {}
+    const change = { key: pair.key, putBack: () => rowStore.revert(key, mine, before), isAddition }
     if (seen === undefined) await rowStore.reread(key)
     else if (await rowStore.replace(key, before, mine, expiry)) {
       const definition = columns?.filter((_, index) => index === column.source) ?? []
       reportRowLosses(definition, [[edited.value as RowValue]])
-      return { change: { key: pair.key, putBack: () => rowStore.revert(key, mine, before), isAddition } }
+      return { change }
     }
     const present = await rowStore.readStoredValue(rawKey(key))
     // An earlier attempt can have succeeded without an answer.
-    if (present.value !== undefined && compareBytes(present.value, mine) === 0) return {}
+    if (present.value !== undefined && compareBytes(present.value, mine) === 0)
+      return seen === undefined ? {} : { change }
     const base = present.value ?? seen
     if (base === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
     const inputs = present.row?.cells.map((stored, index) => (index === column.source ? input : inputOfCell(stored)))

@@ -324,8 +324,10 @@ function onKey(event: KeyboardEvent): void {
     else if (key === 'x') void cut()
     else return
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
-  else if (key === 'Delete' || key === 'Backspace') void deleteSelection()
-  else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
+  else if (key === 'Delete' || key === 'Backspace') {
+    if (isBeforeUnreadRow.value) edit.refuse(t('data.grid.nextRowUnread'))
+    else void deleteSelection()
+  } else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
   else if (key === ' ') emit('open')
   else return
   event.preventDefault()

@@ -6,6 +6,7 @@ import { text } from '#renderer/locales/text'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import type { VectorPage } from '#tools/inspection/vectors/vector-view-types'
 import type { VectorRowView } from '#tools/inspection/vectors/vector-view-types'
 import { formatScalar } from './vector-text'
 
@@ -17,7 +18,7 @@ interface ListStart {
   readonly from: bigint | undefined
 }
 
-interface VectorList {
+interface VectorList extends Pick<VectorPage, 'check'> {
   readonly start: ListStart
   readonly rows: readonly VectorRow[]
   readonly next?: bigint | undefined
@@ -49,6 +50,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   const nextPageId = computed(() => list.data.value?.next)
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   const lacksScalars = computed(() => list.data.value?.lacksScalars === true)
+  const check = computed(() => list.data.value?.check)
   /** The id of the listed table if all its rows are loaded, otherwise undefined. */
   const fullyLoadedTableId = computed(() => {
     const { start, next } = list.data.value ?? {}
@@ -178,6 +180,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     nextPageId,
     fullyLoadedTableId,
     lacksScalars,
+    check,
     selection: selection.data,
     formMode,
     undo,

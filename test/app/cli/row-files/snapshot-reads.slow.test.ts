@@ -1,14 +1,17 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { keyAfter, noBytes } from '#base/bytes/bytes'
+import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { sendToStore } from '#test/support/call-store'
+import { stagedEngine } from '#test/support/staged-engine'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readPairs } from '#tools/inspection/keys/pair-page'
 import { exportRows, type ExportPosition } from '#tools/inspection/row-files/export-rows'
 import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { CommandLine } from '../support'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -57,6 +60,12 @@ async function createTable(options = ''): Promise<void> {
   names = await cluster.run(new ClusterReader(() => cluster.client, cluster.client.clock).catalogue())
   table = names.tables.find(({ name }) => name === 'jobs') as CatalogueTable
   for (const name of ['ada', 'zoe']) await run(`put ${name} 1 --table jobs`)
+}
+
+/** Works like {@link createTable}, with ada only on S1, and zoe only on S2. */
+async function createTableOnTwoStores(): Promise<void> {
+  await createTable('--replicas 1')
+  await run(`region move ${(await cluster.run(regionOf('zoe'))).id} --from S1 --to S2`)
 }
 
 function afterFirstRead(disturb: () => Promise<unknown>): void {
@@ -163,6 +172,47 @@ describe.each(Object.entries(streamingReaders))('%s, of a table without transact
     await expect(read()).rejects.toThrow(/deleted|dropped/)
   })
 
+  it('succeeds if regions with different earlier range deletions merge meanwhile', async () => {
+    await createTable()
+    const { regions, kv } = cluster.client
+    await cluster.run(put('nia', '1'))
+    await cluster.run(regions.split(keyOf('x'), { wait: true }))
+    await cluster.run(kv.deleteRange({ start: keyOf('x'), end: keyOf('y') }))
+    afterFirstRead(async () => regions.merge((await regionOf('zoe')).id, (await regionOf('nia')).id, { wait: true }))
+    expect(await read()).toEqual(['ada=1', 'nia=1', 'zoe=1'])
+  })
+
+  it('succeeds if a store that was down at first returns', async () => {
+    await createTableOnTwoStores()
+    await cluster.run(cluster.host.killNode(20_002))
+    afterFirstRead(() => cluster.host.startNode(20_002).then(() => sleep(3_000)))
+    expect(await read()).toEqual(['ada=1', 'zoe=1'])
+  })
+
+  it('fails if a row moves after a store that was down at first has returned', async () => {
+    await createTableOnTwoStores()
+    await cluster.run(cluster.host.killNode(20_002))
+    afterFirstRead(() => cluster.host.startNode(20_002).then(moveJob))
+    await expect(read()).rejects.toThrow(/changed while/)
+  })
+
+  it("judges expiry by the clock of each row's store", async () => {
+    await createTableOnTwoStores()
+    await cluster.run(put('bob', '1', 2_000))
+    cluster.simulated.machine(20_002).clock.setWallOffset(-60_000)
+    await cluster.run(sleep(10_000))
+    expect(await read()).toEqual(['ada=1', 'zoe=1'])
+  })
+
+  it('fails if MemEngine restarts meanwhile, and gets new rows', async () => {
+    await createTable('--engine memory')
+    afterFirstRead(async () => {
+      await cluster.host.restartNode((await regionOf('zoe')).peers[0]!.storeId)
+      await put('nia', '1')
+    })
+    await expect(read()).rejects.toThrow(/emptied/)
+  })
+
   it('succeeds after a range deletion that ended before it', async () => {
     await createTable()
     await cluster.run(deleteSecondRegion())
@@ -218,6 +268,57 @@ it('writes with reserved timestamps again after a scan', async () => {
   await streamingReaders.scan()
   await cluster.run(put('ada', '2').then(() => cluster.host.killNode(22_001)))
   await expect(cluster.run(put('ada', '3'))).resolves.toBeGreaterThan(0n)
+})
+
+it('does not need a store again whose region it has read and checked', async () => {
+  await createTableOnTwoStores()
+  let scans = 0
+  onAnswer = (method) => method === 'KvScanBeginV2' && ++scans === 2 && cluster.host.killNode(20_001)
+  expect(await streamingReaders.scan()).toEqual(['ada=1', 'zoe=1'])
+})
+
+it('waits only briefly for a region that a scan with a limit does not reach', async () => {
+  await createTableOnTwoStores()
+  await cluster.run(cluster.host.killNode(20_002))
+  const startedMs = cluster.client.clock.monotonicMs()
+  expect(await printedRows('scan --table jobs --limit 1')).toEqual(['ada=1'])
+  expect(cluster.client.clock.monotonicMs() - startedMs).toBeLessThan(2_000)
+})
+
+it('fails a scan with transactions if a region splits, and its new part is dropped and created again', async () => {
+  await createTable('--namespace x')
+  await run('put nia 1 --table jobs')
+  afterFirstRead(async () => {
+    await cluster.client.regions.split(keyOf('x'), { wait: true })
+    const { id, range } = await regionOf('nia')
+    await cluster.client.regions.drop(id)
+    await sleep(2_000)
+    await cluster.client.regions.create({ name: 'again', range })
+  })
+  await expect(streamingReaders.scan()).rejects.toThrow(/dropped/)
+})
+
+describe('an added Engine with its own format', () => {
+  beforeEach(async () => {
+    const topology = { coordinators: 1, stores: 3 }
+    const path = '../../../tools/workbench/upper/own-format-engine.mjs'
+    const { default: module } = (await import(path)) as { default: typeof stagedEngine.module }
+    const addedEngine = { ...stagedEngine, module }
+    cluster = new TestCluster(await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology, addedEngine }))
+    await cluster.run(cluster.host.start())
+    await createTable('--engine own-format')
+  })
+
+  it('fails a scan if a range is deleted meanwhile', async () => {
+    afterFirstRead(deleteSecondRegion)
+    await expect(streamingReaders.scan()).rejects.toThrow(/deleted/)
+  })
+
+  it('has the rows and the expiry of one moment', async () => {
+    await cluster.run(put('zoe', '1', 3_000))
+    afterFirstRead(() => moveJob().then(() => sleep(4_000)))
+    expect(await streamingReaders.scan()).toEqual(['ada=1', 'zoe=1'])
+  })
 })
 
 it('counts the rows of one moment', async () => {

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { keyAfter, noBytes } from '#base/bytes/bytes'
 import { ClusterClient } from '#database/client/cluster-client'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { InspectionClient } from '#database/client/inspection-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
 import { Op, StoreService } from '#proto/dingodb/store_pb'
@@ -268,7 +269,7 @@ describe('a locked row', () => {
 
   it('fails a read that has left it out, if it then commits before the timestamp of the read', async () => {
     const commit = { startTs: await lockForEver(cluster, [ada, zoe]), commitTs: await newTimestamp() }
-    const snapshot = connect().snapshot('list', { ranges: [] })
+    const snapshot = connect().open(ClusterSnapshot, 'list', { ranges: [] })
     await cluster.run(snapshot.scanRows({ start: ada, end: keyAfter(zoe) }, {}).next())
     await callStore(cluster, txnCommit, ada, { ...commit, keys: [ada] })
     await expect(cluster.run(snapshot.verify())).rejects.toMatchObject(incomplete)

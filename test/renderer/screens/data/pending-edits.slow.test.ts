@@ -221,7 +221,7 @@ describe('a table with more rows than are listed', () => {
 
   it('does not type over the last listed row while the next one is being read', async () => {
     delay('keyspace.page')
-    await press('Ctrl+ArrowDown', '1', 'Enter', '2', 'Enter')
+    await press('Ctrl+ArrowDown', '1', 'Enter', '2', 'Enter', 'Delete')
     expect([field().exists(), stored()[99]]).toEqual([false, 'N 1'])
     expect(notice.value).toMatchObject({ text: expect.stringContaining('next row') as unknown })
   })

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { noBytes } from '#base/bytes/bytes'
 import { SeededRandom } from '#base/env'
+import { SqlVariables } from '#database/client/sql-variables'
 import { SavedClusterSchema } from '#proto/sandbox/saved_cluster_pb'
 import { addDefects } from '#test/support/fake-dingodb/cli'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
@@ -149,7 +150,7 @@ describe('a saved cluster', () => {
 
   it('has the first rows of each table if asked for, but never accounts', async () => {
     const file = await save({ keysPerRegion: 2 })
-    expect(await open(file).client.transactionalReads.sqlTimeZone()).toBe('UTC')
+    expect(await open(file).client.open(SqlVariables).timeZone()).toBe('UTC')
     const { reader, keyspace } = viewsOf(open(file))
     const { tables } = await reader.catalogue()
     const rowsOf = async (schema: string) => {

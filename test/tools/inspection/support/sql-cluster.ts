@@ -25,9 +25,8 @@ const regionNames = {
 /** A cluster whose coordinators have only the schema DINGO, and whose stores return the recorded pairs. */
 export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: RemoteFacts) {
   const world = { pairs, scanned: 0, answers: true, timeZone: 'Asia/Shanghai' as string | undefined }
-  const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'sqlTimeZone' | 'lockOf'> = {
+  const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'lockOf'> = {
     lockOf: () => Promise.resolve(undefined),
-    sqlTimeZone: () => (world.answers ? Promise.resolve(world.timeZone) : Promise.reject(new Error('no answer'))),
     async *scan(range) {
       await Promise.resolve()
       if (!world.answers) throw new Error('no answer')
@@ -44,7 +43,9 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
     clock,
     timed: () => client,
     transactionalReads,
-    snapshot: () => ({
+    // It serves as a snapshot, and as the variables of the SQL layer.
+    open: () => ({
+      timeZone: () => (world.answers ? Promise.resolve(world.timeZone) : Promise.reject(new Error('no answer'))),
       scanRows: transactionalReads.scan.bind(transactionalReads),
       verify: () => Promise.resolve(),
       regionReads: [],

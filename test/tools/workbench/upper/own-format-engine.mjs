@@ -11,11 +11,11 @@ export default {
   name: 'own-format',
   createEngine({ mvcc, rawEngine, refuse, wallTimeMs }) {
     const regions = new Map()
-    const liveRows = (versions, ts) =>
+    const liveRows = (versions, ts, atMs = wallTimeMs()) =>
       versions
         .filter((version) => ts === undefined || version.ts <= ts)
         .filter(({ key }, at, visible) => at === 0 || !isSame(key, visible[at - 1].key))
-        .filter(({ kind, expiresAtMs = Infinity }) => kind !== 'delete' && expiresAtMs > wallTimeMs())
+        .filter(({ kind, expiresAtMs = Infinity }) => kind !== 'delete' && expiresAtMs > atMs)
     const valueIn = (rows, key) => rows.find((row) => isSame(row.key, key))?.value
 
     function decide(rows, datum) {
@@ -65,12 +65,12 @@ export default {
       },
       async newReader({ regionId }) {
         const region = regions.get(regionId)
-        const rowsIn = (range, ts) => liveRows(region.versions, ts).filter(({ key }) => isIn(range, key))
+        const rowsIn = (range, ts, atMs) => liveRows(region.versions, ts, atMs).filter(({ key }) => isIn(range, key))
         return {
           kvGet: async (key, ts) => valueIn(liveRows(region.versions, ts), key),
           kvBatchGet: async (keys, ts) => keys.map((key) => valueIn(liveRows(region.versions, ts), key)),
-          scan({ range, ts, keysOnly }) {
-            const rows = rowsIn(range, ts).map((row) => (keysOnly ? { ...row, value: NOTHING } : row))
+          scan({ range, ts, atMs, keysOnly }) {
+            const rows = rowsIn(range, ts, atMs).map((row) => (keysOnly ? { ...row, value: NOTHING } : row))
             return { next: async (maxCount) => rows.splice(0, maxCount), close: async () => undefined }
           },
           versions: async (range, { offset, limit } = {}) =>

@@ -2,6 +2,7 @@ import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { hexToBytes } from '#base/bytes/hex'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { KvClient } from '#database/client/kv-client'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
@@ -227,7 +228,7 @@ export class KeyValueWorkload {
     const reportMisplaced = (key: string) =>
       this.#options.report('complete-scans', text('violations.scanOrder', { client: name, key }), table, key)
     const requestedRanges = table.ranges(start, end)
-    const snapshot = client.snapshot('list', { ranges: requestedRanges })
+    const snapshot = client.open(ClusterSnapshot, 'list', { ranges: requestedRanges })
     let firstRowAt: number | undefined
     for (const range of requestedRanges) {
       let scannedUpTo = range.start
