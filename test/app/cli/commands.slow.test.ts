@@ -136,7 +136,7 @@ describe('command scan', () => {
     expect((await line.run('scan', '--prefix', 'wc', '--json')).stdout).toBe(
       '{"key":{"hex":"7763","text":"wc"},"value":{"hex":"6f66207763","text":"of wc"}}\n',
     )
-    expect(await line.json('scan', 'wa', 'wz', '--count', '--no-compare')).toEqual({ count: 3 })
+    expect(await line.json('scan', 'wa', 'wz', '--count', '--no-compare')).toEqual({ count: 3, isSnapshot: false })
   })
 
   it('accepts a prefix of only ff bytes', async () => {
