@@ -108,6 +108,10 @@ const countNames = (fields: ScannedRecord['fields'], { names }: ShapeHints): num
 /** Counts the fields that have a value. The first one always counts, because pandas gives its index no name. */
 const countFilled = ({ fields }: ScannedRecord) => 1 + fields.slice(1).filter((field) => field?.trim()).length
 
+/** Matches words that often name a column of texts, and are rarely a value. */
+const USUAL_HEADING =
+  /^\s*(?:(?:first|last|full|user) ?|\w+_)?(?:id|name|title|code|e-?mail|address|city|country|description|姓名|名称|编号)\s*$/i
+
 /** Returns the index of the table's first row. If two rows are plausible, it returns both, the upper one first. */
 function findStarts(rows: readonly ScannedRecord[], width: number, hints: ShapeHints): readonly number[] {
   const named = rows.findIndex(({ fields }) => countNames(fields, hints) === usedWidth(fields))
@@ -130,8 +134,9 @@ function findStarts(rows: readonly ScannedRecord[], width: number, hints: ShapeH
   const first = rows[start]
   if (title === undefined || first === undefined) return [top]
   const isHeader = judge(start) === 'header'
-  // Above a table of texts, only its form tells a title from a short row: it is a phrase, or a blank line follows it.
-  const isSetOff = first.line - title.line > start - top || (start - top === 1 && /\S\s+\S/.test(title.fields.join('')))
+  // Above a table of texts, a title looks like a short row, unless a blank line or a usual heading follows it.
+  const isSetOff =
+    first.line - (rows[start - 1]?.line ?? 0) > 1 || first.fields.some((field) => USUAL_HEADING.test(field ?? ''))
   if (start > top && !isHeader && !(judge(start) === 'text' && isSetOff)) return [top, start]
   if (named >= 0) return named === start ? [start] : [start, named]
 
