@@ -33,13 +33,13 @@ interface RowForm {
   readonly lineBreak: string
   /** The number of fields. */
   readonly width: number
-  /** Whether a space follows each delimiter. Otherwise, a delimiter before a space is punctuation. */
+  /** Whether a space follows each delimiter. Otherwise, a delimiter before a space may be punctuation. */
   readonly isSpaced?: boolean
 }
 
 /**
  * Returns whether a field could be rows between two stray quotes: it has their line breaks, and at least half of their
- * delimiters. One tab is enough, because texts rarely have any.
+ * delimiters, or all of them if what may be punctuation counts, too. One tab is enough, because texts rarely have any.
  */
 export function mayHoldRows(field: string, { delimiter, lineBreak, width, isSpaced = false }: RowForm): boolean {
   function count(part: string): number {
@@ -47,12 +47,12 @@ export function mayHoldRows(field: string, { delimiter, lineBreak, width, isSpac
     for (let at = field.indexOf(part); at >= 0; at = field.indexOf(part, at + 1)) total += 1
     return total
   }
-  const lineBreaks = count(lineBreak)
+  const lineBreaks = count(lineBreak) - count(lineBreak + lineBreak)
   if (delimiter === '\t' && lineBreaks > 0 && field.includes('\t')) return true
   // Programs wrap long lists and objects.
   if (lineBreaks === 0 || ['[]', '{}'].includes(field.slice(0, 1) + field.slice(-1))) return false
   const delimiters = count(delimiter) - (isSpaced ? 0 : count(`${delimiter} `))
-  return 2 * delimiters >= lineBreaks * (width - 1)
+  return Math.max(2 * delimiters, count(delimiter)) >= lineBreaks * (width - 1)
 }
 
 /** Formats rows as CSV (RFC 4180) with a header line. Cells are escaped, so that spreadsheets do not run them as formulas. */

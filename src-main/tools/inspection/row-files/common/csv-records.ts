@@ -51,6 +51,9 @@ const isBlank = ({ fields, quotedPositions, hasWrongQuotes }: ScannedRecord, fir
   !hasWrongQuotes &&
   (quotedPositions.length === 0 || (!fields.some(Boolean) && first?.quotedPositions.length === first?.fields.length))
 
+const isAllQuoted = ({ fields, quotedPositions }: ScannedRecord) =>
+  fields.every((field, at) => field === null || quotedPositions.includes(at))
+
 /** Checks that a record is no comment, and that its quotes have not joined rows. `first` shows the form of a row. */
 function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: Dialect): void {
   const { line, lastLine, fields, quotedPositions } = record
@@ -60,8 +63,9 @@ function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: 
     if (isText && first.fields.length > 1) throw ambiguityError('comments', delimiter, record)
   }
   if (lastLine === line || dialect.hasQuotes !== undefined) return
-  // A program that quotes every field leaves no stray quotes.
-  if (fields.length > 1 && fields.every((field, at) => field === null || quotedPositions.includes(at))) return
+  // A program that quotes every field leaves no stray quotes. Our exports, which have CR LF, do so only in such rows.
+  const mayBeExport = fields.length > 1 && first.lineBreak === '\r\n' && record.lineBreak === '\r\n'
+  if (isAllQuoted(record) && (mayBeExport || (record !== first && isAllQuoted(first)))) return
   // Spreadsheets end rows with CR LF, and lines within a cell with LF. Rows that were added later may have LF, too.
   const lineBreak = record.lineBreak === newline ? newline : first.lineBreak || newline
   const form = { ...dialect, lineBreak, width: first.fields.length }
