@@ -5,6 +5,10 @@ import { markText } from './spreadsheet-text'
 export const csvLine = (fields: ReadonlyArray<string | null>, delimiter = ','): string =>
   [...csvParts(fields, delimiter)].join('')
 
+/** Formats a header. A single heading gets quotes, because nothing else could tell an import that those of a row are no stray ones. */
+export const csvHeader = (names: readonly string[], delimiter: string): string =>
+  names.length === 1 ? `"${names.join('').replaceAll('"', '""')}"\r\n` : csvLine(names, delimiter)
+
 /** Yields a {@link csvLine} in short parts. It writes bytes as `0x` and hex. */
 export function* csvParts(fields: ReadonlyArray<string | Uint8Array | null>, delimiter: string): Iterable<string> {
   const form = { delimiter, lineBreak: '\r\n', width: fields.length }

@@ -107,6 +107,16 @@ describe('an export that is imported with --create', () => {
     expect(await exported('COPY', 'json')).toBe(await exported('T', 'json'))
   })
 
+  it.each(['csv', 'tsv'])('keeps the line breaks and the empty text of a single column in %s', async (format) => {
+    const rows = ['', 'a\r\nb', 'c', 'd,\r\n\r\ne'].map((v) => ({ v }))
+    const { importText, exported } = await withRows(rows, '--column', 'v:VARCHAR')
+    for (const options of [['--create', '--key', 'v'], ['--replace']]) {
+      const { status, stdout } = await importText('COPY', `in.${format}`, await exported('T', format), ...options)
+      expect([status, stdout]).toEqual([0, expect.stringContaining('4 rows')])
+      expect(await exported('COPY', 'json')).toBe(await exported('T', 'json'))
+    }
+  })
+
   it('keeps the numbers that JSON writes as strings', async () => {
     const rows = [1.5, 'NaN', '-Infinity', '-0'].map((n, id) => ({ id, n }))
     const { importText, exported } = await withRows(rows, '--column', 'id:INTEGER', '--column', 'n:DOUBLE')

@@ -45,11 +45,12 @@ export async function* csvRecords(
   markedRows.report(onNote)
 }
 
-/** Whether a record has only delimiters and spaces. `""` is a value, unless the file has quotes even around its headings. */
+/** Whether a record has only delimiters and spaces. `""` is a value, unless the file has several headings, all in quotes. */
 const isBlank = ({ fields, quotedPositions, hasWrongQuotes }: ScannedRecord, first: ScannedRecord | undefined) =>
   usedWidth(fields) === 0 &&
   !hasWrongQuotes &&
-  (quotedPositions.length === 0 || (!fields.some(Boolean) && first?.quotedPositions.length === first?.fields.length))
+  (quotedPositions.length === 0 ||
+    (!fields.some(Boolean) && first?.fields.length !== 1 && first?.quotedPositions.length === first?.fields.length))
 
 const isAllQuoted = ({ fields, quotedPositions }: ScannedRecord) =>
   fields.every((field, at) => field === null || quotedPositions.includes(at))

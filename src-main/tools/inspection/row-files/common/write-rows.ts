@@ -1,4 +1,4 @@
-import { csvLine, csvParts } from '#base/strings/csv'
+import { csvHeader, csvParts } from '#base/strings/csv'
 import { slicesOf } from '#base/strings/slices'
 import { markText } from '#base/strings/spreadsheet-text'
 import { decodeText } from '#base/strings/visible-text'
@@ -71,7 +71,7 @@ function csvWriter(
   const columns = columnsOf(table)
   const { timeZone } = table.rows
   return {
-    head: csvLine(
+    head: csvHeader(
       [
         ...columns.map(({ name }) => (isExact ? name : markText(name))),
         ...extras.map((extra) => extraColumnName(table.rows, extra)),
