@@ -23,6 +23,8 @@ export const en = {
     quotes: 'Add --quotes if they are one row, or --no-quotes if quotes are ordinary characters.',
     comments: 'Add --comments to skip all lines that begin with #, or --no-comments to import them.',
   },
+  strayLineBreak:
+    'Line {line} ({words}) may be one row or several, because it contains another kind of line break than the file uses. Save the file with one kind of line break, or put the value in quotes.',
   damagedGzip:
     'The gzip file cannot be unpacked. It may be damaged or cut off. Get it again, or try to unpack it with gunzip.',
   notJsonRows:

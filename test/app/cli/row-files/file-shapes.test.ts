@@ -168,6 +168,20 @@ describe('a file with two plausible readings', () => {
     expect(await exported()).toBe('id,v\n')
   })
 
+  it.each([
+    ['id,v\n1,a\r2,b\n3,c\n', /Line 2 \(1,a\\u000d2,b\)/],
+    ['id,v\r\n1,"a"\r,b\r\n', /Line 2 /],
+    ['id,v\r1,a\n2,b\r', /Line 2 \(1,a\\n2,b\)/],
+    [`id,v\n${manyRows}1,a\r2,b\n`, /Line 5,?002 /],
+  ])('is refused if a line has another kind of line break outside quotes (%#)', async (file, lines) => {
+    const { line, run, exported } = withFile(file)
+    const refusal = { status: 2, stderr: expect.stringMatching(lines) as unknown }
+    expect(await run('--create')).toMatchObject(refusal)
+    await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', 'v:VARCHAR')
+    expect(await run('--quotes', '--no-comments')).toMatchObject(refusal)
+    expect(await exported()).toBe('id,v\n')
+  })
+
   it('stops a pipe before the lines in question', async () => {
     const { line, exported } = withFile('')
     await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', 'v:VARCHAR')

@@ -1,12 +1,14 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { mayHoldRows } from '#base/strings/csv'
 import { unmarkText } from '#base/strings/spreadsheet-text'
+import { printableLine } from '#base/strings/visible-text'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { ambiguityError, isComment, usedWidth } from './ambiguity'
 import { createCsvScanner, type ScannedRecord } from './csv-scanner'
 import type { Dialect } from './dialect'
 import { decodeChunks, encodingError } from './file-text'
+import { truncateForQuote } from './truncate-for-quote'
 
 /** A record of a CSV file. */
 export interface CsvRecord extends ScannedRecord {
@@ -30,6 +32,7 @@ export async function* csvRecords(
   function* recordsOf(chunk: string | undefined) {
     for (const record of scan(chunk)) {
       if (isBlank(record, first)) continue
+      if (record.hasStrayLineBreak) throw strayLineBreakError(record, dialect)
       if (record.lineBreak === '') onNote?.(text('rowFiles.noLineBreak', { line: record.lastLine }))
       const error = record.hasWrongQuotes ? wrongQuotesError(record) : encodingError(record.fields, dialect.encoding)
       if (error === undefined) expectOneReading(record, first ?? record, dialect)
@@ -82,7 +85,7 @@ function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: 
  * @throws SandboxError the errors of {@link csvRecords}
  */
 export async function expectUnambiguous(file: AsyncIterable<Uint8Array>, dialect: Dialect): Promise<void> {
-  if (dialect.format !== 'csv' || (dialect.hasQuotes !== undefined && dialect.skipsComments !== undefined)) return
+  if (dialect.format !== 'csv') return
   const records = csvRecords(file, dialect)
   while ((await records.next()).done !== true) continue
 }
@@ -106,6 +109,11 @@ export class LineTally {
     if (this.#firstLine !== undefined)
       onNote?.(text(`rowFiles.${this.#subject}`, { count: this.#count, line: this.#firstLine }))
   }
+}
+
+function strayLineBreakError({ line, fields }: ScannedRecord, { delimiter }: Dialect): SandboxError {
+  const words = printableLine(truncateForQuote(fields.join(delimiter)))
+  return new SandboxError('INVALID_ARGUMENT', text('rowFiles.strayLineBreak', { line, words }), { details: { line } })
 }
 
 const wrongQuotesError = ({ line: first, lastLine: last }: ScannedRecord) =>

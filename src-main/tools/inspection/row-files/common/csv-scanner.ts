@@ -12,6 +12,8 @@ export interface ScannedRecord {
   readonly quotedPositions: readonly number[]
   /** Whether a quote is never closed, or text follows a closing quote. */
   readonly hasWrongQuotes: boolean
+  /** Whether it has CR or LF outside quotes, although the lines of the file end with the other one. */
+  readonly hasStrayLineBreak: boolean
   /** The characters that end the record. It is empty if the file ends without a line break. */
   readonly lineBreak: string
 }
@@ -27,6 +29,7 @@ const emptyRecord = (line: number) => ({
   fields: [] as Array<string | null>,
   quotedPositions: [] as number[],
   hasWrongQuotes: false,
+  hasStrayLineBreak: false,
 })
 
 /**
@@ -45,6 +48,7 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
   function endField(): void {
     if (quoted !== undefined) record.quotedPositions.push(record.fields.length)
     if (quoted !== undefined && plain.trim() !== '') record.hasWrongQuotes = true
+    record.hasStrayLineBreak ||= /[\r\n]/.test(plain)
     record.fields.push(quoted ?? (plain || null))
     length += FIELD_OVERHEAD
     quoted = undefined
@@ -57,7 +61,7 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
     plain = plain.slice(0, plain.length - returns.length)
     endField()
     const hasWrongQuotes = record.hasWrongQuotes || state === 'inQuotes'
-    const { fields, quotedPositions } = record
+    const { fields, quotedPositions, hasStrayLineBreak } = record
     state = 'betweenLines'
     return {
       line: record.line,
@@ -65,6 +69,7 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
       fields,
       quotedPositions,
       hasWrongQuotes,
+      hasStrayLineBreak,
       lineBreak: end && returns + end,
     }
   }
