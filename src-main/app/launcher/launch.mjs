@@ -45,12 +45,13 @@ export async function launch(args) {
   }
   // Without `--`, npm turns an option into a variable, and the program would open the last workspace.
   const script = process.env.npm_lifecycle_event
-  const keptOption = optionsThatNpmKeeps.find(
-    (name) => `npm_config_${name.replace(/^no-/, '').replaceAll('-', '_')}` in process.env,
-  )
+  const settings = Object.keys(process.env).flatMap((name) => /^npm_config_(.+)/.exec(name)?.[1] ?? [])
+  const keptOption = optionsThatNpmKeeps.find((option) => settings.some((setting) => isSpeltAlike(setting, option)))
   if (keptOption !== undefined && (script === 'start' || script === 'dev')) {
     const command = script === 'start' ? 'npm start' : 'npm run dev'
-    console.error(`npm has kept --${keptOption} for itself. Put -- before the options: ${command} -- --${keptOption}`)
+    console.error(
+      `npm has kept an option like --${keptOption} for itself. Put -- before the options: ${command} -- --${keptOption}`,
+    )
     return 2
   }
   await ensurePackages()
@@ -78,6 +79,18 @@ export async function launch(args) {
   if (isDevelopment) return developInBrowser(programArgs)
   const opensBrowser = !isHeadless && hasDisplay()
   return runServer(opensBrowser ? ['--open', ...programArgs] : programArgs)
+}
+
+/** Returns whether two names become equal if each loses up to one letter, or two if the option is long. */
+function isSpeltAlike(/** @type {string} */ typed, /** @type {string} */ option) {
+  const shorten = (/** @type {string} */ word) => [
+    word,
+    ...[...word].map((_, at) => word.slice(0, at) + word.slice(at + 1)),
+  ]
+  const variants = (/** @type {string} */ name) =>
+    shorten(name.replace(/^no|[-_]/g, '')).flatMap((word) => (option.length >= 8 ? shorten(word) : word))
+  const ofOption = new Set(variants(option))
+  return variants(typed).some((word) => ofOption.has(word))
 }
 
 async function printElectron() {

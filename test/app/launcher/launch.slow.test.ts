@@ -105,6 +105,10 @@ describe('npm start', () => {
 
   it.each([
     ['--ephemeral', { npm_config_ephemeral: 'true' }],
+    ['--ephemeral', { npm_config_ephemrel: 'true' }],
+    ['--ephemeral', { npm_config_ephemerall: 'true' }],
+    ['--headless', { npm_config_haedless: 'true' }],
+    ['--no-cluster', { npm_config_nocluster: 'true' }],
     ['--no-cluster', { npm_config_cluster: '' }],
     ['--base-port', { npm_config_base_port: '0' }],
   ])('refuses to start if npm has kept %s for itself', async (option, variables) => {
@@ -112,6 +116,12 @@ describe('npm start', () => {
     const { status, stdout, stderr } = await createFakeProject().start([], env)
     expect([status, stdout]).toEqual([2, ''])
     expect(stderr).toContain(`npm start -- ${option}`)
+  })
+
+  it('takes no setting of a package manager for a misspelt option', async () => {
+    const names = ['store_dir', 'engine_strict', 'user_agent', 'cache', 'prefix', 'before', 'scope', 'force']
+    const env = { npm_lifecycle_event: 'start', ...Object.fromEntries(names.map((name) => [`npm_config_${name}`, ''])) }
+    expect((await createFakeProject().start(['--headless'], env)).stderr).not.toContain('npm has kept')
   })
 
   it('prints its options', async () => {
