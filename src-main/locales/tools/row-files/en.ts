@@ -88,7 +88,7 @@ export const en = {
     bigint: 'needs more than 32 bits; JSON exports write it as strings',
     both: '{first}; {second}',
     blank: 'empty texts become NULL',
-    thousands: 'stays text, because the point of {word} in line {line} may separate thousands',
+    thousands: 'stays text, because {word} in line {line} may be a whole number with a separator of thousands',
     spelling: '{word} is exported as {exported}',
   },
 } as const

@@ -81,7 +81,7 @@ export const zhCN: Texts<typeof en> = {
     bigint: '超过 32 位；导出为 JSON 时会写成字符串',
     both: '{first}；{second}',
     blank: '空文本会存为 NULL',
-    thousands: '保留为文本，因为第 {line} 行 {word} 中的点可能是千位分隔符',
+    thousands: '保留为文本，因为第 {line} 行 的 {word} 可能是带千位分隔符的整数',
     spelling: '{word} 导出为 {exported}',
   },
 }

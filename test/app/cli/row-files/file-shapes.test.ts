@@ -50,6 +50,7 @@ describe('the shape of an imported file', () => {
     ['id,by,v\n1,a,"Hello\nworld, again"\n', 'id,by,v\n1,a,"Hello\nworld, again"\n', ''],
     ['id,v\r\n1,"a\n2,b"\r\n', 'id,v\n1,"a\n2,b"\n', ''],
     ['"id","v"\n"1","a\n2,b"\n', 'id,v\n1,"a\n2,b"\n', ''],
+    ['id,code\n1,  in\n2, one\n3, one\n', 'id,code\n1,"  in"\n2," one"\n3," one"\n', ''],
     ['ann,true\nbob,false\n', 'column_1,column_2\nann,true\nbob,false\n', 'looks like data'],
     ['Sales, 2024\nid,a,b\nx,y,z\n', 'id,a,b\nx,y,z\n', 'Line 1 is'],
     ['# shop\nname,v\n# of orders,2\nsum,3\n', 'name,v\n# of orders,2\nsum,3\n', 'Line 1 is'],
@@ -126,6 +127,9 @@ describe('a file with two plausible readings', () => {
     ['v\n"big\n12"\n', /lines 2 to 3/i, { '--quotes': 1, '--no-quotes': 2 }],
     ['# a\nid,v\n#1,a\n# b, c\n#2,b\n', /Line 4 .*# b, c/, { '--comments': 0, '--no-comments': 3 }],
     ['tag,v\nx,a\n#fun\n', /Line 3 .*#fun/, { '--comments': 1, '--no-comments': 2 }],
+    ['Name,,\nAnn,,\nCy,paid,cash\nDi,5,6\nEd,7,8\n', /Name.*Cy/s, { '--skip 0': 4, '--skip 2': 2 }],
+    ['Ann,,\nBob,,\nCy,paid,cash\nDi,5,6\nEd,7,8\n', /Ann.*Cy/s, { '--skip 0': 4, '--skip 2': 2 }],
+    ['1001\nid,name,score\n1003,cy,3\n1004,di,4\n', /1001.*id,name/s, { '--skip 1': 2 }],
     ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', /7,station.*id,a,b,c/s, { '--skip 1': 2 }],
     [
       'name,town\nann,Bern\ncy,Rome,x,y\ndi,Bonn,x,z\nem,Kiel,y,z\n',
@@ -231,6 +235,11 @@ describe('a file that a spreadsheet has saved', () => {
     expect((await run('--create')).stdout).toMatch(/price +DECIMAL\(18,2\).*\nsold +VARCHAR/)
     const { stdout } = await withFile('id;sold;kg\n1;1.234;1.234\n2;17;2.5\n').run('--create')
     expect(stdout).toMatch(/sold +VARCHAR.*\nkg +DOUBLE/)
+  })
+
+  it('keeps a comma as text where it may separate thousands', async () => {
+    const { stdout } = await withFile('id;sold;kg\n1;1,000;1,250\n2;12,500;0,500\n').run('--create')
+    expect(stdout).toMatch(/sold +VARCHAR.*thousands.*\nkg +DECIMAL/s)
   })
 
   it('reads no decimal comma in a column of whole numbers, or in a file with commas', async () => {

@@ -6,6 +6,7 @@ import { ambiguityError, isComment, isSpacedLine, usedWidth } from './ambiguity'
 import { createCsvScanner, type ScannedRecord } from './csv-scanner'
 import type { CsvShape } from './dialect'
 import { judgeFirstRow } from './infer-header'
+import { looksLikeNumberOrDate } from './infer-type'
 
 interface ShapeHints {
   /** The delimiters to try. The first one wins a tie. */
@@ -47,7 +48,8 @@ function rateDelimiter(sample: string, delimiter: string, hints: ShapeHints) {
   const split = parse(false).filter((row) => !isComment(row) && usedWidth(row.fields) > 1)
   // A space keeps a quote from opening, so only the first delimiter of a line is sure to be one.
   const spaced = split.filter(({ fields, quotedPositions }) => fields[1]?.[0] === ' ' && !quotedPositions.includes(1))
-  const isSpaced = spaced.length > split.length / 2 && spaced.some(isSpacedLine)
+  // If the first line has no such space, those below it belong to their values.
+  const isSpaced = spaced.length > split.length / 2 && spaced[0] === split[0] && spaced.some(isSpacedLine)
   const rows = parse(isSpaced)
   const body = rows.filter((row) => !isComment(row))
   const [start = 0, otherStart] = hints.skippedLines === undefined ? findStarts(rows, tableWidth(body), hints) : []
@@ -135,9 +137,13 @@ function findStarts(rows: readonly ScannedRecord[], width: number, hints: ShapeH
   if (title === undefined || first === undefined) return [top]
   const isHeader = judge(start) === 'header'
   // Above a table of texts, a title looks like a short row, unless a blank line or a usual heading follows it.
-  const isSetOff =
-    first.line - (rows[start - 1]?.line ?? 0) > 1 || first.fields.some((field) => USUAL_HEADING.test(field ?? ''))
-  if (start > top && !isHeader && !(judge(start) === 'text' && isSetOff)) return [top, start]
+  const hasGap = first.line - (rows[start - 1]?.line ?? 0) > 1
+  const isSetOff = hasGap || first.fields.some((field) => USUAL_HEADING.test(field ?? ''))
+  const titles = rows.slice(top, start).flatMap((row) => (isComment(row) ? [] : row.fields.join('').trim()))
+  const isCell = (words: string) => USUAL_HEADING.test(words) || looksLikeNumberOrDate(words)
+  const isColumn = titles.length > 1 && !isSetOff && titles.every((words) => !words.includes(' '))
+  const mayBeRows = isColumn || (!hasGap && titles.some(isCell))
+  if (start > top && (mayBeRows || (!isHeader && !(judge(start) === 'text' && isSetOff)))) return [top, start]
   if (named >= 0) return named === start ? [start] : [start, named]
 
   // The line may also be a title with several fields, above a header that fits the rows better.

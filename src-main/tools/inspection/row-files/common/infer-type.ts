@@ -4,6 +4,7 @@
 // produced it. The first remaining notation gives the type. Within one notation, different texts are different values,
 // so the type loses nothing. No notation of a number produces `007`, and none produces both `1` and `1.0`:
 // such columns stay text.
+import { getOrInsert } from '#base/collections'
 import { ExactNumber, exactJsonText } from '#base/strings/exact-json'
 import { decodeText } from '#base/strings/visible-text'
 import { cellText } from '#database/model/rows/cells'
@@ -181,10 +182,10 @@ export class TypeInference {
   #valueCount = 0
   #nullWord: string | undefined
   #hasBlank = false
-  /** The first number such as `1.234`, whose point may separate thousands. */
-  #groupedNumber: { readonly word: string; readonly line: number } | undefined
-  /** Whether another number shows that the column's points are decimal. */
-  #hasDecimalPoint = false
+  /** The first number such as `1.234` or `1,234`, whose mark may separate thousands, by that mark. */
+  readonly #groupedNumbers = new Map<string, { readonly word: string; readonly line: number }>()
+  /** The marks that another number shows to be decimal in this column. */
+  readonly #decimalMarks = new Set<string>()
   /** The value that eliminated the last notation. */
   #disqualifyingValue: { readonly word: string; readonly line: number; readonly isFirst: boolean } | undefined
   /** For each notation, a remark about the first value that an export would write differently. */
@@ -212,8 +213,12 @@ export class TypeInference {
       return
     }
     const value = field === undefined ? given : withDecimalPoint(field, this.#dialect)
-    if (field !== undefined && /^-?[1-9]\d{0,2}\.\d{3}$/.test(field)) this.#groupedNumber ??= { word: field, line }
-    else this.#hasDecimalPoint ||= field?.includes('.') === true
+    const mark = /[.,]/.exec(field ?? '')?.[0]
+    if (field !== undefined && mark !== undefined) {
+      if (/^-?[1-9]\d{0,2}[.,]\d{3}$/.test(field))
+        getOrInsert(this.#groupedNumbers, mark, () => ({ word: field, line }))
+      else this.#decimalMarks.add(mark)
+    }
     this.#valueCount += 1
     this.#candidates = this.#candidates.filter(({ fits }) => fits(value))
     if (this.#candidates.length === 0)
@@ -226,13 +231,14 @@ export class TypeInference {
     }
   }
 
-  /** Returns the type. In a file with semicolons, `1.234` may be a whole number, so its column stays text. */
+  /** Returns the type. In a file with semicolons, `1.234` and `1,234` may be whole numbers, so their column stays text. */
   result(): InferredType {
     const [notation] = this.#candidates
     if (notation === undefined || this.#valueCount === 0 || this.#nullWord !== undefined)
       return { sqlType: 'VARCHAR', remark: this.#explainTextFallback() }
-    if (this.#dialect.delimiter === ';' && !this.#hasDecimalPoint && this.#groupedNumber !== undefined)
-      return { sqlType: 'VARCHAR', remark: text('rowFiles.remark.thousands', this.#groupedNumber) }
+    const [, grouped] = [...this.#groupedNumbers].find(([mark]) => !this.#decimalMarks.has(mark)) ?? []
+    if (this.#dialect.delimiter === ';' && grouped !== undefined)
+      return { sqlType: 'VARCHAR', remark: text('rowFiles.remark.thousands', grouped) }
     const { sqlType } = notation
     const remarks = [
       sqlType.startsWith('BIGINT') ? text('rowFiles.remark.bigint') : undefined,
