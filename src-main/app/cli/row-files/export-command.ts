@@ -57,10 +57,11 @@ missing keys. Without the folder of a coordinator, the columns are unknown, and 
     if (printsJson && format !== 'json') {
       throw usageError(text('commandErrors.formatWithJson', { format }), text('commandErrors.formatWithJsonAdvice'))
     }
+    const form = { format, isExact: options.flag('exact') }
     let exportPromise: Promise<number> | undefined
     try {
       return await withClient(context, options, 'reads', (_client, { reader }) => {
-        exportPromise = exportTable(reader, name, format, options, context)
+        exportPromise = exportTable(reader, name, form, options, context)
         return exportPromise
       })
     } catch (thrown) {
@@ -74,7 +75,7 @@ missing keys. Without the folder of a coordinator, the columns are unknown, and 
 async function exportTable(
   reader: OperatedCluster,
   name: string,
-  format: RowFileFormat,
+  form: { readonly format: RowFileFormat; readonly isExact: boolean },
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<number> {
@@ -90,13 +91,7 @@ async function exportTable(
   expectDefinition(client, table)
   const readOptions = { snapshot, required, signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
-  const source = await createTableSource(
-    client,
-    table,
-    { format, isExact: options.flag('exact') },
-    scan,
-    context.signal,
-  )
+  const source = await createTableSource(client, table, form, scan, context.signal)
   const status = await exportFile(reader, { ...source, ranges, snapshot }, options, context)
   for (const loss of source.losses()) context.output.note(loss)
   if (!options.flag('format') && !options.flag('json')) noteFormat(exportPath(options) ?? '', context)
