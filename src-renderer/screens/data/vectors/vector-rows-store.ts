@@ -6,8 +6,7 @@ import { text } from '#renderer/locales/text'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import type { VectorPage } from '#tools/inspection/vectors/vector-view-types'
-import type { VectorRowView } from '#tools/inspection/vectors/vector-view-types'
+import type { VectorPage, VectorRowView } from '#tools/inspection/vectors/vector-view-types'
 import { formatScalar } from './vector-text'
 
 const PAGE_ROWS = 200
