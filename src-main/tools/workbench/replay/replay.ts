@@ -12,6 +12,7 @@ import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import { wrongAnswerTitle } from '../common/finding-steps'
 import { contentOf, readContent, type EngineContent } from '../operations/content'
+import { describeEngineError } from '../operations/engine-error'
 import { launcherIn, launcherOn, SIMULATED_DIRECTORY } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
 import { describeDifference, formatBeginning } from '../operations/format-answers'
@@ -58,6 +59,8 @@ export const replay =
         .filter(knownSnapshotFilter()),
       ...fullScans({ columnFamilies }).map((operation) => ({ operation, demanded: undefined })),
     ]
+    const quotedOperations =
+      operations.length > MAX_QUOTED_OPERATIONS ? undefined : formatOperations({ columnFamilies, operations, expected })
     let hasFailed = false
     const notes = new Map<string, Text>()
     for (const [index, { operation, demanded }] of steps.entries()) {
@@ -75,10 +78,6 @@ export const replay =
       if (!isCorrect && !hasFailed) {
         hasFailed = true
         const title = wrongAnswerTitle(formatOperation(operation), actualText)
-        const quotedOperations =
-          operations.length > MAX_QUOTED_OPERATIONS
-            ? undefined
-            : formatOperations({ columnFamilies, operations, expected })
         const details =
           demanded === undefined && 'answer' in actual
             ? describeDifference(modelOutcome.answer, actual.answer, operation.kind === 'get' ? operation.keys : [])
@@ -111,7 +110,9 @@ export const replay =
       if ('answer' in actual) poisonAnswer(actual.answer)
     }
     doing(() => text('engines.itsClosing'))
-    await session.close({ flush: false }).catch(() => undefined)
+    await session.close({ flush: false }).catch((thrown: unknown) => {
+      if (!hasFailed) report({ title: describeEngineError(thrown), operations: quotedOperations })
+    })
     return { checks: operations.length, notes: [...notes.values()] }
   }
 

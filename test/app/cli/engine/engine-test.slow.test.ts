@@ -71,14 +71,17 @@ describe('engine test', () => {
     expect([status, stdout]).toEqual([1, expect.stringMatching(/disk-faults.*It is closed\..*FAILED +corruption/s)])
   })
 
-  it('names the operation that an engine cannot do, such as to open its own files', async () => {
+  it('names the operation that an engine cannot do, such as to close after a reopening', async () => {
     const files = '(await options.disk.list(options.directory)).length > 0'
     const path = await changedExample(
       'closes-once.mjs',
       `if (${files}) { engine.close = () => { throw new Error('It is closed.') } }`,
     )
     const { status, stdout } = await commands.run('engine', 'test', path, ...oneSeed)
-    expect([status, stdout]).toEqual([1, expect.stringMatching(/The engine fails during: reopen.*It is closed\./s)])
+    const finding = /failed to close: .It is closed \(closes-once\.mjs:2\).*1\. reopen/s
+    expect([status, stdout]).toEqual([1, expect.stringMatching(finding)])
+    const replay = await commands.run('engine', 'replay', /saved as (\S+)/.exec(stdout)?.[1] ?? '', '--engine', path)
+    expect([replay.status, replay.stdout]).toEqual([1, expect.stringContaining('It is closed')])
   })
 
   it('says so if the user has ended the confinement', async () => {
