@@ -18,7 +18,8 @@ export const en = {
     comments: 'Under "Lines with #", choose what they are.',
   },
   addOption: {
-    start: 'Add --skip {above} to keep both lines, or --skip {otherAbove} to begin with the later one.',
+    start:
+      'Add --skip {above} to keep both lines, or --skip {otherAbove} to begin with the later one. If the file has only one column, add --delimiter ";" instead.',
     header: 'Add --header or --no-header.',
     quotes: 'Add --quotes if they are one row, or --no-quotes if quotes are ordinary characters.',
     comments: 'Add --comments to skip all lines that begin with #, or --no-comments to import them.',
@@ -28,7 +29,7 @@ export const en = {
   damagedGzip:
     'The gzip file cannot be unpacked. It may be damaged or cut off. Get it again, or try to unpack it with gunzip.',
   notJsonRows:
-    'The file is JSON, but not a list of rows. It must be an array of objects, or have one object on each line.',
+    'The file is JSON, but not a list of rows. It must be an array of objects, or have one object on each line, as "jq -c" writes them.',
   unknownEncoding: 'There is no encoding {encoding}. Choose one such as utf-8, latin1 or gbk.',
   wrongEncoding: 'This row is not {encoding} text.',
   unmarkedUtf16: 'The file is not UTF-8 text. It may be UTF-16 without a byte order mark. Save it as UTF-8.',

@@ -19,7 +19,8 @@ export const zhCN: Texts<typeof en> = {
     comments: '请在“以 # 开头的行”中选择它们的含义。',
   },
   addOption: {
-    start: '加上 --skip {above} 可保留这两行，加上 --skip {otherAbove} 则从后一行开始。',
+    start:
+      '加上 --skip {above} 可保留这两行，加上 --skip {otherAbove} 则从后一行开始。如果文件只有一列，请改用 --delimiter ";"。',
     header: '请加上 --header 或 --no-header。',
     quotes: '如果是一行数据，请加上 --quotes；如果引号是普通字符，请加上 --no-quotes。',
     comments: '加上 --comments 可跳过所有以 # 开头的行，加上 --no-comments 则导入它们。',
@@ -27,7 +28,7 @@ export const zhCN: Texts<typeof en> = {
   strayLineBreak:
     '第 {line} 行（{words}）可能是一行数据，也可能是多行，因为其中的换行符与文件所用的不同。请用同一种换行符保存文件，或给该值加上引号。',
   damagedGzip: '无法解压该 gzip 文件，它可能已损坏或被截断。请重新获取，或尝试用 gunzip 解压。',
-  notJsonRows: '该文件是 JSON，但不是数据行的列表。它必须是对象数组，或每行一个对象。',
+  notJsonRows: '该文件是 JSON，但不是数据行的列表。它必须是对象数组，或每行一个对象（如“jq -c”的输出）。',
   unknownEncoding: '没有名为 {encoding} 的编码。请选择 utf-8、latin1、gbk 等编码。',
   wrongEncoding: '此行不是 {encoding} 文本。',
   unmarkedUtf16: '该文件不是 UTF-8 文本，可能是没有字节顺序标记的 UTF-16。请将它另存为 UTF-8。',

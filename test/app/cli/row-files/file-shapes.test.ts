@@ -10,6 +10,13 @@ function withFile(content: string) {
 }
 
 describe('the shape of an imported file', () => {
+  it('names the option that reads a single column of decimal commas', async () => {
+    const { run, exported } = withFile('price\n1,5\n2,25\n')
+    expect((await run('--create')).stderr).toContain('--delimiter ";"')
+    await run('--create', '--delimiter', ';')
+    expect(await exported()).toContain('2.25')
+  })
+
   it.each([
     ['a comment', '# made by hand\n', 'Line 1 is'],
     ['a comment with as many fields as a row', '# made by hand, today\n', 'Line 1 is'],
