@@ -20,10 +20,12 @@ const { kvGet } = StoreService.method
 it('closes idle connections before the process has no descriptors left, but never one with a call', async () => {
   const warnings: SandboxError[] = []
   const sockets = new Set<Socket>()
+  let hasCall = false
   let answer: () => void = () => undefined
   const answered = new Promise<void>((resolve) => (answer = resolve))
   const registry = storeRegistry({
     kvGet: async ({ key }) => {
+      hasCall = true
       if (text(key) === 'slow') await answered
       return { value: key }
     },
@@ -42,6 +44,7 @@ it('closes idle connections before the process has no descriptors left, but neve
   }
   closers.push(() => server.closeNow())
   const slow = channels().unary(kvGet, getRequest('slow'))
+  await expect.poll(() => hasCall).toBe(true)
   let closed = 0
   for (let count = 0; count < 2 * LIMIT; count += 1) {
     const socket = connect(server.port, '127.0.0.1')
