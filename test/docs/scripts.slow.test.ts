@@ -52,7 +52,8 @@ it('finds only scripts and options in documents that exist', () => {
         /\bnpm (?:run |(?=start|test))((?:bench|suite) -- \w[\w-]*|[\w:-]+)(.*)/.exec(line) ?? []
       if (name === undefined || name.endsWith(' NAME')) return []
       const known: readonly string[] = ['--help', ...(helps.get(name)?.match(/--[a-z][\w-]*/g) ?? [])]
-      const options = rest.match(/--[a-z][\w-]*/g) ?? []
+      // The word after --chromium is its value: a switch of Chromium.
+      const options = rest.replaceAll(/(?<=--chromium) \S+/g, '').match(/--[a-z][\w-]*/g) ?? []
       return (name in scripts || helps.has(name)) && options.every((option) => known.includes(option))
         ? []
         : [`${document.path}: ${line}`]
