@@ -38,7 +38,7 @@ describe('a table that has lost a region', () => {
     ['doctor', PAIRS, 5],
     ['doctor', VECTORS, 5],
     ['search items --vector [1,2]', VECTORS, 3],
-    ['scan --table items --count', VECTORS, 3],
+    ['scan --table items --count', VECTORS, 1],
     ['table export items', VECTORS, 1],
     ['table show items', PAIRS, 0],
     ['table show items', VECTORS, 0],
