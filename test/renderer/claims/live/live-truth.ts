@@ -78,9 +78,13 @@ export class LiveTruth extends Truth {
       .filter(({ regionId, storeId }) => regionId === this.regionId && storeId === idOf(store))
       .flatMap(({ entries }) => entries)
       .find((each) => each.index === index && each.term <= term)
-    // The store may be killed before it appends the write.
-    if (appended === undefined && role === 'follower' && this.leader?.term === term)
-      return this.entry(this.leader.storeId, index)
+    // The store may be killed before it appends the write, which it has from the leader of its own term.
+    if (appended === undefined && role === 'follower') {
+      const sender = this.replicas.find(({ storeId }) =>
+        this.ever(storeId, (then) => then.role === 'leader' && then.term === term),
+      )
+      if (sender !== undefined && sender.storeId !== idOf(store)) return this.entry(sender.storeId, index)
+    }
     const call = this.program.calls.findLast(({ at, storeId }) => at <= this.event && storeId === idOf(store))
     const [key, value] = Object.entries(call?.rows ?? {})[0] ?? []
     return (
