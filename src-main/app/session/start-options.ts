@@ -24,7 +24,7 @@ export interface StartOptions extends Omit<OpenRequest, 'where'> {
   readonly item: string | undefined
   /** Whether to open a cluster, which `--no-cluster` turns off. */
   readonly opensCluster: boolean
-  /** Whether the program's ports serve other accounts, whichever cluster it opens later. */
+  /** Whether the program's ports serve other accounts, for each cluster that it opens later. */
   readonly allowOtherAccounts?: boolean | undefined
 }
 

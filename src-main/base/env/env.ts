@@ -22,7 +22,7 @@ export interface Env {
   readonly openFiles?: () => OpenFiles | undefined
 }
 
-/** Tells files from their copies. Paths are Disk paths, and a file that cannot be examined gives no evidence. */
+/** Distinguishes files from their copies. Paths are Disk paths, and a file that cannot be examined gives no evidence. */
 export interface FileOrigins {
   /** Returns a text that changes when the file is written or replaced, but not when its folder is renamed. */
   stampOf(path: string): Promise<string | undefined>

@@ -5,14 +5,14 @@ import { markText } from './spreadsheet-text'
 export const csvLine = (fields: ReadonlyArray<string | null>, delimiter = ','): string =>
   [...csvParts(fields, delimiter)].join('')
 
-/** Formats a header. A single heading gets quotes, because nothing else could tell an import that those of a row are no stray ones. */
+/** Formats a header. A single heading gets quotes, so that an import does not take the quotes of a row for stray ones. */
 export const csvHeader = (names: readonly string[], delimiter: string): string =>
   names.length === 1 ? `"${names.join('').replaceAll('"', '""')}"\r\n` : csvLine(names, delimiter)
 
 /** Yields a {@link csvLine} in short parts. It writes bytes as `0x` and hex. */
 export function* csvParts(fields: ReadonlyArray<string | Uint8Array | null>, delimiter: string): Iterable<string> {
   const form = { delimiter, lineBreak: '\r\n', width: fields.length }
-  // Quotes around every field tell an import that none of them is a stray one.
+  // If every field has quotes, an import takes none of them for a stray one.
   const quotesAll = fields.some((field) => typeof field === 'string' && mayHoldRows(field, form))
   // In a single column, an import would take another delimiter for that of the file.
   const needsQuotes = (field: string) =>

@@ -27,7 +27,7 @@ import {
 import { countVectors, scanVectors, vectorRangesOf, type VectorListOptions } from './vectors/vector-reads'
 import type { VectorTable } from './vectors/vector-table'
 
-/** What a later {@link ClusterSnapshot} needs to continue an earlier one. */
+/** The state that a later {@link ClusterSnapshot} needs to continue an earlier one. */
 export interface SnapshotState extends TransactionalState {
   readonly points?: readonly ReadPoint[] | undefined
   /** The regions before the first row. A page has none. */

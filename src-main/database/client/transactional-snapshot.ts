@@ -37,7 +37,7 @@ interface OracleState {
   readonly bound: bigint
 }
 
-/** What a later {@link TransactionalSnapshot} needs to continue an earlier one. */
+/** The state that a later {@link TransactionalSnapshot} needs to continue an earlier one. */
 export interface TransactionalState {
   /** The timestamp at which transactions are read. */
   readonly timestamp?: bigint | undefined

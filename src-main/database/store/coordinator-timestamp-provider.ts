@@ -106,7 +106,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
 
   async #nextFresh(afterTs: bigint): Promise<bigint> {
     const ts = await this.fresh()
-    // Another region can have got a later one meanwhile. Whatever is above `ts` is fresh, too.
+    // Another region can have got a later one meanwhile. Any timestamp above `ts` is fresh, too.
     if (ts <= afterTs || ts <= this.#lastTimestamp) return this.#takeCached(afterTs) ?? this.#waitForTimestamp(afterTs)
     return (this.#lastTimestamp = ts)
   }

@@ -182,7 +182,7 @@ async function add(): Promise<void> {
 
 async function edit(): Promise<void> {
   if (rowsView.value?.finishEdit() === false) return
-  // The form must begin with the values that are still being saved. The user may go on in the grid meanwhile.
+  // The form must begin with the values that are still being saved. The user may keep typing in the grid meanwhile.
   const editedKeyHex = keyHex.value
   await changes.settled()
   if (keyHex.value !== editedKeyHex || rowsView.value?.isEditingCell() === true) return

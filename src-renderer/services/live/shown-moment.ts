@@ -39,7 +39,7 @@ function endingBeforeElection(moments: readonly Moment[]): Moment | undefined {
 
 /**
  * Keeps the position among the moments. It follows the newest one, until the user goes back. It stays at an ending until
- * the user goes on.
+ * the user continues.
  * @param subjectKey identifies the log, the region and the request. A position survives a reload with the same ones.
  */
 export function useShownMoment(moments: Readonly<Ref<readonly Moment[]>>, subjectKey: () => string) {

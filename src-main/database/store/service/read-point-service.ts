@@ -11,7 +11,7 @@ import { checkEpoch, checkState, requireRegion } from './request-checks'
 
 const MAX_LEASE_MS = 30_000
 
-/** Creates the handler that tells a client at which timestamp to read a region. client/read-points.ts explains its use. */
+/** Creates the handler that gives a client the timestamp at which to read a region. client/read-points.ts explains its use. */
 export function createReadPointService({
   clock,
   regions,

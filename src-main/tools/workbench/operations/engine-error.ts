@@ -5,7 +5,7 @@ import { english, text } from '#locales/tools/workbench-text'
 
 const errorsOfEngines = new WeakSet<object>()
 
-/** Records that an error has come out of the engine. Its code cannot tell, because an engine passes on the errors of our disk. */
+/** Records that an error has come out of the engine. Its code does not show that, because an engine passes on the errors of our disk. */
 export function blameEngine(error: Error): Error {
   errorsOfEngines.add(error)
   return error
