@@ -124,14 +124,19 @@ export function fingerprint(inputs = BUILD_INPUTS) {
 /**
  * Installs the packages if there are none, and builds the program if its sources have changed since the last build.
  *
- * @param {{ anyBuildWillDo?: boolean }} options with `anyBuildWillDo`, only if there is no build at all
+ * @param {{ anyBuildWillDo?: boolean, anyPackagesWillDo?: boolean }} options with `anyBuildWillDo`, only if there is no build
+ * at all. `anyPackagesWillDo` accepts packages that differ from the lock file, which another project's settings can turn off
  * @throws {UserError} if the packages cannot be installed or the build fails; npm or the compiler has then printed the reason
  */
-export async function buildWhenStale({ anyBuildWillDo = false } = {}) {
-  if (!hasSources) return
-  await ensurePackages()
+export async function buildWhenStale({ anyBuildWillDo = false, anyPackagesWillDo = false } = {}) {
+  const isBuilt = () => BUILD_OUTPUTS.every((path) => existsSync(join(outDir, path)))
+  if (!hasSources) {
+    if (isBuilt()) return
+    throw new UserError('The package was installed without its build. Install it again with --ignore-scripts=false.')
+  }
+  if (!anyPackagesWillDo || needsInstall()) await ensurePackages()
   const isUsable = () =>
-    BUILD_OUTPUTS.every((path) => existsSync(join(outDir, path))) &&
+    isBuilt() &&
     (anyBuildWillDo || (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === fingerprint()))
   if (isUsable()) return
   mkdirSync(outDir, { recursive: true })
