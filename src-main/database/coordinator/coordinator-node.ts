@@ -221,7 +221,7 @@ export class CoordinatorNode {
     this.#serviceContext = this.#createServiceContext(machine)
     this.#duties?.onRoleChanged(this.#leadership.ledTerm)
     if (coordinators[0]?.id === this.options.coordinatorId)
-      this.#campaignUntilLeader(isNewGroup(node) ? Infinity : RESTART_CAMPAIGNS)
+      this.#campaignUntilElection(isNewGroup(node) ? Infinity : RESTART_CAMPAIGNS)
   }
 
   /**
@@ -341,15 +341,18 @@ export class CoordinatorNode {
   }
 
   /**
-   * Campaigns until there is a leader: the others may still be starting. After a restart, its log may be too old to win; then the
+   * Campaigns until an election has begun: the others may still be starting. After a restart, its log may be too old to win; then the
    * others' election timeouts decide. Pre-votes protect an existing leader.
    */
-  #campaignUntilLeader(attempts: number): void {
+  #campaignUntilElection(attempts: number): void {
     const { clock } = this.options.env
+    const firstTerm = this.#leadership.node?.term
     let attemptsLeft = attempts
     const campaign = (): void => {
       const { node } = this.#leadership
       if (node === undefined || node.leader !== 0 || attemptsLeft === 0) return
+      // A new term means that the others are voting. With slow disks or messages, each campaign would end the last one.
+      if (node.term !== firstTerm) return
       attemptsLeft -= 1
       node.campaign()
       this.#campaignTimer = clock.setTimer(CAMPAIGN_PAUSE_MS, campaign)
