@@ -136,8 +136,7 @@ export async function buildWhenStale({ anyBuildWillDo = false, anyPackagesWillDo
   }
   if (!anyPackagesWillDo || needsInstall()) await ensurePackages()
   const isUsable = () =>
-    isBuilt() &&
-    (anyBuildWillDo || (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === fingerprint()))
+    isBuilt() && (anyBuildWillDo || (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === fingerprint()))
   if (isUsable()) return
   mkdirSync(outDir, { recursive: true })
   await withLock(join(outDir, '.build-lock'), async () => {
