@@ -3,13 +3,15 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { needs } from '../support/capabilities'
+import { nightly } from '../support/thorough'
 import { defects } from './engines/defects.mjs'
 import { reportedDefects } from './engines/reported-defects.mjs'
 import { thresholdDefects } from './engines/threshold-defects.mjs'
 
 const here = import.meta.dirname
 
-it('has defects that fit the present code of the program', await needs('git'), () => {
+// Most refactorings break one of the patches, and only `npm run suite -- planted` uses them.
+it('has defects that fit the present code of the program', { ...(await needs('git')), ...nightly }, () => {
   const patches = readdirSync(join(here, 'cluster')).map((file) => join(here, 'cluster', file))
   for (const patch of patches)
     expect(() => execFileSync('git', ['apply', '--check', '-C1', patch]), patch).not.toThrow()
