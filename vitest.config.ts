@@ -6,6 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { stageCodePlugin } from './src-main/app/browser/collect-stage-code.js'
 
 const slowTests = 'test/**/*.slow.test.ts'
+const realTests = 'test/**/*.real.test.ts'
 
 const shared = {
   // A process runs many files, because loading the modules for each takes longer than most tests.
@@ -21,6 +22,7 @@ const shared = {
 const inNode = {
   ...shared,
   environment: 'node',
+  runner: './test/support/failure-evidence.ts',
   alias: { electron: join(import.meta.dirname, 'test/support/fake-electron.ts') },
 } as const
 
@@ -34,6 +36,10 @@ const inPage = {
   execArgv: 'localStorage' in globalThis ? ['--no-experimental-webstorage'] : [],
 }
 
+/** CI gives these tests only the processor time that others leave, so their time limits do nothing but end a hang. */
+const deterministic = { testTimeout: 900_000, hookTimeout: 900_000, expect: { poll: { timeout: 300_000 } } }
+const refuseRealTime = 'test/support/refuse-real-time.ts'
+
 /** The window's tests are the slowest, so they start first. Otherwise one processor would be idle at the end. */
 class WindowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -43,9 +49,9 @@ class WindowFirst extends BaseSequencer {
 }
 
 /**
- * `node` runs without a page, `renderer` tests components in a DOM, `window` tests the built program in Electron and a
- * browser. `slow` and `slow-renderer` have the tests that `npm test` leaves to `npm run test:slow`. `test/run.mjs` builds
- * first.
+ * `npm test` runs three projects: `node` without a page, `renderer` with components in a DOM, and `window` with the built
+ * program. The other tests are in two lanes: `slow` and `slow-renderer` are deterministic, and `real` runs in real time.
+ * `test/run.mjs` builds first.
  */
 export default defineConfig({
   test: {
@@ -68,7 +74,7 @@ export default defineConfig({
           // V8 stops optimising regular expressions once a process has many. Some then overflow the stack on long texts.
           execArgv: ['--no-regexp-optimization'],
           include: ['test/**/*.test.ts'],
-          exclude: ['test/renderer/**', 'test/window/**', slowTests],
+          exclude: ['test/renderer/**', 'test/window/**', slowTests, realTests],
         },
       },
       {
@@ -86,11 +92,37 @@ export default defineConfig({
           },
         },
       },
-      { test: { ...inNode, name: 'window', include: ['test/window/**/*.test.ts'], exclude: [slowTests] } },
-      { test: { ...inNode, name: 'slow', include: [slowTests], exclude: ['test/renderer/**'] } },
+      { test: { ...inNode, name: 'window', include: ['test/window/**/*.test.ts'], exclude: [slowTests, realTests] } },
+      {
+        test: {
+          ...inNode,
+          ...deterministic,
+          name: 'slow',
+          setupFiles: refuseRealTime,
+          include: [slowTests],
+          exclude: ['test/renderer/**'],
+        },
+      },
       {
         plugins: [vue(), stageCodePlugin(import.meta.dirname)],
-        test: { ...inPage, name: 'slow-renderer', include: ['test/renderer/**/*.slow.test.ts'] },
+        test: {
+          ...inPage,
+          ...deterministic,
+          name: 'slow-renderer',
+          setupFiles: [inPage.setupFiles, refuseRealTime],
+          include: ['test/renderer/**/*.slow.test.ts'],
+        },
+      },
+      {
+        test: {
+          ...inNode,
+          name: 'real',
+          include: [realTests],
+          // A cluster and a browser together keep two processors busy.
+          maxWorkers: '50%',
+          // Vitest needs a group of its own for a project with another number of workers.
+          sequence: { groupOrder: 1 },
+        },
       },
     ],
   },

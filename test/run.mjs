@@ -1,5 +1,5 @@
 // `npm test`: builds, then runs the tests that can run on this machine, in a virtual display where there is no other.
-// `npm run test:slow` runs `*.slow.test.ts`.
+// `npm run test:slow` runs `*.slow.test.ts`, and `npm run test:real` runs `*.real.test.ts`.
 // What could not run is listed with its reason. Arguments go to vitest.
 //
 // An old Node must be able to parse the modules that are imported before its version is checked.

@@ -5,7 +5,7 @@ on:
   workflow_call:
     inputs:
       thorough:
-        description: Whether to run all cases of the slow tests, and to search with new seeds
+        description: Whether to run all cases of the tests, and to search with new seeds
         type: boolean
         default: false
 
@@ -59,3 +59,10 @@ jobs:
       - run: .ci/run "$STEP"
         env:
           STEP: ${{ matrix.step }}
+      - name: Keep the output, the durations and the evidence of failed tests
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: results-of-step-${{ strategy.job-index }}
+          path: test-results
+          retention-days: 14

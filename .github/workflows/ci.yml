@@ -27,6 +27,13 @@ jobs:
       - run: npm test
         env:
           REQUIRED_CAPABILITIES: electron,chromium,display,rocksdb
+      - name: Keep the output, the durations and the evidence of failed tests
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: results-on-${{ matrix.system }}
+          path: test-results
+          retention-days: 14
 
   checks:
     uses: ./.github/workflows/checks.yml

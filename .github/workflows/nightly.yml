@@ -1,4 +1,4 @@
-# Runs the slow tests with all their cases, and searches with new seeds.
+# Runs the tests with all their cases, and searches with new seeds.
 name: Nightly
 
 on:

@@ -37,7 +37,7 @@ jobs:
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Start the program, and write a row
         shell: bash
-        run: npm run test:slow -- test/installer
+        run: npm run test:real -- test/installer
         env:
           REQUIRED_CAPABILITIES: electron,display,rocksdb
       - run: npm run dist

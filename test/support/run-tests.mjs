@@ -1,24 +1,26 @@
 import { spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { buildWhenStale, generate, projectDir } from '#app/launcher/build.mjs'
 import { findElectron } from '#app/launcher/electron.mjs'
 
-const usage = `Usage: npm test -- [FILE ...] [options]           all tests except the slow ones
-       npm run test:slow -- [FILE ...] [options]  the slow ones
+const usage = `Usage: npm test -- [FILE ...] [options]           the quick tests
+       npm run test:slow -- [FILE ...] [options]  the long tests that do not depend on real time
+       npm run test:real -- [FILE ...] [options]  the tests with real clusters, processes and browsers
        npm test -- --coverage [FILE ...]          as npm test, and writes a report to test-results/coverage
 Installs and builds what is missing, and runs the tests whose paths contain a FILE, or all.
 
   -t TEXT         only tests whose names contain it
-  --project NAME  node, renderer, window, slow or slow-renderer
-  --maxWorkers=N  how many files run at a time (default: one for each processor, and one more for the slow tests)
+  --project NAME  node, renderer, window, slow, slow-renderer or real
+  --maxWorkers=N  how many files run at a time (default: one for each processor, and half as many for test:real)
 
 All options go to vitest. To see the others: npx vitest --help`
 
+const QUICK_PROJECTS = ['node', 'renderer', 'window']
+
 /**
- * Builds if necessary, and runs vitest, in a virtual display if the machine has none. Without `--project` it skips
- * the slow tests.
+ * Builds if necessary, and runs vitest, in a virtual display if the machine has none. Without `--project` it runs
+ * the quick tests.
  * @param {readonly string[]} vitestArguments
  * @returns {Promise<number>} the exit status
  * @throws {UserError} when the packages cannot be installed or the build fails
@@ -33,17 +35,18 @@ export async function runTests(vitestArguments) {
   await generate()
   const vitest = [join(projectDir, 'node_modules/vitest/vitest.mjs'), 'run']
   const reporters = ['--reporter=default', '--reporter=./test/support/summary-reporter.ts']
-  const projects = vitestArguments.some((argument) => argument.startsWith('--project')) ? [] : ['--project', '!slow*']
+  const project = /(?:^| )--project[ =]([\w-]+)/.exec(vitestArguments.join(' '))?.[1]
+  const projects = project === undefined ? QUICK_PROJECTS.map((name) => `--project=${name}`) : []
   // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is skipped.
   if (vitestArguments.length === 0) await findElectron().catch(() => undefined)
-  // Many slow tests wait for real timeouts, during which a processor would be idle.
-  const needsSpareWorker =
-    vitestArguments.includes('slow') && !vitestArguments.some((argument) => argument.startsWith('--maxWorkers'))
-  const workers = needsSpareWorker ? [`--maxWorkers=${availableParallelism() + 1}`] : []
-  const command = [process.execPath, ...vitest, ...reporters, ...projects, ...workers, ...vitestArguments]
+  const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
   const [program, ...programArguments] =
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
-  const env = { ...process.env }
+  /** @type {NodeJS.ProcessEnv} */
+  const env = {
+    ...process.env,
+    DURATIONS_FILE: join(projectDir, 'test-results', `durations-${project ?? 'quick'}.txt`),
+  }
   if (vitestArguments.some((argument) => argument.startsWith('--coverage'))) env.COVERAGE = '1'
   return await new Promise((done, failed) => {
     const child = spawn(program, programArguments, { cwd: projectDir, env, stdio: 'inherit' })

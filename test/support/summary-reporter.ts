@@ -1,3 +1,5 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { Reporter, TestModule, TestRunEndReason } from 'vitest/node'
 
 const countOf = (title: string, entries: ReadonlyMap<string, number>) =>
@@ -5,18 +7,17 @@ const countOf = (title: string, entries: ReadonlyMap<string, number>) =>
 
 const SLOWEST_FILES = 10
 
-function slowestOf(modules: readonly TestModule[]): readonly string[] {
-  if (modules.length <= SLOWEST_FILES) return []
-  const slowest = modules
+/** Returns a line for each file with its duration, the slowest first. */
+function durationsOf(modules: readonly TestModule[]): readonly string[] {
+  return modules
     .map((module) => ({ file: module.relativeModuleId, seconds: module.diagnostic().duration / 1000 }))
     .sort((one, other) => other.seconds - one.seconds)
-    .slice(0, SLOWEST_FILES)
-  return ['', 'Slowest files:', ...slowest.map(({ file, seconds }) => `${seconds.toFixed(0).padStart(5)} s  ${file}`)]
+    .map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)
 }
 
 /**
- * Prints the ten slowest files, why tests were skipped, and the totals. With CI=true, a test that is skipped without
- * the functions of `skip.ts` fails the run.
+ * Prints the ten slowest files, why tests were skipped, and the totals. It writes the durations of all files to the file
+ * in DURATIONS_FILE. With CI=true, a test that is skipped without the functions of `skip.ts` fails the run.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[], reason: TestRunEndReason): void {
@@ -44,8 +45,14 @@ export default class SummaryReporter implements Reporter {
       }
     }
     if (reason === 'interrupted') failed += 1
+    const durations = durationsOf(modules)
+    const durationsFile = process.env['DURATIONS_FILE']
+    if (durationsFile !== undefined) {
+      mkdirSync(dirname(durationsFile), { recursive: true })
+      writeFileSync(durationsFile, `${durations.join('\n')}\n`)
+    }
     const lines = [
-      ...slowestOf(modules),
+      ...(durations.length > SLOWEST_FILES ? ['', 'Slowest files:', ...durations.slice(0, SLOWEST_FILES)] : []),
       ...countOf('Skipped on this machine:', expectedSkips),
       ...countOf(skipIsFailure ? 'Skipped, which counts as failed where CI=true:' : 'Skipped:', skips),
     ]

@@ -3,7 +3,7 @@ import { STATUS_AFTER_SIGTERM } from '../support/cluster-process'
 import { beginJourney, takeFirstSteps } from './support/journey'
 import { windowOrBrowser } from './support/window-hosts'
 
-// journey.slow.test.ts continues it in a browser, which has the same pages.
+// journey.real.test.ts continues it in a browser, which has the same pages.
 describe.each(await windowOrBrowser())('a first-time user in $name', (host) => {
   const journey = beginJourney(host)
   takeFirstSteps(journey)

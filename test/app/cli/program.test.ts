@@ -6,7 +6,7 @@ import { requireCapability } from '#test/support/capabilities'
 import { startCluster, STATUS_AFTER_SIGTERM } from '#test/support/cluster-process'
 import { runProgram } from './program'
 
-// commands.slow.test.ts tests all commands in this process, program.slow.test.ts more of them in processes of their own.
+// commands.slow.test.ts tests all commands in this process, program.real.test.ts more of them in processes of their own.
 it('starts a cluster that other processes use, and that keeps its data until the next start', async (context) => {
   await requireCapability(context, 'rocksdb')
   const root = await mkdtemp(join(tmpdir(), 'dingo-program-'))

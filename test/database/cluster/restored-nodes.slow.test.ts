@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Disk } from '#base/env'
-// Nodes whose folders are replaced by older copies, in the simulation. restored-folders.slow.test.ts has the cases that
+// Nodes whose folders are replaced by older copies, in the simulation. restored-folders.real.test.ts has the cases that
 // need one real disk for all nodes.
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { DefinedTable } from '#database/client/table-client'

@@ -4,7 +4,7 @@ import { simulateCluster } from '#tools/simulation/cluster/simulate-cluster'
 import { plantDingoDefects } from './plant-defects'
 
 const EVENTS = 20_000
-const seeds = Array.from({ length: isThorough ? 60 : 8 }, (_, number) => String(number + 1))
+const seeds = Array.from({ length: isThorough ? 60 : 2 }, (_, number) => String(number + 1))
 
 it(
   "the client keeps snapshot isolation on stores with DingoDB's defects",

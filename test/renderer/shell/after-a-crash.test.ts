@@ -7,7 +7,7 @@ import { useWorkbenchStore } from '#renderer/services/stores/workbench-store'
 import LabGuard from '#renderer/shell/lab/LabGuard.vue'
 import { FakeApi } from '../support/fake-api'
 
-// A page that has crashed is one that never cleans up. test/window/website-workbench.slow.test.ts crashes a real one.
+// A page that has crashed is one that never cleans up. test/window/website-workbench.real.test.ts crashes a real one.
 
 let api: FakeApi
 

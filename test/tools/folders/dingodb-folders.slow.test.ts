@@ -9,6 +9,7 @@ import { runProgram } from '#test/app/cli/program'
 import { CommandLine } from '#test/app/cli/support'
 import type { Files } from '#test/database/raw-engines/support/damaged-files'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
+import { isThorough } from '#test/support/thorough'
 import { accessTo, dingoFolders, expectNoSilentDamage, FIXTURES, open, rowsOf, stateOf, writeFiles } from './support'
 
 interface ExpectedStore {
@@ -266,7 +267,11 @@ describe('damaged folders of DingoDB', () => {
   })
 
   it('give no wrong row without a warning after random damage', async () => {
-    await expectNoSilentDamage(await dingoFolders('store-killed', 'coordinator'), ['store-killed', 'coordinator'], 400)
+    await expectNoSilentDamage(
+      await dingoFolders('store-killed', 'coordinator'),
+      ['store-killed', 'coordinator'],
+      isThorough ? 400 : 60,
+    )
   })
 
   it('report an older write-ahead log that is gone, although one column family has flushed all of it', async () => {

@@ -8,6 +8,7 @@ import type { RawEngineLimits } from '#database/raw-engines/limits'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineModule, StorageEngine } from '#database/raw-engines/module/storage-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
+import { isThorough } from '#test/support/thorough'
 import { explainRefusedBatch } from '#tools/workbench/declared-limits'
 import { findingInEnglish, runNames } from '#tools/workbench/run-events'
 import { lsmEngine } from './planted/lsm-engine'
@@ -36,7 +37,7 @@ const limitedEngine = (declared: Partial<RawEngineLimits>): EngineModule => ({
 })
 
 it.each(runNames)('%s respects the limits that an engine declares for its batches', async (run) => {
-  const seeds = run === 'volume' ? [1, 2] : [1, 2, 3, 4]
+  const seeds = [1, 2, 3, 4].slice(0, isThorough ? 4 : 1)
   const result = await runOn(await testedModule(limitedEngine(limits)), run, seeds, { measuresMemory: false })
   expect(result.findings.map(findingInEnglish)).toEqual([])
   expect(result.checks).toBeGreaterThan(0)

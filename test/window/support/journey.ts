@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, expect, it, type TestContext } from 'vitest'
 import { apiOfPage } from './api-of-page'
 import { LiveScreen } from './live-screen'
-import { followConsole, reportPage } from './page-checks'
+import { followConsole } from './page-checks'
 import { peopleTable } from './people-table'
 import { temporaryDirectory } from './temporary-directory'
 import type { RunningProgram, WindowHost } from './window-hosts'
@@ -37,7 +37,6 @@ export function beginJourney(host: WindowHost): Journey {
     }
     const { page } = program
     page.setDefaultTimeout(PATIENCE_MS)
-    context.onTestFailed(() => reportPage(page, `journey-${host.name}`))
     return page
   }
   const theLiveScreen = async (context: TestContext) => new LiveScreen(await thePage(context))

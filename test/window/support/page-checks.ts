@@ -1,19 +1,7 @@
-import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
 import axe from 'axe-core'
 import type { ConsoleMessage, Page } from 'playwright-core'
 import { expect } from 'vitest'
-import { projectDirectory } from '#test/support/capabilities'
 import { accessibilityViolations, hasAxe, hiddenFromPointer, probePolicy } from './page-scripts.js'
-
-const screenshotDirectory = join(projectDirectory, 'test-results')
-
-/** For a failed test. It also prints what the page says, because CI may keep nothing but the output. */
-export async function reportPage(page: Page, name: string): Promise<void> {
-  console.error(`The page at ${page.url().slice(0, 200)} says:\n${await page.locator('body').innerText()}`)
-  mkdirSync(screenshotDirectory, { recursive: true })
-  await page.screenshot({ path: join(screenshotDirectory, `failed-${name}.png`) })
-}
 
 /** Rules of WCAG 2.2 AA that the page violates, with the elements. */
 export async function brokenRules(page: Page): Promise<string[]> {

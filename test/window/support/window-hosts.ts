@@ -9,6 +9,7 @@ import {
 import type { TestContext } from 'vitest'
 import { serveWebsite } from '#app/launcher/serve-website.mjs'
 import { hasCapability, requireCapability } from '#test/support/capabilities'
+import { showOnFailure } from '#test/support/failure-evidence'
 import { chromiumArgs } from './chromium'
 import { startHeadless } from './headless-program'
 import { resizeWindow, startWindow } from './window-program'
@@ -169,5 +170,7 @@ const unusedFeatures = [
 export async function launchChromium(context: TestContext): Promise<Browser> {
   const executablePath = await requireCapability(context, 'chromium')
   const args = [...chromiumArgs(), '--disable-gpu-rasterization', `--disable-features=${unusedFeatures.join(',')}`]
-  return await chromium.launch({ executablePath, args })
+  const browser = await chromium.launch({ executablePath, args })
+  showOnFailure(() => browser.contexts().flatMap((tabs) => tabs.pages()))
+  return browser
 }

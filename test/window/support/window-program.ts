@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { _electron, type ElectronApplication, type Page, type ViewportSize } from 'playwright-core'
 import type { TestContext } from 'vitest'
 import { projectDirectory, requireCapability } from '#test/support/capabilities'
+import { showOnFailure } from '#test/support/failure-evidence'
 import { until } from './until'
 
 /** The built program in a real Electron. */
@@ -38,6 +39,7 @@ export async function startWindow(
   await requireCapability(context, 'display')
   const env = { ...process.env, ...languageEnvironment } as Record<string, string>
   const app = await _electron.launch({ executablePath, args: programArgs(userDataDirectory, more), env })
+  showOnFailure(() => app.windows())
   const page = await app.firstWindow()
   await page.getByRole('heading', { level: 1 }).waitFor()
   return { app, page }

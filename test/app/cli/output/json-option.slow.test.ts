@@ -130,11 +130,11 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['engine replay defect.ops --engine ./mine.mjs', 1],
   ['lock resolve Cleo --table accounts --yes'],
 ]
-/** They need fixed ports, and print nothing but a line of JSON: see several-machines.slow.test.ts. */
+/** They need fixed ports, and print nothing but a line of JSON: see several-machines.real.test.ts. */
 const nodeCommands = ['store', 'coordinator']
 /** It needs an index of DingoDB: see vector-doctor.slow.test.ts. */
 const rebuildCommand = 'region rebuild-index'
-/** It needs a cluster in a process of its own: see fault-command.slow.test.ts. */
+/** It needs a cluster in a process of its own: see fault-command.real.test.ts. */
 const faultCommand = 'fault'
 
 /** These options allow something, so a command reads them only if it would otherwise refuse. */

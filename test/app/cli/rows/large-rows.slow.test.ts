@@ -2,6 +2,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { MEBIBYTE } from '#base/budget'
 import { ClusterClient } from '#database/client/cluster-client'
 import { TestCluster } from '#test/support/test-cluster'
+import { onlyNightly } from '#test/support/thorough'
 import { CommandLine } from '../support'
 
 const line = new CommandLine()
@@ -59,14 +60,17 @@ it('commits and reads rows of a transaction that together do not fit into a mess
   expect((await cluster.run(client.transactionalReads.get(all))).length).toBe(66)
 })
 
-it.each(['csv', 'jsonl'])('imports the %s export of a value that almost fills a message', async (extension) => {
-  const value = Buffer.alloc(64 * MEBIBYTE - 2_048, Uint8Array.of(0xff, 0, 7))
-  line.files.set('value', value)
-  await run(`table create big_${extension} --replicas 1`)
-  expect(await run(`put k --value-file value --table big_${extension}`)).toMatchObject({ status: 0 })
-  await run(`table export big_${extension} --output big.${extension}`)
-  await run(`delete k --table big_${extension}`)
-  expect(await run(`table import big_${extension} big.${extension}`)).toMatchObject({ status: 0 })
-  const keys = client.tables.keys(await cluster.run(client.tables.get(`big_${extension}`)))
-  expect(value.equals((await cluster.run(client.kv.get(keys.encode(Buffer.from('k'))))) ?? Buffer.of())).toBe(true)
-})
+it.each(['csv', ...onlyNightly('jsonl')])(
+  'imports the %s export of a value that almost fills a message',
+  async (extension) => {
+    const value = Buffer.alloc(64 * MEBIBYTE - 2_048, Uint8Array.of(0xff, 0, 7))
+    line.files.set('value', value)
+    await run(`table create big_${extension} --replicas 1`)
+    expect(await run(`put k --value-file value --table big_${extension}`)).toMatchObject({ status: 0 })
+    await run(`table export big_${extension} --output big.${extension}`)
+    await run(`delete k --table big_${extension}`)
+    expect(await run(`table import big_${extension} big.${extension}`)).toMatchObject({ status: 0 })
+    const keys = client.tables.keys(await cluster.run(client.tables.get(`big_${extension}`)))
+    expect(value.equals((await cluster.run(client.kv.get(keys.encode(Buffer.from('k'))))) ?? Buffer.of())).toBe(true)
+  },
+)

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { deserialize } from 'node:v8'
 import { onTestFinished } from 'vitest'
+import { acceptRealTime } from '#test/support/real-time'
 import type { SimulatedRun } from './simulate-runs'
 
 /**
@@ -17,6 +18,8 @@ export async function simulated(names: readonly string[]): Promise<(name: string
   onTestFinished(() => {
     rmSync(folder, { recursive: true })
   })
+  // It only computes, and has no time limit.
+  acceptRealTime('processes')
   await promisify(execFile)(process.execPath, ['test/renderer/claims/lab/simulate.mjs', folder, ...names])
   return (name) => deserialize(readFileSync(join(folder, name))) as SimulatedRun
 }

@@ -1,4 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process'
+import { acceptRealTime } from '#test/support/real-time'
 import type { ProgramFunctions } from './serve-program'
 
 /** The process in which the program runs, as it does beside a real window. */
@@ -8,6 +9,11 @@ export class ProgramProcess {
     execArgv: [],
   })
   readonly #started = this.#nextMessage()
+
+  constructor() {
+    // It is simulated, and takes turns with the test.
+    acceptRealTime('processes')
+  }
 
   /** One call at a time. */
   async call<Name extends keyof ProgramFunctions>(name: Name, ...parameters: Parameters<ProgramFunctions[Name]>) {

@@ -4,6 +4,7 @@
 import { afterAll, expect, it } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
+import { isThorough } from '#test/support/thorough'
 import { deleteRequest } from '#tools/stepping/common/composed-request'
 import { idOf } from '../truth'
 import type { LivePage } from './live-page'
@@ -254,7 +255,7 @@ it('marks the snapshot that a new replica gets, and not the entries that follow 
   await watch(play, { stores: 4, table: { replicas: 3 } })
 })
 
-const STEPS_OF_PUT = Array.from({ length: 16 }, (_none, at) => at + 1)
+const STEPS_OF_PUT = Array.from({ length: 16 }, (_none, at) => at + 1).filter((step) => isThorough || step % 3 === 1)
 
 /** Lets the election that follows the user's ending pass, and returns that ending, which must have stayed on the screen. */
 async function endingAfterElection(user: Watcher, formerLeader: number): Promise<string> {
@@ -296,7 +297,7 @@ it.each(STEPS_OF_PUT)('shows what became of a put whose leader is killed at step
   })
 })
 
-it.each(STEPS_OF_PUT.slice(0, 12))(
+it.each(STEPS_OF_PUT.filter((step) => step <= 12))(
   'says nothing that a restart refutes, if another client writes and a majority is killed at step %i',
   async (step) => {
     await watch(async (user) => {

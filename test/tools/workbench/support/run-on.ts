@@ -8,6 +8,7 @@ import { openModuleEngine } from '#database/raw-engines/module/open-module-engin
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import type { TextValue } from '#locales/text'
+import { acceptRealTime } from '#test/support/real-time'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { observeEngine } from '#tools/workbench/observe-engine'
 import type { Finding, RunName, RunResult } from '#tools/workbench/run-events'
@@ -26,6 +27,8 @@ export class CountingClock extends RealClock {
   constructor(tickMs: number) {
     super()
     this.#tickMs = tickMs
+    // The time limit of an engine's call counts ticks of this process, which has none while it waits for a processor.
+    acceptRealTime('timers')
   }
 
   override monotonicMs(): number {

@@ -10,6 +10,7 @@ import type { ReplicaRecords } from '#database/engine/replica-records'
 import { MemEngine, RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { english } from '#locales/tools/text'
+import { isThorough } from '#test/support/thorough'
 import { checkList } from '#tools/workbench/upper/check-list'
 import { generateUpperList, upperRunNames, type UpperRunName } from '#tools/workbench/upper/generate-list'
 import { shrinkUpperList } from '#tools/workbench/upper/shrink-list'
@@ -159,6 +160,6 @@ const correctEngines: ReadonlyArray<readonly [string, UpperSubject, readonly Upp
 describe.each(correctEngines)('%s', (name, subject, runs) => {
   it.each(runs)('passes %s', async (run) => {
     const seeds = { differential: 30, 'power-loss': 3, 'disk-faults': 3, concurrency: 6, volume: 3 }[run]
-    expect(await search(subject, run, seeds, name.endsWith('Engine'))).toBeUndefined()
+    expect(await search(subject, run, isThorough ? seeds : seeds / 3, name.endsWith('Engine'))).toBeUndefined()
   })
 })

@@ -2,9 +2,10 @@ import { readdirSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
+import { onlyNightly } from '#test/support/thorough'
 import { projectDirectory } from '../support/capabilities'
 import { expectHelpOpensDocument } from './support/help'
-import { expectAccessible, followConsole, reportPage } from './support/page-checks'
+import { expectAccessible, followConsole } from './support/page-checks'
 import { goToAddress } from './support/page-scripts.js'
 import { temporaryDirectory } from './support/temporary-directory'
 import { asWebsite, electron, inChromium, type RunningProgram } from './support/window-hosts'
@@ -20,7 +21,7 @@ const scrollTop = (page: Page) => page.evaluate<number>('document.querySelector(
 const expectAtTop = (page: Page, name: string) =>
   expect.poll(async () => Math.abs(((await heading(page, name).boundingBox())?.y ?? 0) - 80)).toBeLessThan(40)
 
-describe.each([electron, inChromium, asWebsite])('the documents ($name)', (host) => {
+describe.each([electron, asWebsite, ...onlyNightly(inChromium)])('the documents ($name)', (host) => {
   const userData = temporaryDirectory()
   let program: RunningProgram | undefined
 
@@ -28,7 +29,6 @@ describe.each([electron, inChromium, asWebsite])('the documents ($name)', (host)
     await host.require(context)
     program ??= await host.start(context, userData.path, ['--coordinators', '1', '--base-port', '0'])
     const { page } = program
-    context.onTestFailed(() => reportPage(page, `documents-${host.name}`))
     await page.getByRole('heading', { level: 1 }).waitFor()
     await page.evaluate(goToAddress, address)
     return page

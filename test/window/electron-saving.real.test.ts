@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
 import { apiOfPage } from './support/api-of-page'
 import { openRow, saveValue } from './support/data-screen'
-import { reportPage } from './support/page-checks'
 import { peopleTable, putRow } from './support/people-table'
 import { temporaryDirectory } from './support/temporary-directory'
 import { startWindow, type WindowProgram } from './support/window-program'
@@ -59,7 +58,6 @@ async function start(context: TestContext): Promise<WindowProgram> {
 
 async function theWindow(context: TestContext): Promise<WindowProgram> {
   const window = await (program ??= start(context))
-  context.onTestFailed(() => reportPage(window.page, 'saving'))
   return window
 }
 

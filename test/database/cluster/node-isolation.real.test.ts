@@ -8,6 +8,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { hasCapability, requireCapabilityOfAll } from '#test/support/capabilities'
 import { keyOf } from '#test/support/raft-region'
+import { onlyNightly } from '#test/support/thorough'
 import { RealCluster, until } from './real-cluster'
 
 const STORE_1 = 20_001
@@ -35,8 +36,10 @@ function withCluster(options: Partial<ClusterOptions>, prepare?: () => Promise<u
 // `npm test` builds the bundled node programs first.
 // The simulation tests inline nodes. Killed, they would leave open files in this process.
 const isolations: readonly NodeIsolation[] = ['worker', 'process']
+/** For tests whose subject is not the container of a node. */
+const defaultIsolation: readonly NodeIsolation[] = ['worker', ...onlyNightly('process')]
 
-describe.each(isolations)('two stores of kind %s', (isolation) => {
+describe.each(defaultIsolation)('two stores of kind %s', (isolation) => {
   withCluster({ isolation, topology: { coordinators: 1, stores: 2 } })
 
   it('get another one and lose it again at the request of another program', async () => {
@@ -126,7 +129,7 @@ describe.each(isolations)('a cluster with one store of kind %s', (isolation) => 
   })
 })
 
-describe.each(isolations)('a cluster with three stores of kind %s', (isolation) => {
+describe.each(defaultIsolation)('a cluster with three stores of kind %s', (isolation) => {
   let regionId = 0
   withCluster({ isolation, topology: { coordinators: 1, stores: 3 } }, async () => {
     regionId = await cluster.createRegion()
@@ -180,7 +183,7 @@ describe.each(isolations)('a cluster with three stores of kind %s', (isolation) 
   })
 })
 
-describe.each([1, 4])('a cluster in %i threads whose leader is killed', (threads) => {
+describe.each([4, ...onlyNightly(1)])('a cluster in %i threads whose leader is killed', (threads) => {
   withCluster({ isolation: 'worker', threads, topology: { coordinators: 1, stores: 3 } })
 
   it('accepts writes and loses none while the leader is killed, restarted and paused', async () => {

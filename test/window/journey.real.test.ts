@@ -9,7 +9,7 @@ import { inChromium } from './support/window-hosts'
 /** Each test continues where the previous one has ended. */
 describe('a first-time user in a browser', () => {
   const journey = beginJourney(inChromium)
-  // The window and the website take them, and one-moment.slow.test.ts steps and kills stores in a browser.
+  // The window and the website take them, and one-moment.real.test.ts steps and kills stores in a browser.
   if (isThorough) takeFirstSteps(journey)
   const { thePage, theLiveScreen } = journey
   const openScreen = (page: Page, name: string) =>

@@ -1,11 +1,13 @@
 import { rm } from 'node:fs/promises'
 import { expect, it } from 'vitest'
 import { buildWhenStale } from '#app/launcher/build.mjs'
+import { nightly } from '#test/support/thorough'
 import { temporaryDirectory } from '../database/raw-engines/support/fixtures'
 import { requireCapability } from '../support/capabilities'
 import { testRealEngine } from './real-engine'
 
-it('finds no defect in SQLite', { timeout: 300_000 }, async (context) => {
+// every-run-fails.real.test.ts tests an executable in Python in every run.
+it('finds no defect in SQLite', { timeout: 300_000, ...nightly }, async (context) => {
   await requireCapability(context, 'python')
   await buildWhenStale({ anyBuildWillDo: true })
   const root = await temporaryDirectory()

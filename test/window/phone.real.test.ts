@@ -2,7 +2,7 @@ import type { Locator, Page } from 'playwright-core'
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
 import { screens, visitScreens } from './support/all-screens'
 import { apiOfPage } from './support/api-of-page'
-import { brokenRules, followConsole, reportPage } from './support/page-checks'
+import { brokenRules, followConsole } from './support/page-checks'
 import { horizontalOverflow, screenOverflow } from './support/page-scripts.js'
 import { peopleTable, valueOfRow } from './support/people-table'
 import { onPhone, type RunningProgram } from './support/window-hosts'
@@ -18,7 +18,6 @@ describe('the website on a phone', () => {
     await onPhone.require(context)
     program ??= onPhone.start(context, '', [])
     const { page } = await program
-    context.onTestFailed(() => reportPage(page, 'phone'))
     return page
   }
 

@@ -17,6 +17,7 @@ import { runProgram } from '#test/app/cli/program'
 import { bytesOf, defaultDirectory, readLines, readTables } from '#test/sql-layer/recorded-tables'
 import { launchCluster, startCluster } from '#test/support/cluster-process'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
+import { isThorough } from '#test/support/thorough'
 import { upTo } from '#test/support/turns'
 import { recordedCatalogue } from '#test/tools/inspection/support/sql-cluster'
 import { foldersOf } from '#tools/inspection/folder-source'
@@ -120,7 +121,7 @@ async function rowsOfEngine(
 describe.each(['rocksdb', 'level'] as const)('the folders of our nodes on %s', (library) => {
   it('have the rows that the engine has after kill -9, and no half of a transaction', async () => {
     const place = await workspace('--engine', library)
-    for (let seed = 1; seed <= 3; seed += 1) {
+    for (let seed = 1; seed <= (isThorough ? 3 : 2); seed += 1) {
       // The second start leaves tables, so that the rows of the last run come from tables and from the log.
       if (seed > 1) await place.restart()
       const { balanceOf, ...ranges } = await writeAndKill(place, seed, 700 + 111 * seed)
@@ -146,7 +147,11 @@ describe.each(['rocksdb', 'level'] as const)('the folders of our nodes on %s', (
       if (seed > 1) await place.restart()
       await writeAndKill(place, seed, 400)
     }
-    await expectNoSilentDamage(await filesIn(place.directory), ['ws/store-1', 'ws/coordinator-1'], 300)
+    await expectNoSilentDamage(
+      await filesIn(place.directory),
+      ['ws/store-1', 'ws/coordinator-1'],
+      isThorough ? 300 : 40,
+    )
   })
 })
 

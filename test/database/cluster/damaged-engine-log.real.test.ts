@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
 import { keyOf } from '#test/support/raft-region'
+import { onlyNightly } from '#test/support/thorough'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { temporaryDirectory } from '../raw-engines/support/fixtures'
@@ -46,7 +47,7 @@ async function setUp(engine: NonNullable<ClusterOptions['engine']>, stores = 1) 
   return { cluster, directory, crash, restart, faults, createLonelyTable }
 }
 
-describe.each(['rocksdb', 'level'] as const)('a damaged write-ahead log of %s', (engine) => {
+describe.each(['rocksdb', ...onlyNightly('level')] as const)('a damaged write-ahead log of %s', (engine) => {
   if (engine === 'rocksdb') requireCapabilityOfAll(engine)
 
   it('is reported with its tables until the user deletes the record, and Raft replays its writes', async () => {

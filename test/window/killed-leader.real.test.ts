@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { onlyNightly } from '#test/support/thorough'
 import { apiOfPage } from './support/api-of-page'
 import { LiveScreen } from './support/live-screen'
 import { goToAddress } from './support/page-scripts.js'
@@ -19,7 +20,7 @@ async function storyOf({ page, headline }: LiveScreen): Promise<readonly string[
   return story
 }
 
-it.for(['worker', 'process'])(
+it.for(['worker', ...onlyNightly('process')])(
   'shows the whole election in order after the leader of a stepped write is killed, with the isolation %s',
   { timeout: RUNS * 180_000 },
   async (isolation, context) => {

@@ -5,7 +5,7 @@ import { simulateCluster } from '#tools/simulation/cluster/simulate-cluster'
 import { isThorough } from '../support/thorough'
 import { lessons } from '../tools/lessons/classroom'
 import { apiOfPage } from './support/api-of-page'
-import { followConsole, reportPage } from './support/page-checks'
+import { followConsole } from './support/page-checks'
 import { goToAddress } from './support/page-scripts.js'
 import { peopleTable } from './support/people-table'
 import { until } from './support/until'
@@ -36,7 +36,6 @@ describe('the website', () => {
     }
     const { page } = program
     page.setDefaultTimeout(PATIENCE_MS)
-    context.onTestFailed(() => reportPage(page, 'website'))
     return page
   }
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
+import { onlyNightly } from '#test/support/thorough'
 import { requireCapabilityOfAll } from '../support/capabilities'
 import { soak } from './soak'
 
@@ -16,10 +17,7 @@ afterEach(() => rm(root, { recursive: true, force: true }))
 describe('a program that is killed under load', () => {
   requireCapabilityOfAll('rocksdb')
 
-  it.each<[NodeIsolation, number]>([
-    ['worker', 3],
-    ['process', 1],
-  ])(
+  it.each<[NodeIsolation, number]>([['worker', 3], ...onlyNightly<[NodeIsolation, number]>(['process', 1])])(
     'keeps every acknowledged write of a killed program with nodes of kind %s',
     async (isolation, nodes) => {
       const result = await soak({

@@ -52,6 +52,7 @@ const examples: readonly Example[] = [
     ],
     build: async (source, program) => {
       const files = ['protocol.go', 'protocol_unix.go'].map((name) => join(dirname(source), name))
+      await run('go', ['vet', source, ...files])
       await run('go', ['build', '-o', program, source, ...files])
       return [program]
     },

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { projectDirectory } from '#test/support/capabilities'
+import { onlyNightly } from '#test/support/thorough'
 import { runProgram, startProgram } from '../program'
 
 // Only the built program shows how Node loads a user's code: in a test's own process, vitest would compile it.
@@ -65,7 +66,7 @@ const usualCode: Files = {
 }
 
 describe('an engine in TypeScript', () => {
-  it.each([undefined, '{}', '{"type":"commonjs"}', '{"type":"module"}'])(
+  it.each([undefined, '{"type":"module"}', ...onlyNightly('{}', '{"type":"commonjs"}')])(
     'loads with all that authors usually write, if package.json is %s',
     async (json) => {
       const { replay } = await project({ ...usualCode, ...(json && { 'package.json': json }) })
@@ -142,7 +143,7 @@ describe('an engine in TypeScript', () => {
     expect(await replay('main.ts --allow all')).toEqual(ends(3, `stopped after line 6, mapped: ${isMapped}`))
   })
 
-  it.each(['process', 'worker'])('runs a cluster with each node in a %s', async (container) => {
+  it.each(['worker', ...onlyNightly('process')])('runs a cluster with each node in a %s', async (container) => {
     const { folder } = await project(usualCode)
     const options = `--ephemeral --base-port 0 --coordinators 1 --stores 1 --isolation ${container}`.split(' ')
     const cluster = await startProgram(['cluster', ...options, '--engine', join(folder, 'main.ts')])

@@ -1,8 +1,9 @@
 import type { Page } from 'playwright-core'
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
+import { onlyNightly } from '#test/support/thorough'
 import { screens, visitScreens } from './support/all-screens'
 import { apiOfPage } from './support/api-of-page'
-import { brokenRules, choose, followConsole, reportPage, unclickable } from './support/page-checks'
+import { brokenRules, choose, followConsole, unclickable } from './support/page-checks'
 import { capitalisedTexts, goToAddress, horizontalOverflow, verticalOverflow } from './support/page-scripts.js'
 import { peopleTable, type PeopleTable } from './support/people-table'
 import { temporaryDirectory } from './support/temporary-directory'
@@ -16,7 +17,7 @@ const appearances = [
   { theme: 'light', language: 'zh-CN', width: 1000, height: 700 },
 ] as const
 
-/** phone.slow.test.ts visits all screens of the website. */
+/** phone.real.test.ts visits all screens of the website. */
 const differOnWebsite = [
   'learn',
   'regions-log',
@@ -31,11 +32,11 @@ const differOnWebsite = [
 
 const hosts = [
   ...(await windowOrBrowser()).map((host) => ({ host, seen: appearances, visited: screens })),
-  {
+  ...onlyNightly({
     host: asWebsite,
     seen: appearances.slice(0, 1),
     visited: screens.filter(({ name }) => differOnWebsite.includes(name)),
-  },
+  }),
 ]
 
 describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
@@ -63,7 +64,6 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
   async function thePage(context: TestContext): Promise<Prepared> {
     await host.require(context)
     const all = await (prepared ??= prepare(context))
-    context.onTestFailed(() => reportPage(all.page, `screens-${host.name}`))
     return all
   }
 

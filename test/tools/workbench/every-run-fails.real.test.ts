@@ -5,6 +5,7 @@ import { temporaryDirectory } from '#test/database/raw-engines/support/fixtures'
 import { needs } from '#test/support/capabilities'
 import { engineProcesses } from '#test/support/engine-processes'
 import { needsLinux } from '#test/support/skip'
+import { isThorough } from '#test/support/thorough'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import { runNames, type RunName, type TestedEngineView } from '#tools/workbench/run-events'
@@ -19,7 +20,10 @@ const needsOfExecutables: Partial<Record<RunName, object>> = {
 }
 const onEvent = () => undefined
 
-for (const example of plantedExamples) {
+// One module and one executable take every path of the runs. The nightly run adds the templates in the other languages.
+const examples = plantedExamples.filter(({ language }) => isThorough || ['TypeScript', 'Python'].includes(language))
+
+for (const example of examples) {
   const { language, tool } = example
   describe(`the example in ${language}`, { timeout: TIMEOUT_MS, ...(tool && (await needs(tool))) }, () => {
     let folder: string

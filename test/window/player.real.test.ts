@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it, type TestContext } from 'vitest'
+import { onlyNightly } from '#test/support/thorough'
 import { apiOfPage } from './support/api-of-page'
 import { goToAddress } from './support/page-scripts.js'
 import { temporaryDirectory } from './support/temporary-directory'
@@ -35,40 +36,40 @@ async function openPlayer(context: TestContext, address: string, size = { width:
   return { page, press, button: (name: string) => page.getByRole('button', { name }) }
 }
 
-describe.each([
-  { width: 1100, height: 700 },
-  { width: 1280, height: 800 },
-])('in a window of $width by $height', (size) => {
-  it('keeps the buttons of Live in place during and after a write', async (context) => {
-    const { press, button } = await openPlayer(context, '/learn', size)
-    await button('Start: Inside a store').waitFor()
-    await button('Write a row, step by step').click()
-    await press('Next step', 'Next step', 'Back', 'Back', 'Return to now', 'Finish')
-    await button('Your own request').waitFor()
-    await press('Back', 'Return to now')
-  })
+describe.each([{ width: 1100, height: 700 }, ...onlyNightly({ width: 1280, height: 800 })])(
+  'in a window of $width by $height',
+  (size) => {
+    it('keeps the buttons of Live in place during and after a write', async (context) => {
+      const { press, button } = await openPlayer(context, '/learn', size)
+      await button('Start: Inside a store').waitFor()
+      await button('Write a row, step by step').click()
+      await press('Next step', 'Next step', 'Back', 'Back', 'Return to now', 'Finish')
+      await button('Your own request').waitFor()
+      await press('Back', 'Return to now')
+    })
 
-  it.for(['Inside a store', 'Confirmed too early'])(
-    'keeps Back under the pointer in the lesson "%s"',
-    async (title, context) => {
-      const { page, press, button } = await openPlayer(context, '/learn', size)
-      await button(`Start: ${title}`).click()
-      await page.locator('.lesson .advance:enabled').waitFor()
-      await press('Next step', 'Next step', 'Next step')
-      await button('Next step').click({ trial: true })
-      await press('Back', 'Back', 'Next step', 'Return to now')
-      await button('End lesson').click()
-      await page.locator('.lesson').waitFor({ state: 'detached' })
-    },
-  )
+    it.for(['Inside a store', 'Confirmed too early'])(
+      'keeps Back under the pointer in the lesson "%s"',
+      async (title, context) => {
+        const { page, press, button } = await openPlayer(context, '/learn', size)
+        await button(`Start: ${title}`).click()
+        await page.locator('.lesson .advance:enabled').waitFor()
+        await press('Next step', 'Next step', 'Next step')
+        await button('Next step').click({ trial: true })
+        await press('Back', 'Back', 'Next step', 'Return to now')
+        await button('End lesson').click()
+        await page.locator('.lesson').waitFor({ state: 'detached' })
+      },
+    )
 
-  it('keeps the buttons of the Lab in place', async (context) => {
-    const { page, press, button } = await openPlayer(context, '/lab?example=6-missing-rows', size)
-    await page.getByRole('heading', { name: 'A store that lacks rows asks for votes' }).waitFor()
-    await press('Next step', 'Next step', 'Back', 'Back', 'Play')
-    await button('Pause').click()
-  })
-})
+    it('keeps the buttons of the Lab in place', async (context) => {
+      const { page, press, button } = await openPlayer(context, '/lab?example=6-missing-rows', size)
+      await page.getByRole('heading', { name: 'A store that lacks rows asks for votes' }).waitFor()
+      await press('Next step', 'Next step', 'Back', 'Back', 'Play')
+      await button('Pause').click()
+    })
+  },
+)
 
 it('has the buttons in one place on Live, beside the code and in the Lab', async (context) => {
   const { page, button } = await openPlayer(context, '/learn', { width: 1280, height: 800 })

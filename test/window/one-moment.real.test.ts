@@ -4,7 +4,6 @@ import { nodeNameOf } from '#database/model/node-number'
 import { en } from '#renderer/locales/en'
 import { shownStep } from '#renderer/services/live/shown-step'
 import { apiOfPage, type Api } from './support/api-of-page'
-import { reportPage } from './support/page-checks'
 import { followLive, goToAddress, takeLiveFrames, type LiveFrame } from './support/page-scripts.js'
 import { peopleTable } from './support/people-table'
 import { temporaryDirectory } from './support/temporary-directory'
@@ -113,7 +112,6 @@ it(
     await inChromium.require(context)
     program = await inChromium.start(context, userData.path, ['--coordinators', '1', '--base-port', '0'])
     const { page } = program
-    context.onTestFailed(() => reportPage(page, 'one-moment'))
     const api = apiOfPage(page)
     const { regionId } = await peopleTable(api)
     await page.setViewportSize({ width: 1440, height: 900 })
