@@ -181,7 +181,7 @@ const entryPoints = [
   '^src-main/app/(cli|electron|server)/main\\.ts$',
   '^src-main/app/electron/preload/preload\\.ts$',
   '^src-main/database/cluster/node/(index|containers/process|containers/worker)-entry\\.ts$',
-  '^src-main/app/library/(library|declaration-files)\\.ts$',
+  '^src-main/app/library/(library|library-worker|declaration-files)\\.ts$',
   '^src-main/tools/lab/lab-worker\\.ts$',
   '^src-main/app/browser/(worker|engine-worker|collect-stage-code|compile-documents|link-preview|node/[^/]+)\\.ts$',
   '^src-main/tools/workbench/process/engine-process\\.ts$',

@@ -65,6 +65,7 @@ export default defineConfig({
           'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),
           'counter-hooks': at('src-main/base/env/real/user-modules/counter-hooks.ts'),
           library: at('src-main/app/library/library.ts'),
+          'library-worker': at('src-main/app/library/library-worker.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },
         output: {

@@ -15,8 +15,15 @@ import { type readClusterOptions, expectNoNodes, readDelay, readNode, readOption
 
 type ClusterChoices = ReturnType<typeof readClusterOptions>
 
-/** Starts the cluster of `startCluster`. After a failure, nothing of it is left. */
-export async function startLibraryCluster(choices: ClusterChoices, entries: NodeEntries): Promise<Cluster> {
+/**
+ * Starts the cluster of `startCluster`. After a failure, nothing of it is left.
+ * @param onNodes is called with the cluster, at first and whenever its nodes change
+ */
+export async function startLibraryCluster(
+  choices: ClusterChoices,
+  entries: NodeEntries,
+  onNodes: (cluster: Cluster) => void,
+): Promise<Cluster> {
   // This environment knows no folder of the user.
   const env = realEnv()
   let host: ClusterHost | undefined
@@ -44,7 +51,10 @@ export async function startLibraryCluster(choices: ClusterChoices, entries: Node
       timeoutMs: choices.timeoutMs,
       identity: host.identity,
     }
-    return clusterOf(host, openLibraryClient({ ...env, secrets }, connection))
+    const cluster = clusterOf(host, openLibraryClient({ ...env, secrets }, connection))
+    host.subscribe(({ kind }) => (kind === 'node' || kind === 'removed' ? onNodes(cluster) : undefined))
+    onNodes(cluster)
+    return cluster
   } catch (thrown) {
     // The failure of the start says more than one of cleaning up after it.
     await host?.close().catch(() => undefined)

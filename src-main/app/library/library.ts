@@ -1,15 +1,23 @@
-// The entry of the package. It loads little, because a test of an engine needs no cluster, and a client needs no nodes.
+// The entry of the package. A test runner replaces timers, classes and modules, so all work happens in a worker thread.
 
-import { join } from 'node:path'
+import { AssertionError } from 'node:assert'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError as ErrorClass } from '#base/errors/sandbox-error'
-import { preloadNodeThread } from '#database/cluster/node/containers/node-thread'
-import type { Client, Cluster, ClusterOptions, ConnectOptions, SandboxError as PublicError } from './library-types'
-import { readClusterOptions } from './read-options'
+import { LibraryThread } from './library-thread'
+import type {
+  Client,
+  Cluster,
+  ClusterOptions,
+  ConnectOptions,
+  ReplayOptions,
+  SandboxError as PublicError,
+  SearchOptions,
+} from './library-types'
+import type { ClusterState } from './library-worker'
+import type { EngineReport } from './test-engine'
 
 export type { ErrorCode } from '#base/errors/error-codes'
 export type * from './library-types'
-export { testEngine, type ReplayOptions, type RunName, type SearchOptions } from './test-engine'
 
 export type SandboxError = PublicError
 
@@ -24,10 +32,13 @@ export const SandboxError: {
  * @throws SandboxError INVALID_ARGUMENT before anything starts; the error of a node that does not start
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const choices = readClusterOptions(options)
-  const entries = { worker: join(__dirname, 'node-worker.cjs'), process: join(__dirname, 'node-process.cjs') }
-  preloadNodeThread(entries.worker)
-  return (await import('./library-cluster')).startLibraryCluster(choices, entries)
+  let state: ClusterState
+  const onState = (newState: ClusterState) => void (state = newState)
+  const { result, release } = await LibraryThread.open('startCluster', [options, onState], true)
+  const cluster = closable(result as Cluster, release)
+  closable(cluster.client)
+  Object.defineProperty(cluster, 'addresses', { get: () => state.addresses })
+  return Object.assign(cluster, { nodes: () => state.nodes.map((node) => ({ ...node })) })
 }
 
 /**
@@ -36,5 +47,46 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
  * @throws SandboxError INVALID_ARGUMENT, COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD
  */
 export async function connect(coordinators: string | readonly string[], options: ConnectOptions = {}): Promise<Client> {
-  return (await import('./library-client')).connectLibraryClient(coordinators, options)
+  const { result, release } = await LibraryThread.open('connect', [coordinators, options], false)
+  return closable(result as Client, release)
+}
+
+/**
+ * Tests an engine in processes of its own. A search first replays the failures in `engine-failures/`, and saves new ones there.
+ * @param engine the file URL or path of a module, or `exec:` and a command. Paths are relative to the working directory.
+ * @returns the report, which names the first seed
+ * @throws AssertionError with the report, if the engine has a defect, does not load, or could not be tested completely
+ */
+export async function testEngine(engine: string | URL, options: SearchOptions | ReplayOptions = {}): Promise<string> {
+  const { signal, ...others } = options
+  // The signals of an old jsdom have neither `throwIfAborted` nor a reason.
+  const throwIfAborted = () => {
+    if (signal?.aborted === true) throw signal.reason ?? Object.assign(new Error('Aborted'), { name: 'AbortError' })
+  }
+  throwIfAborted()
+  const aborted = new Promise((resolve) => signal?.addEventListener('abort', resolve, { once: true }))
+  const opening = LibraryThread.open('testEngine', [String(engine), others, () => aborted], true)
+  const { result, release } = await opening.catch((thrown: unknown) => {
+    throwIfAborted()
+    throw thrown
+  })
+  await release()
+  const { hasPassed, report } = result as EngineReport
+  if (hasPassed) return report
+  // With this operator, test runners show no difference between an actual and an expected value.
+  throw new AssertionError({ message: `The engine has not passed its test.\n\n${report}`, operator: 'fail' })
+}
+
+/** Lets `close` and `await using` also release the thread, once. */
+function closable<Target extends Pick<Client, 'close'>>(target: Target, release?: () => Promise<void>): Target {
+  const closeInThread = target.close
+  let closing: Promise<void> | undefined
+  const close = () => (closing ??= closeInThread().catch(ignoreClosed).finally(release))
+  // The realms of Node 20's `vm` lack the symbol, and compilers then use this one.
+  const dispose = (Symbol.asyncDispose as symbol | undefined) ?? Symbol.for('Symbol.asyncDispose')
+  return Object.assign(target, { close, [dispose]: close })
+}
+
+function ignoreClosed(thrown: unknown): void {
+  if (!SandboxError.is(thrown, 'CLIENT_CLOSED')) throw thrown
 }

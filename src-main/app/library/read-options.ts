@@ -1,7 +1,6 @@
 // Checks what users pass to the library. JavaScript has no types, and a misspelt option must not be ignored.
 
 import { fileURLToPath } from 'node:url'
-import { isUint8Array } from 'node:util/types'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
@@ -90,8 +89,7 @@ export const readDelay = (method: string, ms: unknown): number =>
 /** Returns a copy of a key or value, because the caller may reuse its buffer. @throws SandboxError INVALID_ARGUMENT */
 export function readBytes(given: Bytes): Uint8Array {
   if (typeof given === 'string') return encodeExactly(given)
-  // A test runner can have a `Uint8Array` of its own, for which `instanceof` fails.
-  if (isUint8Array(given)) return Uint8Array.from(given)
+  if (given instanceof Uint8Array) return new Uint8Array(given)
   throw new SandboxError(
     'INVALID_ARGUMENT',
     text('libraryErrors.notBytes', { type: given === null ? 'null' : typeof given }),

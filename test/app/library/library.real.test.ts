@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type * as Library from '#app/library/library'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
 
@@ -159,6 +159,31 @@ describe('a cluster of the library', () => {
       expect(new Set(cluster.nodes().map(({ state }) => state))).toEqual(new Set(['running']))
     },
   )
+
+  it('needs none of the globals that a test can replace', async () => {
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const names = ['AbortController', 'AbortSignal', 'TextEncoder', 'TextDecoder', 'URL', 'structuredClone', 'Buffer']
+    const use = async () => {
+      const other = await connect(cluster.addresses.coordinators, { allowChanges: true })
+      const table = await other.createTable('faked', { transactional: true })
+      await Promise.all([table.put('a', '1'), other.transaction((each) => each.put(table, 'b', '2'))])
+      return rowsOf(table.scan()).finally(other.close)
+    }
+    for (const name of names) vi.stubGlobal(name, undefined)
+    expect(await use().finally(() => vi.unstubAllGlobals())).toEqual(['a=1', 'b=2'])
+  })
+
+  it('returns the values of a transaction as they are, and errors with the line of the caller', async () => {
+    const table = await client.createTable('stacks')
+    const result = new Map([['self', () => 1]])
+    expect(await client.transaction(async () => result)).toBe(result)
+    await expect(client.transaction(() => Promise.reject(result as never))).rejects.toBe(result)
+    const failure = { stack: expect.stringContaining('library.slow.test.ts') }
+    await expect(table.get(7 as never)).rejects.toMatchObject(failure)
+    await expect(table.scan({ start: 7 as never }).next()).rejects.toMatchObject(failure)
+    await expect(table.get(Symbol() as never)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+  })
 
   it('refuses wrong arguments with their codes', async () => {
     const table = await client.createTable('strict')

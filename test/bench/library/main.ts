@@ -1,11 +1,14 @@
 // Usage: npm run bench -- library
 // Measures how long a new process takes until its cluster is ready, with the library and with the command, beside an empty
-// Node program.
+// Node program. Then it measures operations of the library.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
+import type * as Library from '#app/library/library'
 
 const RUNS = 11
+const ROWS = 2_000
 const WITH_LIBRARY = `require(${JSON.stringify(resolve('out/main/library.cjs'))}).startCluster().then((cluster) => {
   process.once('SIGTERM', cluster.close)
   console.log('ready')
@@ -32,6 +35,32 @@ async function readyAfterMs(args: readonly string[]): Promise<number> {
   return readyMs
 }
 
+/** Returns the mean microseconds of a put, a get and a row of a scan. */
+async function measureOperations(): Promise<Record<string, number>> {
+  const { startCluster } = createRequire(import.meta.url)(resolve('out/main/library.cjs')) as typeof Library
+  const cluster = await startCluster()
+  const table = await cluster.client.createTable('rows')
+  const keys = Array.from({ length: ROWS }, (_, index) => String(index))
+  const microsecondsOf = async (work: () => Promise<unknown>) => {
+    const startedMs = performance.now()
+    await work()
+    return Math.round(((performance.now() - startedMs) * 1000) / ROWS)
+  }
+  const result = {
+    put: await microsecondsOf(async () => {
+      for (const key of keys) await table.put(key, key)
+    }),
+    get: await microsecondsOf(async () => {
+      for (const key of keys) await table.get(key)
+    }),
+    'row of a scan': await microsecondsOf(async () => {
+      for await (const row of table.scan()) void row
+    }),
+  }
+  await cluster.close()
+  return result
+}
+
 export async function main(): Promise<number> {
   const times = subjects.map((): number[] => [])
   // In turns, because the speed of a machine changes.
@@ -46,5 +75,6 @@ export async function main(): Promise<number> {
     ratio: Number((median(index) / median(0)).toFixed(1)),
   }))
   console.table(rows)
+  console.table({ µs: await measureOperations() })
   return 0
 }
