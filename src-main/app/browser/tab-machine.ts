@@ -4,6 +4,7 @@ import { formatHostPort } from '#base/strings/host-port'
 import { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterParts } from '#database/cluster/cluster-parts'
 import { openMemoryEngine } from '#database/cluster/engines/open-memory-engine'
+import { claimFolder } from '#database/cluster/node/claim-folder'
 import { InlineNodeHandle } from '#database/cluster/node/containers/inline-node-handle'
 import { createNodeFactory } from '#database/cluster/node/node-runtime'
 import { program } from '#database/cluster/program'
@@ -33,6 +34,7 @@ export function createTabMachine({ disk, notKept }: BrowserDisk): Machine {
             env,
             rpc: network.transport(formatHostPort(config.server)),
             openRawEngine: openMemoryEngine,
+            claimFolder,
           })(config, ...rest),
         listener,
       ),

@@ -10,8 +10,10 @@ import { readStoreEngines, type StoreEngineChoice } from './engines/store-engine
 import { readRawEngineSpec, type RawEngineSpec } from './engines/user-engine'
 import { readNodeSettings, type NodeSettings } from './node/node-settings'
 import { PlainData } from './plain-data'
+import { program } from './program'
 import { joinDiskPath } from './workspace/disk-path'
 import type { FolderRecord } from './workspace/folder-generations'
+import { readWrittenBy, stepsFrom, WORKSPACE_VERSION } from './workspace/formats'
 
 /** The content of `workspace.json`. */
 export interface ClusterRecord {
@@ -77,27 +79,11 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
   }
 }
 
-/**
- * The format of everything in a workspace folder: this record, the Raft logs and snapshots, and the keys in the raw
- * engines. Raise it whenever one of them changes, or a log entry gets another effect. Other formats are refused.
- */
-export const WORKSPACE_VERSION = 8
-
 export const CLUSTER_RECORD_NAME = 'workspace.json'
-
-/** Refuses the folder of a workspace or a node that has another format. @throws SandboxError WORKSPACE_VERSION */
-export function checkFormat(version: number, directory: string): void {
-  if (version === WORKSPACE_VERSION) return
-  const key = version < WORKSPACE_VERSION ? 'clusterErrors.olderFolder' : 'clusterErrors.newerFolder'
-  throw new SandboxError('WORKSPACE_VERSION', text(key, { directory }), {
-    advice: text('advice.sameProgramOrNew'),
-    details: { directory, version, knownVersion: WORKSPACE_VERSION },
-  })
-}
 
 /** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {
-  const text = `${JSON.stringify({ version: WORKSPACE_VERSION, ...record }, null, 2)}\n`
+  const text = `${JSON.stringify({ version: WORKSPACE_VERSION, writtenBy: program.build, ...record }, null, 2)}\n`
   await disk.replaceFile(joinDiskPath(directory, CLUSTER_RECORD_NAME), new TextEncoder().encode(text))
 }
 
@@ -105,11 +91,28 @@ export async function writeClusterRecord(disk: Disk, directory: string, record: 
  * Reads `workspace.json` from a directory, given as a Disk path. Returns undefined for a new workspace.
  * @throws SandboxError WORKSPACE_VERSION, WORKSPACE_DAMAGED, DISK_IO
  */
-export async function readClusterRecord(disk: Disk, directory: string): Promise<ClusterRecord | undefined> {
+export const readClusterRecord = async (disk: Disk, directory: string): Promise<ClusterRecord | undefined> =>
+  (await readStoredCluster(disk, directory))?.record
+
+/** Works like {@link readClusterRecord}, and also returns the file's format. An older one is converted only in memory. */
+export async function readStoredCluster(
+  disk: Disk,
+  directory: string,
+): Promise<{ readonly version: number; readonly record: ClusterRecord } | undefined> {
   const bytes = await disk.readFile(joinDiskPath(directory, CLUSTER_RECORD_NAME)).catch(ignoreNotFound)
   if (bytes === undefined) return undefined
-  const data = PlainData.parse(new TextDecoder().decode(bytes), CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED')
-  checkFormat(data.field('version').integer(1), directory)
+  let data = PlainData.parse(new TextDecoder().decode(bytes), CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED')
+  const version = data.field('version').integer(1)
+  for (const step of stepsFrom({ version, writtenBy: readWrittenBy(data) }, directory))
+    data = new PlainData(
+      { ...(data.value as object), ...step.record?.(data) },
+      CLUSTER_RECORD_NAME,
+      'WORKSPACE_DAMAGED',
+    )
+  return { version, record: parseRecord(data) }
+}
+
+function parseRecord(data: PlainData): ClusterRecord {
   const topology = data.field('topology')
   return {
     clusterId: data.field('clusterId').integer(1),

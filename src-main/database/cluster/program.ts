@@ -1,5 +1,8 @@
 import { name, version } from '../../../package.json'
 
+/** The build defines it; see app/launcher/built-commit.mjs. */
+declare const BUILT_COMMIT: string | null | undefined
+
 /** The name and version of this program. */
 export const program = {
   /** The name that users see. */
@@ -7,6 +10,8 @@ export const program = {
   /** The name for folders and command lines. */
   name,
   version,
+  /** The version, with the commit of the build if that is known. */
+  build: typeof BUILT_COMMIT === 'string' ? `${version} (commit ${BUILT_COMMIT})` : version,
 } as const
 
 /** The way the program runs: in an Electron window, `headless` as a server for a browser, or inside a `browser` tab. */

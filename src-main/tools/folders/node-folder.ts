@@ -4,9 +4,10 @@
 import { concatBytes, type KeyValue } from '#base/bytes/bytes'
 import type { FolderAccess } from '#base/env/folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { CLUSTER_RECORD_NAME, checkFormat } from '#database/cluster/cluster-record'
+import { CLUSTER_RECORD_NAME } from '#database/cluster/cluster-record'
 import { OWNER_FILE_NAME, parseOwner } from '#database/cluster/node/claim-folder'
 import { KNOWN_DAMAGE_FILE_NAME, parseKnownDamage } from '#database/cluster/node/known-damage'
+import { stepsFrom } from '#database/cluster/workspace/formats'
 import { intersectRanges, prefixRange, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import { nodeNameOf } from '#database/model/node-number'
 import { COLUMN_FAMILIES, familiesToOpen } from '#database/raw-engines/column-family'
@@ -199,7 +200,8 @@ async function openOwnNode(folder: FrozenDirectory, directory: FrozenDirectory |
     }
   }
   const owner = await parse(OWNER_FILE_NAME, 'unused', (bytes) => parseOwner(bytes, path))
-  if (owner !== undefined) checkFormat(owner.version, path)
+  // This only refuses unknown formats. No step changes the rows, and no log entry is applied here.
+  if (owner !== undefined) stepsFrom(owner, path)
   if (directory === undefined || !StoredDatabase.isIn(directory))
     throw unknownFolderError(text('folders.otherEngine', { path }))
   await directory.expectStopped(path)

@@ -8,11 +8,12 @@ import { realEnv } from '#base/env/real'
 import { simulatedEnv } from '#base/env/simulated'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import { choosePorts, portsAfter, wantedPorts } from '#database/cluster/cluster-ports'
-import { WORKSPACE_VERSION } from '#database/cluster/cluster-record'
 import { topologyNodes } from '#database/cluster/cluster-topology'
 import { nodeConfigs } from '#database/cluster/node-configs'
 import { DEFAULT_NODE_SETTINGS } from '#database/cluster/node/node-settings'
+import { program } from '#database/cluster/program'
 import { openClusterWorkspace } from '#database/cluster/workspace/cluster-workspace'
+import { WORKSPACE_VERSION } from '#database/cluster/workspace/formats'
 import { needsUnix } from '#test/support/skip'
 
 let env: Env
@@ -35,7 +36,7 @@ const store = (value: unknown) => disk.replaceFile('/w/workspace.json', new Text
 describe('openClusterWorkspace', () => {
   it('writes the record of a new cluster', async () => {
     const { record } = await open({ topology: { coordinators: 1, stores: 2 }, engine: 'level' })
-    expect(await readStored()).toEqual({ version: WORKSPACE_VERSION, ...record })
+    expect(await readStored()).toEqual({ version: WORKSPACE_VERSION, writtenBy: program.build, ...record })
     expect(record).toMatchObject({
       topology: { coordinators: 1, stores: 2 },
       engine: 'level',
@@ -154,19 +155,23 @@ describe('openClusterWorkspace', () => {
   })
 
   it.each([
-    ['An older', WORKSPACE_VERSION - 1],
-    ['A newer', WORKSPACE_VERSION + 1],
+    ['An older', 'commit 4241db3b6', { version: 1 }],
+    ['An older', 'commit ac3438249', { version: 3 }],
+    ['An older', 'commit 20eab7a6b', { version: 4 }],
+    ['An older', 'commit 570e3fd5b', { version: 5 }],
+    ['A newer', 'version 7.0.0 or later', { version: WORKSPACE_VERSION + 1, writtenBy: '7.0.0' }],
+    ['A newer', 'the latest version', { version: WORKSPACE_VERSION + 1, writtenBy: '\u001b[2J' }],
   ])(
-    'refuses a workspace in another format, and does not even lock it: %s version wrote it',
-    async (words, version) => {
+    'refuses a workspace in an unknown format, and does not even lock it: %s version wrote it, and the advice names %s',
+    async (words, advice, fields) => {
       await (await open()).close()
-      await store({ ...(await readStored()), version })
+      await store({ ...(await readStored()), ...fields })
       const stored = await readStored()
       const lock = vi.spyOn(disk, 'lock')
       await expect(open()).rejects.toMatchObject({
         code: 'WORKSPACE_VERSION',
         message: expect.stringMatching(
-          `^${words} version of this program wrote.*new cluster in another folder`,
+          `^${words} version of this program wrote.*${advice}.*new cluster in another folder`,
         ) as string,
       })
       expect(await readStored()).toEqual(stored)

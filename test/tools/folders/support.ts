@@ -21,15 +21,19 @@ export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('h
 /** Returns the files of some folders of a real DingoDB, each below its name. */
 export async function dingoFolders(...names: readonly string[]): Promise<Files> {
   const files: Files = new Map()
-  for (const name of names) {
-    const archive = gunzipSync(await readFile(join(FIXTURES, `${name}.tar.gz`)))
-    const field = (start: number, length: number) =>
-      archive.toString('utf8', start, start + length).replace(/\0.*/s, '')
-    for (let at = 0, size; archive[at]; at += 512 + 512 * Math.ceil(size / 512)) {
-      size = parseInt(field(at + 124, 12), 8)
-      if (field(at + 156, 1) === '0')
-        files.set(`${name}/${field(at, 100)}`, archive.subarray(at + 512, at + 512 + size))
-    }
+  for (const name of names)
+    for (const [path, bytes] of await readArchive(join(FIXTURES, `${name}.tar.gz`))) files.set(`${name}/${path}`, bytes)
+  return files
+}
+
+/** Returns the files in a .tar.gz file. */
+export async function readArchive(path: string): Promise<Files> {
+  const files: Files = new Map()
+  const archive = gunzipSync(await readFile(path))
+  const field = (start: number, length: number) => archive.toString('utf8', start, start + length).replace(/\0.*/s, '')
+  for (let at = 0, size; archive[at]; at += 512 + 512 * Math.ceil(size / 512)) {
+    size = parseInt(field(at + 124, 12), 8)
+    if (field(at + 156, 1) === '0') files.set(field(at, 100), archive.subarray(at + 512, at + 512 + size))
   }
   return files
 }

@@ -12,6 +12,9 @@ import { retryWhileBusy } from './retry-while-busy'
 /** The prefix of a holder's token. No other file is removed from a lock, which may be a link to any folder. */
 const TOKEN_PREFIX = 'holder-'
 
+/** Stands for the token if the lock is a single file, as in workspace formats 6 and 7. */
+const WHOLE_FILE = ''
+
 /** Detects a second holder here even if the user has deleted the lock. */
 const lockedDirectories = new Set<string>()
 
@@ -82,6 +85,8 @@ function fileLockBackend(lockFile: string, ownProcess: ProcessIdentity): LockBac
     )
   return {
     async create(token) {
+      // On Windows, the rename could replace a lock that is a single file.
+      if (existsSync(lockFile)) return false
       const draft = `${lockFile}.${token}`
       try {
         await attempt(() => fs.mkdir(draft, PRIVATE_DIRECTORY_MODE))
@@ -92,14 +97,24 @@ function fileLockBackend(lockFile: string, ownProcess: ProcessIdentity): LockBac
       }
     },
     async read() {
-      const names = (await attempt(() => fs.readdir(lockFile), 'ENOENT', 'ENOTDIR')) ?? []
+      const names = await attempt(() => fs.readdir(lockFile), 'ENOENT', 'ENOTDIR')
+      if (names === undefined) {
+        const content = await attempt(() => fs.readFile(lockFile, 'utf8'), 'ENOENT', 'ENOTDIR', 'EISDIR')
+        // Without hard links, such a file is empty until its holder has written it. So an unreadable one stays.
+        const process = parseHolder(content ?? '', 'process')
+        return process === undefined ? [] : [{ token: WHOLE_FILE, process }]
+      }
       const readRecord = async (token: string) => {
         const content = await attempt(() => fs.readFile(joinPath(lockFile, token), 'utf8'), 'ENOENT')
         return { token, process: parseHolder(content ?? '') }
       }
       return Promise.all(names.filter((name) => name.startsWith(TOKEN_PREFIX)).map(readRecord))
     },
-    removeFile: (token) => attempt(() => fs.unlink(joinPath(lockFile, token)), 'ENOENT'),
+    removeFile: (token) =>
+      token === WHOLE_FILE
+        ? // It fails for the folder of the next holder.
+          attempt(() => fs.unlink(lockFile), 'ENOENT', 'EISDIR', 'EPERM')
+        : attempt(() => fs.unlink(joinPath(lockFile, token)), 'ENOENT'),
     removeIfEmpty: () => attempt(() => fs.rmdir(lockFile), 'ENOENT', 'ENOTDIR', 'ENOTEMPTY', 'EEXIST'),
     mayBeAlive: (holder) => mayBeAlive(holder, ownProcess),
     describe: ({ pid, host }) => `process ${pid} on ${host}`,
@@ -119,9 +134,11 @@ async function writeDurably(path: string, content: string): Promise<void> {
 
 const IDENTITY_STRING_FIELDS = ['host', 'machineId', 'bootId', 'pidNamespace', 'startTicks', 'pipeId'] as const
 
-function parseHolder(content: string): ProcessIdentity | undefined {
+/** Parses the JSON of a holder, which is the whole content or one `field` of it. */
+function parseHolder(content: string, field?: string): ProcessIdentity | undefined {
   try {
-    const holder = JSON.parse(content) as ProcessIdentity
+    const record = JSON.parse(content) as Record<string, unknown>
+    const holder = (field === undefined ? record : record[field]) as ProcessIdentity
     const isValid =
       typeof holder.pid === 'number' && IDENTITY_STRING_FIELDS.every((name) => typeof holder[name] === 'string')
     return isValid ? holder : undefined

@@ -1,33 +1,32 @@
 import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
-import { checkFormat, WORKSPACE_VERSION } from '../cluster-record'
 import { PlainData } from '../plain-data'
+import { program } from '../program'
 import { joinDiskPath } from '../workspace/disk-path'
+import { readWrittenBy, stepsFrom, WORKSPACE_VERSION, type FormatStep, type StoredFormat } from '../workspace/formats'
 import type { NodeConfig } from './node-config'
 
 /** The name of the file that says which node of which cluster a folder belongs to. */
 export const OWNER_FILE_NAME = 'owner.json'
 
+/** A node's folder, as a Disk path, and its owner. */
+export type OwnedFolder = Pick<NodeConfig, 'directory' | 'clusterId' | 'nodeId'>
+
 /**
  * Records the owner of a node's folder, unless it already has one. All clusters use the same ids for regions and
  * tables, so a node would mistake another node's replicas and votes for its own. The record repeats the format number,
  * because a node that runs on its own has no workspace.
+ * @returns the steps that the folder lacks; see migrate-folder.ts
  * @throws SandboxError NODE_FOLDER_MISMATCH if the folder belongs to another node, or its owner cannot be read;
  * WORKSPACE_VERSION, DISK_*
  */
-export async function claimFolder(
-  disk: Disk,
-  { directory, clusterId, nodeId }: Pick<NodeConfig, 'directory' | 'clusterId' | 'nodeId'>,
-): Promise<void> {
+export async function claimFolder(disk: Disk, folder: OwnedFolder): Promise<readonly FormatStep[]> {
+  const { directory, clusterId, nodeId } = folder
   const path = joinDiskPath(directory, OWNER_FILE_NAME)
-  if ((await disk.status(path)) === undefined) {
-    const record = JSON.stringify({ version: WORKSPACE_VERSION, clusterId, nodeId })
-    await disk.replaceFile(path, new TextEncoder().encode(`${record}\n`))
-    return
-  }
+  if ((await disk.status(path)) === undefined) await writeOwner(disk, folder)
   const owner = parseOwner(await disk.readFile(path), path)
-  checkFormat(owner.version, directory)
+  const steps = stepsFrom(owner, directory)
   const details = {
     directory,
     node: String(nodeId),
@@ -35,22 +34,30 @@ export async function claimFolder(
     ownerNode: String(owner.nodeId),
     ownerCluster: String(owner.clusterId),
   }
-  if (details.ownerNode === details.node && details.ownerCluster === details.cluster) return
+  if (details.ownerNode === details.node && details.ownerCluster === details.cluster) return steps
   throw new SandboxError('NODE_FOLDER_MISMATCH', text('dataErrors.foreignFolder', details), {
     advice: text('advice.ownFolder'),
     details,
   })
 }
 
+/** Replaces the record of a folder's owner and format atomically. @throws SandboxError DISK_* */
+export function writeOwner(
+  disk: Disk,
+  { directory, clusterId, nodeId }: OwnedFolder,
+  version = WORKSPACE_VERSION,
+): Promise<void> {
+  const record = JSON.stringify({ version, clusterId, nodeId, writtenBy: program.build })
+  return disk.replaceFile(joinDiskPath(directory, OWNER_FILE_NAME), new TextEncoder().encode(`${record}\n`))
+}
+
 /** Parses the record of a folder's owner. @throws SandboxError NODE_FOLDER_MISMATCH if it is damaged */
-export function parseOwner(
-  bytes: Uint8Array,
-  path: string,
-): Readonly<Record<'version' | 'clusterId' | 'nodeId', number>> {
+export function parseOwner(bytes: Uint8Array, path: string): StoredFormat & Omit<OwnedFolder, 'directory'> {
   try {
     const owner = PlainData.parse(new TextDecoder().decode(bytes), path)
     return {
       version: owner.optional('version')?.integer(1) ?? 0,
+      writtenBy: readWrittenBy(owner),
       clusterId: owner.field('clusterId').integer(1),
       nodeId: owner.field('nodeId').integer(1),
     }

@@ -37,11 +37,9 @@ export interface NodePlatform {
   readonly userModules?: UserModules
   /** Creates the checks for damaged files. It is absent if there is only the memory engine, which checks its own files. */
   readonly checkFiles?: (parts: FileCheckParts) => FileChecks
-  /**
-   * Checks that the node owns its folder. Like `openUsedIds`, it is absent in simulations and browsers, where users
-   * cannot restore or exchange folders.
-   */
+  /** Checks that the node owns its folder, and finds its format. It is absent in simulations, whose folders are new. */
   readonly claimFolder?: typeof claimFolder
+  /** It is absent in simulations and browsers, where users cannot restore folders. */
   readonly openUsedIds?: RoleNodeParts['openUsedIds']
   readonly hooks?: NodeHooks | undefined
 }

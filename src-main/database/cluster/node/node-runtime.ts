@@ -30,6 +30,7 @@ import type { FileChecks } from './file-checks'
 import { serveInspection } from './inspection/serve-inspection'
 import { WatchStreams } from './inspection/watch-streams'
 import { KnownFaults } from './known-faults'
+import { finishMigration } from './migrate-folder'
 import type { NodeConfig } from './node-config'
 import type { NodeCommand } from './node-events'
 import { NodeNetwork } from './node-network'
@@ -246,7 +247,7 @@ export class NodeRuntime implements RunnableNode {
     await makeDurableDirectory(disk, directory)
     await disk.makePrivate(directory)
     const { claimFolder, openUsedIds } = this.#platform
-    if (claimFolder !== undefined) await claimFolder(disk, this.#config)
+    const formatSteps = claimFolder && (await claimFolder(disk, this.#config))
     const outdatedRecord = await prepareOutdatedFolder(disk, directory)
     const { onWarning } = this.#listener
     const diverged = this.#diverged
@@ -268,6 +269,7 @@ export class NodeRuntime implements RunnableNode {
       this.#fileChecks?.recordEngineError(error)
       this.#repair.recordError(error)
     })
+    if (formatSteps !== undefined) await finishMigration(disk, this.#config, formatSteps)
     const addedEngines = this.#createAddedEngines()
     const { userModules } = this.#platform
     if (userModules !== undefined) await addedEngines.load(this.#config, userModules, this.#listener.onFailure)

@@ -17,7 +17,7 @@ import {
   CLUSTER_RECORD_NAME,
   nextStoreId,
   nodeFolderNames,
-  readClusterRecord,
+  readStoredCluster,
   recordedNodes,
   withoutStore,
   writeClusterRecord,
@@ -26,6 +26,7 @@ import {
 import { checkTopology, DEFAULT_TOPOLOGY, topologyNodes, type ClusterTopology } from '../cluster-topology'
 import { assignStoreEngines, storeEngineChoice } from '../engines/store-engines'
 import { isSameRawEngine, shortEngineTitle, type RawEngineSpec } from '../engines/user-engine'
+import { beginMigration, inheritFormat } from '../node/migrate-folder'
 import { USED_IDS_PREFIX } from '../node/node-config'
 import { DEFAULT_NODE_SETTINGS } from '../node/node-settings'
 import { joinDiskPath, toDiskPath } from './disk-path'
@@ -88,7 +89,8 @@ export async function openClusterWorkspace(
   const close = () => writeQueue.run(() => closeWorkspace(env, lockedFolder, directory, isEphemeral))
   try {
     await keepPrivate(env.disk, directory)
-    const stored = await readClusterRecord(env.disk, directory)
+    const file = await readStoredCluster(env.disk, directory)
+    const stored = file?.record
     if (stored === undefined) await checkHasNoNodes(env, directory)
     else {
       checkSameCluster(directory, stored, options)
@@ -119,6 +121,8 @@ export async function openClusterWorkspace(
     const generations = new FolderGenerations({
       nodeDisk,
       fileOrigins: env.fileOrigins,
+      // A backup in an older format can come back before any start of a node.
+      migrate: stored && ((node) => beginMigration(nodeDisk(node.name), { ...node, clusterId: stored.clusterId })),
       recorded: (nodeId) => record.startedNodes.find((node) => node.nodeId === nodeId)?.generation ?? 0,
       record: (nodeId, folderRecord) => {
         const others = record.startedNodes.filter((node) => node.nodeId !== nodeId)
@@ -126,9 +130,13 @@ export async function openClusterWorkspace(
         return save()
       },
     })
-    if (stored !== undefined) {
-      await killLeftoverProcesses(nodeFolderNames(stored).map((name) => joinDiskPath(directory, name)))
-      record = { ...record, startedNodes: await withCopiesOutdated(generations, directory, stored) }
+    if (file !== undefined) {
+      await killLeftoverProcesses(nodeFolderNames(file.record).map((name) => joinDiskPath(directory, name)))
+      for (const { nodeId, name } of recordedNodes(file.record)) {
+        const folder = { directory: joinDiskPath(directory, name), clusterId: record.clusterId, nodeId }
+        await inheritFormat(nodeDisk(name), folder, file.version)
+      }
+      record = { ...record, startedNodes: await withCopiesOutdated(generations, directory, file.record) }
       await deleteRemovedFolders()
     }
     const assignPorts = async (): Promise<readonly PortChange[]> => {

@@ -36,6 +36,8 @@ export interface FolderRecord {
 export interface FolderGenerationsParts {
   readonly fileOrigins?: Env['fileOrigins']
   readonly nodeDisk: (name: string) => Disk
+  /** Brings the generation of a folder in an older format up to date. */
+  readonly migrate?: ((node: NodeFolder) => Promise<void>) | undefined
   /** Returns a node's generation in the record, or 0 if the node has never run. */
   readonly recorded: (nodeId: number) => number
   /** Saves a node's generation durably in the record. */
@@ -53,10 +55,11 @@ export class FolderGenerations {
   /**
    * Examines a folder before its node starts, and leaves a note for the node in an outdated one.
    * @param onWarning receives the error if a current folder gets no new generation. A full disk must not prevent a start
-   * @throws SandboxError DISK_*, after which the node must not start
+   * @throws SandboxError NODE_FOLDER_MISMATCH, WORKSPACE_VERSION, DISK_*, after which the node must not start
    */
   async beforeStart(node: NodeFolder, onWarning: (error: SandboxError) => void): Promise<FolderState> {
     if (this.#parts.recorded(node.nodeId) === 0) return 'current'
+    if (this.#parts.migrate !== undefined) await this.#parts.migrate(node)
     await this.advance(node, true).catch((thrown: unknown) => onWarning(SandboxError.from(thrown)))
     // The last step is a read, because the folder can also be replaced during a write.
     for (let state: FolderState = 'current'; ; state = 'outdated') {

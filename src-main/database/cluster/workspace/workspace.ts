@@ -38,7 +38,7 @@ export interface Workspace {
 }
 
 /**
- * Creates the folder if it is missing, and locks it. A workspace in another format is refused before anything is written.
+ * Creates the folder if it is missing, and locks it. A workspace in an unknown format is refused before anything is written.
  * @param directory absolute, in the system's notation
  * @throws SandboxError WORKSPACE_NOT_USABLE, WORKSPACE_VERSION, WORKSPACE_DAMAGED, DISK_LOCKED
  */

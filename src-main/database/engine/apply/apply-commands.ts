@@ -57,12 +57,13 @@ import { markCovered } from '#base/coverage-points'
 import { assert } from '#base/errors/assert'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { formatEpoch, type Epoch } from '#database/model/epoch'
+import { timestampWallMs } from '#database/model/keys/timestamp'
 import { appliesCommands, type Replica, type VersionBounds } from '#database/model/replica'
 import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { RaftCommand } from '../command/command-codec'
+import type { CommandRequest, RaftCommand } from '../command/command-codec'
 import type { LoggedTransaction } from '../command/transaction-command'
 import { commitForgotten, transactionTooOld } from '../engine-errors'
 import type { MvccStore } from '../mvcc/mvcc-store'
@@ -198,7 +199,7 @@ function applyTransaction(
 }
 
 function applyCommand(
-  { requests }: RaftCommand,
+  { requests, expiresBySafePoint }: RaftCommand,
   changes: PendingChanges,
   timings: ApplyTimings | undefined,
 ): ApplyResult {
@@ -206,7 +207,7 @@ function applyCommand(
   let ts = 0n
   let keyStates: readonly boolean[] = []
   for (const request of requests) {
-    const result = applyRequest(request, changes)
+    const result = applyRequest(expiresBySafePoint ? atSafePoint(request, changes) : request, changes)
     if ('refusedWith' in result) {
       assert(changes.batch.length === lengthBefore, 'a refused command has changed nothing')
       return { kind: 'refused', error: result.refusedWith }
@@ -216,6 +217,12 @@ function applyCommand(
   }
   return { kind: 'applied', ts, keyStates, timings }
 }
+
+/** Gives a request of workspace format 7 or earlier the time that it had there, which is at least the safe point's. */
+const atSafePoint = (request: CommandRequest, { safePoint }: PendingChanges): CommandRequest => ({
+  ...request,
+  decidedAtMs: Math.max(request.decidedAtMs, safePoint === 0n ? 0 : timestampWallMs(safePoint)),
+})
 
 function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>): readonly Uint8Array[] {
   const keys: Uint8Array[] = []

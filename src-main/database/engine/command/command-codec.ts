@@ -33,6 +33,8 @@ const CommandField = {
   requests: 2,
   /** This field marks a consistency check. It is not in raft.proto. */
   consistencyCheck: 9000,
+  /** See {@link markExpiryBySafePoint}. It is not in raft.proto. */
+  expiresBySafePoint: 9001,
 } as const
 
 /** The fields of RequestHeader. */
@@ -239,6 +241,18 @@ export function encodeConsistencyCheck(regionId: number, epoch: Epoch): Uint8Arr
   return new BinaryWriter().raw(command).tag(CommandField.consistencyCheck, WireType.Varint).bool(true).finish()
 }
 
+/**
+ * Marks a conditional write of workspace format 7 or earlier, for which a value has also expired if the safe point has
+ * passed its expiry. It returns any other command, and one that has the mark, as it is.
+ * @throws SandboxError RAFT_STATE_MACHINE_FAILED for a damaged or unknown command
+ */
+export function markExpiryBySafePoint(bytes: Uint8Array): Uint8Array {
+  const { requests, expiresBySafePoint } = decodeCommand(bytes)
+  if (expiresBySafePoint || !requests.some(({ kind }) => kind === 'put-if-absent' || kind === 'compare-and-set'))
+    return bytes
+  return new BinaryWriter().raw(bytes).tag(CommandField.expiresBySafePoint, WireType.Varint).bool(true).finish()
+}
+
 // Decoding
 
 const KIND_BY_TYPE = {
@@ -292,6 +306,8 @@ export interface RaftCommand {
   readonly transaction?: LoggedTransaction
   /** Whether the command begins a consistency check. It then has no requests. */
   readonly isConsistencyCheck?: true
+  /** See {@link markExpiryBySafePoint}. */
+  readonly expiresBySafePoint?: true
 }
 
 /**
@@ -350,6 +366,7 @@ function readCommand(reader: BinaryReader): RaftCommand | OtherCommand {
       requests.push(request)
     } else if (field === CommandField.consistencyCheck)
       return { regionId, epoch, requests: [], isConsistencyCheck: true }
+    else if (field === CommandField.expiresBySafePoint) return { regionId, epoch, requests, expiresBySafePoint: true }
     else reader.skip(wireType, field)
   }
   return { regionId, epoch, requests }

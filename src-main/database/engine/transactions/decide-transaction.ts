@@ -97,7 +97,7 @@ export function keysToLoad({ case: kind, value: request }: TransactionRequest): 
 /**
  * Decides the outcome of a request when it is applied. The outcome depends only on the request and the state of its
  * keys, so it is the same on all replicas. The rules are DingoDB's (txn_engine_helper.cc), except where a comment says
- * what harm they would do. If you change what a request writes, raise `WORKSPACE_VERSION`.
+ * what harm they would do. If you change what a request writes, add a step to cluster/workspace/formats.ts.
  * @param leaderTs see {@link decidePrewrite}
  */
 export function decideTransaction(request: TransactionRequest, keys: KeyStates, leaderTs: bigint): TransactionResponse {

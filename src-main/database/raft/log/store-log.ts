@@ -232,6 +232,26 @@ export class StoreLog implements SharedLog {
   }
 
   /**
+   * Replaces the commands of all replicas durably, for a new format. A crash leaves each replica with all its old commands
+   * or all its new ones. No region may be open.
+   * @param change returns the same array for a command that stays
+   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_FAILED, DISK_*
+   */
+  async rewriteCommands(change: (command: Uint8Array) => Uint8Array): Promise<void> {
+    for (const replica of this.#replicas.values()) {
+      const log = new RegionLog(this, replica, 0, Infinity)
+      while (this.#cleaningTask !== undefined) await this.#cleaningTask
+      const entries = await log.readEntries(log.firstIndex, log.lastIndex + 1, Infinity)
+      const changed = entries.map((entry) =>
+        entry.type === 'command' ? { ...entry, data: change(entry.data) } : entry,
+      )
+      if (changed.every(({ data }, position) => data === entries[position]?.data)) continue
+      this.writeReplicaState(replica, changed)
+      await this.sync()
+    }
+  }
+
+  /**
    * Rewrites a log that is mostly obsolete, so that the next start has little to check. Call it when the store is idle:
    * under load, the log keeps two segments of slack, which saves copies. Errors go to `onWarning` or `onFailure`.
    */

@@ -117,7 +117,10 @@ export const en = {
   findDamage: 'Restart the node: it then finds the damaged blocks, and reads the others again.',
   startOthers:
     'If other stores have its data, start them first, and then this one: it copies the data from them. Otherwise, stop the cluster and restore the folder from a backup.',
-  sameProgramOrNew: 'Create a new cluster in another folder, or open this one with the version that wrote it.',
+  latestOrNew: 'Open it with the latest version, or create a new cluster in another folder.',
+  versionOrNew: 'Open it with version {writtenBy} or later, or create a new cluster in another folder.',
+  exportWithCommit:
+    'To keep its rows, build commit {commit} of this program, and run "table export" there. Import the files into a new cluster in another folder.',
   sameProgram: 'Open it with the program that wrote it.',
   restoreOrNew:
     'Restore all nodes from the same backup, or create a new cluster in another folder; nodes that you start by hand also need another clusterId. A coordinator that is restored alone does not know about later tables.',

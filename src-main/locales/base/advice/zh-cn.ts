@@ -114,7 +114,10 @@ export const zhCN: Texts<typeof en> = {
   findDamage: '请重启节点：它会找出已损坏的数据块，并恢复读取其余数据块。',
   startOthers:
     '如果其他 Store 有它的数据，请先启动它们，再启动这个 Store：它会从它们那里复制数据。否则，请停止集群并从备份恢复该文件夹。',
-  sameProgramOrNew: '请在其他文件夹中新建集群，或用写入此集群的版本打开它。',
+  latestOrNew: '请用最新版本打开它，或在其他文件夹中新建集群。',
+  versionOrNew: '请用 {writtenBy} 或更高版本打开它，或在其他文件夹中新建集群。',
+  exportWithCommit:
+    '要保留其中的行，请构建本程序的提交 {commit}，用它运行“table export”，再把文件导入其他文件夹中的新集群。',
   sameProgram: '请用写入它的程序打开。',
   restoreOrNew:
     '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群；手动启动的节点还需要改用另一个 clusterId。单独恢复的 Coordinator 不知道此后创建的表。',

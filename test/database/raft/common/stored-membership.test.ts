@@ -1,4 +1,4 @@
-// Workspaces have the bytes in this file. If they change, raise WORKSPACE_VERSION.
+// Workspaces have the bytes in this file. If they change, add a step to workspace/formats.ts.
 
 import { describe, expect, test } from 'vitest'
 import { MetaStateMachine } from '#database/coordinator/meta/meta-state-machine'

@@ -12,7 +12,7 @@ import { changeOf, votersOf } from './support/examples'
 const fromHex = (hex: string) => Uint8Array.from(Buffer.from(hex.replaceAll(' ', ''), 'hex'))
 
 describe('the stored bytes of a membership change', () => {
-  // Workspaces have these bytes in their logs. If they change, raise WORKSPACE_VERSION.
+  // Workspaces have these bytes in their logs. If they change, add a step to workspace/formats.ts.
   it.each<[string, MembershipChange]>([
     ['01 00 01 03 04 00', changeOf({ 4: 'learner' })],
     ['01 00 01 00 80 01 00', changeOf({ 128: 'voter' })],

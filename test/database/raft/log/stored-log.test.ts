@@ -1,4 +1,4 @@
-// Workspaces have the bytes in this file. If they change, raise WORKSPACE_VERSION.
+// Workspaces have the bytes in this file. If they change, add a step to workspace/formats.ts.
 
 import { expect, test } from 'vitest'
 import { SeededRandom } from '#base/env/seeded-random'
