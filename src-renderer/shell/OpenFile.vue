@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { SNIFF_BYTES, fileExtensions, fileKind, textOfFile } from '#app/session/common/file-kind'
 import type { OpenedItem } from '#app/session/file-opener'
+import { checkInputSize } from '#base/input-limits'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { shellQuote } from '#base/strings/shell-words'
 import { provideCommands } from '../services/commands/command-registry'
@@ -88,6 +89,7 @@ async function openFile(file: File): Promise<void> {
   const replacesCluster = kind === 'savedCluster' || (kind === 'run' && session.remote?.lab !== undefined)
   if (replacesCluster && !(await mayDiscardAll())) return
   await runAction(t('openFile.title'), async () => {
+    checkInputSize(kind, file.size, file.name)
     const content = new Uint8Array(await file.arrayBuffer())
     await router.push(await client.files.open.mutate({ name: file.name, content }))
   })

@@ -1,6 +1,7 @@
 import type { Clock, RemoteAccess } from '#base/env'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError, type ErrorDetail } from '#base/errors/sandbox-error'
+import type { InputKind } from '#base/input-limits'
 import { jsonText } from '#base/strings/exact-json'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressMap } from '#database/rpc/address-map'
@@ -43,7 +44,8 @@ export interface CommandContext extends EngineRunner {
   /** Returns the width of the terminal, or undefined if the output goes to a pipe or a file. */
   terminalColumns(): number | undefined
   readonly clock: Pick<Clock, 'setTimer'>
-  readFile(path: string): Promise<Uint8Array>
+  /** Reads a file or a named pipe, up to the limit for its kind. @throws SandboxError DISK_*, CANCELLED, see `checkInputSize` */
+  readFile(path: string, kind: InputKind): Promise<Uint8Array>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
   createFile(path: string, bytes: Uint8Array): Promise<void>
   /** Replaces a folder and its content with `tree`, which maps relative paths to files, or to undefined for folders. */
@@ -72,7 +74,7 @@ export interface CommandContext extends EngineRunner {
    * Reads standard input to its end.
    * @throws SandboxError CANCELLED
    */
-  readStandardInput(): Promise<Uint8Array>
+  readStandardInput(kind: InputKind): Promise<Uint8Array>
   /** Yields the lines of standard input as they arrive, until `signal` aborts. */
   readLines(): AsyncIterable<string>
   /** Imports the client's code and creates a client. The import takes most of the time of a short command. */

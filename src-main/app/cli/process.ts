@@ -5,12 +5,13 @@ import type { ReadStream } from 'node:tty'
 import type { Clock } from '#base/env'
 import { CLEAR_LINE } from '#base/env/real'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { checkInputSize, type InputKind } from '#base/input-limits'
 import { InputDecoder } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
 import { text } from '#locales/app/text'
-import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
 import { PROGRESS_DELAY_MS, exitStatus, type Output } from './command'
 import { KeySplitter } from './key-splitter'
+import { checkLineLength } from './line-limit'
 import { outputError } from './output/guarded-output'
 
 /** The {@link Output} on the standard streams of this process. Progress is one line that overwrites itself. */
@@ -95,22 +96,23 @@ export function watchNpm(context: ProcessContext, onNpmExit: () => void): () => 
   }
 }
 
-/** The size limit for a file or standard input. It fits a saved cluster, the largest file that commands read. */
-const MAX_INPUT_BYTES = MAX_FILE_BYTES
-const MAX_LINE_CHARACTERS = 64 * 1024 * 1024
-
 /**
  * Reads a stream to its end.
- * @throws SandboxError CANCELLED, or INVALID_ARGUMENT if the input is too long; the errors of the stream
+ * @param name the name of the file, or undefined for standard input
+ * @throws SandboxError CANCELLED; the errors of {@link checkInputSize} and of the stream
  */
-export async function readToEnd(input: Readable, signal: AbortSignal, maxBytes = MAX_INPUT_BYTES): Promise<Uint8Array> {
+export async function readToEnd(
+  input: Readable,
+  signal: AbortSignal,
+  kind: InputKind,
+  name?: string,
+): Promise<Uint8Array> {
   const chunks: Uint8Array[] = []
   let totalBytes = 0
   for await (const chunk of chunksOf(input, signal)) {
     chunks.push(chunk)
     totalBytes += chunk.length
-    if (totalBytes > maxBytes)
-      throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.longInput', { max: maxBytes }))
+    checkInputSize(kind, totalBytes, name)
   }
   if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.inputCancelled'))
   return Buffer.concat(chunks)
@@ -121,11 +123,12 @@ export async function* readLines(input: Readable, signal: AbortSignal): AsyncGen
   const decoder = new InputDecoder()
   let unfinishedLine = ''
   for await (const chunk of chunksOf(input, signal)) {
-    const lines = (unfinishedLine + decoder.decode(chunk)).split(/\r?\n/)
+    // Only the new text is searched, or a long line would take quadratic time.
+    const lines = decoder.decode(chunk).split('\n')
+    lines[0] = unfinishedLine + (lines[0] ?? '')
+    checkLineLength(lines[0])
     unfinishedLine = lines.pop() ?? ''
-    if (unfinishedLine.length > MAX_LINE_CHARACTERS)
-      throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.longLine', { max: MAX_LINE_CHARACTERS }))
-    yield* lines
+    for (const line of lines) yield line.endsWith('\r') ? line.slice(0, -1) : line
   }
   unfinishedLine += decoder.end()
   if (unfinishedLine !== '') yield unfinishedLine

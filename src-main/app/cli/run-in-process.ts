@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { exitAtOnce, onHangUp, escapeOutput, watchCode } from '#base/env/real'
+import { checkInputSize } from '#base/input-limits'
 import { markReplaced } from '#base/strings/input-text'
 import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
@@ -62,8 +63,11 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     terminalColumns: () =>
       process.stdout.isTTY && process.stderr.isTTY ? process.stdout.columns || undefined : undefined,
     clock: hostEnv().clock,
-    readFile: (path) =>
-      withReadableError(text('commandErrors.readFile', { path }), readToEnd(createReadStream(path), signal)),
+    async readFile(path, kind) {
+      checkInputSize(kind, (await regularFileSize(path)) ?? 0, path)
+      const reading = readToEnd(createReadStream(path), signal, kind, path)
+      return withReadableError(text('commandErrors.readFile', { path }), reading)
+    },
     createFile: (path, bytes) => withReadableError(text('commandErrors.createFile', { path }), createFile(path, bytes)),
     replaceFolder: async (path, tree) =>
       (await import('#tools/workbench/recording/file-tree')).writeTree(hostEnv().disk, toDiskPath(resolve(path)), tree),
@@ -77,7 +81,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
       return (await import('#tools/folders/open-folders')).openFolders(paths, { ...hostEnv(), access })
     },
     startProgram: (args) => startProgram(args, signal),
-    readStandardInput: () => readToEnd(process.stdin, signal),
+    readStandardInput: (kind) => readToEnd(process.stdin, signal, kind),
     readLines: () => readLines(process.stdin, signal),
     connect: async (options) => (await import('#database/client/connect')).connectWithGuards(hostEnv(), options),
     access: hostEnv().remoteAccess,

@@ -2,9 +2,9 @@ import { basename } from 'node:path'
 import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { checkInputSize } from '#base/input-limits'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
-import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
 import { isLink, parseLinkAddress, parseLabLink } from '#tools/lab/common/links'
 import { exactTextOfFile, fileKind, type FileKind } from './common/file-kind'
 import type { Lab } from './lab/lab'
@@ -22,9 +22,6 @@ export interface OpenedItem {
   readonly address: string | undefined
   readonly error: SerializedSandboxError | undefined
 }
-
-/** The size limit of text files. No run or list of operations is longer, and the clusters wait while it is read. */
-const MAX_TEXT_BYTES = 64 * 1024 * 1024
 
 export interface FileOpenerParts {
   readonly disk: Pick<Disk, 'readFile' | 'status'>
@@ -63,7 +60,7 @@ export class FileOpener {
   async open(name: string, content: Uint8Array): Promise<string> {
     const kind = fileKind(content)
     if (kind === undefined) throw unknownFileError(name)
-    if (kind !== 'savedCluster' && content.length > MAX_TEXT_BYTES) throw fileTooLongError()
+    checkInputSize(kind, content.length, name)
     switch (kind) {
       case 'savedCluster':
         this.#expectNoTemporaryCluster()
@@ -116,7 +113,8 @@ export class FileOpener {
     const status = await disk.status(diskPath)
     if (status === undefined)
       throw new SandboxError('DISK_NOT_FOUND', text('sessionErrors.noFile', { path }), { details: { path } })
-    if (status.size > MAX_FILE_BYTES) throw unknownFileError(name)
+    // The content decides the kind, so the largest limit applies until it is read.
+    checkInputSize('savedCluster', status.size, name)
     const content = await disk.readFile(diskPath)
     const kind = fileKind(content)
     if (kind !== undefined) await beforeOpen(kind)
@@ -130,5 +128,3 @@ export class FileOpener {
 }
 
 const unknownFileError = (name: string) => new SandboxError('FILE_UNKNOWN', text('sessionErrors.unknownFile', { name }))
-const fileTooLongError = () =>
-  new SandboxError('RUN_FILE_INVALID', text('syntaxErrors.tooLong', { characters: MAX_TEXT_BYTES }))

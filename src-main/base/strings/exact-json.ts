@@ -1,3 +1,6 @@
+import { text as message } from '#locales/base/text'
+import { SandboxError } from '../errors/sandbox-error'
+
 /** A JSON number with all its digits, some of which `JSON.parse` would lose. */
 export class ExactNumber {
   readonly text: string
@@ -21,6 +24,34 @@ export const jsonText = (value: unknown): string =>
   JSON.stringify(value, (_name, member: unknown) =>
     typeof member === 'bigint' || (typeof member === 'number' && !Number.isFinite(member)) ? String(member) : member,
   )
+
+/** Parsing takes hundreds of bytes for each value, however short it is. */
+const MAX_VALUES = 1_000_000
+const MAX_NAMES = 100_000
+
+/** Returns the error INVALID_ARGUMENT if a JSON text has too many values or names, without parsing it. */
+export function valueCountError(text: string): SandboxError | undefined {
+  if (text.length <= MAX_NAMES) return undefined
+  // Each value in a list or object follows a bracket or a comma.
+  const punctuation = /["[{,:]/g
+  let values = 0
+  let names = 0
+  for (let match = punctuation.exec(text); match !== null; match = punctuation.exec(text)) {
+    if (match[0] === '"') punctuation.lastIndex = endOfString(text, match.index)
+    else if (match[0] === ':') names += 1
+    else values += 1
+    if (values <= MAX_VALUES && names <= MAX_NAMES) continue
+    const limits = { most: MAX_VALUES, names: MAX_NAMES }
+    return new SandboxError('INVALID_ARGUMENT', message('inputErrors.tooManyValues', limits))
+  }
+  return undefined
+}
+
+/** Checks the number of values in a JSON text. @throws SandboxError see {@link valueCountError} */
+export function checkValueCount(text: string): void {
+  const error = valueCountError(text)
+  if (error !== undefined) throw error
+}
 
 /**
  * Works like `JSON.parse`, but returns an {@link ExactNumber} for each number.

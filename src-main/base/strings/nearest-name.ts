@@ -3,6 +3,8 @@ export function nearestName(typedName: string, names: readonly string[]): string
   let bestName: string | undefined
   let bestDistance = Math.max(1, Math.floor(typedName.length / 2)) + 1
   for (const name of names) {
+    // The distance is at least the difference in length, and takes minutes for a pasted file.
+    if (typedName.length - name.length >= bestDistance) continue
     const distance = name.startsWith(typedName) ? 1 : editDistance(typedName, name)
     if (distance < bestDistance) {
       bestName = name

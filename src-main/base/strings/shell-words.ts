@@ -1,3 +1,5 @@
+import { text } from '#locales/base/text'
+import { SandboxError } from '../errors/sandbox-error'
 import { isWindows } from './platform'
 
 /** A command line, split into words. */
@@ -22,6 +24,9 @@ export interface SplitOptions {
   readonly keepsBackslashes?: boolean
 }
 
+/** Words become the arguments of calls, for which the stack has no more room. */
+const MAX_WORDS = 100_000
+
 // The repetitions are bounded, because V8 may need stack space for each character that they match.
 const piecesWithEscapes = /[^ \t\r\n'"\\|<>;]{1,65536}|[ \t\r\n]{1,65536}|\\?[^]/g
 const piecesWithoutEscapes = /[^ \t\r\n'"|<>;]{1,65536}|[ \t\r\n]{1,65536}|[^]/g
@@ -29,6 +34,7 @@ const piecesWithoutEscapes = /[^ \t\r\n'"|<>;]{1,65536}|[ \t\r\n]{1,65536}|[^]/g
 /**
  * Splits a line as a POSIX shell does, in linear time. It expands only `~/`, and ignores semicolons at the end.
  * Libraries throw at an open quote or drop it, but the prompt and tab completion need the words of an unfinished line.
+ * @throws SandboxError INVALID_ARGUMENT for more than 100,000 words
  */
 export function tokenizeLine(line: string, { home, keepsBackslashes = false }: SplitOptions = {}): TokenizedLine {
   const piecePattern = new RegExp(keepsBackslashes ? piecesWithoutEscapes : piecesWithEscapes)
@@ -53,6 +59,8 @@ export function tokenizeLine(line: string, { home, keepsBackslashes = false }: S
     }
     if (word === undefined) {
       if (piece.startsWith('#')) break
+      if (words.length === MAX_WORDS)
+        throw new SandboxError('INVALID_ARGUMENT', text('inputErrors.tooManyWords', { most: MAX_WORDS }))
       if (home !== undefined && piece.startsWith('~/')) piece = home + piece.slice(1)
       operator ??= pendingSemicolon
       word = ''

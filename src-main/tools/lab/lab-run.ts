@@ -10,6 +10,7 @@ import { text } from '#locales/tools/text'
 import { actionForms, actionRules, type Action } from '../simulation/cluster/actions'
 import { EVENTS_PER_YIELD, EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
 import {
+  addPaddedBytes,
   checkNodesExist,
   formatRun,
   parseRun,
@@ -172,7 +173,9 @@ export class LabRun {
       .filter((text) => !text.startsWith(OMIT_PREFIX))
       .map((text) => parseStatement(actionForms, actionRules, text))
     checkEvent(parent, event)
-    checkNodesExist(this.#run.settings, [...actionsUpTo(parent, event).map(({ action }) => action), ...actions])
+    const allActions = [...actionsUpTo(parent, event).map(({ action }) => action), ...actions]
+    checkNodesExist(this.#run.settings, allActions)
+    allActions.reduce(addPaddedBytes, 0)
     if (event > finalChecksEventOf(parent) || event === parent.violation?.event) {
       throw new SandboxError('RUN_IS_OVER', text('labErrors.isOver', { event }), {
         advice: text('sessionErrors.adviceFor.RUN_IS_OVER'),

@@ -32,13 +32,13 @@ export const withEngineName = (content: string, name: string | undefined): strin
  */
 export async function readSavedFailures(files: {
   listFolder(path: string): Promise<readonly string[]>
-  readFile(path: string): Promise<Uint8Array>
+  readFile(path: string, kind: 'operations'): Promise<Uint8Array>
 }): Promise<readonly SavedFailure[]> {
   const failures: SavedFailure[] = []
   for (const name of (await files.listFolder(ENGINE_FAILURES_FOLDER)).toSorted()) {
     if (!name.endsWith('.ops')) continue
     const file = `${ENGINE_FAILURES_FOLDER}/${name}`
-    const content = new TextDecoder().decode(await files.readFile(file))
+    const content = new TextDecoder().decode(await files.readFile(file, 'operations'))
     if (hasOperations(content)) failures.push({ file, content, run: readFoundBy(content)?.run ?? 'differential' })
   }
   return failures.sort(

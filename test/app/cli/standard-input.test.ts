@@ -6,7 +6,7 @@ import { isWellFormed } from '#base/strings/well-formed-text'
 describe('readToEnd', () => {
   it('reads standard input to its end', async () => {
     const input = new PassThrough()
-    const reading = readToEnd(input, new AbortController().signal)
+    const reading = readToEnd(input, new AbortController().signal, 'value')
     input.write('one ')
     input.end('two')
     expect(Buffer.from(await reading).toString()).toBe('one two')
@@ -14,12 +14,12 @@ describe('readToEnd', () => {
 
   it('stops when there is too much', async () => {
     const input = new PassThrough()
-    const reading = readToEnd(input, new AbortController().signal, 5)
+    const reading = readToEnd(input, new AbortController().signal, 'configuration')
     input.write('one ')
-    input.write('two')
+    input.write(Buffer.alloc(1024 * 1024))
     await expect(reading).rejects.toMatchObject({
       code: 'INVALID_ARGUMENT',
-      message: expect.stringContaining('5 bytes') as string,
+      message: expect.stringContaining('larger than 1 MiB') as string,
     })
     expect(input.destroyed).toBe(true)
   })
@@ -30,7 +30,7 @@ describe('readToEnd', () => {
       const input = new PassThrough()
       const interrupt = new AbortController()
       if (when === 'before it begins') interrupt.abort()
-      const reading = readToEnd(input, interrupt.signal)
+      const reading = readToEnd(input, interrupt.signal, 'value')
       interrupt.abort()
       await expect(reading).rejects.toMatchObject({ code: 'CANCELLED' })
       // An open stream would keep the process alive.
@@ -46,4 +46,10 @@ it('distinguishes lines that are not UTF-8 from all others, however their bytes 
     for await (const line of readLines(Readable.from(parts), new AbortController().signal)) lines.push(line)
     expect(lines.map((line) => isWellFormed(line) && line)).toEqual(['键😀\ufffd', false, false])
   }
+})
+
+it('refuses an endless line without searching it again for each chunk', async () => {
+  // With this many chunks, that would take hours.
+  const chunks = Readable.from(Array.from<Buffer>({ length: 70_000 }).fill(Buffer.alloc(1024, 'x')))
+  await expect(readLines(chunks, new AbortController().signal).next()).rejects.toThrow('more than 67108864 characters')
 })

@@ -76,7 +76,7 @@ describe.each(['die', 'hang'] as const)("Overview after two of DingoDB's three c
     const parts = {
       clock,
       random: new SeededRandom(1),
-      disk: { readFile: () => Promise.resolve(new Uint8Array()) },
+      disk: { status: () => Promise.resolve(undefined), readFile: () => Promise.resolve(new Uint8Array()) },
       access: undefined,
       createChannels: () => cluster.channels(),
     }

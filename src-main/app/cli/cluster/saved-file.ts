@@ -11,7 +11,7 @@ export async function openSavedFile(
   context: Pick<CommandContext, 'readFile' | 'env'>,
   file: string,
 ): Promise<OpenedSavedCluster> {
-  const bytes = await context.readFile(file)
+  const bytes = await context.readFile(file, 'savedCluster')
   const { openSavedCluster } = await import('#tools/inspection/saved-cluster/open-saved-cluster')
   try {
     return openSavedCluster(bytes, context.env)

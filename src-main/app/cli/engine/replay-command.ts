@@ -1,6 +1,7 @@
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
+import { checkWordCount } from '#database/raw-engines/operations/line-tokens'
 import { english, text } from '#locales/app/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { fileSystemOf, replayFileTask, hasOperations, readFoundBy } from '#tools/workbench/finding-file'
@@ -84,7 +85,8 @@ async function planReplay(options: ParsedOptions, context: CommandContext) {
   const waits = options.flag('wait')
   const isOwn = typeof engine.spec !== 'string'
   if (waits && !isOwn) throw usageError(text('commandErrors.waitNeedsEngine', { name }))
-  const fileText = exactTextOfFile(await context.readFile(file))
+  const fileText = exactTextOfFile(await context.readFile(file, 'operations'))
+  checkWordCount(fileText)
   const found = readFoundBy(fileText)
   // A finding without operations can only be repeated by the test that found it, so --step shows that test's recorded steps.
   const usesRecordedSteps = options.flag('step') && found !== undefined && !hasOperations(fileText)

@@ -1,6 +1,7 @@
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
+import { checkWordCount } from '#database/raw-engines/operations/line-tokens'
 import { english, text } from '#locales/app/text'
 import { attemptsToReproduce, readFailureRate } from '#tools/workbench/common/failure-rate'
 import { fileSystemOf, replayFileTask, hasOperations, readFoundBy } from '#tools/workbench/finding-file'
@@ -37,7 +38,8 @@ export const shrinkCommand: Command = {
       const name = readRawEngineOption(options)
       const engine = parseNamedEngine(name, options)
       refuseUnusedSettings(options, [engine.spec])
-      const fileText = exactTextOfFile(await context.readFile(file))
+      const fileText = exactTextOfFile(await context.readFile(file, 'operations'))
+      checkWordCount(fileText)
       const operationCount = countOperations(fileText)
       if (!hasOperations(fileText))
         throw usageError(text('commandErrors.nothingToShrink', { file }), text('commandErrors.nothingToShrinkAdvice'))

@@ -149,7 +149,7 @@ export async function createWithProtocol(
     const path = join(folder, name)
     const protocol = await context.readExampleEngine(name)
     if (!existingNames.includes(name)) missing.set(name, protocol)
-    else if (Buffer.compare(await context.readFile(path), protocol) !== 0)
+    else if (Buffer.compare(await context.readFile(path, 'code'), protocol) !== 0)
       throw usageError(text('commandErrors.otherContent', { path }), text('commandErrors.otherFolder'))
   }
   for (const [name, bytes] of [...missing, ...files]) await createExample(context, join(folder, name), bytes)
@@ -201,7 +201,7 @@ async function createTypedExample(
   const typesPath = join(dirname(file), typesFile)
   const types = await context.readExampleEngine(typesFile)
   const hasTypes = (await context.listFolder(dirname(file))).includes(typesFile)
-  if (hasTypes && Buffer.compare(await context.readFile(typesPath), types) !== 0)
+  if (hasTypes && Buffer.compare(await context.readFile(typesPath, 'code'), types) !== 0)
     throw usageError(text('commandErrors.otherContent', { path: typesPath }), text('commandErrors.removeTypes'))
   const engineFile = await createExample(context, file, example)
   if (!hasTypes) await createExample(context, typesPath, types)

@@ -238,7 +238,8 @@ async function readRun(options: ParsedOptions, context: CommandContext): Promise
   const link = await parseLabLink(path)
   if (link !== undefined && link.text === undefined) throw runNotInLinkError()
   return parseRun(
-    link?.text ?? exactTextOfFile(await (path === '-' ? context.readStandardInput() : context.readFile(path))),
+    link?.text ??
+      exactTextOfFile(await (path === '-' ? context.readStandardInput('run') : context.readFile(path, 'run'))),
   )
 }
 

@@ -3,6 +3,7 @@ import { McpServer, type CallToolResult, type ServerContext } from '@modelcontex
 import { serveStdio, StdioServerTransport } from '@modelcontextprotocol/server/stdio'
 import { z } from 'zod'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { checkInputSize } from '#base/input-limits'
 import { Semaphore } from '#base/queues'
 import { program } from '#database/cluster/program'
 import { withProgramName } from '../../session/common/program-name'
@@ -35,7 +36,7 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
     labTool(settings),
     ...(engine === undefined ? [] : [engineTool(engine, settings)]),
   ]
-  const input = Readable.from(bytesOfLines(commandContext.readLines()))
+  const input = Readable.from(messagesOf(commandContext))
   const output = new Writable({
     write(bytes: Uint8Array, _encoding, done) {
       commandContext.output.write(bytes).then(() => done(), done)
@@ -54,8 +55,18 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
   await Promise.all([runner.waitForSearches(), lastHourPoller.whenClosed])
 }
 
-async function* bytesOfLines(lines: AsyncIterable<string>): AsyncGenerator<Buffer> {
-  for await (const line of lines) yield Buffer.from(`${line}\n`)
+/** Yields the lines of standard input. It skips those above the library's limit, at which its transport would stop reading. */
+async function* messagesOf(context: CommandContext): AsyncGenerator<Buffer> {
+  for await (const line of context.readLines()) {
+    const bytes = Buffer.from(`${line}\n`)
+    try {
+      checkInputSize('message', bytes.length)
+    } catch (thrown) {
+      context.output.note(formatError(thrown, false))
+      continue
+    }
+    yield bytes
+  }
 }
 
 function createMcpServer(tools: readonly McpTool[], settings: McpSettings, runner: ToolRunner): McpServer {

@@ -43,10 +43,12 @@ export async function readByteArguments(
   }
   const values: Uint8Array[] = []
   for (const { name, file, text } of sources) {
-    if (text === '-') values.push(await context.readStandardInput())
+    if (text === '-') values.push(await context.readStandardInput('value'))
     else
       values.push(
-        file === undefined ? parseBytesArgument(name, text, options, context.output) : await context.readFile(file),
+        file === undefined
+          ? parseBytesArgument(name, text, options, context.output)
+          : await context.readFile(file, 'value'),
       )
   }
   return values

@@ -47,7 +47,7 @@ export const searchCommand: Command = {
     const list = options.text('vector')
     if ((likeOption === undefined) === (list === undefined)) throw usageError(text('commandErrors.likeOrVector'))
     const likeId = likeOption === undefined ? undefined : parseVectorId(likeOption)
-    const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput()) : (list ?? '')
+    const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput('vector')) : (list ?? '')
     const limit = options.wholeNumber('limit', 1, MAX_NEAREST - 1) ?? 10
     return withClient(context, options, 'reads', async (client, { reader }) => {
       const table = await findVectorTableToRead(

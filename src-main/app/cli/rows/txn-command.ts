@@ -73,7 +73,7 @@ export const txnCommand: Command = {
   async run(options, context) {
     const [file] =
       options.positionals.length > 0 ? options.expectPositionals('FILE').filter((path) => path !== '-') : []
-    const lines = file === undefined ? context.readLines() : linesOf(await context.readFile(file))
+    const lines = file === undefined ? context.readLines() : linesOf(await context.readFile(file, 'statements'))
     return withTable(context, options, 'writes', async (_client, { cluster }) => {
       const codec = await resolveKeyCodec(cluster, options)
       if (codec.table !== undefined) expectTransactional(codec.table)

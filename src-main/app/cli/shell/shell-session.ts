@@ -19,6 +19,7 @@ import { commandFirst } from '../command-first'
 import { commands } from '../command-list'
 import { withClient } from '../connection'
 import { commandOverview, helpOrVersion } from '../help'
+import { checkLineLength } from '../line-limit'
 import { clusterOptions, ParsedOptions, usageError } from '../options'
 import { isOutputClosed } from '../output/guarded-output'
 import { parseCommand, run } from '../run'
@@ -184,6 +185,7 @@ export class ShellSession {
       )
       if (continuation === undefined) return readSignal.aborted ? '' : line
       line += `\n${continuation}`
+      checkLineLength(line)
       // To split all lines again would take quadratic time for a long value.
       lastTokens = tokenizeLine(lastTokens.openQuote + continuation)
     }

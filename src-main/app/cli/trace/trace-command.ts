@@ -151,7 +151,7 @@ function runTraced(
   options.refuseTogether('step', ['json'])
   return withClient(context, options, 'writes', async (client, { connection, cluster }) => {
     const file = options.text('secret-file')
-    const secrets = file === undefined ? undefined : secretFile(context, file)
+    const secrets = file === undefined ? undefined : secretFile((path, kind) => context.readFile(path, kind), file)
     await requireOwnCluster(client, context.signal)
     const { subject, start, readKey } = await prepare(cluster)
     const nodes = await listTraceableNodes(client, context.signal)

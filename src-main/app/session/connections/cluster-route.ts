@@ -1,5 +1,6 @@
 import type { Clock, Disk, NodeSecrets, Random, RemoteAccess, Tunnel } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { readInputFile } from '#base/input-limits'
 import type { NodeEndpoint } from '#database/client/checked-connections'
 import { ClientChannels } from '#database/client/client-channels'
 import { ClusterClient } from '#database/client/cluster-client'
@@ -14,7 +15,7 @@ import type { ConnectionSettings } from './connection'
 export interface RouteParts {
   readonly clock: Clock
   readonly random: Random
-  readonly disk: Pick<Disk, 'readFile'>
+  readonly disk: Pick<Disk, 'readFile' | 'status'>
   /** The means to connect to remote machines. Without it, SSH is unavailable. */
   readonly access: RemoteAccess | undefined
   readonly createChannels: (options?: RouteChannelOptions) => RpcChannels
@@ -54,7 +55,10 @@ export class ClusterRoute {
     this.tunnel = tunnel
     this.addressMap = new AddressMap(addressRules, { coordinators, tunnel })
     this.channels = parts.createChannels()
-    this.#secrets = file === undefined ? undefined : secretFile(parts.disk, toDiskPath(file))
+    this.#secrets =
+      file === undefined
+        ? undefined
+        : secretFile((path, kind) => readInputFile(parts.disk, path, kind), toDiskPath(file))
   }
 
   /** Whether calls that need a secret have one. */

@@ -1,5 +1,6 @@
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { rawEngineTitle, type RawEngineSpec } from '#database/cluster/engines/user-engine'
+import { checkWordCount } from '#database/raw-engines/operations/line-tokens'
 import { replayFileTask, readFoundBy, type FoundBy } from '#tools/workbench/finding-file'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import { reproduce } from '#tools/workbench/reproduce'
@@ -43,6 +44,7 @@ export class OperationsFile {
   #replayController: AbortController | undefined
 
   constructor(name: string, text: string, onChange: () => void) {
+    checkWordCount(text)
     this.#text = text
     this.#onChange = onChange
     // The operations are only counted here. Parsing can need much memory, so it is left to the engine's process.

@@ -3,6 +3,7 @@ import { Emitter } from '#base/emitter'
 import type { FileSystem } from '#base/env/common/file-systems'
 import type { Clock } from '#base/env/time/clock'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { readInputFile } from '#base/input-limits'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { SerialQueue } from '#base/queues'
 import { execLine } from '#base/strings/shell-words'
@@ -219,7 +220,7 @@ export class Workbench {
   async #readCode(): Promise<EngineCode | undefined> {
     const file = this.codeFileOf()
     if (file === undefined) return undefined
-    const bytes = await this.#parts.disk.readFile(toDiskPath(file)).catch(() => undefined)
+    const bytes = await readInputFile(this.#parts.disk, toDiskPath(file), 'code').catch(() => undefined)
     return bytes && { name: rawEngineTitle({ module: file }), text: new TextDecoder().decode(bytes) }
   }
 
@@ -429,7 +430,7 @@ export class Workbench {
     const folder = toDiskPath(dirname(engine.module))
     return readSavedFailures({
       listFolder: async (path) => (await disk.list(`${folder}/${path}`).catch(() => [])).map(({ name }) => name),
-      readFile: (path) => disk.readFile(`${folder}/${path}`),
+      readFile: (path, kind) => readInputFile(disk, `${folder}/${path}`, kind),
     })
   }
 

@@ -1,4 +1,4 @@
-import { parseSecrets, type Disk, type NodeSecrets } from '#base/env'
+import { parseSecrets, type NodeSecrets } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 
@@ -6,10 +6,13 @@ import { text } from '#locales/database/text'
  * Looks up the secrets of remote nodes in a file that concatenates their secret files. It reads the file on each call,
  * because nodes create new secrets when they start. `find` throws INVALID_ARGUMENT if the file contains anything else.
  */
-export function secretFile(disk: Pick<Disk, 'readFile'>, path: string): Pick<NodeSecrets, 'find'> {
+export function secretFile(
+  read: (path: string, kind: 'secrets') => Promise<Uint8Array>,
+  path: string,
+): Pick<NodeSecrets, 'find'> {
   return {
     async find(address) {
-      const secrets = parseSecrets(new TextDecoder().decode(await disk.readFile(path)))
+      const secrets = parseSecrets(new TextDecoder().decode(await read(path, 'secrets')))
       if (secrets !== undefined) return secrets.get(address)
       throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.noSecrets', { path }), { details: { path } })
     },

@@ -3,13 +3,16 @@
 import { MEBIBYTE } from '#base/budget'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { maxInputBytes } from '#base/input-limits'
 import type { KeyBounds } from '#database/model/key-range'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 
 /** The line with which every file of operations begins. It names the format and its version. */
 export const OPERATIONS_HEADER = '# dingo-sandbox operations 1'
-export const MAX_FILE_CHARACTERS = 64 * 1024 * 1024
+export const MAX_FILE_CHARACTERS = maxInputBytes.operations
+/** Each word takes time and memory. A full recording has fewer, because its keys and comments are long. */
+const MAX_FILE_WORDS = 5_000_000
 export const MAX_LINE_KEYS = 10_000_000
 /** The maximum number of keys in all `put-many` and `delete-many` lines of a file. */
 const MAX_FILE_KEYS = 2 * MAX_LINE_KEYS
@@ -30,9 +33,24 @@ const BYTES_EXAMPLES = "'text', 0x00ff, 'a'*300"
 export function linesAfterHeader(source: string): readonly string[] {
   if (source.length > MAX_FILE_CHARACTERS)
     throw invalidLineError(1, text('syntaxErrors.tooLong', { characters: MAX_FILE_CHARACTERS }))
+  checkWordCount(source)
   const [headerLine = '', ...lines] = source.split(/\r?\n/)
   if (headerLine.trim() !== OPERATIONS_HEADER) throw invalidLineError(1, unexpectedToken(headerLine, OPERATIONS_HEADER))
   return lines
+}
+
+/**
+ * Counts the words of a file, which is much faster than parsing it. A line without words counts as one.
+ * @throws SandboxError RUN_FILE_INVALID if there are too many
+ */
+export function checkWordCount(source: string): void {
+  if (source.length <= MAX_FILE_WORDS) return
+  // A comment counts only if it has an expected result, which is parsed. The end of a line belongs to its last word.
+  const word = /[ \t;]*(?:'[^'\n]*'|[^\s;'#]+|(?=# *expected )#|[^#\n])?[ \t\r;]*(?:#(?! *expected )[^\n]*)?\n?/y
+  for (let count = 0; word.lastIndex < source.length && word.test(source); count += 1) {
+    if (count === MAX_FILE_WORDS)
+      throw new SandboxError('RUN_FILE_INVALID', text('syntaxErrors.tooManyWords', { words: MAX_FILE_WORDS }))
+  }
 }
 
 const invalidLineError = (line: number, reason: Text): SandboxError =>
@@ -91,7 +109,8 @@ export class LineTokens {
     const tokens: string[] = []
     let comment = ''
     tokenPattern.lastIndex = 0
-    while (source.slice(tokenPattern.lastIndex).trim() !== '') {
+    const { length } = source.trimEnd()
+    while (tokenPattern.lastIndex < length) {
       const at = tokenPattern.lastIndex
       const match = tokenPattern.exec(source)
       if (match === null) throw invalidLineError(line, unexpectedToken(source.slice(at).trim(), BYTES_EXAMPLES))
@@ -141,7 +160,8 @@ export class LineTokens {
     if (unitBytes === undefined || Math.max(1, unitBytes.length) * repeatCount > MAX_FILE_CHARACTERS) {
       throw this.syntaxError(unexpectedToken(token, BYTES_EXAMPLES))
     }
-    if (repeatCount > 1) this.totals.addRepeated(this.lineNumber, unitBytes.length * repeatCount)
+    if (repeatCount === 1) return new Uint8Array(unitBytes)
+    this.totals.addRepeated(this.lineNumber, unitBytes.length * repeatCount)
     const bytes = new Uint8Array(unitBytes.length * repeatCount)
     if (bytes.length > 0) Buffer.from(bytes.buffer).fill(unitBytes)
     return bytes

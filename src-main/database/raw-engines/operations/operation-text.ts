@@ -147,7 +147,7 @@ export function parseOperations(source: string): OperationList {
       for (const name of parser.remainingTokens()) columnFamilies.add(name)
       continue
     }
-    const expectedResult = /^#\s*expected\s+(.*?)(?:\s+got\s.*)?$/.exec(parser.comment)?.[1]
+    const expectedResult = /^#\s*expected\s+(.*?)(?:\sgot\s.*)?$/.exec(parser.comment)?.[1]
     if (expectedResult !== undefined)
       expected.set(operations.length, new LineParser(expectedResult, index + 2, columnFamilies, totals).parseResult())
     operations.push(parser.parseOperation(token))

@@ -283,7 +283,6 @@ export const en = {
   outputInFolder: 'The file {path} would be in the folder {folder}.',
   outputElsewhere: 'Folders are never changed, so save it elsewhere.',
   dashArgument: 'If it is not an option but an argument that starts with a dash, put -- before it.',
-  longInput: 'The input has more than {max} bytes. Shorten it.',
   longLine: 'The line has more than {max} characters. Shorten it.',
   omitCreate: '{message} To add the rows to it, omit --create.',
   replaceCreate: '{message} To add the rows to it, omit --create, and add {needed}.',

@@ -274,7 +274,6 @@ export const zhCN: Texts<typeof en> = {
   outputInFolder: '文件 {path} 会位于文件夹 {folder} 中。',
   outputElsewhere: '文件夹不会被改动，请保存到别处。',
   dashArgument: '如果它不是选项，而是以短横线开头的参数，请在它前面加上 --。',
-  longInput: '输入超过了 {max} 字节。请缩短它。',
   longLine: '该行超过了 {max} 个字符。请缩短它。',
   omitCreate: '{message}如需向其中添加行，请省略 --create。',
   replaceCreate: '{message}如需向其中添加行，请省略 --create，并加上 {needed}。',

@@ -16,6 +16,22 @@ export const en = {
     node: 'the description of a node',
     savedCluster: 'a saved cluster',
   },
+  tooLarge: '{input} is larger than {size} MiB, the limit for {what}. Check that it is the right input.',
+  standardInput: 'The input',
+  kinds: {
+    savedCluster: 'a saved cluster',
+    statements: 'a file of statements',
+    value: 'a key or value',
+    operations: 'a file of operations',
+    code: 'a file of an engine',
+    message: 'a message of an assistant',
+    run: 'a run of the Lab',
+    vector: 'a vector as text',
+    configuration: "a node's configuration",
+    secrets: 'a file of secrets',
+  },
+  tooManyValues: 'A row or list can have {most} values and {names} names. Split this one, or store it as text.',
+  tooManyWords: 'A line can have {most} words. Split it, or put its values in quotes.',
   notWellFormed:
     'The text is not valid UTF-8, and would be stored changed. Convert it to UTF-8, or enter its bytes in hex.',
 } as const

@@ -5,6 +5,7 @@ export const en = {
   endsEarly: 'The line ends too early. Possible: {possible}.',
   surplus: '"{text}" is one word too many.',
   tooLong: 'The text is too long. It can have {characters} characters.',
+  tooManyWords: 'A file of operations can have {words} words. Split it, or write many keys with put-many.',
   tooManyRepeated: 'Repeated bytes can take {size} MiB in this file. Use smaller numbers after "*".',
   tooManyKeys:
     'All put-many and delete-many of a file together can write {keys} keys and {size} MiB. Use fewer keys or shorter values.',

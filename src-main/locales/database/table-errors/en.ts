@@ -71,7 +71,8 @@ export const en = {
   longRow: 'This row has {bytes} bytes, but a row can have at most {most}. Shorten its values.',
   notUtf8: 'The file is not UTF-8 text.',
   fileNotRead: 'The file {file} could not be read. It may have changed since you chose it.',
-  endlessRow: 'The row that begins in line {line} is too long. A closing quote may be missing.',
+  endlessRow:
+    'The row that begins in line {line} is too long. The limit is {size} MiB; a closing quote may be missing.',
   notARow: 'This is not a row. Change its value as bytes.',
   notCreated: 'The table {table} cannot be created.',
   continuesLater: 'The cluster was closed. It continues with the table {table} when you open it again.',

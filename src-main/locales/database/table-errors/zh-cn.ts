@@ -67,7 +67,7 @@ export const zhCN: Texts<typeof en> = {
   longRow: '这一行有 {bytes} 字节，但一行最多只能有 {most} 字节。请缩短它的值。',
   notUtf8: '文件不是 UTF-8 文本。',
   fileNotRead: '无法读取文件 {file}。它可能在选择后被更改了。',
-  endlessRow: '从第 {line} 行开始的数据行太长，可能缺少右引号。',
+  endlessRow: '从第 {line} 行开始的数据行太长，上限是 {size} MiB。可能缺少右引号。',
   notARow: '这不是一行数据。请以字节形式更改它的值。',
   notCreated: '无法创建表 {table}。',
   continuesLater: '集群已关闭。重新打开后，它会继续处理表 {table}。',

@@ -19,6 +19,7 @@ export const en = {
 
   // The text of a run.
   tooMuchData: 'A run can create {regions} regions, and write {vectors} vectors. Use smaller numbers.',
+  tooLongValues: 'All values of a run together can have {size} MiB. Use fewer or shorter values.',
   tooMany: 'A run can have {actions} actions and {branches} branches.',
   runEmpty: 'The run is empty. "dingo-sandbox lab search" prints one only if a check fails.',
   noSeed: 'The run has no seed. Begin it with "{first}" and "seed WORD".',

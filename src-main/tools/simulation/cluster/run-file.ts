@@ -1,3 +1,4 @@
+import { MEBIBYTE } from '#base/budget'
 import { groupBy } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { visibleText } from '#base/strings/visible-text'
@@ -7,6 +8,7 @@ import { text } from '#locales/tools/text'
 import { MAX_RUN_CHARACTERS } from '#tools/lab/common/links'
 import { formatStatement, invalidText, parseStatement, valuesOf, type ArgumentRule } from '../common/statements'
 import { actionForms, actionRules, requiredTopology, type Action } from './actions'
+import { partsOfValue } from './clients/client-values'
 import { isPlantedBug, plantedBugs } from './planted-bugs'
 import {
   changeSettings,
@@ -86,6 +88,8 @@ const MAX_BRANCHES = 100
 /** The limits on regions and vectors over all actions. They take memory before the event limit can end a run. */
 const MAX_REGIONS = 4_096
 const MAX_VECTORS = 100_000
+/** The limit on all values such as `"v1 of 5000 bytes"`, of which each replica keeps copies in memory. */
+const MAX_PADDED_BYTES = 128 * MEBIBYTE
 const MAX_EVENT_DIGITS = 8
 const MAIN_BRANCH = 'main'
 
@@ -226,6 +230,7 @@ class RunParser {
   #actionCount = 0
   #regionCount = 0
   #vectorCount = 0
+  #paddedBytes = 0
   readonly #addStoreActions: Action[] = []
 
   /** Parses the next line. @throws SandboxError INVALID_ARGUMENT */
@@ -357,11 +362,19 @@ class RunParser {
   }
 
   #countData(action: Action): void {
+    this.#paddedBytes = addPaddedBytes(this.#paddedBytes, action)
     this.#regionCount += Number(valuesOf(action, 'REGIONS')[0] ?? 0)
     if (!action.form.startsWith('search ')) this.#vectorCount += Number(valuesOf(action, 'VECTORS')[0] ?? 0)
     if (this.#regionCount <= MAX_REGIONS && this.#vectorCount <= MAX_VECTORS) return
     throw invalidArgument(text('labErrors.tooMuchData', { regions: MAX_REGIONS, vectors: MAX_VECTORS }))
   }
+}
+
+/** Adds the lengths of an action's padded values to the total of a run. @throws SandboxError INVALID_ARGUMENT if that is too much */
+export function addPaddedBytes(totalBytes: number, action: Action): number {
+  const bytes = valuesOf(action, 'VALUE').reduce((sum, value) => sum + partsOfValue(value).length, totalBytes)
+  if (bytes <= MAX_PADDED_BYTES) return bytes
+  throw invalidArgument(text('labErrors.tooLongValues', { size: MAX_PADDED_BYTES / MEBIBYTE }))
 }
 
 /** Checks that actions name only nodes that the cluster has or adds. @throws SandboxError INVALID_ARGUMENT */

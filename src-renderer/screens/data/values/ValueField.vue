@@ -5,7 +5,7 @@ import { computed, ref, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import FieldFrame from '#renderer/ui/fields/FieldFrame.vue'
 import { formatBytes } from '#renderer/ui/format'
-import { withFormat, type ValueForm, type ValueFormat } from './value-input'
+import { MAX_VALUE_BYTES, withFormat, type ValueForm, type ValueFormat } from './value-input'
 
 const { error, hint } = defineProps<{
   error?: string | undefined
@@ -34,11 +34,12 @@ async function pick(event: Event): Promise<void> {
   latestPickId += 1
   const pickId = latestPickId
   isReadingFile.value = true
-  const bytes = new Uint8Array(await file.arrayBuffer())
+  // One byte too many is enough to refuse the file.
+  const bytes = new Uint8Array(await file.slice(0, MAX_VALUE_BYTES + 1).arrayBuffer())
   // The user has chosen another file in the meantime.
   if (pickId !== latestPickId) return
   isReadingFile.value = false
-  form.value = { ...form.value, file: { name: file.name, bytes } }
+  form.value = { ...form.value, file: { name: file.name, size: file.size, bytes } }
 }
 </script>
 
@@ -49,7 +50,7 @@ async function pick(event: Event): Promise<void> {
         <input :id type="file" :aria-invalid="error ? true : undefined" :aria-describedby="noteId" @change="pick" />
         <p v-if="isReadingFile" class="small quiet">{{ t('data.form.readingFile') }}</p>
         <p v-else-if="form.file" class="mono small quiet">
-          {{ form.file.name }} · {{ formatBytes(form.file.bytes.length, locale) }}
+          {{ form.file.name }} · {{ formatBytes(form.file.size ?? form.file.bytes.length, locale) }}
         </p>
       </template>
       <textarea

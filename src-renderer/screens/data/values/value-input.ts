@@ -7,8 +7,8 @@ export type ValueFormat = 'text' | 'hex' | 'file'
 export interface ValueForm {
   readonly format: ValueFormat
   readonly text: string
-  /** The chosen file, for the format `file`. */
-  readonly file?: { readonly name: string; readonly bytes: Uint8Array } | undefined
+  /** The chosen file, for the format `file`. If it is too large, `bytes` has only its beginning. */
+  readonly file?: { readonly name: string; readonly size?: number; readonly bytes: Uint8Array } | undefined
   /** The original bytes, which are kept until the user types. */
   readonly filled?: Uint8Array | undefined
 }

@@ -15,7 +15,7 @@ async function open(options: FakeDingoDBOptions = {}) {
   const parts = {
     clock: cluster.clock,
     random: new SeededRandom(1),
-    disk: { readFile: () => Promise.resolve(new Uint8Array()) },
+    disk: { status: () => Promise.resolve(undefined), readFile: () => Promise.resolve(new Uint8Array()) },
     access: undefined,
     createChannels: () => cluster.channels(),
   }

@@ -23,7 +23,10 @@ export class RemoteWorld extends TestCluster {
     return {
       clock: this.env.clock,
       random: this.env.random,
-      disk: { readFile: () => Promise.resolve(new TextEncoder().encode(this.secretFile)) },
+      disk: {
+        status: () => Promise.resolve(undefined),
+        readFile: () => Promise.resolve(new TextEncoder().encode(this.secretFile)),
+      },
       access: undefined,
       createChannels: ({ reconnects = true, secrets } = {}) => {
         this.routes += 1

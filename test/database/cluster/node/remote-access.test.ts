@@ -67,7 +67,7 @@ async function call<Input extends DescMessage>(
   method: DescMethodUnary<Input>,
   { from, hasSecret = true }: { readonly from: 'same machine' | 'other machine'; readonly hasSecret?: boolean },
 ): Promise<unknown> {
-  const file = secretFile(env.disk, join(directory, 'secret'))
+  const file = secretFile((path) => env.disk.readFile(path), join(directory, 'secret'))
   // The relay leads to this node.
   const secrets = hasSecret ? { find: () => file.find(address) } : undefined
   const rules = from === 'same machine' ? [] : [{ from: address, to: relayAddress }]

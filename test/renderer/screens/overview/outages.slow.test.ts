@@ -24,7 +24,7 @@ async function connect(cluster: FakeDingoDB): Promise<RemoteCluster> {
     {
       clock: cluster.clock,
       random: new SeededRandom(1),
-      disk: { readFile: () => Promise.resolve(new Uint8Array()) },
+      disk: { status: () => Promise.resolve(undefined), readFile: () => Promise.resolve(new Uint8Array()) },
       access: undefined,
       createChannels: () => cluster.channels(),
     },

@@ -1,8 +1,10 @@
+import { stat } from 'node:fs/promises'
 import Module, { SourceMap, type SourceMapPayload } from 'node:module'
 import { basename, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads'
+import { checkInputSize } from '#base/input-limits'
 import { isTypeScript } from '#base/strings/is-typescript'
 import type { PostedSourceMap } from './typescript-hooks'
 
@@ -22,6 +24,7 @@ const sourceMaps = new Map<string, SourceMap>()
  * @throws the error of Node or of the module; {@link locateImportError} finds its line
  */
 export async function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
+  checkInputSize('code', (await stat(path).catch(() => undefined))?.size ?? 0, path)
   if (isTypeScript(path)) await (hookRegistration ??= registerTypeScript())
   for (const [file, hooks] of laterHooks.splice(0)) await registerHooks(file, async () => hooks)
   return (await import(/* @vite-ignore */ pathToFileURL(path).href)) as { readonly default?: unknown }

@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { readInputFile } from '#base/input-limits'
 import { formatHostPort } from '#base/strings/host-port'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
@@ -89,7 +90,9 @@ const noHostError = () =>
  */
 export async function readNodeConfigFile(env: Pick<Env, 'disk'>, file: string): Promise<NodeConfig> {
   const path = resolve(file)
-  const config = parseNodeConfig(new TextDecoder().decode(await env.disk.readFile(toDiskPath(path))))
+  const config = parseNodeConfig(
+    new TextDecoder().decode(await readInputFile(env.disk, toDiskPath(path), 'configuration')),
+  )
   const { directory, recordDirectory, addedEngines } = config
   const toAbsolutePath = (relativePath: string) => toDiskPath(resolve(dirname(path), relativePath))
   return {

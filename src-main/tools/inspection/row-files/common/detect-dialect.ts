@@ -2,6 +2,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/tools/text'
+import { checkGzip } from './check-gzip'
 import type { Dialect, DialectOverrides } from './dialect'
 import { formatOfFile } from './file-table'
 import { decodeChunks, type PeekableFile } from './file-text'
@@ -36,11 +37,6 @@ export async function detectDialect(
 
 async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expectedColumns: readonly string[] = []) {
   if (overrides.isWorkbook === true) throw invalidFileError('workbook')
-  // The checksum of gzip is at the end. By then, an import would have written the damaged rows.
-  if ((await readLeadingHex(file.peek())).startsWith('1f8b')) {
-    const chunks = gunzipIfPacked(file.peek())
-    while ((await chunks.next()).done !== true) continue
-  }
   const leadingHex = await readLeadingHex(gunzipIfPacked(file.peek()))
   if (BINARY_FORMATS.test(leadingHex)) throw invalidFileError('notText')
   const encoding = encodingFromBom(leadingHex) ?? normalizeEncoding(overrides.encoding ?? 'utf-8')
@@ -75,6 +71,7 @@ async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expe
     isExact,
     nullWords,
   }
+  if ((await readLeadingHex(file.peek())).startsWith('1f8b')) await checkGzip(file.peek(), dialect)
   return { dialect, ambiguity, lines }
 }
 

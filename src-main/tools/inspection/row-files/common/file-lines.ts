@@ -1,3 +1,4 @@
+import { MEBIBYTE } from '#base/budget'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
@@ -6,13 +7,19 @@ import { decodeChunks } from './file-text'
 
 /**
  * The limit in characters. Without it, a missing closing quote would load the whole file into memory. A row can have
- * 64 MiB, and JSON writes a byte with up to six characters.
+ * 64 MiB, which `scan --json` prints both in hex and as text.
  */
-const MAX_ROW_LENGTH = 400 * 1024 * 1024
+const MAX_ROW_LENGTH = 200 * MEBIBYTE
 
-/** Checks the length of the row that begins on `line`. @throws SandboxError INVALID_ARGUMENT if it is too long */
-export function checkRowLength(line: number, length: number): void {
-  if (length > MAX_ROW_LENGTH) throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.endlessRow', { line }))
+/**
+ * Checks the length of the row that begins on `line`.
+ * @param hasEscapes whether the file is JSON with backslashes, which writes a byte with up to six characters
+ * @throws SandboxError INVALID_ARGUMENT if it is too long
+ */
+export function checkRowLength(line: number, length: number, hasEscapes = false): void {
+  const maxLength = hasEscapes ? 2 * MAX_ROW_LENGTH : MAX_ROW_LENGTH
+  if (length <= maxLength) return
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.endlessRow', { line, size: maxLength / MEBIBYTE }))
 }
 
 /**
@@ -27,12 +34,14 @@ export async function* fileLines(
 ) {
   let line = 1
   let partialLine = ''
+  let hasEscapes = false
   for await (const chunk of decodeChunks(file, encoding)) {
     const lines = chunk.split(newline)
     lines[0] = partialLine + (lines[0] ?? '')
     partialLine = lines.pop() ?? ''
     for (const source of lines) yield { line: line++, source, hasLineBreak: true }
-    checkRowLength(line, partialLine.length)
+    hasEscapes ||= chunk.includes('\\')
+    checkRowLength(line, partialLine.length, hasEscapes)
   }
   if (partialLine === '') return
   onNote?.(text('rowFiles.noLineBreak', { line }))

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { valueCountError } from '#base/strings/exact-json'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { Dialect } from './dialect'
@@ -13,7 +14,7 @@ export interface JsonRecord {
    */
   readonly line: number
   readonly source: string
-  /** The encoding error, if the row has bytes that are not text. */
+  /** The reason not to parse the row: it has too many values, or bytes that are not text. */
   readonly error: SandboxError | undefined
 }
 
@@ -34,7 +35,7 @@ export async function* jsonRecords(
     : arrayElements(decodeChunks(file, encoding))) {
     if (source.trim() === '') continue
     lastLine = Math.max(line, lastLine + 1)
-    yield { line: lastLine, source, error: encodingError([source], encoding) }
+    yield { line: lastLine, source, error: valueCountError(source) ?? encodingError([source], encoding) }
   }
 }
 
@@ -42,6 +43,7 @@ export async function* jsonRecords(
 async function* arrayElements(chunks: AsyncIterable<string>) {
   let line = 1
   let depth = 0
+  let hasEscapes = false
   let state: 'outside' | 'string' | 'escape' | 'closed' = 'outside'
   let element: { readonly line: number; source: string } | undefined
   for await (const chunk of chunks) {
@@ -68,7 +70,8 @@ async function* arrayElements(chunks: AsyncIterable<string>) {
     }
     if (element === undefined) continue
     element.source += chunk.slice(start)
-    checkRowLength(element.line, element.source.length)
+    hasEscapes ||= chunk.includes('\\')
+    checkRowLength(element.line, element.source.length, hasEscapes)
   }
   if (state !== 'closed')
     throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.openArray', { line: element?.line ?? line }))

@@ -1,6 +1,7 @@
 // Parses ids and vectors as users type or paste them.
 
 import { SandboxError } from '#base/errors/sandbox-error'
+import { checkInputSize } from '#base/input-limits'
 import { isBinaryIndex, type VectorIndexDefinition } from '#database/model/vector-index'
 import { checkVectorRowId, checkVectorRowValues, invalidVectorId, type VectorRow } from '#database/model/vector-row'
 import type { Text } from '#locales/text'
@@ -45,6 +46,7 @@ export function parseVectorValues(
   input: string,
   lossReporter?: LossyValueReporter,
 ): VectorRow['values'] {
+  checkInputSize('vector', input.length)
   const listBody = /^[[{](.*)[\]}]$/s.exec(input.trim())?.[1] ?? ''
   const items = listBody
     .replaceAll(/np\.\w+\(([^()]*)\)/g, '$1')

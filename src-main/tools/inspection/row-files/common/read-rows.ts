@@ -1,5 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { exactJsonText } from '#base/strings/exact-json'
+import { exactJsonText, valueCountError } from '#base/strings/exact-json'
 import type { Cell } from '#database/model/rows/cells'
 import type { RowFormat } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
@@ -144,6 +144,8 @@ function rowOfRecord(
     const type = rows.types[columnIndex]
     const field = standardSpelling(fields[index] ?? null, type, dialect)
     const isList = field !== null && type?.isList === true
+    const listError = isList ? valueCountError(field) : undefined
+    if (listError !== undefined) return { line, error: listError }
     cells[columnIndex] =
       (isList ? listOfJson(field, rows.columns[columnIndex]?.name ?? '', type.kind) : undefined) ?? field
   }

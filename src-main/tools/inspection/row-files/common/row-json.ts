@@ -1,7 +1,7 @@
 import { createScanner, visit } from 'jsonc-parser'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { ExactNumber, parseExactJson, withoutLongStrings } from '#base/strings/exact-json'
+import { checkValueCount, ExactNumber, parseExactJson, withoutLongStrings } from '#base/strings/exact-json'
 import { decodeText } from '#base/strings/visible-text'
 import type { Cell, ScalarValue } from '#database/model/rows/cells'
 import type { RowFormat, ValueKind } from '#database/model/rows/row-columns'
@@ -27,6 +27,7 @@ export function cellsOfJson(
   convert = (value: unknown, _column: number) => value,
 ): readonly Cell[] {
   const { columns, types } = format
+  checkValueCount(line)
   const given = parseJsonObject(line)
   if (given === undefined) {
     throw (
