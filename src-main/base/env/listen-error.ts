@@ -8,7 +8,11 @@ import { formatHostPort } from '../strings/host-port'
  * @param cause an error of the system, with a code such as EADDRINUSE
  * @returns INVALID_ARGUMENT, DISK_OPEN_FILE_LIMIT or NETWORK_ADDRESS_IN_USE
  */
-export function listenError(endpoint: { readonly host: string; readonly port: number }, cause: Error): SandboxError {
+export function listenError(
+  endpoint: { readonly host: string; readonly port: number },
+  cause: Error,
+  { canChoosePort = true } = {},
+): SandboxError {
   const address = formatHostPort(endpoint)
   const { host, port } = endpoint
   const details = { address, port }
@@ -42,7 +46,7 @@ export function listenError(endpoint: { readonly host: string; readonly port: nu
     }
   }
   return new SandboxError('NETWORK_ADDRESS_IN_USE', text('diskErrors.addressTaken', { address }), {
-    advice: text('diskErrors.otherPort'),
+    advice: text(canChoosePort ? 'diskErrors.otherPort' : 'diskErrors.freePort'),
     details,
     cause,
   })

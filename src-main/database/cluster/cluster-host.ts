@@ -338,6 +338,7 @@ export class ClusterHost implements TraceableNodes {
     try {
       await Promise.all(this.#closeSteps.map((step) => step())).finally(() => this.stop())
     } finally {
+      await Promise.all([...this.#nodes.values(), ...this.#leavingNodes].map((node) => node.releasePorts()))
       await this.#channels?.close()
       await this.#workspace.close()
       this.#events.clear()
@@ -380,6 +381,7 @@ export class ClusterHost implements TraceableNodes {
         )
       },
       generations: this.#workspace.generations,
+      ports: this.#parts.reservePorts?.(),
       links: () => this.faults.linkRulesOf(nodeId),
       diskDelayMs: () => this.faults.diskDelayOf(nodeId),
       closeSignal: this.#closeController.signal,
@@ -429,6 +431,7 @@ export class ClusterHost implements TraceableNodes {
     this.#events.fire({ kind: 'removed', nodeId })
     await node.stop(STOP_TIMEOUT_MS, { handOver: true })
     await node.settled()
+    await node.releasePorts()
     this.#leavingNodes.delete(node)
   }
 

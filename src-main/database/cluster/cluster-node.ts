@@ -15,6 +15,7 @@ import type { NodeCommand, Watched } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
 import { blockingModulesOf, needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
+import type { PortReservations } from './port-reservations'
 import { folderWarning, type FolderGenerations, type FolderState } from './workspace/folder-generations'
 
 /** The dependencies and callbacks of a {@link ClusterNode}. */
@@ -25,6 +26,8 @@ export interface ClusterNodeParts {
   /** Makes a new handle for each start of the node. */
   readonly createHandle: (listener: NodeHandleListener) => NodeHandle
   readonly generations: FolderGenerations
+  /** It is absent in a simulation, where no other program takes ports. */
+  readonly ports?: PortReservations | undefined
   readonly links: () => readonly LinkRule[]
   /** Returns the delay that is added to each sync of the node's disk. */
   readonly diskDelayMs: () => number
@@ -79,6 +82,8 @@ export class ClusterNode {
   #abandonFolderWork: (() => void) | undefined
   /** Resolves when the background work on the folder's generation has ended, or has taken too long. */
   #folderSettled: Promise<unknown> = Promise.resolve()
+  /** Resolves when the ports on which the node has stopped listening are held. */
+  #portsHeld: Promise<unknown> | undefined
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts
@@ -131,6 +136,12 @@ export class ClusterNode {
     await run.handle.kill()
     run.channel.close()
     if (this.#currentRun === run) this.#setState('killed')
+    if (this.#portsHeld !== undefined) await this.#portsHeld
+  }
+
+  /** Frees the node's ports for other programs, until its next start. */
+  async releasePorts(): Promise<void> {
+    await this.#parts.ports?.release()
   }
 
   /** Stops the node if it runs, and starts it. */
@@ -205,6 +216,7 @@ export class ClusterNode {
   async settled(): Promise<void> {
     if (this.#currentRun?.desiredState !== 'running') await this.#currentRun?.whenExited
     await this.#folderSettled
+    if (this.#portsHeld !== undefined) await this.#portsHeld
   }
 
   /** Applies a change to the running node. A stopped node gets it at its next start, and a paused one on resume. */
@@ -224,7 +236,7 @@ export class ClusterNode {
     if (this.#state === 'paused') throw this.#wrongStateError('clusterErrors.notStarted')
     await this.#awaitPreviousExit()
     await this.#folderSettled
-    const folderState = await this.#unlessKilled(this.#examineFolder())
+    const folderState = await this.#unlessKilled(this.#prepareStart())
     if (folderState === undefined) throw this.#wrongStateError('clusterErrors.notUsed')
     this.#missedChanges = []
     this.#lastError = undefined
@@ -280,8 +292,9 @@ export class ClusterNode {
     this.#folderSettled = endsWithin(this.#parts.clock, FOLDER_TIMEOUT_MS, allWork)
   }
 
-  async #examineFolder(): Promise<FolderState> {
-    const { generations, onWarning } = this.#parts
+  async #prepareStart(): Promise<FolderState> {
+    const { generations, onWarning, ports } = this.#parts
+    if (ports !== undefined) await ports.reserve(this.#config)
     const state = await generations.beforeStart(this.#config, this.#warnOfGeneration).catch((thrown: unknown) => {
       this.#lastError = SandboxError.from(thrown).serialize()
       throw thrown
@@ -357,6 +370,8 @@ export class ClusterNode {
     let markExited: () => void = () => undefined
     const whenExited = new Promise<void>((resolve) => {
       markExited = () => {
+        // A process that was killed has not given its ports back.
+        this.#portsHeld = this.#parts.ports?.holdAll()
         channel.close()
         resolve()
       }
@@ -386,6 +401,11 @@ export class ClusterNode {
       },
       onWarning: this.#parts.onWarning,
       onStoreRequest: this.#parts.onStoreRequest,
+      onPortUse: async (port, isNeeded) => {
+        const change = this.#parts.ports?.onPortUse(port, isNeeded)
+        this.#portsHeld = Promise.all([this.#portsHeld, change]).then(() => undefined)
+        await change
+      },
       onReport: (report) =>
         report.kind === 'events' ? channel.receive(report.events) : this.#parts.onPauses(report.hasPauses),
     })

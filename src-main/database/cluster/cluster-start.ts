@@ -128,6 +128,7 @@ export class ClusterStart {
   async #moveToOtherPorts(): Promise<void> {
     const { workspace, choices, nodes, closeSignal, stop } = this.#parts
     await stop()
+    await Promise.all([...nodes.values()].map((node) => node.releasePorts()))
     closeSignal.throwIfAborted()
     const changes = await workspace.reassignPorts()
     closeSignal.throwIfAborted()

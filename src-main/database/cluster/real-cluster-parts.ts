@@ -5,6 +5,7 @@ import { ModuleSource } from '#base/env/real/user-modules/module-source'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { GrpcChannels } from '../rpc/grpc/grpc-channels'
+import { ReservedPort } from '../rpc/grpc/reserved-port'
 import { ClusterHost } from './cluster-host'
 import type { ClusterOptions, NodeEntries } from './cluster-options'
 import type { ClusterParts } from './cluster-parts'
@@ -16,6 +17,7 @@ import { ProcessContainer } from './node/containers/process-container'
 import { RemoteNodeHandle } from './node/containers/remote-node-handle'
 import { WorkerContainer } from './node/containers/worker-container'
 import { createRealNode } from './node/real-node'
+import { PortReservations } from './port-reservations'
 
 /**
  * Returns the default number of worker threads: one less than the processors, but at least 1. More only cost memory: on
@@ -62,6 +64,7 @@ export function realClusterParts({
       }
     },
     createChannels: () => new GrpcChannels({ env }),
+    reservePorts: () => new PortReservations((endpoint) => new ReservedPort(endpoint)),
     moduleFiles: { versionOf: (path) => ModuleSource.versionOf(path), watch: watchCode },
     nodeDisk: () => env.disk,
     killLeftoverProcesses: (nodeDirectories) => killLeftoverProcesses(env, nodeDirectories),

@@ -1,9 +1,11 @@
 import { execFile } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { createRequire } from 'node:module'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -19,6 +21,12 @@ async function rowsOf(scan: AsyncIterable<Library.Row>): Promise<string[]> {
   const rows: string[] = []
   for await (const { key, value } of scan) rows.push(`${String(key)}=${String(value)}`)
   return rows
+}
+
+async function listenOn(address: string): Promise<void> {
+  const server = createServer().listen(Number(address.split(':')[1]), '127.0.0.1')
+  await once(server, 'listening')
+  server.close()
 }
 
 async function temporaryFolder(): Promise<string> {
@@ -147,12 +155,14 @@ describe('a cluster of the library', () => {
   })
 
   it.each(['kill', 'stop', 'pause', 'disconnect'] as const)(
-    'elects another leader after %s, until the repair',
+    'elects another leader after %s, and keeps the port of the old one until the repair',
     async (fault) => {
       const table = await client.createTable(`after_${fault}`)
       await table.put('ada', 'London')
       const leader = await table.leaderOf('ada')
       await cluster[fault](leader)
+      const { address = '' } = cluster.nodes().find(({ name }) => name === leader) ?? {}
+      await expect(listenOn(address)).rejects.toMatchObject({ code: 'EADDRINUSE' })
       await expect.poll(() => table.leaderOf('ada')).not.toBe(leader)
       expect(String(await table.get('ada'))).toBe('London')
       await cluster.repair()
@@ -179,7 +189,7 @@ describe('a cluster of the library', () => {
     const result = new Map([['self', () => 1]])
     expect(await client.transaction(async () => result)).toBe(result)
     await expect(client.transaction(() => Promise.reject(result as never))).rejects.toBe(result)
-    const failure = { stack: expect.stringContaining('library.slow.test.ts') }
+    const failure = { stack: expect.stringContaining(basename(import.meta.filename)) }
     await expect(table.get(7 as never)).rejects.toMatchObject(failure)
     await expect(table.scan({ start: 7 as never }).next()).rejects.toMatchObject(failure)
     await expect(table.get(Symbol() as never)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
@@ -220,9 +230,9 @@ it('runs clusters side by side, and keeps the data of one that has a folder', as
   expect(String(await (await client.table('people')).get('ada'))).toBe('London')
 })
 
-it('runs your own raw engine and your own Engine', async () => {
+it('runs your own raw engine and your own Engine in a process, whose port stays reserved after a kill', async () => {
   const engines = join(projectDirectory, 'resources', 'engines')
-  const { client } = await started({
+  const { client, addresses, kill, start } = await started({
     stores: 1,
     coordinators: 1,
     storeEngines: [pathToFileURL(join(engines, 'my-engine.mjs'))],
@@ -231,6 +241,10 @@ it('runs your own raw engine and your own Engine', async () => {
   const table = await client.createTable('own', { engine: 'my-upper-engine' })
   await table.put('ada', 'London')
   expect(String(await table.get('ada'))).toBe('London')
+  await kill('S1')
+  await expect(listenOn(addresses.stores[0]!)).rejects.toMatchObject({ code: 'EADDRINUSE' })
+  await expect(connect(addresses.stores)).rejects.toThrow('Nothing listens')
+  await start('S1')
 })
 
 it.each([

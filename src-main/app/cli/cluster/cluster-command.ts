@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { untilAborted } from '#base/env/until-aborted'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { LinkedAbortController } from '#base/linked-abort-controller'
 import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterEvent, ClusterNodeInfo, ClusterStartReport } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
@@ -28,9 +29,10 @@ import { configureSchedulers } from '#tools/operations/schedulers'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { isolationOption, keepVersionsOption, basePortOption, otherAccountsOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
-import { usageError } from '../options'
+import { usageError, type ParsedOptions } from '../options'
 import { parseEngineSettings, parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
 import { UserCodeConsole } from './user-code-console'
+import { watchParent } from './watch-parent'
 
 /** The default folder of the cluster, relative to the working directory. */
 const DEFAULT_DIRECTORY = 'dingo-sandbox-data'
@@ -49,6 +51,7 @@ export const clusterCommand: Command = {
 SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
 and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
 WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, unless "fault" was used, which can start them again.
+With --ephemeral, it also stops when its parent process ends, if standard output is a pipe or a socket.
 The output of your modules appears on standard error. When a file changes, the command offers to restart the nodes with it.`,
   options: [
     { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
@@ -115,96 +118,103 @@ The output of your modules appears on standard error. When a file changes, the c
     { name: 'json', help: 'also report errors as JSON' },
   ],
   async run(options, context) {
-    options.expectPositionals()
-    const dataDirectory = options.text('data-dir')
-    if (options.flag('ephemeral') && dataDirectory !== undefined)
-      throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'data-dir' }))
-    const coordinators = options.wholeNumber('coordinators', 1, 5)
-    const stores = options.wholeNumber('stores', 1, 9)
-    const keepVersions = options.text('keep-versions')
-    const engineText = options.text('engine')
-    const engine = engineText === undefined ? undefined : parseRawEngine(engineText, options.texts('set'))
-    const env = hostEnv()
-    const storeEngines = await Promise.all(
-      options.texts('store-engine').map((text) => resolveStoreEngine(text, options.texts('set'))),
-    )
-    const addedEngines = options.texts('add-engine').map((path) => resolve(path))
-    const engines = [engine, ...storeEngines, ...addedEngines.map((module) => ({ module }))]
-    refuseUnusedSettings(options, engines)
-    const isolation = options.choice('isolation', nodeIsolations)
-    if (options.flag('wait') && !engines.some((each) => typeof each === 'object' && 'module' in each))
-      throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'add-engine' }))
-    if (options.flag('wait') && (isolation ?? 'process') !== 'process')
-      throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'isolation process' }))
-    const userCodeConsole = new UserCodeConsole(context)
-    if (options.flag('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
-      throw usageError(text('commandErrors.needsOption', { option: 'threads', other: 'isolation worker' }))
-    const record = options.text('record')
-    const hidesValues = options.flag('hide-values')
-    const basePort = options.wholeNumber('base-port', 0, MAX_BASE_PORT)
-    if (hidesValues && record === undefined) throw usageError(text('commandErrors.hideValues'))
-    const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
-    const schedulers = options.choice('schedulers', schedulerModes)
-    const offerFolders = (thrown: unknown): never => {
-      if (directory === undefined || !offersFolders(thrown) || options.flag('json')) throw thrown
-      const command = `dingo-sandbox doctor --folder ${shellQuote(dataDirectory ?? DEFAULT_DIRECTORY)}`
-      context.output.note(english(text('folders.offer', { command })))
-      throw thrown
-    }
-    const host = await openHost({
-      env,
-      directory,
-      topology: {
-        ...(coordinators === undefined ? {} : { coordinators }),
-        ...(stores === undefined ? {} : { stores }),
-      },
-      engine,
-      storeEngines,
-      addedEngines,
-      addedEngineSettings: parseEngineSettings(options.texts('set')),
-      waitForDebugger: options.flag('wait') ? userCodeConsole.waitForDebugger : undefined,
-      isolation,
-      threads: options.wholeNumber('threads', 1, MAX_THREADS),
-      basePort,
-      host: options.text('host'),
-      recording: record === undefined ? undefined : { directory: toDiskPath(resolve(record)), hidesValues },
-      allowOtherAccounts: options.flag('allow-other-accounts'),
-      remoteAccess: options.choices('remote-access', remotePermissions),
-      settings: {
-        ...(keepVersions !== undefined && { keepVersionsMs: parseKeepVersions(keepVersions) }),
-        ...(schedulers && { schedulers }),
-      },
-      schedulers: 'on',
-      entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
-    }).catch(offerFolders)
-    const json = options.flag('json')
-    userCodeConsole.follow(host, json)
-    let stopWatching = (): void => undefined
-    const workspaceGone = new Promise<never>((_resolve, reject) => {
-      if (directory !== undefined) stopWatching = watchWorkspace(env, directory, reject)
-    })
-    let status: number
-    try {
-      const isElsewhere = basePort === undefined && host.addresses().coordinators[0] !== DEFAULT_COORDINATORS
-      status = await Promise.race([
-        runCluster(host, context, {
-          json,
-          isElsewhere,
-          newMode: host.isNew ? undefined : schedulers,
-          isRestarting: () => userCodeConsole.isRestarting,
-        }),
-        workspaceGone,
-      ])
-    } catch (thrown) {
-      // Print an error from closing first, so that the original error comes last.
-      await host.close().catch((error: unknown) => context.output.note(formatError(error, json)))
-      return offerFolders(thrown)
-    } finally {
-      stopWatching()
-    }
-    await host.close()
-    return status
+    if (!options.flag('ephemeral')) return openAndRun(options, context)
+    const ending = new LinkedAbortController(context.signal)
+    const stopWatching = watchParent(context.clock, () => ending.abort())
+    return openAndRun(options, { ...context, signal: ending.signal }).finally(stopWatching)
   },
+}
+
+async function openAndRun(options: ParsedOptions, context: CommandContext): Promise<number> {
+  options.expectPositionals()
+  const dataDirectory = options.text('data-dir')
+  if (options.flag('ephemeral') && dataDirectory !== undefined)
+    throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'data-dir' }))
+  const coordinators = options.wholeNumber('coordinators', 1, 5)
+  const stores = options.wholeNumber('stores', 1, 9)
+  const keepVersions = options.text('keep-versions')
+  const engineText = options.text('engine')
+  const engine = engineText === undefined ? undefined : parseRawEngine(engineText, options.texts('set'))
+  const env = hostEnv()
+  const storeEngines = await Promise.all(
+    options.texts('store-engine').map((text) => resolveStoreEngine(text, options.texts('set'))),
+  )
+  const addedEngines = options.texts('add-engine').map((path) => resolve(path))
+  const engines = [engine, ...storeEngines, ...addedEngines.map((module) => ({ module }))]
+  refuseUnusedSettings(options, engines)
+  const isolation = options.choice('isolation', nodeIsolations)
+  if (options.flag('wait') && !engines.some((each) => typeof each === 'object' && 'module' in each))
+    throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'add-engine' }))
+  if (options.flag('wait') && (isolation ?? 'process') !== 'process')
+    throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'isolation process' }))
+  const userCodeConsole = new UserCodeConsole(context)
+  if (options.flag('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
+    throw usageError(text('commandErrors.needsOption', { option: 'threads', other: 'isolation worker' }))
+  const record = options.text('record')
+  const hidesValues = options.flag('hide-values')
+  const basePort = options.wholeNumber('base-port', 0, MAX_BASE_PORT)
+  if (hidesValues && record === undefined) throw usageError(text('commandErrors.hideValues'))
+  const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
+  const schedulers = options.choice('schedulers', schedulerModes)
+  const offerFolders = (thrown: unknown): never => {
+    if (directory === undefined || !offersFolders(thrown) || options.flag('json')) throw thrown
+    const command = `dingo-sandbox doctor --folder ${shellQuote(dataDirectory ?? DEFAULT_DIRECTORY)}`
+    context.output.note(english(text('folders.offer', { command })))
+    throw thrown
+  }
+  const host = await openHost({
+    env,
+    directory,
+    topology: {
+      ...(coordinators === undefined ? {} : { coordinators }),
+      ...(stores === undefined ? {} : { stores }),
+    },
+    engine,
+    storeEngines,
+    addedEngines,
+    addedEngineSettings: parseEngineSettings(options.texts('set')),
+    waitForDebugger: options.flag('wait') ? userCodeConsole.waitForDebugger : undefined,
+    isolation,
+    threads: options.wholeNumber('threads', 1, MAX_THREADS),
+    basePort,
+    host: options.text('host'),
+    recording: record === undefined ? undefined : { directory: toDiskPath(resolve(record)), hidesValues },
+    allowOtherAccounts: options.flag('allow-other-accounts'),
+    remoteAccess: options.choices('remote-access', remotePermissions),
+    settings: {
+      ...(keepVersions !== undefined && { keepVersionsMs: parseKeepVersions(keepVersions) }),
+      ...(schedulers && { schedulers }),
+    },
+    schedulers: 'on',
+    entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
+  }).catch(offerFolders)
+  const json = options.flag('json')
+  userCodeConsole.follow(host, json)
+  let stopWatching = (): void => undefined
+  const workspaceGone = new Promise<never>((_resolve, reject) => {
+    if (directory !== undefined) stopWatching = watchWorkspace(env, directory, reject)
+  })
+  let status: number
+  try {
+    const isElsewhere = basePort === undefined && host.addresses().coordinators[0] !== DEFAULT_COORDINATORS
+    status = await Promise.race([
+      runCluster(host, context, {
+        json,
+        isElsewhere,
+        newMode: host.isNew ? undefined : schedulers,
+        isRestarting: () => userCodeConsole.isRestarting,
+      }),
+      workspaceGone,
+    ])
+  } catch (thrown) {
+    // Print an error from closing first, so that the original error comes last.
+    await host.close().catch((error: unknown) => context.output.note(formatError(error, json)))
+    return offerFolders(thrown)
+  } finally {
+    stopWatching()
+  }
+  await host.close()
+  return status
 }
 
 /**

@@ -13,6 +13,8 @@ export interface NodeListener {
   readonly onShutdown: () => void
   readonly onStoreRequest: OnStoreRequest
   readonly onReport: (report: NodeReport) => void
+  /** Reports that the node is about to listen on a port, or has stopped. It resolves when the host has given way. */
+  readonly onPortUse?: ((port: number, isNeeded: boolean) => Promise<void>) | undefined
 }
 
 /** Whether a node with this failure asks its owner to start it again, with the failure as `NodeConfig.damage`. */

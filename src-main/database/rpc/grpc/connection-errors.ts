@@ -6,6 +6,12 @@ import type { ConnectionFailure } from '../errors/call-errors'
 const reasons: ReadonlyArray<readonly [pattern: RegExp, failure: ConnectionFailure, inWords: (part: string) => Text]> =
   [
     [/connect ECONNREFUSED (\S+?)\.?(?: |$)/, 'refused', () => text('requestErrors.nothingListens')],
+    // The port of a node that is down resets connections; see ReservedPort.
+    [
+      /Last error: (?:Error: )?(?:\w+ (?:ECONNRESET|EPIPE)|Connection closed before)/,
+      'refused',
+      () => text('requestErrors.nothingListens'),
+    ],
     [/connect (EHOSTUNREACH|ENETUNREACH) /, 'unreachable', (code) => text('requestErrors.hostUnreachable', { code })],
     [/connect (ETIMEDOUT) /, 'no-answer', (code) => text('requestErrors.connectionTimedOut', { code })],
     [/Protocol error/, 'other-protocol', () => text('requestErrors.otherProtocol')],

@@ -31,6 +31,6 @@ export async function listen(host: string, port: number): Promise<ListeningPort>
       failure ??= thrown
     }
   }
-  if (listeners.length === 0) throw listenError({ host, port }, failure as Error)
+  if (listeners.length === 0) throw listenError({ host, port }, failure as Error, { canChoosePort: false })
   return { port: boundPort, listeners }
 }

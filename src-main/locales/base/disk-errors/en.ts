@@ -33,6 +33,7 @@ export const en = {
   stopHolder: 'Stop that program first. If it no longer runs, delete {file}.',
   otherAddress: 'Use another one.',
   higherPort: 'Use a port from 1024.',
+  freePort: 'End the program that listens there, and try again.',
   otherPort: 'Choose another port.',
   reloadPage: 'Reload the page, but only when you are online. A reload deletes a temporary cluster.',
 } as const

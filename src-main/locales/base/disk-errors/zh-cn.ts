@@ -32,6 +32,7 @@ export const zhCN: Texts<typeof en> = {
   stopHolder: '请先停止该程序。如果它已不再运行，请删除 {file}。',
   otherAddress: '请使用其他地址。',
   higherPort: '请使用 1024 及以上的端口。',
+  freePort: '请结束在该地址上监听的程序，然后重试。',
   otherPort: '请选择其他端口。',
   reloadPage: '请在联网后再重新加载页面。重新加载会删除临时集群。',
 }

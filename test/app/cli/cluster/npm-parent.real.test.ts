@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { describe, expect, it } from 'vitest'
 import { watchNpm } from '#app/cli/process'
@@ -59,6 +60,19 @@ describe('watchNpm', () => {
     await closed
     expect(complaints).toMatch(/^Stopping the cluster/)
   })
+})
+
+it('ends an ephemeral cluster, and removes its folder, when its parent is killed', needsUnix('sh'), async () => {
+  const small = '--coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0 --ephemeral'
+  const parent = spawn('sh', ['-c', `"${process.execPath}" "${BIN}" cluster ${small}; exit $?`], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  })
+  // Closes when the cluster has ended.
+  const closed = once(parent, 'close')
+  const [ready] = (await once(createInterface({ input: parent.stdout }), 'line')) as [string]
+  parent.kill('SIGKILL')
+  await closed
+  expect(existsSync((JSON.parse(ready) as { directory: string }).directory)).toBe(false)
 })
 
 it('keeps all nodes running after a hang-up if the output goes to no terminal', needsUnix('SIGHUP'), async () => {

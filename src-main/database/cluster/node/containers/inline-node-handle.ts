@@ -24,11 +24,11 @@ export class InlineNodeHandle implements NodeHandle {
   }
 
   async start(config: NodeConfig, links: readonly LinkRule[]): Promise<void> {
-    const { onFailure, onWarning, onStoreRequest, onReport } = this.#listener
+    const { onFailure, onWarning, onStoreRequest, onReport, onPortUse } = this.#listener
     const onShutdown = () => {
       void this.stop({ handOver: true })
     }
-    const listener = { onFailure, onWarning, onShutdown, onStoreRequest, onReport }
+    const listener = { onFailure, onWarning, onShutdown, onStoreRequest, onReport, onPortUse }
     this.#node = this.#createNode(config, links, listener)
     await this.#node.start()
     this.#hasStarted = true

@@ -24,6 +24,7 @@ export interface NodeCalls {
 export interface HostCalls extends Pick<NodeListener, 'onReport' | 'onStoreRequest'> {
   onFailure(error: SerializedSandboxError): void
   onWarning(error: SerializedSandboxError): void
+  onPortUse(port: number, isNeeded: boolean): Promise<void> | undefined
   /** Reports that a killed node no longer sends anything. */
   onSilent(): void
   /** Reports that the node has closed everything, so that its container may be ended. */

@@ -2,7 +2,7 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeConfig } from '../node-config'
 import type { NodeCommand, NodeReport } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
-import type { StopOptions } from '../runnable-node'
+import type { NodeListener, StopOptions } from '../runnable-node'
 import type { OnStoreRequest } from '../store-request'
 import type { LinkRule } from './node-link'
 
@@ -30,6 +30,7 @@ export interface NodeHandleListener {
   /** Handles a client's request to add or remove a store. */
   readonly onStoreRequest: OnStoreRequest
   readonly onReport: (report: NodeReport) => void
+  readonly onPortUse?: NodeListener['onPortUse']
 }
 
 /** Controls one run of a node, until {@link NodeHandleListener.onExit} is called. */

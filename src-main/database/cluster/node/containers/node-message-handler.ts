@@ -64,6 +64,7 @@ export class NodeMessageHandler {
       onWarning: (error) => this.#host.notify('onWarning', error.serialize()),
       onShutdown: () => void this.stop({ handOver: true }),
       onStoreRequest: (request) => this.#host.call('onStoreRequest', request).finally(() => this.#gate.whenOpen()),
+      onPortUse: (port, isNeeded) => this.#host.call('onPortUse', port, isNeeded),
       onReport: (report) => this.#host.notify('onReport', report),
     })
     return this.#node.start().finally(() => (this.#isEnding ? noReply() : undefined))

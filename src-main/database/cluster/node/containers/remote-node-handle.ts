@@ -45,6 +45,7 @@ export class RemoteNodeHandle implements NodeHandle {
       onWarning: (error) => listener.onWarning(SandboxError.deserialize(error)),
       onReport: listener.onReport,
       onStoreRequest: listener.onStoreRequest,
+      onPortUse: (port, isNeeded) => listener.onPortUse?.(port, isNeeded),
       onSilent: () => this.#resolveSilent(),
       onClosed: (error) => this.#onClosed(error),
     }
