@@ -46,6 +46,9 @@ export interface PreferenceFile {
   readonly settled: () => Promise<void>
 }
 
+/** The format of the file. One without a number has format 1. */
+const FILE_VERSION = 1
+
 type PreferenceDisk = Pick<Disk, 'readFile' | 'replaceFile'>
 
 /**
@@ -53,8 +56,8 @@ type PreferenceDisk = Pick<Disk, 'readFile' | 'replaceFile'>
  * @throws SandboxError DISK_IO
  */
 export async function openPreferences(disk: PreferenceDisk, path: string): Promise<PreferenceFile> {
-  const stored = await readPreferences(disk, path)
-  let current = stored ?? defaultPreferences
+  const stored = await readFields(disk, path)
+  let current = parsePreferences(stored ?? {})
   const changes = new Emitter<Preferences>()
   const writeQueue = new SerialQueue()
 
@@ -63,7 +66,7 @@ export async function openPreferences(disk: PreferenceDisk, path: string): Promi
     current = newPreferences
     changes.fire(newPreferences)
     // Serialize the preferences only when the write runs, so that the last choice wins on disk, too.
-    await writeQueue.run(() => disk.replaceFile(path, serializePreferences(current)))
+    await writeQueue.run(() => disk.replaceFile(path, serializePreferences(stored, current)))
     return newPreferences
   }
 
@@ -83,25 +86,28 @@ export async function openPreferences(disk: PreferenceDisk, path: string): Promi
   }
 }
 
-/** Reads the file. Returns the defaults if it is missing, and undefined if it is damaged. */
-async function readPreferences(disk: PreferenceDisk, path: string): Promise<Preferences | undefined> {
+type Fields = Readonly<Record<string, unknown>>
+
+/** Reads the fields of the file. A missing file has none. Returns undefined if it is not JSON. */
+async function readFields(disk: PreferenceDisk, path: string): Promise<Fields | undefined> {
   const bytes = await disk.readFile(path).catch(ignoreNotFound)
-  return bytes === undefined ? defaultPreferences : parsePreferences(new TextDecoder().decode(bytes))
-}
-
-function serializePreferences(preferences: Preferences): Uint8Array {
-  return new TextEncoder().encode(`${JSON.stringify(preferences, null, 2)}\n`)
-}
-
-/** Parses the file's JSON, with defaults for invalid fields. Returns undefined if it is not JSON. */
-function parsePreferences(json: string): Preferences | undefined {
-  let data: unknown
+  if (bytes === undefined) return {}
   try {
-    data = JSON.parse(json)
+    return Object(JSON.parse(new TextDecoder().decode(bytes))) as Fields
   } catch {
     return undefined
   }
-  const { theme, language, finishedLessons, seenStatements, columnWidths } = Object(data) as Record<string, unknown>
+}
+
+/** A file of a newer version keeps its number, and the fields that this version does not know. */
+function serializePreferences(stored: Fields | undefined, preferences: Preferences): Uint8Array {
+  const isNewer = typeof stored?.['version'] === 'number' && stored['version'] > FILE_VERSION
+  const fields = { version: FILE_VERSION, ...(isNewer && stored), ...preferences }
+  return new TextEncoder().encode(`${JSON.stringify(fields, null, 2)}\n`)
+}
+
+/** Returns the preferences in a file's fields, with defaults for invalid ones. */
+function parsePreferences({ theme, language, finishedLessons, seenStatements, columnWidths }: Fields): Preferences {
   return {
     theme: themePreferences.find((option) => option === theme) ?? defaultPreferences.theme,
     language: languagePreferences.find((option) => option === language) ?? defaultPreferences.language,

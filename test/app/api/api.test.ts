@@ -120,7 +120,7 @@ describe('procedures', () => {
     const changed = { theme: 'dark', language: 'system', finishedLessons: [] }
     expect((await call('preferences.change', { theme: 'dark' })).data).toEqual(changed)
     const file = new TextDecoder().decode(await world.env.disk.readFile('/home/settings/preferences.json'))
-    expect(JSON.parse(file)).toEqual(changed)
+    expect(JSON.parse(file)).toEqual({ version: 1, ...changed })
   })
 
   it.each([

@@ -48,6 +48,13 @@ describe('openPreferences', () => {
     expect((await openPreferences(disk, PATH)).current.theme).toBe('light')
   })
 
+  it('reads the file of a newer version, and keeps its number and its other fields', async () => {
+    await put('{"version":2,"theme":"dark","font":"large"}')
+    await (await openPreferences(disk, PATH)).change({ language: 'en' })
+    const stored: unknown = JSON.parse(new TextDecoder().decode(await disk.readFile(PATH)))
+    expect(stored).toMatchObject({ version: 2, theme: 'dark', font: 'large', language: 'en' })
+  })
+
   it('warns about a damaged file, but not about a missing one', async () => {
     expect((await openPreferences(disk, PATH)).damage).toBeUndefined()
     await put('{"theme":')
