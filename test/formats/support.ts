@@ -41,6 +41,8 @@ export async function expectAllRows(
     const outcome = await line.run('table', 'export', name.replace('.jsonl', ''), '--format', 'json', ...source)
     // A folder cannot show that it has the newest rows.
     const status = source.includes('--folder') ? 6 : 0
-    expect(outcome, `${name}: ${outcome.stderr}`).toMatchObject({ status, stdout: textOf(rows) })
+    // A saved cluster has no times of expiry.
+    const stdout = source.includes('--saved') ? textOf(rows).replace(/,"_dingo_expires_at":"[^"]*"/g, '') : textOf(rows)
+    expect(outcome, `${name}: ${outcome.stderr}`).toMatchObject({ status, stdout })
   }
 }

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { coveragePoints } from '#base/coverage-points'
 import { pluralize } from '#base/strings/pluralize'
+import { printableLine } from '#base/strings/visible-text'
 import { ownNodeNames } from '#database/model/node-names'
 import { text } from '#locales/app/text'
 import type { Text } from '#locales/text'
@@ -13,7 +14,12 @@ import { plantedBugs, type PlantedBugName } from '#tools/simulation/cluster/plan
 import { EVENTS_WITHOUT_CONSENT, type ReplayOptions } from '#tools/simulation/cluster/replay'
 import { formatRun, parseRun, type SimulationRun } from '#tools/simulation/cluster/run-file'
 import { replayDeadlineMs } from '#tools/simulation/cluster/shrink-attempt'
-import { replayRun, type ClusterReport, type ReplayReport } from '#tools/simulation/cluster/simulate-cluster'
+import {
+  programVersion,
+  replayRun,
+  type ClusterReport,
+  type ReplayReport,
+} from '#tools/simulation/cluster/simulate-cluster'
 import {
   formatError,
   exitStatus,
@@ -68,7 +74,7 @@ const runCommand: Command = {
         trace: options.flag('trace') ? lines : undefined,
       },
       () =>
-        [formatSummary(report), ...divergenceLines(report), ...violationText(report)].join('\n') +
+        [formatSummary(report), ...divergenceLines(run, report), ...violationText(report)].join('\n') +
         (violation === undefined && differsBetween === undefined ? '\nNo check failed.' : ''),
     )
     return violation === undefined && differsBetween === undefined ? exitStatus.ok : exitStatus.failed
@@ -142,7 +148,7 @@ const shrinkCommand: Command = {
     const originalRun = await readRun(options, context)
     context.output.progress(`${pluralize(originalRun.actions.length, 'action', 'actions')} left`)
     const originalReport = await replayRun(originalRun, limitsOf(options, context))
-    for (const line of divergenceLines(originalReport)) context.output.note(line)
+    for (const line of divergenceLines(originalRun, originalReport)) context.output.note(line)
     const shortestRun = parseRun(
       await shrinkInThreads(context, formatRun({ ...originalReport.run, branches: [] }), (actionCount) => {
         context.output.progress(`${pluralize(actionCount, 'action', 'actions')} left`)
@@ -247,13 +253,21 @@ function formatSummary({ events, virtualMs, traceHash }: RunResult): string {
   return `${events} events, ${(virtualMs / 1000).toFixed(3)} s simulated, trace hash ${traceHash}`
 }
 
-function divergenceLines({ differsBetween }: ReplayReport): readonly string[] {
-  if (differsBetween === undefined) return []
-  const events = differsBetween.map(String).join(' and ')
-  return [
-    'Warning: this run was recorded by another version, or edited later. It may no longer show the same result.',
-    `This version begins to behave differently between events ${events}.`,
-  ]
+/** Compares a replay with the hashes and the violation that its file has recorded. */
+function divergenceLines(recorded: SimulationRun, { differsBetween, violation }: ReplayReport): readonly string[] {
+  const lines: string[] = []
+  if (differsBetween !== undefined) {
+    const { program = programVersion } = recorded.settings
+    lines.push(
+      'Warning: this run was recorded by another version, or edited later. It may no longer show the same result.',
+      `This version begins to behave differently between events ${differsBetween.join(' and ')}.`,
+    )
+    if (program !== programVersion)
+      lines.push(`The file names version ${printableLine(program)}, and this is ${programVersion}.`)
+  }
+  if (recorded.violation !== undefined && recorded.violation.check !== violation?.check)
+    lines.push(`The check ${printableLine(recorded.violation.check)} failed in the recorded run, but not in this one.`)
+  return lines
 }
 
 function violationText({ violation, events }: RunResult): readonly string[] {
