@@ -9,6 +9,8 @@ import { WEBSITE_URL } from './src-main/app/browser/common/website'
 import { compileDocuments } from './src-main/app/browser/compile-documents'
 import { addLinkPreview } from './src-main/app/browser/link-preview'
 import { replaceNodeModules } from './src-main/app/browser/node/replace-node-modules'
+import { BUILD_INPUTS } from './src-main/app/launcher/build.mjs'
+import { builtCommit } from './src-main/app/launcher/built-commit.mjs'
 import { declarationFiles } from './src-main/app/library/declaration-files'
 
 const root = import.meta.dirname
@@ -17,7 +19,12 @@ const at = (...parts: string[]) => resolve(root, ...parts)
 /** Such as `github:OWNER/NAME`. The workflows for releases and for the website add it. */
 const { repository } = JSON.parse(readFileSync(at('package.json'), 'utf8')) as { readonly repository?: string }
 const repositoryUrl = repository?.replace('github:', 'https://github.com/')
-const define = { BUILT_REPOSITORY_URL: JSON.stringify(repositoryUrl ?? null) }
+// npm may rewrite the lock file in its clone of a git URL.
+const sources = BUILD_INPUTS.filter((input) => input !== 'package-lock.json')
+const define = {
+  BUILT_REPOSITORY_URL: JSON.stringify(repositoryUrl ?? null),
+  BUILT_COMMIT: JSON.stringify(builtCommit(root, sources) ?? null),
+}
 
 /** Of the bundled packages. */
 const license = { fileName: 'third-party-licenses.md' }

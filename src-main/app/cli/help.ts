@@ -12,7 +12,7 @@ type Installation = Pick<CommandContext, 'program' | 'programFolder'>
 
 /** Returns the version or a list of commands if the arguments ask for one, otherwise undefined. It loads no command's code. */
 export function helpOrVersion([firstWord, second]: readonly string[], installation: Installation): string | undefined {
-  if (firstWord === '--version' || firstWord === '-v') return `${program.title} ${program.version}\n`
+  if (firstWord === '--version' || firstWord === '-v') return `${program.title} ${program.build}\n`
   if (isHelp(firstWord) || (firstWord === 'help' && second === undefined)) return `${programHelp(installation)}\n`
   const group = subcommandsOf(firstWord)
   const isCommand = commands.some(({ path }) => path.length === 1 && path[0] === firstWord)

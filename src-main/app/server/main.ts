@@ -22,7 +22,7 @@ async function main(args: readonly string[]): Promise<void> {
       console.log(usage)
       break
     case 'version':
-      console.log(`${program.title} ${program.version}`)
+      console.log(`${program.title} ${program.build}`)
       break
     case 'serve':
       await serveUntilStopped(command)
