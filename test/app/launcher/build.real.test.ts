@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:
 import { delimiter, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { needsUnix } from '#test/support/skip'
-import { createFakeProject, untilEnd } from './support/fake-project'
+import { createFakeProject, temporaryDirectory, untilEnd } from './support/fake-project'
 
 const headless = ['--headless']
 
@@ -216,5 +216,39 @@ describe('npm start in a fresh clone', needsUnix('a script in place of npm'), ()
     project.write('node_modules/mine', 'kept')
     expect((await start()).stderr).toContain('Run: npm ci')
     expect([project.read('npm-runs'), project.read('node_modules/mine')]).toEqual(['', 'kept'])
+  })
+})
+
+describe('an installation', () => {
+  const prepare = (cwd: string, env: NodeJS.ProcessEnv) =>
+    untilEnd(spawn(process.execPath, ['src-main/app/launcher/prepare.mjs'], { cwd, env }))
+  /** npm sets this for `npm install` in its own clone of a git URL. */
+  const fromGit = { _PACOTE_NO_PREPARE_: 'git+file:///clone' }
+
+  it('builds nothing in the clone itself', async () => {
+    const project = createFakeProject()
+    expect((await prepare(project.directory, { npm_config_local_prefix: project.directory })).status).toBe(0)
+    expect(project.builds()).toBe(0)
+  })
+
+  it('from a git URL builds once, even if the other project has turned off lock files', async () => {
+    const project = createFakeProject()
+    project.write('package-lock.json', JSON.stringify({ packages: { 'node_modules/a': { version: '1.0.0' } } }))
+    for (const env of [fromGit, { npm_config_local_prefix: temporaryDirectory() }]) {
+      expect((await prepare(project.directory, env)).status).toBe(0)
+      expect(project.builds()).toBe(1)
+    }
+  })
+
+  it('from a git URL fails if the build fails', async () => {
+    const { status, stderr } = await prepare(createFakeProject('process.exit(1)').directory, fromGit)
+    expect(stderr).toContain('The build failed.')
+    expect(status).toBe(1)
+  })
+
+  it('without scripts leaves a command that says so', async () => {
+    const project = createFakeProject()
+    rmSync(join(project.directory, 'src-renderer'), { recursive: true })
+    expect((await project.start(headless)).stderr).toContain('--ignore-scripts=false')
   })
 })

@@ -6,10 +6,12 @@ import { isBuiltin } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, extname, join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
+import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { projectDirectory, requireCapability, requireCapabilityOfAll } from '#test/support/capabilities'
 import { startCluster } from '#test/support/cluster-process'
+import { isThorough, onlyNightly } from '#test/support/thorough'
 import { expectHelpOpensDocument } from '#test/window/support/help'
 import { followConsole } from '#test/window/support/page-checks'
 import { launchChromium } from '#test/window/support/window-hosts'
@@ -18,6 +20,11 @@ import { runNames } from '#tools/workbench/run-events'
 
 const shell = process.platform === 'win32'
 const runFile = promisify(execFile)
+
+const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund']
+const JEST = 'jest@30.5.2'
+const OLDER_JEST = 'jest-29@npm:jest@29.7.0'
+const OLDER_TYPESCRIPT = 'typescript@5.9.3'
 
 let root: string
 let installed: string
@@ -45,8 +52,17 @@ beforeAll(async () => {
   const pack = await npm(projectDirectory, 'pack', '--json', '--ignore-scripts', '--pack-destination', root)
   packed = (JSON.parse(pack) as [typeof packed])[0]
   await writeFile(join(project, 'package.json'), '{}')
-  await npm(project, 'install', '--prefer-offline', '--no-audit', '--no-fund', join(root, packed.filename))
-})
+  const tools = [JEST, ...onlyNightly(OLDER_JEST, OLDER_TYPESCRIPT)]
+  await npm(project, ...INSTALL, join(root, packed.filename), ...tools)
+  if (!isThorough) return
+  // This installs the last commit, and not the files of the working tree.
+  await mkdir(projectOf('git URL'))
+  await writeFile(join(projectOf('git URL'), 'package.json'), '{}')
+  await npm(projectOf('git URL'), ...INSTALL, `git+${pathToFileURL(projectDirectory).href}`, ...tools)
+}, 1_200_000)
+
+/** The empty project in which the package was installed from this source. */
+const projectOf = (source: 'packed file' | 'git URL') => join(root, source === 'git URL' ? 'from-git' : 'project')
 
 afterAll(() => rm(root, { recursive: true, force: true, maxRetries: 5 }))
 
@@ -190,53 +206,93 @@ describe('the npm package', () => {
   })
 })
 
-describe('a cluster of the npm package', () => {
+describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package from a %s', (source) => {
   requireCapabilityOfAll('rocksdb')
 
-  /** Writes the README's example as a test. */
-  async function writeExample(file: string, runner: string): Promise<string> {
-    const [, example = ''] = /```ts\n([^]*?)```/.exec(readFileSync(join(installed, 'README.md'), 'utf8')) ?? []
+  /** Writes the README's example as a test. A `.js` file gets `require`, as Jest needs without a transform. */
+  async function writeExample(file: string, runner: string): Promise<void> {
+    const readme = readFileSync(join(projectOf(source), 'node_modules/dingodb-store-sandbox/README.md'), 'utf8')
+    const [, example = ''] = /```ts\n([^]*?)```/.exec(readme) ?? []
     expect(example).toContain("'node:test'")
-    const cwd = dirname(dirname(installed))
-    await writeFile(join(cwd, file), example.replace("'node:test'", `'${runner}'`))
-    return cwd
+    const code = example.replace("'node:test'", `'${runner}'`)
+    const content = file.endsWith('.js') ? code.replace(/^import (.*) from ('.*')/gm, 'const $1 = require($2)') : code
+    await writeFile(join(projectOf(source), file), content)
+  }
+
+  /** Runs Node in the project, and returns what it has printed. @throws unless its exit status is 0 */
+  async function node(...args: readonly string[]): Promise<string> {
+    const env = { PATH: process.env['PATH'], SystemRoot: process.env['SystemRoot'], NO_COLOR: '1', ...environment }
+    const { stdout, stderr } = await runFile(process.execPath, args, { cwd: projectOf(source), env })
+    return stdout + stderr
   }
 
   it("runs the README's example under node:test", async () => {
-    const cwd = await writeExample('example.mjs', 'node:test')
-    expect((await runFile(process.execPath, ['--test', 'example.mjs'], { cwd })).stdout).toContain('pass 1')
+    await writeExample('example.mjs', 'node:test')
+    expect(await node('--test', 'example.mjs')).toContain('pass 1')
   })
 
-  it("runs the README's example under vitest", async () => {
-    const cwd = await writeExample('example.test.ts', 'vitest')
-    const vitest = join(projectDirectory, 'node_modules/vitest/vitest.mjs')
-    const env = { PATH: process.env['PATH'], SystemRoot: process.env['SystemRoot'], NO_COLOR: '1', ...environment }
-    expect((await runFile(process.execPath, [vitest, 'run', 'example.test.ts'], { cwd, env })).stdout).toContain(
-      '1 passed',
-    )
+  it.each(['vmThreads', ...onlyNightly('forks', 'threads', 'vmForks')])(
+    "runs the README's example in the pool %s of vitest",
+    async (pool) => {
+      await writeExample('vitest.test.ts', 'vitest')
+      const vitest = join(projectDirectory, 'node_modules/vitest/vitest.mjs')
+      expect(await node(vitest, 'run', 'vitest.test.ts', '--pool', pool)).toContain('1 passed')
+    },
+  )
+
+  it.each(['jest', ...onlyNightly('jest-29')])("runs the README's example under %s", async (jest) => {
+    await writeExample('jest.test.js', '@jest/globals')
+    expect(await node(`node_modules/${jest}/bin/jest.js`, 'jest.test.js')).toContain('1 passed')
   })
 
-  it("has types for the README's example, and for await using", async () => {
-    const cwd = await writeExample('example.mts', 'node:test')
-    const code = `import { connect, SandboxError, startCluster, type Table } from 'dingodb-store-sandbox'
-      await using cluster = await startCluster()
-      await using client = await connect(cluster.addresses.coordinators)
-      export const table: Table = await client.table('people')
+  it.each([
+    [6, 'nodenext', 'nodenext'],
+    [6, 'commonjs', 'node10'],
+    ...onlyNightly(
+      [6, 'esnext', 'bundler'],
+      [5, 'commonjs', 'node10'],
+      [5, 'node16', 'node16'],
+      [5, 'esnext', 'bundler'],
+    ),
+  ] as const)(
+    'has types for TypeScript %i with --module %s and the resolution %s',
+    async (version, module, resolution) => {
+      await writeExample('example.ts', 'vitest')
+      // The runner's own types need other settings.
+      await writeFile(
+        join(projectOf(source), 'runner.d.ts'),
+        "declare module 'vitest' { function test(name: string, run: () => Promise<void>, timeoutMs: number): void }",
+      )
+      const code = `import { connect, SandboxError, startCluster, type Table } from 'dingodb-store-sandbox'
+      export async function findTable(): Promise<Table> {
+        await using cluster = await startCluster()
+        await using client = await connect(cluster.addresses.coordinators)
+        // @ts-expect-error
+        await startCluster({ store: 3 })
+        return await client.table('people')
+      }
       // @ts-expect-error
-      export const isLate = (thrown: unknown) => thrown instanceof SandboxError && thrown.code === 'NO_SUCH_CODE'
-      // @ts-expect-error
-      await startCluster({ store: 3 })`
-    await writeFile(join(cwd, 'using.mts'), code)
-    const types = ['--typeRoots', join(projectDirectory, 'node_modules/@types'), '--types', 'node']
-    const tsc = [
-      join(projectDirectory, 'node_modules/typescript/bin/tsc'),
-      '--noEmit',
-      '--strict',
-      '--skipDefaultLibCheck',
-    ]
-    const files = ['--module', 'nodenext', 'example.mts', 'using.mts']
-    expect((await runFile(process.execPath, [...tsc, ...types, ...files], { cwd })).stdout).toBe('')
+      export const isLate = (thrown: unknown) => thrown instanceof SandboxError && thrown.code === 'NO_SUCH_CODE'`
+      await writeFile(join(projectOf(source), 'using.ts'), code)
+      const tsc = join(version === 6 ? projectDirectory : projectOf(source), 'node_modules/typescript/bin/tsc')
+      const options = [
+        ['--noEmit', '--strict', '--skipDefaultLibCheck', '--esModuleInterop'],
+        ['--typeRoots', join(projectDirectory, 'node_modules/@types'), '--types', 'node'],
+        ['--module', module, '--moduleResolution', resolution, '--ignoreDeprecations', `${version}.0`],
+      ]
+      expect(await node(tsc, ...options.flat(), 'runner.d.ts', 'example.ts', 'using.ts')).toBe('')
+    },
+  )
+
+  it('has the command and the screens', async () => {
+    const folder = 'node_modules/dingodb-store-sandbox'
+    expect(await node(`${folder}/src-main/app/cli/dingo-sandbox.cjs`, '--version')).toContain('DingoDB Store Sandbox')
+    expect(existsSync(join(projectOf(source), folder, 'out/renderer/index.html'))).toBe(true)
   })
+})
+
+describe('a cluster of the npm package', () => {
+  requireCapabilityOfAll('rocksdb')
 
   it('stores a row that other commands read', async () => {
     const cluster = await startCluster(['--ephemeral', '--base-port', '0'], installed, environment)
