@@ -132,7 +132,7 @@ export async function buildWhenStale({ anyBuildWillDo = false, anyPackagesWillDo
   const isBuilt = () => BUILD_OUTPUTS.every((path) => existsSync(join(outDir, path)))
   if (!hasSources) {
     if (isBuilt()) return
-    throw new UserError('The package was installed without its build. Install it again with --ignore-scripts=false.')
+    throw new UserError("The package has no build. Turn off npm's setting ignore-scripts, and install it again.")
   }
   if (!anyPackagesWillDo || needsInstall()) await ensurePackages()
   const isUsable = () =>

@@ -249,6 +249,6 @@ describe('an installation', () => {
   it('without scripts leaves a command that says so', async () => {
     const project = createFakeProject()
     rmSync(join(project.directory, 'src-renderer'), { recursive: true })
-    expect((await project.start(headless)).stderr).toContain('--ignore-scripts=false')
+    expect((await project.start(headless)).stderr).toContain('setting ignore-scripts')
   })
 })

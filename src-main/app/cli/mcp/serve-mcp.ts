@@ -36,7 +36,7 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
     labTool(settings),
     ...(engine === undefined ? [] : [engineTool(engine, settings)]),
   ]
-  const input = Readable.from(messagesOf(commandContext))
+  const input = Readable.from(messagesOf(commandContext.readLines(), commandContext.output))
   const output = new Writable({
     write(bytes: Uint8Array, _encoding, done) {
       commandContext.output.write(bytes).then(() => done(), done)
@@ -56,13 +56,13 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
 }
 
 /** Yields the lines of standard input. It skips those above the library's limit, at which its transport would stop reading. */
-async function* messagesOf(context: CommandContext): AsyncGenerator<Buffer> {
-  for await (const line of context.readLines()) {
+async function* messagesOf(lines: AsyncIterable<string>, output: Output): AsyncGenerator<Buffer> {
+  for await (const line of lines) {
     const bytes = Buffer.from(`${line}\n`)
     try {
       checkInputSize('message', bytes.length)
     } catch (thrown) {
-      context.output.note(formatError(thrown, false))
+      output.note(formatError(thrown, false))
       continue
     }
     yield bytes

@@ -5,6 +5,7 @@ import { nearestName } from '#base/strings/nearest-name'
 import { tokenizeLine } from '#base/strings/shell-words'
 import { printableLine } from '#base/strings/visible-text'
 import { text } from '#locales/app/text'
+import { truncateForQuote } from '#tools/inspection/row-files/common/truncate-for-quote'
 import { findTable, findVectorTable, shortName } from '#tools/operations/find-table'
 import {
   formatError,
@@ -253,7 +254,7 @@ export class ShellSession {
     if (!commandNames.includes(first)) {
       const suggestion = nearestName(first, [...commandNames, ...shellCommandNames])
       throw usageError(
-        text('commandErrors.unknownCommand', { command: first }),
+        text('commandErrors.unknownCommand', { command: truncateForQuote(first) }),
         suggestion === undefined
           ? text('commandErrors.seeShellHelp')
           : [text('commandErrors.didYouMean', { command: suggestion }), text('commandErrors.seeShellHelp')],

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { maxInputBytes } from '#base/input-limits'
 import { userLinesOf, type SourceExcerpt, type SourceLine, type UserSource } from '#base/user-source'
 import { findImportedFile } from './find-imported-file'
 
@@ -90,7 +91,7 @@ export const readLines = (path: string): readonly string[] =>
 
 function readText(path: string): string {
   try {
-    return readFileSync(path, 'utf8')
+    return statSync(path).size > maxInputBytes.code ? '' : readFileSync(path, 'utf8')
   } catch {
     // The import reports a missing module. Any other file still runs, and only cannot be shown.
     return ''
