@@ -215,7 +215,7 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
     const [, example = ''] = /```ts\n([^]*?)```/.exec(readme) ?? []
     expect(example).toContain("'node:test'")
     const code = example.replace("'node:test'", `'${runner}'`)
-    const content = file.endsWith('.js') ? code.replace(/^import (.*) from ('.*')/gm, 'const $1 = require($2)') : code
+    const content = file.endsWith('.js') ? code.replace(/^import (.*) from ('.*?')/gm, 'const $1 = require($2)') : code
     await writeFile(join(projectOf(source), file), content)
   }
 
