@@ -4,17 +4,20 @@ import { SerialQueue } from '#base/queues'
 import { isHostPort } from '#base/strings/host-port'
 import type { ClusterClientOptions, ClusterClient } from '#database/client/cluster-client'
 import { connectToCluster, connectWithGuards } from '#database/client/connect'
+import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import type { Transaction as ClientTransaction } from '#database/client/transactions/transaction'
 import { hostEnv } from '#database/cluster/host-env'
 import { PlainData } from '#database/cluster/plain-data'
 import { formatStoreKey } from '#database/model/keys/store-key'
-import { resolveEngineAlias } from '#database/model/rows/table-description'
+import { resolveEngineAlias, type TableDescription } from '#database/model/rows/table-description'
+import { partitionBoundary } from '#database/model/rows/table-rows'
 import { AddressMap } from '#database/rpc/address-map'
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { text } from '#locales/app/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
+import type { PossibleKeys } from '#tools/inspection/keys/typed-key'
 import { type CatalogueTable, findTableById } from '#tools/inspection/tables/catalogue'
 import { planCreation } from '#tools/operations/change-table'
 import { shortName, findTable } from '#tools/operations/find-table'
@@ -22,8 +25,9 @@ import { expectTransactional, findKeyInTransaction } from '#tools/operations/row
 import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/traced-rows'
 import { probeCoordinators, discoverCoordinators } from '../cli/probe-coordinators'
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
-import type { Client, Table, Transaction, Bytes } from './library-types'
+import type { Client, Table, Transaction, Bytes, ScanOptions } from './library-types'
 import { readOptions, readTimeoutOption, readBytes } from './read-options'
+import { cellOf, keysOf, keysOfRow, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
 
 type ClientEnv = Pick<Env, 'clock' | 'random'> & { readonly secrets?: Pick<NodeSecrets, 'find'> | undefined }
 type Connection = Pick<ClusterClientOptions, 'coordinators' | 'timeoutMs' | 'readOnly' | 'identity'> & {
@@ -93,20 +97,7 @@ export function openLibraryClient(
       return open(await findTable(reader, String(name), undefined))
     },
     async createTable(name, options = {}) {
-      const data = readOptions(options, 'createTable', ['splitAt', 'replicas', 'transactional', 'engine'])
-      const engine = data.optional('engine')?.text()
-      const boundaries =
-        data
-          .optional('splitAt')
-          ?.list()
-          .map(({ value }) => readBytes(value as Bytes)) ?? []
-      const plan = await planCreation(reader, {
-        name: new PlainData({ name }, 'createTable()').field('name').text(),
-        partitions: boundaries.length === 0 ? undefined : { boundaries },
-        replicas: data.optional('replicas')?.integer(1),
-        namespace: data.optional('transactional')?.boolean() === true ? 'x' : undefined,
-        engine: engine && resolveEngineAlias(engine),
-      })
+      const plan = await planCreation(reader, readTableDescription(name, options))
       return open(await findTableById(reader, (await plan.run()).tableId))
     },
     async transaction(work) {
@@ -125,6 +116,28 @@ export function openLibraryClient(
     close,
     [Symbol.asyncDispose]: close,
   }
+}
+
+/** Reads the arguments of `createTable`. @throws SandboxError INVALID_ARGUMENT */
+function readTableDescription(name: string, options: unknown): TableDescription {
+  const data = readOptions(options, 'createTable', ['splitAt', 'replicas', 'transactional', 'engine', 'columns', 'key'])
+  const engine = data.optional('engine')?.text()
+  const types = data.optional('columns')?.texts()
+  const table: TableDescription = {
+    name: new PlainData({ name }, 'createTable()').field('name').text(),
+    columns: types && Object.entries(types).map(([column, sqlType]) => ({ name: column, sqlType })),
+    keyColumns: data
+      .optional('key')
+      ?.list()
+      .map((column) => column.text()),
+    replicas: data.optional('replicas')?.integer(1),
+    namespace: data.optional('transactional')?.boolean() === true ? 'x' : undefined,
+    engine: engine && resolveEngineAlias(engine),
+  }
+  const boundaries = (data.optional('splitAt')?.list() ?? []).map(({ value }) =>
+    types === undefined ? readBytes(value as Bytes) : partitionBoundary(table, cellOf('splitAt', value)),
+  )
+  return boundaries.length === 0 ? table : { ...table, partitions: { boundaries } }
 }
 
 async function runTrace(env: ClientEnv, connection: Connection, client: ClusterClient, { request }: TracedRowRequest) {
@@ -151,23 +164,30 @@ async function runTrace(env: ClientEnv, connection: Connection, client: ClusterC
 function transactionOf(parts: TableParts, transaction: ClientTransaction): Transaction {
   const { reader } = parts
   const open = (table: Table) => {
-    const opened = LibraryTable.of(parts, table)
+    const opened = LibraryTable.open(parts, table)
     expectTransactional(opened.definition)
     return opened
   }
+  const find = (row: PossibleKeys) => findKeyInTransaction(reader, transaction, row)
+  const put = async (write: Write) => transaction.put(await find(write), write.value)
+  async function* scan(table: Table, options?: ScanOptions) {
+    yield* open(table).scanWith(options, (range, required) => transaction.scan(range, required))
+  }
   return {
-    async get(table, key) {
-      return ownBytes(await transaction.get(await findKeyInTransaction(reader, transaction, open(table).keysOf(key))))
+    get: async (table, key) => ownBytes(await transaction.get(await find(keysOf(open(table).definition, key)))),
+    put: async (table, key, value) => put(writeOfPair(open(table).definition, key, value)),
+    delete: async (table, key) => transaction.delete(await find(keysOf(open(table).definition, key))),
+    scan,
+    async getRow(table, rowKey) {
+      const { definition } = open(table)
+      const key = await find(keysOfRow(definition, rowKey))
+      const value = await transaction.get(key)
+      return value && rowOfPair(definition, { key: key.subarray(PARTITION_PREFIX_LENGTH), value })
     },
-    async put(table, key, value) {
-      const pair = open(table).pairOf(key, value)
-      await transaction.put(await findKeyInTransaction(reader, transaction, pair), pair.value)
-    },
-    async delete(table, key) {
-      await transaction.delete(await findKeyInTransaction(reader, transaction, open(table).keysOf(key)))
-    },
-    async *scan(table, options) {
-      yield* open(table).scanWith(options, (range, required) => transaction.scan(range, required))
+    putRow: async (table, row) => put(writeOfRow(open(table).definition, row)),
+    deleteRow: async (table, key) => transaction.delete(await find(keysOfRow(open(table).definition, key))),
+    async *scanRows(table, options) {
+      yield* scanRows(open(table).definition, options, (range) => scan(table, range))
     },
   }
 }

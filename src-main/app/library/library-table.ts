@@ -1,4 +1,5 @@
 import { type KeyValue, areSameBytes, largerKey, noBytes, compareBytes } from '#base/bytes/bytes'
+import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
@@ -9,18 +10,18 @@ import type { MappedRegion } from '#database/model/mapped-region'
 import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
 import { storeIdsOf } from '#database/model/region'
+import { isVisibleColumn } from '#database/model/rows/row-columns'
 import type { TraceView } from '#database/tracing/tracing-views'
 import { english, text } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { checkListedRows } from '#tools/inspection/comparison/check-read'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
-import { type PossibleKeys, storeKeysOf, typedKeys, typedBoundary } from '#tools/inspection/keys/typed-key'
+import { type PossibleKeys, storeKeysOf, typedBoundary } from '#tools/inspection/keys/typed-key'
 import { lacksKeys } from '#tools/inspection/regions/region-map'
 import {
   type CatalogueTable,
   type Catalogue,
-  assertTableWritable,
   expectDefinition,
   rangesOfTables,
 } from '#tools/inspection/tables/catalogue'
@@ -29,11 +30,25 @@ import { splitKeyOf, planSplit, planMove, type JobOutcome } from '#tools/operati
 import { planDrop } from '#tools/operations/change-table'
 import { confirmLeaders, findLeader } from '#tools/operations/find-leader'
 import { shortName } from '#tools/operations/find-table'
+import { readRows, replacePairAtomically, writePairs } from '#tools/operations/many-rows'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
-import { putRow, readRow, deleteRow, expectPairFits } from '#tools/operations/rows'
+import { putRow, readRow, deleteRow, findKeyToChange } from '#tools/operations/rows'
 import { type TracedRowRequest, planTracedPut, planTracedGet, tracedValue } from '#tools/stepping/traced-rows'
-import type { Bytes, NodeName, Region, Row, Scan, ScanOptions, Table, Trace } from './library-types'
+import type {
+  Bytes,
+  NodeName,
+  Region,
+  Row,
+  RowKey,
+  RowScanOptions,
+  Scan,
+  ScanOptions,
+  Table,
+  Trace,
+  TypedRow,
+} from './library-types'
 import { readOptions, readBytes, readNode } from './read-options'
+import { keysOf, keysOfRow, listOf, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
 
 /** The state that all tables of one client share. */
 export interface TableParts {
@@ -50,6 +65,7 @@ export const ownBytes = (bytes: Uint8Array | undefined): Uint8Array | undefined 
 /** A table of the library. It converts arguments and results, and leaves the work to `tools/operations`. */
 export class LibraryTable implements Table {
   readonly name: string
+  readonly columns: Table['columns']
   readonly #parts: TableParts
   readonly #reader: ClusterReader
   readonly #found: CatalogueTable
@@ -59,40 +75,131 @@ export class LibraryTable implements Table {
   constructor(parts: TableParts, table: CatalogueTable, catalogue: Catalogue) {
     this.#catalogue = catalogue
     this.name = shortName(table)
+    this.columns = table.rows?.columns
+      .filter(isVisibleColumn)
+      .map(({ name, sqlType, keyPosition }) => ({ name, type: sqlType, keyPosition }))
     this.#parts = parts
     this.#reader = parts.reader
     this.#found = table
   }
 
-  /** Checks that a table is of the same client, because another cluster can have the same ids. */
-  static of(parts: TableParts, table: unknown): LibraryTable {
-    if (table instanceof LibraryTable && table.#parts === parts) return table
-    throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.otherTable'))
+  /** Returns a table for a transaction. It must be of the same client, because another cluster can have the same ids. */
+  static open(parts: TableParts, table: unknown) {
+    if (!(table instanceof LibraryTable) || table.#parts !== parts)
+      throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.otherTable'))
+    return { definition: table.#definition, scanWith: table.#scanWith.bind(table) }
   }
 
   /** The table as it was found. @throws SandboxError CLIENT_NOT_FOUND if this client has dropped it */
-  get definition(): CatalogueTable {
+  get #definition(): CatalogueTable {
     if (this.#parts.droppedIds.has(this.#found.tableId)) throw this.#droppedError()
     return this.#found
   }
 
   async put(key: Bytes, value: Bytes, options = {}): Promise<void> {
-    const ttlMs = readOptions(options, 'put', ['ttlMs']).optional('ttlMs')?.integer(1)
-    const pair = this.pairOf(key, value)
-    await this.#whileExisting(putRow(this.#reader, pair, pair.value, { ttlMs }))
+    return this.#put(writeOfPair(this.#definition, key, value), readTtl('put', options))
+  }
+
+  async putRow(row: TypedRow, options = {}): Promise<void> {
+    return this.#put(writeOfRow(this.#definition, row), readTtl('putRow', options))
+  }
+
+  async #put(write: Write, ttlMs: number | undefined): Promise<void> {
+    await this.#change(putRow(this.#reader, write, write.value, { ttlMs }), write.value)
+  }
+
+  async putIfAbsent(key: Bytes, value: Bytes, options = {}): Promise<boolean> {
+    const write = writeOfPair(this.#definition, key, value)
+    return this.#replace(write, undefined, write.value, readTtl('putIfAbsent', options))
+  }
+
+  async putRowIfAbsent(row: TypedRow, options = {}): Promise<boolean> {
+    const write = writeOfRow(this.#definition, row)
+    return this.#replace(write, undefined, write.value, readTtl('putRowIfAbsent', options))
+  }
+
+  async compareAndSet(
+    key: Bytes,
+    expected: Bytes | null | undefined,
+    value: Bytes | null,
+    options = {},
+  ): Promise<boolean> {
+    const ttlMs = readTtl('compareAndSet', options)
+    const write = value === null ? undefined : writeOfPair(this.#definition, key, value)
+    // A deletion needs a value to compare.
+    const old = write !== undefined && (expected ?? null) === null ? undefined : readBytes(expected as Bytes)
+    return this.#replace(write ?? keysOf(this.#definition, key), old, write?.value, ttlMs)
+  }
+
+  async #replace(row: PossibleKeys, expected?: Uint8Array, value?: Uint8Array, ttlMs?: number): Promise<boolean> {
+    const key = await this.#whileExisting(findKeyToChange(this.#reader, row))
+    return this.#change(replacePairAtomically(this.#reader.client(), key, expected, value, { ttlMs }), value ?? null)
+  }
+
+  async putMany(pairs: Iterable<readonly [Bytes, Bytes]>, options = {}): Promise<void> {
+    const writes = listOf('putMany', pairs).map((pair) => {
+      if (Array.isArray(pair) && pair.length === 2) return writeOfPair(this.#definition, pair[0], pair[1])
+      throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.notPairs'))
+    })
+    return this.#putMany(writes, readTtl('putMany', options))
+  }
+
+  async putRows(rows: Iterable<TypedRow>, options = {}): Promise<void> {
+    const writes = listOf('putRows', rows).map((row) => writeOfRow(this.#definition, row))
+    return this.#putMany(writes, readTtl('putRows', options))
+  }
+
+  async #putMany(writes: readonly Write[], ttlMs: number | undefined): Promise<void> {
+    const pairs: KeyValue[] = []
+    for (const write of writes)
+      pairs.push({ key: await this.#whileExisting(findKeyToChange(this.#reader, write)), value: write.value })
+    return this.#change(writePairs(this.#reader.client(), pairs, ttlMs))
   }
 
   async get(key: Bytes): Promise<Uint8Array | undefined> {
-    return ownBytes((await this.#whileExisting(readRow(this.#withKnownTables, this.keysOf(key)))).value)
+    return ownBytes((await this.#read(keysOf(this.#definition, key))).value)
+  }
+
+  async getRow(rowKey: RowKey): Promise<TypedRow | undefined> {
+    const { key, value } = await this.#read(keysOfRow(this.#definition, rowKey))
+    return value && rowOfPair(this.#found, { key, value })
+  }
+
+  #read(row: PossibleKeys) {
+    return this.#whileExisting(readRow(this.#withKnownTables, row))
+  }
+
+  async getMany(keys: Iterable<Bytes>): Promise<Array<Uint8Array | undefined>> {
+    const pairs = await this.#readMany(listOf('getMany', keys).map((key) => keysOf(this.#definition, key)))
+    return pairs.map((pair) => ownBytes(pair?.value))
+  }
+
+  async getRows(keys: Iterable<RowKey>): Promise<Array<TypedRow | undefined>> {
+    const pairs = await this.#readMany(listOf('getRows', keys).map((key) => keysOfRow(this.#definition, key)))
+    return pairs.map((pair) => pair && rowOfPair(this.#found, pair))
+  }
+
+  #readMany(rows: readonly PossibleKeys[]) {
+    return this.#whileExisting(readRows(this.#withKnownTables, this.#definition, rows))
   }
 
   async delete(key: Bytes): Promise<boolean> {
-    return (await this.#whileExisting(deleteRow(this.#reader, this.keysOf(key)))).existed
+    return (await this.#change(deleteRow(this.#reader, keysOf(this.#definition, key)), null)).existed
+  }
+
+  async deleteRow(key: RowKey): Promise<boolean> {
+    return (await this.#change(deleteRow(this.#reader, keysOfRow(this.#definition, key)), null)).existed
   }
 
   scan(options?: ScanOptions): Scan {
     const notes: string[] = []
     return Object.assign(this.#scanSnapshot(options, notes), { notes })
+  }
+
+  scanRows(options?: RowScanOptions): Scan<TypedRow> {
+    const notes: string[] = []
+    const rows = scanRows(this.#found, options, (range) => this.#scanSnapshot(range, notes))
+    return Object.assign(rows, { notes })
   }
 
   async *#scanSnapshot(options: ScanOptions | undefined, notes: string[]): AsyncIterableIterator<Row> {
@@ -108,7 +215,7 @@ export class LibraryTable implements Table {
     }
     let hasFailed = false
     try {
-      yield* this.scanWith(options, (range, required) =>
+      yield* this.#scanWith(options, (range, required) =>
         scanPairs(client, this.#catalogue, range, { snapshot, required }),
       )
     } catch (thrown) {
@@ -125,14 +232,14 @@ export class LibraryTable implements Table {
     const { short } = this.#reader.nodeNames
     const regions = await readTableRegions(client, await this.#current())
     const leaderOf = await confirmLeaders(client, regions)
-    const keys = client.tables.keys(this.definition)
+    const keys = client.tables.keys(this.#definition)
     const rangeOf = ({ entry }: MappedRegion) => {
       const { start, end } = entry.range
       const isInside = areSameBytes(
         start.subarray(0, PARTITION_PREFIX_LENGTH),
         end.subarray(0, PARTITION_PREFIX_LENGTH),
       )
-      const index = this.definition.partitions.findIndex(({ partitionId }) => partitionId === entry.partitionId)
+      const index = this.#definition.partitions.findIndex(({ partitionId }) => partitionId === entry.partitionId)
       const boundaries = keys.layout.strategy === 'range' ? keys.layout.boundaries : []
       return {
         start: Buffer.from(largerKey(start.subarray(PARTITION_PREFIX_LENGTH), boundaries[index - 1] ?? noBytes)),
@@ -152,7 +259,7 @@ export class LibraryTable implements Table {
 
   async leaderOf(key: Bytes): Promise<string> {
     const client = this.#reader.client()
-    const [storeKey = noBytes] = storeKeysOf(client, this.keysOf(key))
+    const [storeKey = noBytes] = storeKeysOf(client, keysOf(this.#definition, key))
     return this.#reader.nodeNames.short(await this.#whileExisting(findLeader(client, storeKey)))
   }
 
@@ -184,11 +291,13 @@ export class LibraryTable implements Table {
   }
 
   async tracePut(key: Bytes, value: Bytes): Promise<Trace> {
-    return traceOf(await this.#parts.trace(await planTracedPut(this.#reader, this.pairOf(key, value))))
+    return traceOf(
+      await this.#parts.trace(await planTracedPut(this.#reader, writeOfPair(this.#definition, key, value))),
+    )
   }
 
   async traceGet(key: Bytes): Promise<Trace & { readonly value: Uint8Array | undefined }> {
-    const request = await planTracedGet(this.#reader, this.keysOf(key))
+    const request = await planTracedGet(this.#reader, keysOf(this.#definition, key))
     const view = await this.#parts.trace(request)
     return { ...traceOf(view), value: ownBytes(await tracedValue(this.#reader, request.key, view)) }
   }
@@ -199,29 +308,13 @@ export class LibraryTable implements Table {
     this.#parts.droppedIds.add(this.#found.tableId)
   }
 
-  /** Returns the keys that a user's key can mean. */
-  keysOf(key: Bytes): PossibleKeys {
-    return {
-      table: this.definition,
-      keys: typeof key === 'string' ? typedKeys(this.definition, key) : [readBytes(key)],
-    }
-  }
-
-  /** Returns the pair that a user wants to write. */
-  pairOf(key: Bytes, value: Bytes): PossibleKeys & { readonly value: Uint8Array } {
-    const pair = { key: readBytes(key), value: readBytes(value) }
-    assertTableWritable(this.definition)
-    expectPairFits(this.definition, pair)
-    return { table: this.definition, keys: [pair.key], value: pair.value }
-  }
-
   /** Yields the rows that `read` finds in the ranges of the store which the options select. */
-  async *scanWith(
+  async *#scanWith(
     options: ScanOptions | undefined,
     read: (range: KeyRange, required: readonly KeyRange[]) => AsyncIterable<KeyValue>,
   ): AsyncIterableIterator<Row> {
     const ranges = this.#rangesToScan(options)
-    const table = this.definition
+    const table = this.#definition
     const keys = this.#reader.client().tables.keys(table)
     try {
       for (const range of ranges) {
@@ -236,9 +329,9 @@ export class LibraryTable implements Table {
   #rangesToScan(options: ScanOptions = {}): readonly KeyRange[] {
     readOptions(options, 'scan', ['start', 'end', 'compareReplicas']).optional('compareReplicas')?.boolean()
     const [start, end] = [options.start, options.end].map((key) =>
-      typeof key === 'string' ? typedBoundary(this.definition, key) : key === undefined ? undefined : readBytes(key),
+      typeof key === 'string' ? typedBoundary(this.#definition, key) : key === undefined ? undefined : readBytes(key),
     )
-    const table = this.definition
+    const table = this.#definition
     expectDefinition(this.#reader.client(), table)
     expectNoDocuments(table)
     return this.#reader
@@ -254,13 +347,28 @@ export class LibraryTable implements Table {
 
   /** Reads the table again. @throws SandboxError CLIENT_NOT_FOUND if it was dropped */
   async #current(): Promise<CatalogueTable> {
-    const table = (await this.#reader.catalogue(0)).table(this.definition.tableId)
+    const table = (await this.#reader.catalogue(0)).table(this.#definition.tableId)
     if (table !== undefined) return table
     throw this.#droppedError()
   }
 
   #droppedError(): SandboxError {
     return new SandboxError('CLIENT_NOT_FOUND', text('operations.noTable', { table: this.name }))
+  }
+
+  /**
+   * Waits for a write. If its outcome is unknown, the error gets what `get --versions` shows of it.
+   * @param value that of a single write, or null for a deletion
+   */
+  #change<Result>(work: Promise<Result>, value?: Uint8Array | null): Promise<Result> {
+    return this.#whileExisting(work).catch((thrown: unknown) => {
+      if (!SandboxError.is(thrown, 'CLIENT_OUTCOME_UNKNOWN')) throw thrown
+      const written = value === undefined ? {} : { value: value && bytesToHex(value) }
+      throw SandboxError.deserialize({
+        ...thrown.serialize(),
+        details: { ...thrown.details, table: this.name, ...written },
+      })
+    })
   }
 
   #whileExisting<Result>(work: Promise<Result>): Promise<Result> {
@@ -274,6 +382,9 @@ export class LibraryTable implements Table {
     throw thrown
   }
 }
+
+const readTtl = (method: string, options: unknown) =>
+  readOptions(options, method, ['ttlMs']).optional('ttlMs')?.integer(1)
 
 /** Collects the warnings of a change. A library cannot show them, so missing rows become an error. */
 function checkedChange() {

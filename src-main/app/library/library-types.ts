@@ -13,6 +13,29 @@ export interface SandboxError extends Error {
 /** A key or a value. A string is encoded as UTF-8. In a table with columns, it names a row by its key, as in `get`. */
 export type Bytes = string | Uint8Array
 
+/**
+ * A single value of a column. Results have a `bigint` for BIGINT, a `number` for other numbers except DECIMAL, a Buffer
+ * for BINARY, and a string for texts, DECIMAL, dates and times. Arguments can also be the text of a value.
+ */
+export type Scalar = boolean | number | bigint | string | Uint8Array
+
+/** A row by the names of its columns. A cell that cannot be decoded has its `problem` and `bytes`. */
+export type TypedRow = Readonly<
+  Record<
+    string,
+    Scalar | readonly Scalar[] | { readonly problem: string; readonly bytes: Uint8Array } | null | undefined
+  >
+>
+
+/** The value of the key column, or a list with one value for each. */
+export type RowKey = Scalar | readonly Scalar[]
+
+/** The options of a write. */
+export interface WriteOptions {
+  /** The time after which the value expires. By default it never does, and a transactional table refuses it. */
+  readonly ttlMs?: number | undefined
+}
+
 /** A node: its name, such as `S1` or `C2`, or its id, such as 20001. */
 export type NodeName = string | number
 
@@ -118,7 +141,7 @@ export interface Client extends AsyncDisposable {
    */
   table(name: string): Promise<Table>
   /**
-   * Creates a table of keys and values, and resolves when each of its regions has a leader.
+   * Creates a table, and resolves when each of its regions has a leader.
    * @throws SandboxError INVALID_ARGUMENT; DINGODB_ERROR if it exists
    */
   createTable(name: string, options?: TableOptions): Promise<Table>
@@ -136,8 +159,12 @@ export interface Client extends AsyncDisposable {
 
 /** The options of a new table. */
 export interface TableOptions {
-  /** The ascending keys at which each region but the first begins. Default: one region. */
-  readonly splitAt?: readonly Bytes[] | undefined
+  /** The SQL type of each column, such as `{ id: 'BIGINT', name: 'VARCHAR' }`. Default: a table of keys and values. */
+  readonly columns?: Readonly<Record<string, string>> | undefined
+  /** The names of the key columns. Default: the first column. */
+  readonly key?: readonly string[] | undefined
+  /** The ascending keys, or values of the first key column, at which each region but the first begins. Default: one region. */
+  readonly splitAt?: readonly Scalar[] | undefined
   /** The number of replicas of each region. Default: 3, or the number of stores if there are fewer. */
   readonly replicas?: number | undefined
   /** Whether its rows can be part of a transaction. Default: false. */
@@ -156,6 +183,13 @@ export interface ScanOptions {
   readonly compareReplicas?: boolean | undefined
 }
 
+/** The rows of `scanRows`. A bound can have the values of only the first key columns. */
+export interface RowScanOptions extends Omit<ScanOptions, 'start' | 'end'> {
+  readonly start?: RowKey | undefined
+  /** The key before which the scan ends. */
+  readonly end?: RowKey | undefined
+}
+
 /** A row as a scan yields it. */
 export interface Row {
   readonly key: Uint8Array
@@ -165,11 +199,47 @@ export interface Row {
 /** A table. Its methods retry while a region has no leader, until the client's time limit ends with CLIENT_TIMED_OUT. */
 export interface Table {
   readonly name: string
+  /** The columns with their SQL types and their places in the key, or undefined in a table of keys and values. */
+  readonly columns:
+    | ReadonlyArray<{ readonly name: string; readonly type: string; readonly keyPosition: number | undefined }>
+    | undefined
   /**
    * Writes a value. With `ttlMs`, it expires after that time.
    * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if the answer is lost, so that it may or may not have been written
    */
-  put(key: Bytes, value: Bytes, options?: { readonly ttlMs?: number | undefined }): Promise<void>
+  put(key: Bytes, value: Bytes, options?: WriteOptions): Promise<void>
+  /** Writes a value unless the key has one, atomically, and returns whether it wrote. @throws as {@link put} */
+  putIfAbsent(key: Bytes, value: Bytes, options?: WriteOptions): Promise<boolean>
+  /**
+   * Writes a value if the key has the expected one, atomically, and returns whether it wrote.
+   * @param expected undefined or null if the key must have no value
+   * @param value null deletes the key
+   * @throws as {@link put}; INVALID_ARGUMENT for an empty value, which DingoDB's protocol cannot compare
+   */
+  compareAndSet(
+    key: Bytes,
+    expected: Bytes | null | undefined,
+    value: Bytes | null,
+    options?: WriteOptions,
+  ): Promise<boolean>
+  /** Writes pairs. Only in a transactional table is that atomic; in others, some may be written after an error. */
+  putMany(pairs: Iterable<readonly [key: Bytes, value: Bytes]>, options?: WriteOptions): Promise<void>
+  /** Returns the value of each key, in their order. Only in a transactional table are all from the same moment. */
+  getMany(keys: Iterable<Bytes>): Promise<Array<Uint8Array | undefined>>
+  /** Works like {@link put} in a table with columns. It writes the whole row, and missing columns are NULL. */
+  putRow(row: TypedRow, options?: WriteOptions): Promise<void>
+  /** Works like {@link putIfAbsent} in a table with columns. */
+  putRowIfAbsent(row: TypedRow, options?: WriteOptions): Promise<boolean>
+  /** Works like {@link putMany} in a table with columns. */
+  putRows(rows: Iterable<TypedRow>, options?: WriteOptions): Promise<void>
+  /** Works like {@link get} in a table with columns. */
+  getRow(key: RowKey): Promise<TypedRow | undefined>
+  /** Works like {@link getMany} in a table with columns. */
+  getRows(keys: Iterable<RowKey>): Promise<Array<TypedRow | undefined>>
+  /** Works like {@link delete} in a table with columns. */
+  deleteRow(key: RowKey): Promise<boolean>
+  /** Works like {@link scan} in a table with columns. */
+  scanRows(options?: RowScanOptions): Scan<TypedRow>
   /** Returns the value of a key, or undefined if it has none. */
   get(key: Bytes): Promise<Uint8Array | undefined>
   /** Deletes a key, and returns whether it had a value. @throws as {@link put} */
@@ -217,7 +287,7 @@ export interface Region {
 }
 
 /** The rows of a table. */
-export interface Scan extends AsyncIterableIterator<Row> {
+export interface Scan<Item = Row> extends AsyncIterableIterator<Item> {
   /** After the loop, the sentences that say what DingoDB does not guarantee for these rows. Our own clusters have none. */
   readonly notes: readonly string[]
 }
@@ -228,6 +298,10 @@ export interface Transaction {
   put(table: Table, key: Bytes, value: Bytes): Promise<void>
   delete(table: Table, key: Bytes): Promise<void>
   scan(table: Table, options?: ScanOptions): AsyncIterableIterator<Row>
+  getRow(table: Table, key: RowKey): Promise<TypedRow | undefined>
+  putRow(table: Table, row: TypedRow): Promise<void>
+  deleteRow(table: Table, key: RowKey): Promise<void>
+  scanRows(table: Table, options?: RowScanOptions): AsyncIterableIterator<TypedRow>
 }
 
 /** The stages through which one request went. */

@@ -45,7 +45,7 @@ const root = {
 export type LibraryRoot = typeof root
 
 /** Reads a scan in batches, because a message for each row would take longer than the scan. */
-function batchesOf(scan: AsyncIterableIterator<{ readonly value?: unknown }> & { readonly notes?: readonly string[] }) {
+function batchesOf(scan: AsyncIterableIterator<object> & { readonly notes?: readonly string[] }) {
   let failure: { readonly thrown: unknown } | undefined
   let rowCount = 0
   return {
@@ -59,7 +59,7 @@ function batchesOf(scan: AsyncIterableIterator<{ readonly value?: unknown }> & {
           const step = await scan.next()
           if (step.done === true) break
           rows.push(step.value)
-          bytes += step.value.value instanceof Uint8Array ? step.value.value.length : 0
+          for (const cell of Object.values(step.value)) bytes += (cell as { length?: number } | null)?.length ?? 0
         }
       } catch (thrown) {
         failure = { thrown }

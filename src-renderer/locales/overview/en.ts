@@ -46,7 +46,12 @@ export const en = {
     remote: 'The coordinators announce these addresses. A client must also reach those of the stores.',
     inTab:
       'This cluster runs in your browser tab, so other programs cannot reach it. Install the program to connect a client.',
-    terminal: 'Terminal',
+    terminal: 'Shell',
+    python: 'Python',
+    table: 'Table',
+    prefix: 'RawKV knows no tables, so each key must begin with the prefix of its partition.',
+    noTable:
+      'The example needs a table of keys and values without transactions or hash partitions. You can create one in Data.',
     java: 'Java',
     addresses: 'Addresses',
   },

@@ -2,11 +2,15 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { shellQuote } from '#base/strings/shell-words'
+import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { onWebsite } from '#renderer/services/commands/platform'
+import { useApiQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useProgramCommand } from '#renderer/ui/command-pieces'
 import CopyButton from '#renderer/ui/CopyButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
+import SelectField from '#renderer/ui/fields/SelectField.vue'
+import { pythonExample } from './python-example'
 
 /** Shows how another program reaches the cluster. */
 const { addresses } = defineProps<{
@@ -18,18 +22,46 @@ const { t } = useI18n()
 const session = useSessionStore()
 const withProgram = useProgramCommand()
 
-const clients = ['terminal', 'java', 'addresses'] as const
+const clients = ['terminal', 'python', 'java', 'addresses'] as const
 const selectedClient = ref<(typeof clients)[number]>('terminal')
 const options = computed(() => clients.map((value) => ({ value, label: t(`overview.connect.${value}`) })))
+
+const isPython = computed(() => selectedClient.value === 'python')
+const tree = useApiQuery('tables.tree', {
+  isEnabled: () => isPython.value,
+  // Other programs create tables, too. Listing those of a remote cluster costs too much to repeat.
+  pollMs: () => (session.remote ? undefined : 3_000),
+})
+const tables = computed(() =>
+  (tree.data.value ?? [])
+    .flatMap((schema) => schema.tables)
+    .filter(({ rowFormat }) => rowFormat === 'key-value')
+    .map(({ tableId, schema, name }) => ({ value: tableId, label: `${schema}.${name}` })),
+)
+const chosenId = ref<number>()
+const tableId = computed({
+  get: () => (tables.value.find(({ value }) => value === chosenId.value) ?? tables.value[0])?.value,
+  set: (value) => (chosenId.value = value),
+})
+const detail = useApiQuery('tables.detail', {
+  input: () => (isPython.value && tableId.value !== undefined ? { tableId: tableId.value } : undefined),
+})
+const prefixes = computed(() => detail.data.value?.rawPrefixes)
+const error = computed(() => tree.error.value ?? detail.error.value)
+const hasLoaded = computed(() => (tableId.value === undefined ? tree.data.value : detail.data.value) !== undefined)
+
 /** The code snippet for the chosen client, split at the places where a line may break. */
 const snippetParts = computed(() => {
   const addressList = addresses.join(',')
   const snippetByClient = {
     terminal: withProgram(`dingo-sandbox status --coordinators ${shellQuote(addressList)}`),
+    python: pythonExample(addressList, prefixes.value ?? []),
     java: `new MetaServiceClient("${addressList}")`,
     addresses: addressList,
   }
-  return snippetByClient[selectedClient.value].split(/(?<=[, ])/)
+  const snippet = snippetByClient[selectedClient.value]
+  // A program has its own lines.
+  return isPython.value ? [snippet] : snippet.split(/(?<=[, ])/)
 })
 </script>
 
@@ -40,7 +72,18 @@ const snippetParts = computed(() => {
     <template v-else>
       <p class="quiet">{{ t(session.remote ? 'overview.connect.remote' : 'overview.connect.own') }}</p>
       <SegmentedControl v-model="selectedClient" class="self-start" :label="t('overview.connect.title')" :options />
-      <div class="code canvas row wrap">
+      <SelectField
+        v-if="isPython && tableId !== undefined"
+        v-model="tableId"
+        :label="t('overview.connect.table')"
+        :hint="t('overview.connect.prefix')"
+        :options="tables"
+      />
+      <template v-if="isPython && !prefixes">
+        <ErrorCard v-if="error" :error />
+        <p v-else-if="hasLoaded" class="quiet">{{ t('overview.connect.noTable') }}</p>
+      </template>
+      <div v-else class="code canvas row wrap">
         <code class="mono small copyable">
           <span v-for="(part, at) in snippetParts" :key="at" class="breaks">{{ part }}</span>
         </code>

@@ -13,7 +13,8 @@ import type * as Library from '#app/library/library'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
 
 const BUILT = join(projectDirectory, 'out', 'main', 'library.cjs')
-const { connect, SandboxError, startCluster } = createRequire(import.meta.url)(BUILT) as typeof Library
+const library = createRequire(import.meta.url)(BUILT) as typeof Library
+const { connect, SandboxError, startCluster } = library
 
 requireCapabilityOfAll('rocksdb')
 
@@ -40,6 +41,10 @@ async function started(options: Library.ClusterOptions): Promise<Library.Cluster
   onTestFinished(() => cluster.close())
   return cluster
 }
+
+it('exports only what its page describes', () => {
+  expect(Object.keys(library).toSorted()).toEqual(['SandboxError', 'connect', 'startCluster', 'testEngine'])
+})
 
 describe('a cluster of the library', () => {
   let cluster: Library.Cluster

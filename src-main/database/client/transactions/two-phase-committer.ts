@@ -148,7 +148,10 @@ export class TwoPhaseCommitter {
       // Do not roll back: another client may already treat the transaction as committed.
       if (isOutcomeUnknown && this.#mayBeCommitted) {
         markCovered('a client does not learn whether its transaction is committed')
-        throw reason
+        const startTs = String(this.#input.startTs)
+        const { text: what = [], advice, details, cause } = reason
+        const message = [what, text('requestErrors.startTs', { startTs })]
+        throw new SandboxError(reason.code, message, { advice, details: { ...details, startTs }, cause })
       }
       this.finished = this.#rollBack(deadline)
       if (!isOutcomeUnknown) throw reason

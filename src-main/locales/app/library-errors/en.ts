@@ -8,6 +8,13 @@ export const en = {
   invalidNode: '"{node}" is not a node. Give a name such as S1 or C1, or an id such as 20001.',
   notBytes: 'A key or value must be a string or a Uint8Array, not {type}.',
   noSettings: 'The engine {engine} takes no settings. Only your own engines do.',
+  notList: '{method}() takes a list.',
+  notPairs: 'putMany() takes a Map, or a list of pairs such as [key, value].',
+  notRow: 'A row must be an object with the names of its columns.',
+  notCell:
+    'The value for {column} must be a string, number, bigint, boolean or Uint8Array, a list of these, or null. Give a date as text.',
+  useRows: 'Use putRow(), putRows() or putRowIfAbsent().',
+  plainPair: 'The table {table} has a key that belongs to no row. Read it with scan().',
   notPassable: 'An argument of {method}() contains itself or a symbol, or cannot be read.',
   closed: 'The cluster or the client was closed. Use it only before close().',
   threadFailed: 'The worker thread of the library has failed: {reason}',

@@ -42,6 +42,7 @@ export const en = {
 
   timedOut: '{what} timed out after {time} ms.',
   wasCancelled: '{what} was cancelled.',
+  startTs: 'The transaction has the START_TS {startTs} in "get KEY --versions".',
   mayBeWritten: '{what} failed, but may have been written.',
   mayBeDone: '{what} failed, but the change may have been made.',
   lastError: 'Last error: {reason}',

@@ -42,6 +42,7 @@ export const zhCN: Texts<typeof en> = {
 
   timedOut: '超时（{time} ms）：{what}。',
   wasCancelled: '已取消：{what}。',
+  startTs: '该事务在“get KEY --versions”中的 START_TS 是 {startTs}。',
   mayBeWritten: '操作失败，但可能已写入：{what}。',
   mayBeDone: '操作失败，但更改可能已生效：{what}。',
   lastError: '最后的错误：{reason}',

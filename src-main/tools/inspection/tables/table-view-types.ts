@@ -58,6 +58,8 @@ export interface TableDetail extends TableSizeView {
   readonly strategy: 'single' | 'range' | 'hash' | 'unknown'
   /** One entry for each region, and one for each partition that has no region yet. */
   readonly partitions: PartitionView[]
+  /** The bytes that the store has before the keys from each `start` on. Undefined with transactions or hash partitions. */
+  readonly rawPrefixes?: ReadonlyArray<{ readonly start: Uint8Array; readonly prefix: Uint8Array }> | undefined
   /** Whether some keys of the table have no region, so that its list and its count can lack rows. */
   readonly lacksRegions?: boolean
   /** The table's definition as protobuf JSON. */

@@ -10,6 +10,7 @@ import { regionIdIn, undefinedOnErrno } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
 import {
   createTablesRequest,
+  PARTITION_PREFIX_LENGTH,
   rowColumnsOf,
   engineNameOfTable,
   type TableKeys,
@@ -173,6 +174,7 @@ export async function readTableDetail(
         partitionView(partitionId, region, region.entry.range, toUserRange(region.entry.range), names, leaderOf),
       )
     }),
+    rawPrefixes: rawPrefixesOf(table, keyEncoder),
     lacksRegions: hasKeysWithoutRegion(
       table,
       regions.map(({ entry }) => entry.range),
@@ -180,6 +182,14 @@ export async function readTableDetail(
     ...sizeOfRegions(regions),
     json: messageJson(TableDefinitionSchema, table.definition),
   }
+}
+
+function rawPrefixesOf({ partitions }: CatalogueTable, keys: TableKeys): TableDetail['rawPrefixes'] {
+  const { layout } = keys
+  if (layout.strategy !== 'range' && layout.strategy !== 'single') return undefined
+  if (partitions.some(({ range }) => isTransactionalKey(range.start))) return undefined
+  const starts = [noBytes, ...(layout.strategy === 'range' ? layout.boundaries : [])]
+  return starts.map((start) => ({ start, prefix: keys.encode(start).slice(0, PARTITION_PREFIX_LENGTH) }))
 }
 
 function userRangeOf({ layout }: TableKeys, index: number, rows: RowFormat | undefined): PartitionView['userRange'] {

@@ -1,0 +1,116 @@
+import { SandboxError } from '#base/errors/sandbox-error'
+import { codecForNewRows } from '#database/client/table-description'
+import type { Cell } from '#database/model/rows/cells'
+import { decodeRow } from '#database/model/rows/decode-row'
+import { encodeKeyPrefix } from '#database/model/rows/encode-row'
+import { isVisibleColumn, type RowFormat } from '#database/model/rows/row-columns'
+import { text } from '#locales/app/text'
+import { type PossibleKeys, typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
+import { duplicateNameError, findColumnIndex } from '#tools/inspection/row-files/common/row-json'
+import { pairOfRow } from '#tools/inspection/row-files/row-files'
+import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
+import { fullName } from '#tools/operations/find-table'
+import { expectPairFits } from '#tools/operations/rows'
+import type { Bytes, Row, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
+import { readBytes, readOptions } from './read-options'
+
+// Encodes the keys, values and rows that users pass to a table, and decodes its rows. All throw INVALID_ARGUMENT.
+
+/** A value with the keys under which it may be stored. */
+export type Write = PossibleKeys & { readonly value: Uint8Array }
+
+/** Returns the keys that a user's key can mean. */
+export const keysOf = (table: CatalogueTable, key: Bytes): PossibleKeys => ({
+  table,
+  keys: typeof key === 'string' ? typedKeys(table, key) : [readBytes(key)],
+})
+
+export function writeOfPair(table: CatalogueTable, key: Bytes, value: Bytes): Write {
+  const pair = { key: readBytes(key), value: readBytes(value) }
+  assertTableWritable(table)
+  expectPairFits(table, pair, text('libraryErrors.useRows'))
+  return { table, keys: [pair.key], value: pair.value }
+}
+
+/** Returns the keys that a row with these values of its key columns can have. */
+export const keysOfRow = (table: CatalogueTable, key: RowKey): PossibleKeys => ({
+  table,
+  keys: typedRowKeys(table, cellsOfKey(table, key)),
+})
+
+/** Encodes a row. Missing columns are NULL. */
+export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
+  const { columns } = formatOf(table)
+  assertTableWritable(table)
+  if (typeof row !== 'object' || row === null || Symbol.iterator in row) throw invalid(text('libraryErrors.notRow'))
+  const cells = new Map<number, Cell>()
+  for (const [name, value] of Object.entries(row)) {
+    const index = findColumnIndex(columns, name)
+    if (index < 0) throw invalid(text('tableErrors.noColumn', { table: fullName(table), column: name }))
+    if (cells.has(index)) throw duplicateNameError(name)
+    cells.set(index, cellOf(name, value))
+  }
+  return {
+    table,
+    ...pairOfRow(
+      table,
+      columns.map((_, index) => cells.get(index) ?? null),
+    ),
+  }
+}
+
+export function rowOfPair(table: CatalogueTable, { key, value }: Row): TypedRow {
+  const format = formatOf(table)
+  const cells = decodeRow(format, key, value)?.cells
+  if (cells === undefined) throw invalid(text('libraryErrors.plainPair', { table: fullName(table) }))
+  return Object.fromEntries(
+    format.columns.flatMap((column, index) => (isVisibleColumn(column) ? [[column.name, cells[index] ?? null]] : [])),
+  )
+}
+
+/** Decodes the pairs of a scan, whose bounds are values of the first key columns. */
+export async function* scanRows(
+  table: CatalogueTable,
+  options: RowScanOptions = {},
+  scan: (range: ScanOptions) => AsyncIterable<Row>,
+): AsyncIterableIterator<TypedRow> {
+  readOptions(options, 'scanRows', ['start', 'end', 'compareReplicas'])
+  const format = formatOf(table)
+  const [start, end] = [options.start, options.end].map((key) =>
+    key === undefined ? undefined : encodeKeyPrefix(format, cellsOfKey(table, key), codecForNewRows(table.definition)),
+  )
+  for await (const pair of scan({ ...options, start, end })) yield rowOfPair(table, pair)
+}
+
+function cellsOfKey(table: CatalogueTable, key: RowKey): readonly Cell[] {
+  const { columns, keyColumns } = formatOf(table)
+  const names = keyColumns.map((index) => columns[index]?.name ?? '')
+  const values = [key].flat()
+  if (values.length <= names.length) return values.map((value, position) => cellOf(names[position] ?? '', value))
+  throw invalid(text('tableErrors.keyColumns', { table: fullName(table), keyColumnNames: names.join(', ') }))
+}
+
+function formatOf(table: CatalogueTable): RowFormat {
+  if (table.rows !== undefined) return table.rows
+  throw invalid(text('tableErrors.noColumns', { table: fullName(table) }))
+}
+
+/** Reads the argument of a method that takes many keys, pairs or rows. */
+export function listOf<Item>(method: string, items: Iterable<Item>): Item[] {
+  // A string and a Buffer are iterable, too.
+  if (typeof items === 'object' && items !== null && Symbol.iterator in items && !ArrayBuffer.isView(items))
+    return [...items]
+  throw invalid(text('libraryErrors.notList', { method }))
+}
+
+const isScalar = (value: unknown) =>
+  ['boolean', 'number', 'bigint', 'string'].includes(typeof value) || value instanceof Uint8Array
+
+/** Reads the value of a column, which the codec then checks against its type. */
+export function cellOf(column: string, value: unknown): Cell {
+  if (value === undefined || value === null) return null
+  if (Array.isArray(value) ? value.every(isScalar) : isScalar(value)) return value as Cell
+  throw invalid(text('libraryErrors.notCell', { column }))
+}
+
+const invalid = (message: ReturnType<typeof text>) => new SandboxError('INVALID_ARGUMENT', message)
