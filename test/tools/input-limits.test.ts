@@ -69,8 +69,9 @@ describe('a file of operations', () => {
   })
 
   it('can be a full recording of short calls', () => {
-    const calls = `get @1 default 0x${'00'.repeat(25)}  # at 1000 ms, 5 us: 'a b c'\nrelease 1  # at 1000 ms, 1 us\n`
-    expect(() => checkWordCount(calls.repeat((64 * MEBIBYTE) / calls.length))).not.toThrow()
+    const head = `${OPERATIONS_HEADER}\n# calls of coordinator-1 to its raw engine, RocksDB\n`
+    const call = "put meta 'IDEPOCH_6' 'aaaa'; put meta 'APPLIED' 'u'*19  # at 3013 ms, 37 us\n"
+    expect(() => checkWordCount(head + call.repeat((64 * MEBIBYTE) / call.length))).not.toThrow()
   })
 })
 

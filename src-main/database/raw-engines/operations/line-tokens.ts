@@ -11,8 +11,10 @@ import type { Text } from '#locales/text'
 /** The line with which every file of operations begins. It names the format and its version. */
 export const OPERATIONS_HEADER = '# dingo-sandbox operations 1'
 export const MAX_FILE_CHARACTERS = maxInputBytes.operations
-/** Each word takes time and memory. A full recording has fewer, because its keys and comments are long. */
+/** Each word takes time and memory. */
 const MAX_FILE_WORDS = 5_000_000
+/** A coordinator's recording with hidden values has a word for every 7 characters, and must still open when it is full. */
+const MAX_RECORDED_WORDS = 10_000_000
 export const MAX_LINE_KEYS = 10_000_000
 /** The maximum number of keys in all `put-many` and `delete-many` lines of a file. */
 const MAX_FILE_KEYS = 2 * MAX_LINE_KEYS
@@ -45,11 +47,12 @@ export function linesAfterHeader(source: string): readonly string[] {
  */
 export function checkWordCount(source: string): void {
   if (source.length <= MAX_FILE_WORDS) return
+  const maxWords = source.startsWith(`${OPERATIONS_HEADER}\n# calls of `) ? MAX_RECORDED_WORDS : MAX_FILE_WORDS
   // A comment counts only if it has an expected result, which is parsed. The end of a line belongs to its last word.
   const word = /[ \t;]*(?:'[^'\n]*'|[^\s;'#]+|(?=# *expected )#|[^#\n])?[ \t\r;]*(?:#(?! *expected )[^\n]*)?\n?/y
   for (let count = 0; word.lastIndex < source.length && word.test(source); count += 1) {
-    if (count === MAX_FILE_WORDS)
-      throw new SandboxError('RUN_FILE_INVALID', text('syntaxErrors.tooManyWords', { words: MAX_FILE_WORDS }))
+    if (count === maxWords)
+      throw new SandboxError('RUN_FILE_INVALID', text('syntaxErrors.tooManyWords', { words: maxWords }))
   }
 }
 
