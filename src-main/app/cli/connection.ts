@@ -160,7 +160,10 @@ async function runWithClient<Result>(
       const tableRequest =
         subject === 'table' && savedCluster === undefined ? readNamedTable(client, options, ended.signal) : undefined
       // A coordinator that has sent the table needs no probe. Coordinators before DingoDB 0.8 cannot send it.
-      if (savedCluster === undefined && !(tableRequest && (await arrivesSoon(tableRequest, client.clock))))
+      if (
+        savedCluster === undefined &&
+        !(tableRequest && (await unlessInterrupted(arrivesSoon(tableRequest, client.clock), signal)))
+      )
         tag = await probeCoordinators(context, client, connection, tunnel)
       const named = tableRequest && (await unlessInterrupted(tableRequest, context.signal))
       if (knownConnection !== undefined) await checkFingerprint(client, knownConnection)
