@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { RealClock } from '#base/env'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import { bytes, FakeCluster } from '../database/client/support/fake-cluster'
@@ -9,7 +10,7 @@ import { SequenceWriters } from './sequence-writers'
 let cluster: FakeCluster
 let writers: SequenceWriters
 beforeEach(async () => {
-  cluster = new FakeCluster()
+  cluster = new FakeCluster(new RealClock())
   cluster.regions.push({ id: 1, start: 'wa', end: 'wz', version: 1, leader: 0 })
   writers = new SequenceWriters([bytes('wb')], { writeTimeoutMs: 1_000, valueBytes: 256, pauseMs: 0 })
 })

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { RealClock } from '#base/env'
 import { SimulatedClock } from '#base/env/simulated'
 import { sleepOn } from '#base/env/time/sleep'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import { bytes } from '#test/database/client/support/fake-cluster'
+import { SleepDrivenClock, untilDone } from '#test/support/sleep-driven-clock'
 import { CommandLine } from './support'
 
 const INTERRUPTED = 'CANCELLED: The command was interrupted.'
@@ -84,7 +84,7 @@ describe('commands put, get and delete', () => {
 
   it('names no call or wait when a write is interrupted before a store has it', async () => {
     const line = setUp()
-    const clock = new RealClock()
+    const clock = new SleepDrivenClock()
     // The client sleeps before it tries again.
     clock.sleep = (delayMs, signal) => (line.interrupt.abort(), sleepOn(clock, delayMs, signal))
     for (const store of [0, 1, 2]) line.cluster.killStore(store)
@@ -781,7 +781,7 @@ describe('command status', () => {
   it('explains that a majority is needed when no coordinator leads', async () => {
     const line = setUp()
     line.cluster.stop('coordinator:2')
-    const { status, stderr } = await line.run('get', 'wb', '--timeout', '200')
+    const { status, stderr } = await untilDone(line.envClock, line.run('get', 'wb', '--timeout', '200'))
     expect([status, stderr]).toEqual([
       1,
       expect.stringMatching(/The coordinators have no leader\..* Check that most of them are running\./),

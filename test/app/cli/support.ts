@@ -9,12 +9,13 @@ import { run } from '#app/cli/run'
 import { runShell } from '#app/cli/shell/run-shell'
 import type { ShellTerminal } from '#app/cli/shell/shell-context'
 import type { KnownConnection } from '#app/session/connections/saved-connections'
-import { SeededRandom, RealClock, type Clock } from '#base/env'
+import { SeededRandom, type Clock } from '#base/env'
 import { realFolderAccess } from '#base/env/real/real-folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, ClusterClientOptions } from '#database/client/cluster-client'
 import { rawEngineLimits } from '#database/raw-engines/limits'
 import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
+import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { openFolders } from '#tools/folders/open-folders'
 import { serveLab } from '#tools/lab/serve-lab'
 import type { TestedEngineView } from '#tools/workbench/run-events'
@@ -101,7 +102,7 @@ export class CommandLine {
   progress: string[] = []
   readonly #timers = new Set<() => void>()
 
-  constructor(envClock: Clock = new RealClock()) {
+  constructor(envClock: Clock = new SleepDrivenClock()) {
     this.envClock = envClock
     this.cluster = new FakeCluster(envClock)
     // One listener per call is not a leak.

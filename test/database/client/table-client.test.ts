@@ -52,7 +52,7 @@ describe('a table', () => {
     const onWait = () => {
       isWaited = true
       cluster.storeCount = 1
-      setTimeout(() => (cluster.storeCount = 3), 100)
+      cluster.network.clock.setTimer(100, () => (cluster.storeCount = 3))
     }
     expect(await client.regions.replicasToCreate('raft', { onWait })).toBe(3)
     expect((await client.tables.create({ name: 'many' })).definition.replica).toBe(3)

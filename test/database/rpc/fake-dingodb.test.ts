@@ -7,6 +7,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { MetaService } from '#proto/dingodb/meta_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { FakeDingoDB, type FakeDingoDBOptions } from '#test/support/fake-dingodb/fake-dingodb'
+import { untilDone } from '#test/support/sleep-driven-clock'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 
 async function open(options: FakeDingoDBOptions = {}): Promise<FakeDingoDB> {
@@ -75,7 +76,9 @@ describe('the fake DingoDB', () => {
     store.behaviour = 'empty-answers'
     expect(await node.nodeInfo()).toBeUndefined()
     store.behaviour = 'silent'
-    await expect(node.nodeInfo({ timeoutMs: 20 })).rejects.toMatchObject({ code: 'RPC_DEADLINE_EXCEEDED' })
+    await expect(untilDone(cluster.clock, node.nodeInfo({ timeoutMs: 20 }))).rejects.toMatchObject({
+      code: 'RPC_DEADLINE_EXCEEDED',
+    })
   })
 
   it('has replicas that disagree with the coordinators', async () => {

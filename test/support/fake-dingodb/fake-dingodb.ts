@@ -11,6 +11,7 @@ import { wireRangeOf } from '#database/rpc/messages/region'
 import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
 import { ClusterRole, PeerRole, type RegionDefinitionSchema } from '#proto/dingodb/common_pb'
 import type { JobSchema } from '#proto/dingodb/coordinator_pb'
+import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { BrpcServer } from './brpc-server'
 import { EncodedAnswers } from './encoded-answers'
 import { FakeCoordinator, type CoordinatorDuty } from './fake-coordinator'
@@ -107,7 +108,7 @@ export class FakeDingoDB {
 
   private constructor(options: FakeDingoDBOptions, data: RawEngine, noData: RawEngine) {
     const { release = '4.0.0', coordinators = 3, stores = 3, announcedHost } = options
-    this.clock = options.clock ?? new RealClock()
+    this.clock = options.clock ?? (options.overGrpc === true ? new RealClock() : new SleepDrivenClock())
     this.data = data
     this.noData = noData
     this.writes = options.withWrites === true ? new FakeWrites(this) : undefined

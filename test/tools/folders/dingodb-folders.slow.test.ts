@@ -1,16 +1,14 @@
 // The folders are those of a real DingoDB, and expected.json has what its cluster answered before each node ended.
 
 import { createHash } from 'node:crypto'
-import { readFile, rm, symlink } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { describe, expect, it, onTestFinished } from 'vitest'
-import { runProgram } from '#test/app/cli/program'
+import { describe, expect, it } from 'vitest'
 import { CommandLine } from '#test/app/cli/support'
 import type { Files } from '#test/database/raw-engines/support/damaged-files'
-import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { isThorough } from '#test/support/thorough'
-import { accessTo, dingoFolders, expectNoSilentDamage, FIXTURES, open, rowsOf, stateOf, writeFiles } from './support'
+import { accessTo, dingoFolders, expectNoSilentDamage, FIXTURES, open, rowsOf } from './support'
 
 interface ExpectedStore {
   readonly store_id: number
@@ -214,24 +212,6 @@ describe('folders of DingoDB', () => {
     line.onWrite = () => Promise.resolve(void files.set(WAL, Buffer.concat([files.get(WAL)!, Buffer.of(0)])))
     const { status, stderr } = await line.run('table', 'export', 'ORDERS', '--folder', 'store-stopped')
     expect([status, stderr]).toEqual([1, expect.stringContaining('FOLDER_CHANGED')])
-  })
-
-  it('keep every byte and time when the program reads them', async () => {
-    const directory = await temporaryDiskDirectory('folders-')
-    onTestFinished(() => rm(directory, { recursive: true }))
-    await writeFiles(directory, await dingoFolders('store-killed', 'coordinator'))
-    const before = await stateOf(directory)
-    const folders = ['--folder', 'store-killed', '--folder', 'coordinator']
-    for (const [command, status] of [
-      ['doctor', 6],
-      ['region show 80001', 0],
-      ['table export ORDERS', 6],
-    ] as const)
-      expect(await runProgram([...command.split(' '), ...folders], '', 'pipe', directory)).toMatchObject({ status })
-    expect(await stateOf(directory)).toEqual(before)
-    await symlink(join(directory, 'store-killed'), join(directory, 'link'), 'junction')
-    const throughLink = ['table', 'export', 'ORDERS', '--output', 'link/rows.csv', ...folders]
-    expect((await runProgram(throughLink, '', 'pipe', directory)).stderr).toContain('would be in the folder')
   })
 })
 

@@ -1,4 +1,5 @@
-import { cp, readFile, rm, writeFile } from 'node:fs/promises'
+import { cp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { RealClock, SeededRandom } from '#base/env'
 import { RealDisk } from '#base/env/real'
@@ -21,7 +22,7 @@ import { isThorough } from '#test/support/thorough'
 import { upTo } from '#test/support/turns'
 import { recordedCatalogue } from '#test/tools/inspection/support/sql-cluster'
 import { foldersOf } from '#tools/inspection/folder-source'
-import { expectNoSilentDamage, filesIn, hex, open, rowsOf, stateOf } from './support'
+import { dingoFolders, expectNoSilentDamage, filesIn, hex, open, rowsOf, stateOf, writeFiles } from './support'
 
 const ACCOUNTS = 20
 
@@ -245,4 +246,22 @@ describe('a workspace', () => {
     expect((await run('table show shop_saved')).stdout).toMatch(/name +VARCHAR +key 2.*BIGINT +key 1.*DECIMAL\(8,2\)/s)
     expect((await run('region list')).stdout).not.toMatch(/_shop_part/)
   })
+})
+
+it("keeps every byte and time of DingoDB's folders when the program reads them", async () => {
+  const directory = await temporaryDiskDirectory('folders-')
+  onTestFinished(() => rm(directory, { recursive: true }))
+  await writeFiles(directory, await dingoFolders('store-killed', 'coordinator'))
+  const before = await stateOf(directory)
+  const folders = ['--folder', 'store-killed', '--folder', 'coordinator']
+  for (const [command, status] of [
+    ['doctor', 6],
+    ['region show 80001', 0],
+    ['table export ORDERS', 6],
+  ] as const)
+    expect(await runProgram([...command.split(' '), ...folders], '', 'pipe', directory)).toMatchObject({ status })
+  expect(await stateOf(directory)).toEqual(before)
+  await symlink(join(directory, 'store-killed'), join(directory, 'link'), 'junction')
+  const throughLink = ['table', 'export', 'ORDERS', '--output', 'link/rows.csv', ...folders]
+  expect((await runProgram(throughLink, '', 'pipe', directory)).stderr).toContain('would be in the folder')
 })

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect } from 'vitest'
-import { RealClock, SeededRandom } from '#base/env'
+import { SeededRandom } from '#base/env'
 import type { FolderAccess, FolderEntry } from '#base/env/folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
@@ -11,6 +11,7 @@ import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { CommandLine } from '#test/app/cli/support'
 import { damageOne, type Files } from '#test/database/raw-engines/support/damaged-files'
+import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { openFolders } from '#tools/folders/open-folders'
 import { foldersOf } from '#tools/inspection/folder-source'
 
@@ -92,7 +93,7 @@ export function accessTo(files: Files, reads: string[] = []): FolderAccess {
 }
 
 export const open = async (access: FolderAccess, ...paths: readonly string[]): Promise<ClusterClient> =>
-  (await openFolders(paths, { access, clock: new RealClock(), random: new SeededRandom(1) })).client
+  (await openFolders(paths, { access, clock: new SleepDrivenClock(), random: new SeededRandom(1) })).client
 
 /** Returns the keys and values of a range, in hex. */
 export async function rowsOf(client: ClusterClient, range: KeyRange): Promise<Map<string, string>> {

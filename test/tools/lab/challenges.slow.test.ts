@@ -1,8 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { createChallengeJudge } from '#app/session/lab/challenge-judge'
+import { acceptRealTime } from '#test/support/real-time'
 import { isSolved, labChallenges, judgeAttempt, type LabChallenge } from '#tools/lab/common/lab-challenges'
 import { LabRun } from '#tools/lab/lab-run'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 async function open(id: LabChallenge['id']) {
   const challenge = labChallenges.find((each) => each.id === id)!

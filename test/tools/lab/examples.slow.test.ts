@@ -1,9 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { acceptRealTime } from '#test/support/real-time'
 import { LabRun } from '#tools/lab/lab-run'
 import type { LabBranch } from '#tools/lab/lab-view'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import { replayRun } from '#tools/simulation/cluster/simulate-cluster'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 /** What users see in these runs. In the others, all rules hold. */
 const broken: Readonly<Record<string, string>> = {

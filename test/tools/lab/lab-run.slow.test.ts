@@ -4,11 +4,15 @@ import { SeededRandom, RealClock } from '#base/env'
 import { ClusterClient } from '#database/client/cluster-client'
 import { program } from '#database/cluster/program'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
+import { acceptRealTime } from '#test/support/real-time'
 import { LabReplay } from '#tools/lab/lab-replay'
 import { LabRun } from '#tools/lab/lab-run'
 import type { LabRunView } from '#tools/lab/lab-view'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import { replayRun, simulateCluster } from '#tools/simulation/cluster/simulate-cluster'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 const readExample = (name: string) => readFile(`resources/lab/${name}.lab`, 'utf8')
 

@@ -2,9 +2,13 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { english } from '#locales/tools/text'
 import { CommandLine } from '#test/app/cli/support'
+import { acceptRealTime } from '#test/support/real-time'
 import { LabRun } from '#tools/lab/lab-run'
 import type { LabBranch } from '#tools/lab/lab-view'
 import { parseRun } from '#tools/simulation/cluster/run-file'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 const twice = 'dingo-lab 1\nseed 1\ncluster 1+3\nbug double-writes\n@0/1000ms table t\n'
 

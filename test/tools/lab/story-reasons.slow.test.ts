@@ -1,11 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { english } from '#locales/tools/text'
+import { acceptRealTime } from '#test/support/real-time'
 import { LabRun } from '#tools/lab/lab-run'
 import type { LabBranch } from '#tools/lab/lab-view'
 import { action } from '#tools/simulation/cluster/actions'
 import type { PlantedBugName } from '#tools/simulation/cluster/planted-bugs'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import { replayRun } from '#tools/simulation/cluster/simulate-cluster'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 interface Finding {
   readonly run: string

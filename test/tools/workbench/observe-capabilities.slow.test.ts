@@ -10,10 +10,14 @@ import { openModuleEngine } from '#database/raw-engines/module/open-module-engin
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
 import { processEngineModule } from '#database/raw-engines/process/process-engine-module'
 import { english } from '#locales/tools/text'
+import { acceptRealTime } from '#test/support/real-time'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { observeCapabilities, writeBeforeKill, type ObservationOptions } from '#tools/workbench/observe-capabilities'
 import type { TestedEngineView } from '#tools/workbench/run-events'
 import { lsmEngine } from './planted/lsm-engine'
+
+// The time limit of an engine's call counts ticks of this process, which has none while it waits for a processor.
+acceptRealTime('timers')
 
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void

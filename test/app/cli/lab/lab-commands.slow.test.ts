@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { acceptRealTime } from '#test/support/real-time'
 import { addressOfRun } from '#tools/lab/common/links'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import { CommandLine } from '../support'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 const head = 'dingo-lab 1\nseed 1\ncluster 1+1\n'
 

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { ClusterClient } from '#database/client/cluster-client'
 import { lockForEver } from '#test/support/call-store'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { untilDone } from '#test/support/sleep-driven-clock'
 import { TestCluster } from '#test/support/test-cluster'
 import { CommandLine } from '../support'
 
@@ -48,7 +49,7 @@ it('names regions whose locks could not be read, and fails', async () => {
 it('prints one line for a store that does not answer, also if it leads several regions', async () => {
   const { cluster, line } = await setUp()
   await cluster.stop(cluster.store(20_003))
-  const { stderr } = await line.run('lock', 'list')
+  const { stderr } = await untilDone(cluster.clock, line.run('lock', 'list'))
   expect(stderr).toMatch(/^Store 20003 does not answer, so the locks of \d+ regions are missing\. --json lists them\.$/)
 })
 

@@ -1,6 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
-import { SeededRandom, RealClock, type Clock } from '#base/env'
+import { SeededRandom, type Clock } from '#base/env'
 import { ClusterClient, type ClusterClientOptions } from '#database/client/cluster-client'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -12,6 +12,7 @@ import type { DumpRegionResponse_KVSchema } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { NodeService } from '#proto/dingodb/node_pb'
 import { ControlService } from '#proto/sandbox/control_pb'
+import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { FakeMeta } from './fake-meta'
 import { FakeStore } from './fake-store'
 
@@ -73,7 +74,7 @@ export class FakeCluster {
   #servers = new Map<string, { close(): void }>()
 
   /** A test that waits for a timeout passes a simulated clock. */
-  constructor(clock: Clock = new RealClock()) {
+  constructor(clock: Clock = new SleepDrivenClock()) {
     this.network = new LocalNetwork(clock)
     for (const store of this.stores) this.serveStore(store.index)
     for (const index of COORDINATORS.keys()) this.serveCoordinator(index)

@@ -8,6 +8,7 @@ import { SqlVariables } from '#database/client/sql-variables'
 import { SavedClusterSchema } from '#proto/sandbox/saved_cluster_pb'
 import { addDefects } from '#test/support/fake-dingodb/cli'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { untilDone } from '#test/support/sleep-driven-clock'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readComparison } from '#tools/inspection/comparison/comparison-view'
 import { readEngine } from '#tools/inspection/engines/engine'
@@ -116,7 +117,7 @@ describe('a saved cluster', () => {
   it('says which rows are missing because their store did not answer', async () => {
     const led = [...cluster.regions.values()].find(({ id, leaderStoreId }) => id > 1050 && leaderStoreId === 20_003)
     await cluster.stop(cluster.store(20_003))
-    const { bytes, missing } = await saveFile({ keysPerRegion: 2 })
+    const { bytes, missing } = await untilDone(cluster.clock, saveFile({ keysPerRegion: 2 }))
     expect(missing).toMatchObject({ storeIds: [20_003], sqlTables: false })
     expect(missing.regionIds).toContain(led?.id)
     const { start: from = noBytes, end = noBytes } = led?.range ?? {}

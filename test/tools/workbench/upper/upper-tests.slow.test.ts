@@ -10,6 +10,7 @@ import type { ReplicaRecords } from '#database/engine/replica-records'
 import { MemEngine, RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { english } from '#locales/tools/text'
+import { acceptRealTime } from '#test/support/real-time'
 import { isThorough } from '#test/support/thorough'
 import { checkList } from '#tools/workbench/upper/check-list'
 import { generateUpperList, upperRunNames, type UpperRunName } from '#tools/workbench/upper/generate-list'
@@ -18,6 +19,9 @@ import type { TestStoreParts, UpperSubject } from '#tools/workbench/upper/test-s
 import { formatUpperList, parseUpperList, type UpperList } from '#tools/workbench/upper/upper-operation'
 import { subjectOf } from '#tools/workbench/upper/upper-tasks'
 import { loadTemplate, plantedEngines } from './planted-engines'
+
+// The time limit of an engine's call counts ticks of this process, which has none while it waits for a processor.
+acceptRealTime('timers')
 
 const { clock } = realEnv()
 const check = async (subject: UpperSubject, list: UpperList) =>
