@@ -11,10 +11,14 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { lockForEver } from '#test/support/call-store'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import { fakeLab } from '#test/support/fake-lab'
+import { acceptRealTime } from '#test/support/real-time'
 import { TestCluster } from '#test/support/test-cluster'
 import { parseLinkAddress } from '#tools/lab/common/links'
 import { CommandLine } from '../support'
 import { connectAssistant } from './mcp-session'
+
+// The Lab's only real timer reports its progress.
+acceptRealTime('timers')
 
 const MARKER = 'planted'
 const hasMarker = new RegExp(`${MARKER}|${Buffer.from(MARKER).toString('hex')}`, 'i')
