@@ -5,6 +5,7 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { realEnv } from '#base/env/real'
 import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { GrpcServer } from '#database/rpc/grpc/grpc-server'
+import { ReservedPort } from '#database/rpc/grpc/reserved-port'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { echoRegistry, getRequest, text } from './support/echo-service'
 
@@ -123,6 +124,19 @@ describe('a connection', () => {
         () => 'not yet',
       )
     await expect.poll(again).toBe('again')
+  })
+
+  test('takes the reserved port of a node that is down for a refusal, each time', async () => {
+    const server = await GrpcServer.start({ registry: echoRegistry(), env, port: 0 })
+    const { address } = server
+    await server.closeNow()
+    const port = new ReservedPort({ host: '127.0.0.1', port: Number(address.split(':')[1]) })
+    closers.push(() => port.close())
+    await port.hold()
+    for (let attempt = 0; attempt < 30; attempt += 1) {
+      const put = channels().to(address).unary(StoreService.method.kvPut, {}, { timeoutMs: 20_000 })
+      await expect(put).rejects.toMatchObject({ details: { sent: false, failure: 'refused' } })
+    }
   })
 
   test('explains why a connection failed', async () => {

@@ -7,11 +7,7 @@ const reasons: ReadonlyArray<readonly [pattern: RegExp, failure: ConnectionFailu
   [
     [/connect ECONNREFUSED (\S+?)\.?(?: |$)/, 'refused', () => text('requestErrors.nothingListens')],
     // The port of a node that is down resets connections; see ReservedPort.
-    [
-      /Last error: (?:Error: )?(?:\w+ (?:ECONNRESET|EPIPE)|Connection closed before)/,
-      'refused',
-      () => text('requestErrors.nothingListens'),
-    ],
+    [/Last error: read ECONNRESET/, 'refused', () => text('requestErrors.nothingListens')],
     [/connect (EHOSTUNREACH|ENETUNREACH) /, 'unreachable', (code) => text('requestErrors.hostUnreachable', { code })],
     [/connect (ETIMEDOUT) /, 'no-answer', (code) => text('requestErrors.connectionTimedOut', { code })],
     [/Protocol error/, 'other-protocol', () => text('requestErrors.otherProtocol')],

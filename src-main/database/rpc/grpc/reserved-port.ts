@@ -5,6 +5,8 @@ import { SerialQueue } from '#base/queues'
 import type { NodeLocation } from '#base/strings/host-port'
 import { listen } from './listen'
 
+const FIRST_BYTES_TIMEOUT_MS = 5_000
+
 /**
  * Keeps other programs from a node's port while the node does not listen. It listens instead, and resets each connection.
  * Node sets SO_REUSEADDR on all sockets, so a socket that is only bound would not stop a program that asks for this port.
@@ -57,8 +59,14 @@ export class ReservedPort {
   readonly #accept = (socket: Socket): void => {
     socket.on('error', ignore)
     const anchor = this.#anchor
-    if (anchor?.length === 1 && socket.remotePort === anchor[0].localPort) anchor[1] = socket.unref()
-    else socket.resetAndDestroy()
+    socket.unref()
+    if (anchor?.length === 1 && socket.remotePort === anchor[0].localPort) {
+      anchor[1] = socket
+      return
+    }
+    // If the reset meets a client's first write, gRPC now and then reports only that the connection was closed.
+    const reset = () => socket.resetAndDestroy()
+    socket.once('data', reset).setTimeout(FIRST_BYTES_TIMEOUT_MS, reset)
   }
 }
 
