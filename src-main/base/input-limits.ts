@@ -2,7 +2,6 @@
 
 import { text } from '#locales/base/text'
 import { MEBIBYTE } from './budget'
-import type { Disk } from './env/disk'
 import { SandboxError } from './errors/sandbox-error'
 
 /** The largest size of each kind of input, in bytes. */
@@ -40,7 +39,10 @@ export function checkInputSize(kind: InputKind, bytes: number, name?: string): v
 
 /** Reads a file that a user has named. @throws SandboxError DISK_*, the errors of {@link checkInputSize} */
 export async function readInputFile(
-  disk: Pick<Disk, 'readFile' | 'status'>,
+  disk: {
+    readFile(path: string): Promise<Uint8Array>
+    status(path: string): Promise<{ readonly size: number } | undefined>
+  },
   path: string,
   kind: InputKind,
 ): Promise<Uint8Array> {

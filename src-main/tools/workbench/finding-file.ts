@@ -4,6 +4,9 @@ import { english } from '#locales/tools/workbench-text'
 import type { EngineTask } from './process/engine-job'
 import { runNames, type ChosenSettings, type Finding, type RunName } from './run-events'
 
+// Whoever opens a file calls this first, because only the engine's process parses it.
+export { checkWordCount } from '#database/raw-engines/operations/line-tokens'
+
 /** The run that produced a finding. Reproducing the finding may need that run's faults, such as a power loss. */
 export interface FoundBy {
   readonly run: RunName

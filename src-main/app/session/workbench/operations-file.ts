@@ -1,7 +1,6 @@
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { rawEngineTitle, type RawEngineSpec } from '#database/cluster/engines/user-engine'
-import { checkWordCount } from '#database/raw-engines/operations/line-tokens'
-import { replayFileTask, readFoundBy, type FoundBy } from '#tools/workbench/finding-file'
+import { checkWordCount, replayFileTask, readFoundBy, type FoundBy } from '#tools/workbench/finding-file'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import { reproduce } from '#tools/workbench/reproduce'
 import type { RunResult } from '#tools/workbench/run-events'
