@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { quoteForPosix, shellJoin, shellQuote, tokenizeLine } from '#base/strings/shell-words'
+import { quoteForPosix, shellJoin, shellQuote } from '#base/strings/shell-words'
+import { tokenizeLine } from '#base/strings/split-command-line'
 import { needsUnix } from '#test/support/skip'
 
 const textOf = (units: readonly string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 8 })

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { tokenizeLine } from '#base/strings/shell-words'
+import { tokenizeLine } from '#base/strings/split-command-line'
 import { projectDirectory } from '#test/support/capabilities'
 
 /** A fenced block of Markdown. */

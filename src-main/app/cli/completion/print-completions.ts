@@ -1,5 +1,5 @@
 import { maxOf } from '#base/collections'
-import { tokenizeLine, type TokenizedLine } from '#base/strings/shell-words'
+import { tokenizeLine, type TokenizedLine } from '#base/strings/split-command-line'
 import { exitStatus, type CommandContext } from '../command'
 import { screenOptions } from '../help'
 import {

@@ -1,4 +1,4 @@
-import { tokenizeLine } from '#base/strings/shell-words'
+import { tokenizeLine } from '#base/strings/split-command-line'
 import type { CommandContext } from '../command'
 import { completeWords, type NameLookup } from '../completion/complete-words'
 import { lookUpNames } from '../completion/look-up-names'

@@ -1,5 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { quoteForPosix, tokenizeLine } from '#base/strings/shell-words'
+import { quoteForPosix } from '#base/strings/shell-words'
+import { tokenizeLine } from '#base/strings/split-command-line'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
-import { tokenizeLine } from '#base/strings/shell-words'
+import { tokenizeLine } from '#base/strings/split-command-line'
 import { ClusterClient } from '#database/client/cluster-client'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'

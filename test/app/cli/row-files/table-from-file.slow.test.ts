@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { csvLine } from '#base/strings/csv'
-import { tokenizeLine } from '#base/strings/shell-words'
+import { tokenizeLine } from '#base/strings/split-command-line'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { CommandLine } from '../support'
 
