@@ -35,7 +35,7 @@ describe.each(releases)('a run that "lab search" of %s has found', (release) => 
     )
   })
 
-  it('tells the screen whether the course differs', async () => {
+  it('reports to the screen whether the course differs', async () => {
     const { file, differs } = await replayed()
     // The timer only reports progress.
     acceptRealTime('timers')

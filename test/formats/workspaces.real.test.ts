@@ -58,7 +58,7 @@ async function expectToOpen(directory: string, release: Release, state: string):
   return warnings
 }
 
-/** A disk that replaces only so many files. It is killed in the middle of the next one. */
+/** A disk that replaces a limited number of files. It is killed in the middle of the next one. */
 class KilledDisk extends ForwardingDisk {
   #filesLeft: number
 

@@ -1,4 +1,4 @@
-/** What makes a test depend on the speed of the machine. `refuse-real-time.ts` watches for it. */
+/** The things that make a test depend on the speed of the machine. `refuse-real-time.ts` watches for them. */
 export type RealTimeUse = 'processes' | 'connections' | 'timers'
 
 /** The uses that the current test file may have. */

@@ -4,7 +4,7 @@ import { sleepOn } from '#base/env/time/sleep'
 const turns = new RealClock()
 
 /**
- * A simulated clock that needs no driver: its time passes only when somebody sleeps, and then at once. So pauses between
+ * A simulated clock that needs no driver: its time passes only when a caller sleeps, and then at once. So pauses between
  * attempts take no time, and no time limit ends because the machine is busy, even during real file access.
  * A call that waits for an answer that never comes reaches its limit only in {@link untilDone}.
  */
@@ -58,7 +58,7 @@ export class SleepDrivenClock implements Clock {
     }
   }
 
-  /** Fires one timer in each turn of the event loop, for as long as one is due or somebody sleeps. */
+  /** Fires one timer in each turn of the event loop, for as long as one is due or a caller sleeps. */
   #run(): void {
     if (this.#isRunning) return
     this.#isRunning = true

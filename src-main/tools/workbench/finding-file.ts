@@ -4,7 +4,7 @@ import { english } from '#locales/tools/workbench-text'
 import type { EngineTask } from './process/engine-job'
 import { runNames, type ChosenSettings, type Finding, type RunName } from './run-events'
 
-// Whoever opens a file calls this first, because only the engine's process parses it.
+// Call this when a file is opened, because only the engine's process parses it.
 export { checkWordCount } from '#database/raw-engines/operations/line-tokens'
 
 /** The run that produced a finding. Reproducing the finding may need that run's faults, such as a power loss. */
