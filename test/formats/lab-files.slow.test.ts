@@ -35,13 +35,14 @@ describe.each(releases)('a run that "lab search" of %s has found', (release) => 
     )
   })
 
-  it('reports to the screen whether the course differs', async () => {
-    const { file, differs } = await replayed()
+  it('shows the same on the screen as in the command', async () => {
+    const { file, report, differs } = await replayed()
     // The timer only reports progress.
     acceptRealTime('timers')
     const run = LabRun.open(textOf(file))
     onTestFinished(() => run.close())
     await new Promise<void>((resolve) => run.onChange(({ branches }) => branches[0]?.state === 'done' && resolve()))
     expect(run.view.branches[0]?.isDifferent).toBe(differs)
+    expect(report.violation?.check).toBe(run.view.branches[0]?.violation?.check)
   })
 })

@@ -10,6 +10,7 @@ import { text } from '#locales/tools/text'
 import { actionForms, actionRules, type Action } from '../simulation/cluster/actions'
 import { EVENTS_PER_YIELD, EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
 import {
+  SETTLE_MS,
   addPaddedBytes,
   checkNodesExist,
   formatRun,
@@ -35,7 +36,6 @@ import {
   regionRecordingOf,
   regionsAt,
   rescheduleActions,
-  SETTLE_MS,
   actionsUpTo,
   resolveForkEvent,
   storyOfBranch,

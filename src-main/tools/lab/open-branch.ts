@@ -4,7 +4,7 @@ import { indexes, regions as regionTable, tables } from '#database/coordinator/m
 import { text } from '#locales/tools/text'
 import type { Action } from '../simulation/cluster/actions'
 import type { Replay } from '../simulation/cluster/replay'
-import type { Position, SimulationRun, RunAction } from '../simulation/cluster/run-file'
+import { SETTLE_MS, type Position, type SimulationRun, type RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
 import { formatStatement } from '../simulation/common/statements'
 import type { BranchRecording, LabResponse, LabBranch, LabCause, LabFailure, LabViolation } from './lab-view'
@@ -14,9 +14,6 @@ import type { ActionJournal } from './story/action-journal'
 import { findWriteMissingOnLeader } from './story/explain-violation'
 import { finalChecksEventOf, tellStory } from './story/tell-story'
 import { describeWriteOutcome } from './story/write-outcome'
-
-/** The time for which a run continues after its last action, unless its text says when it ends. */
-export const SETTLE_MS = 5_000
 
 /** The part of a run's text that belongs to one branch. */
 export type Timeline = Pick<SimulationRun, 'actions' | 'notes' | 'end' | 'violation'>

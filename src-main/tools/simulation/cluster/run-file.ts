@@ -23,6 +23,9 @@ import {
 } from './run-settings'
 import { overrideRules } from './setting-overrides'
 
+/** The time for which a run continues after its last action, unless its text says when it ends. */
+export const SETTLE_MS = 5_000
+
 /**
  * A point in a run, which is reached once both its event and its time are. The program version that recorded a position
  * reaches both together. With event 0, only the time counts.

@@ -8,7 +8,7 @@ import { drawLastingFaults } from './draw/draw-lasting-faults'
 import { drawSettings } from './draw/draw-settings'
 import { plantedBugs, type PlantedBug, type PlantedBugName } from './planted-bugs'
 import { Replay, type ReplayOptions } from './replay'
-import { formatAction, type Position, type RunAction, type SimulationRun } from './run-file'
+import { SETTLE_MS, formatAction, type Position, type RunAction, type SimulationRun } from './run-file'
 
 /** The result of simulating a cluster. */
 export interface ClusterReport {
@@ -88,6 +88,9 @@ export async function replayRun(run: SimulationRun, options: RunOptions = {}): P
   const { settings, notes, branches, end = { event: 0, atMs: options.untilMs ?? 0 } } = run
   const replay = await Replay.start(settings, options)
   const { actions, ...findings } = await executeActions(replay, run.actions, end, options.onAction)
+  // The file ends at its violation, which can come a little later in another course.
+  if (run.violation !== undefined && findings.differsBetween !== undefined && actions.at(-1)?.action.form !== 'finish')
+    await reportUnhandledRejections(replay, () => replay.runTo({ event: 0, atMs: replay.atMs + SETTLE_MS }))
   return { ...reportOf(replay, { settings, actions, notes, branches }), ...findings }
 }
 
