@@ -61,6 +61,13 @@ describe('a gzip file', () => {
 
 describe('a file of operations', () => {
   it.each([
+    ['put-many default 0..11000000', /10,?000,?000 keys/],
+    ["put default 'a' 'a'*200000000", /64 MiB/],
+  ])('names the limit that the line %s exceeds', (line, limit) => {
+    expect(() => parseOperations(`${OPERATIONS_HEADER}\n${line}`)).toThrow(limit)
+  })
+
+  it.each([
     ['lines', "put default 'a' 'b'\n".repeat(1_300_000)],
     ['blank lines', '\n'.repeat(5_100_000)],
     ['expected values', `get default 'a' # expected ${"'' ".repeat(5_100_000)}`],

@@ -160,9 +160,9 @@ export class LineTokens {
     const unitBytes =
       match === null ? undefined : match[1] === undefined ? hexToBytes(match[2] ?? '') : Buffer.from(match[1], 'latin1')
     const repeatCount = Number(match?.[3] ?? 1)
-    if (unitBytes === undefined || Math.max(1, unitBytes.length) * repeatCount > MAX_FILE_CHARACTERS) {
-      throw this.syntaxError(unexpectedToken(token, BYTES_EXAMPLES))
-    }
+    if (unitBytes === undefined) throw this.syntaxError(unexpectedToken(token, BYTES_EXAMPLES))
+    if (Math.max(1, unitBytes.length) * repeatCount > maxInputBytes.value)
+      throw this.syntaxError(text('syntaxErrors.longValue', { size: maxInputBytes.value / MEBIBYTE }))
     if (repeatCount === 1) return new Uint8Array(unitBytes)
     this.totals.addRepeated(this.lineNumber, unitBytes.length * repeatCount)
     const bytes = new Uint8Array(unitBytes.length * repeatCount)

@@ -1,5 +1,6 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { KeyBounds } from '#database/model/key-range'
+import { text } from '#locales/database/text'
 import { defaultColumnFamily } from '../column-family'
 import type { RawWriteOperation } from '../raw-write-batch'
 import { countKeys, type DeleteMany, type PutMany } from './bulk-operations'
@@ -226,8 +227,8 @@ class LineParser extends LineTokens {
     const step = this.accept('step') ? this.parseNumber() : 1
     const batch = this.accept('batch') ? this.parseNumber() : 1
     const keys = { columnFamily, from, to, step, batch }
-    if (step === 0 || batch === 0 || countKeys(keys) > MAX_LINE_KEYS)
-      throw this.syntaxError(unexpectedToken(`${kind} …`, '0..1000 step 1'))
+    if (step === 0 || batch === 0) throw this.syntaxError(unexpectedToken(`${kind} …`, '0..1000 step 1'))
+    if (countKeys(keys) > MAX_LINE_KEYS) throw this.syntaxError(text('syntaxErrors.longLine', { keys: MAX_LINE_KEYS }))
     if (kind === 'delete-many') {
       this.totals.addKeys(this.lineNumber, countKeys(keys), 0)
       return { kind, ...keys }
