@@ -10,7 +10,7 @@ import { StoreService, type ContextSchema } from '#proto/dingodb/store_pb'
 import type { ExpiringPair } from '../model/expiring-pair'
 import { rangeContains, type KeyRange } from '../model/key-range'
 import { errnoOf } from '../rpc/errors/dingo-error'
-import { takeBatch, isInvalidPairError, MAX_KEYS_PER_CALL } from './calls/call-sizes'
+import { takeBatch, isInvalidPairError, isResponseTooLarge, MAX_KEYS_PER_CALL } from './calls/call-sizes'
 import type { OperationOptions, Deadline } from './calls/deadline'
 import { checkClientRange, type ClientCore } from './client-core'
 import { outcomeUnknown } from './regions/region-caller'
@@ -81,24 +81,28 @@ export class KvClient {
   /** Returns the pairs of the keys that exist, in any order. */
   async batchGet(keys: readonly Uint8Array[], options: KvReadOptions = {}): Promise<KeyValue[]> {
     const pairs: KeyValue[] = []
-    await forEachRegion(
-      this.#core,
-      keys.map(checkKey),
-      (key) => key,
-      { budget: new Budget('rows'), ...options },
-      async (take, key, deadline) => {
-        const { response } = await this.#core.caller.call(
-          {
-            method: StoreService.method.kvBatchGet,
-            key,
-            effect: 'read',
-            request: (context, route) => ({ context, keys: take(route), ts: options.timestamp ?? 0n }),
-          },
-          deadline,
-        )
+    const callOptions = { budget: new Budget('rows'), ...options }
+    const getInRegion: BatchSender<Uint8Array> = async (take, key, deadline) => {
+      let sentKeys: Uint8Array[] = []
+      const request = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
+        sentKeys = take(route)
+        return { context, keys: sentKeys, ts: options.timestamp ?? 0n }
+      }
+      try {
+        const call = { method: StoreService.method.kvBatchGet, key, effect: 'read', request } as const
+        const { response } = await this.#core.caller.call(call, deadline)
         for (const { key: foundKey, value } of response.kvs) pairs.push({ key: foundKey, value })
-      },
-    )
+      } catch (thrown) {
+        // Our stores refuse an answer that would not fit into a message as an illegal parameter.
+        const mayBeTooLarge = isResponseTooLarge(thrown) || errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS
+        if (sentKeys.length <= 1 || !mayBeTooLarge) throw thrown
+        await getAll(sentKeys.slice(0, sentKeys.length >> 1))
+        await getAll(sentKeys.slice(sentKeys.length >> 1))
+      }
+    }
+    const getAll = (batch: readonly Uint8Array[]) =>
+      forEachRegion(this.#core, batch, (key) => key, callOptions, getInRegion)
+    await getAll(keys.map(checkKey))
     return pairs
   }
 

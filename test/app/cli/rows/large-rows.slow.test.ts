@@ -60,6 +60,14 @@ it('commits and reads rows of a transaction that together do not fit into a mess
   expect((await cluster.run(client.transactionalReads.get(all))).length).toBe(66)
 })
 
+it('gets plain values that together do not fit into a message', async () => {
+  await run('table create pairs --replicas 1')
+  const keys = client.tables.keys(await cluster.run(client.tables.get('pairs')))
+  const all = [1, 2, 3].map((number) => keys.encode(Uint8Array.of(number)))
+  for (const key of all) await cluster.run(client.kv.put(key, new Uint8Array(22 * MEBIBYTE)))
+  expect((await cluster.run(client.kv.batchGet(all))).length).toBe(3)
+})
+
 it.each(['csv', ...onlyNightly('jsonl')])(
   'imports the %s export of a value that almost fills a message',
   async (extension) => {
