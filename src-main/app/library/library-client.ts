@@ -25,7 +25,7 @@ import { expectTransactional, findKeyInTransaction } from '#tools/operations/row
 import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/traced-rows'
 import { probeCoordinators, discoverCoordinators } from '../cli/probe-coordinators'
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
-import type { Client, Table, Transaction, Bytes, ScanOptions } from './library-types'
+import type { Client, Table, Transaction, Bytes, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
 import { readOptions, readTimeoutOption, readBytes } from './read-options'
 import { cellOf, keysOf, keysOfRow, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
 
@@ -88,7 +88,9 @@ export function openLibraryClient(
     // Only one program at a time can trace a cluster.
     trace: (request) => traces.run(() => runTrace(env, connection, client, request)),
   }
-  const open = async (table: CatalogueTable) => new LibraryTable(parts, table, await reader.catalogue())
+  // The type of the rows is the user's own claim.
+  const open = async <Columns>(table: CatalogueTable) =>
+    new LibraryTable(parts, table, await reader.catalogue()) as Table<unknown> as Table<Columns>
   const close = () => client.close()
   return {
     tables: async () => (await reader.catalogue(0)).tables.map(shortName).toSorted(),
@@ -163,14 +165,14 @@ async function runTrace(env: ClientEnv, connection: Connection, client: ClusterC
 
 function transactionOf(parts: TableParts, transaction: ClientTransaction): Transaction {
   const { reader } = parts
-  const open = (table: Table) => {
+  const open = (table: unknown) => {
     const opened = LibraryTable.open(parts, table)
     expectTransactional(opened.definition)
     return opened
   }
   const find = (row: PossibleKeys) => findKeyInTransaction(reader, transaction, row)
   const put = async (write: Write) => transaction.put(await find(write), write.value)
-  async function* scan(table: Table, options?: ScanOptions) {
+  async function* scan(table: unknown, options?: ScanOptions) {
     yield* open(table).scanWith(options, (range, required) => transaction.scan(range, required))
   }
   return {
@@ -178,16 +180,16 @@ function transactionOf(parts: TableParts, transaction: ClientTransaction): Trans
     put: async (table, key, value) => put(writeOfPair(open(table).definition, key, value)),
     delete: async (table, key) => transaction.delete(await find(keysOf(open(table).definition, key))),
     scan,
-    async getRow(table, rowKey) {
+    async getRow<Columns>(table: Table<Columns>, rowKey: RowKey) {
       const { definition } = open(table)
       const key = await find(keysOfRow(definition, rowKey))
       const value = await transaction.get(key)
-      return value && rowOfPair(definition, { key: key.subarray(PARTITION_PREFIX_LENGTH), value })
+      return value && (rowOfPair(definition, { key: key.subarray(PARTITION_PREFIX_LENGTH), value }) as Columns)
     },
-    putRow: async (table, row) => put(writeOfRow(open(table).definition, row)),
+    putRow: async (table, row) => put(writeOfRow(open(table).definition, row as TypedRow)),
     deleteRow: async (table, key) => transaction.delete(await find(keysOfRow(open(table).definition, key))),
-    async *scanRows(table, options) {
-      yield* scanRows(open(table).definition, options, (range) => scan(table, range))
+    async *scanRows<Columns>(table: Table<Columns>, options?: RowScanOptions) {
+      yield* scanRows(open(table).definition, options, (range) => scan(table, range)) as AsyncIterable<Columns>
     },
   }
 }

@@ -48,7 +48,18 @@ import type {
   TypedRow,
 } from './library-types'
 import { readOptions, readBytes, readNode } from './read-options'
-import { keysOf, keysOfRow, listOf, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
+import {
+  boundaryOf,
+  isRowKey,
+  keysOf,
+  keysOfRow,
+  listOf,
+  rowOfPair,
+  scanRows,
+  type Write,
+  writeOfPair,
+  writeOfRow,
+} from './table-arguments'
 
 /** The state that all tables of one client share. */
 export interface TableParts {
@@ -145,7 +156,15 @@ export class LibraryTable implements Table {
   }
 
   async putRows(rows: Iterable<TypedRow>, options = {}): Promise<void> {
-    const writes = listOf('putRows', rows).map((row) => writeOfRow(this.#definition, row))
+    const writes = listOf('putRows', rows).map((row, index) => {
+      try {
+        return writeOfRow(this.#definition, row)
+      } catch (thrown) {
+        if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
+        const message = text('libraryErrors.inRow', { index, reason: thrown.message })
+        throw new SandboxError('INVALID_ARGUMENT', message, { details: { ...thrown.details, index } })
+      }
+    })
     return this.#putMany(writes, readTtl('putRows', options))
   }
 
@@ -257,17 +276,21 @@ export class LibraryTable implements Table {
       })
   }
 
-  async leaderOf(key: Bytes): Promise<string> {
+  async leaderOf(key: RowKey): Promise<string> {
     const client = this.#reader.client()
-    const [storeKey = noBytes] = storeKeysOf(client, keysOf(this.#definition, key))
+    const table = this.#definition
+    const keys = isRowKey(table, key) ? keysOfRow(table, key) : keysOf(table, key as Bytes)
+    const [storeKey = noBytes] = storeKeysOf(client, keys)
     return this.#reader.nodeNames.short(await this.#whileExisting(findLeader(client, storeKey)))
   }
 
-  async split(key: Bytes): Promise<number> {
+  async split(key: RowKey): Promise<number> {
     const client = this.#reader.client()
     const table = await this.#current()
     const storeKey =
-      typeof key === 'string' ? splitKeyOf(client, table, key) : client.tables.keys(table).encode(readBytes(key))
+      typeof key === 'string'
+        ? splitKeyOf(client, table, key)
+        : client.tables.keys(table).encode(isRowKey(table, key) ? boundaryOf(table, key) : readBytes(key as Bytes))
     const change = checkedChange()
     const { newRegionId, ...outcome } = await (await planSplit(this.#reader, storeKey, change)).run()
     change.expectAllRows(outcome)

@@ -27,6 +27,9 @@ export type TypedRow = Readonly<
   >
 >
 
+/** A row that is written. Without a type of your own, the table checks it only when it runs. */
+export type RowToWrite<Columns> = string extends keyof Columns ? object : Columns
+
 /** The value of the key column, or a list with one value for each. */
 export type RowKey = Scalar | readonly Scalar[]
 
@@ -139,12 +142,12 @@ export interface Client extends AsyncDisposable {
    * Finds a table by its name, which can be `SCHEMA.NAME`. Tables of DingoDB's SQL layer can only be read.
    * @throws SandboxError CLIENT_NOT_FOUND
    */
-  table(name: string): Promise<Table>
+  table<Columns = TypedRow>(name: string): Promise<Table<Columns>>
   /**
    * Creates a table, and resolves when each of its regions has a leader.
    * @throws SandboxError INVALID_ARGUMENT; DINGODB_ERROR if it exists
    */
-  createTable(name: string, options?: TableOptions): Promise<Table>
+  createTable<Columns = TypedRow>(name: string, options?: TableOptions): Promise<Table<Columns>>
   /**
    * Runs `work` in a transaction and commits it. After a conflict with another transaction, `work` runs again. If it
    * throws, nothing is written.
@@ -196,8 +199,11 @@ export interface Row {
   readonly value: Uint8Array
 }
 
-/** A table. Its methods retry while a region has no leader, until the client's time limit ends with CLIENT_TIMED_OUT. */
-export interface Table {
+/**
+ * A table. Its methods retry while a region has no leader, until the client's time limit ends with CLIENT_TIMED_OUT.
+ * `Columns` is your type of its rows, which is not compared with the table's columns.
+ */
+export interface Table<Columns = TypedRow> {
   readonly name: string
   /** The columns with their SQL types and their places in the key, or undefined in a table of keys and values. */
   readonly columns:
@@ -227,19 +233,19 @@ export interface Table {
   /** Returns the value of each key, in their order. Only in a transactional table are all from the same moment. */
   getMany(keys: Iterable<Bytes>): Promise<Array<Uint8Array | undefined>>
   /** Works like {@link put} in a table with columns. It writes the whole row, and missing columns are NULL. */
-  putRow(row: TypedRow, options?: WriteOptions): Promise<void>
+  putRow(row: RowToWrite<Columns>, options?: WriteOptions): Promise<void>
   /** Works like {@link putIfAbsent} in a table with columns. */
-  putRowIfAbsent(row: TypedRow, options?: WriteOptions): Promise<boolean>
+  putRowIfAbsent(row: RowToWrite<Columns>, options?: WriteOptions): Promise<boolean>
   /** Works like {@link putMany} in a table with columns. */
-  putRows(rows: Iterable<TypedRow>, options?: WriteOptions): Promise<void>
+  putRows(rows: Iterable<RowToWrite<Columns>>, options?: WriteOptions): Promise<void>
   /** Works like {@link get} in a table with columns. */
-  getRow(key: RowKey): Promise<TypedRow | undefined>
+  getRow(key: RowKey): Promise<Columns | undefined>
   /** Works like {@link getMany} in a table with columns. */
-  getRows(keys: Iterable<RowKey>): Promise<Array<TypedRow | undefined>>
+  getRows(keys: Iterable<RowKey>): Promise<Array<Columns | undefined>>
   /** Works like {@link delete} in a table with columns. */
   deleteRow(key: RowKey): Promise<boolean>
   /** Works like {@link scan} in a table with columns. */
-  scanRows(options?: RowScanOptions): Scan<TypedRow>
+  scanRows(options?: RowScanOptions): Scan<Columns>
   /** Returns the value of a key, or undefined if it has none. */
   get(key: Bytes): Promise<Uint8Array | undefined>
   /** Deletes a key, and returns whether it had a value. @throws as {@link put} */
@@ -252,9 +258,9 @@ export interface Table {
   /** Returns the regions in key order. */
   regions(): Promise<readonly Region[]>
   /** Returns the store that leads the region of a key. During an election, it waits for the winner. */
-  leaderOf(key: Bytes): Promise<string>
+  leaderOf(key: RowKey): Promise<string>
   /** Splits the region of a key before that key, and returns the id of the new region, which gets the smaller keys. */
-  split(key: Bytes): Promise<number>
+  split(key: RowKey): Promise<number>
   /**
    * Moves a replica of one of the table's regions. With `to` alone, the region gets one more; with `from` alone, one fewer.
    * @throws SandboxError CLIENT_UNSAFE_MOVE if a replica in DingoDB lacks rows, or cannot be checked
@@ -294,14 +300,14 @@ export interface Scan<Item = Row> extends AsyncIterableIterator<Item> {
 
 /** A transaction over rows of any transactional tables. It sees its own writes, and no later commits of others. */
 export interface Transaction {
-  get(table: Table, key: Bytes): Promise<Uint8Array | undefined>
-  put(table: Table, key: Bytes, value: Bytes): Promise<void>
-  delete(table: Table, key: Bytes): Promise<void>
-  scan(table: Table, options?: ScanOptions): AsyncIterableIterator<Row>
-  getRow(table: Table, key: RowKey): Promise<TypedRow | undefined>
-  putRow(table: Table, row: TypedRow): Promise<void>
-  deleteRow(table: Table, key: RowKey): Promise<void>
-  scanRows(table: Table, options?: RowScanOptions): AsyncIterableIterator<TypedRow>
+  get<Columns>(table: Table<Columns>, key: Bytes): Promise<Uint8Array | undefined>
+  put<Columns>(table: Table<Columns>, key: Bytes, value: Bytes): Promise<void>
+  delete<Columns>(table: Table<Columns>, key: Bytes): Promise<void>
+  scan<Columns>(table: Table<Columns>, options?: ScanOptions): AsyncIterableIterator<Row>
+  getRow<Columns>(table: Table<Columns>, key: RowKey): Promise<Columns | undefined>
+  putRow<Columns>(table: Table<Columns>, row: RowToWrite<Columns>): Promise<void>
+  deleteRow<Columns>(table: Table<Columns>, key: RowKey): Promise<void>
+  scanRows<Columns>(table: Table<Columns>, options?: RowScanOptions): AsyncIterableIterator<Columns>
 }
 
 /** The stages through which one request went. */

@@ -7,6 +7,7 @@ import { isVisibleColumn, type RowFormat } from '#database/model/rows/row-column
 import { text } from '#locales/app/text'
 import { type PossibleKeys, typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { duplicateNameError, findColumnIndex } from '#tools/inspection/row-files/common/row-json'
+import { withZone } from '#tools/inspection/row-files/common/write-rows'
 import { pairOfRow } from '#tools/inspection/row-files/row-files'
 import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { fullName } from '#tools/operations/find-table'
@@ -64,7 +65,11 @@ export function rowOfPair(table: CatalogueTable, { key, value }: Row): TypedRow 
   const cells = decodeRow(format, key, value)?.cells
   if (cells === undefined) throw invalid(text('libraryErrors.plainPair', { table: fullName(table) }))
   return Object.fromEntries(
-    format.columns.flatMap((column, index) => (isVisibleColumn(column) ? [[column.name, cells[index] ?? null]] : [])),
+    format.columns.flatMap((column, index) =>
+      isVisibleColumn(column)
+        ? [[column.name, withZone(cells[index] ?? null, format.types[index]?.kind, format.timeZone)]]
+        : [],
+    ),
   )
 }
 
@@ -75,12 +80,20 @@ export async function* scanRows(
   scan: (range: ScanOptions) => AsyncIterable<Row>,
 ): AsyncIterableIterator<TypedRow> {
   readOptions(options, 'scanRows', ['start', 'end', 'compareReplicas'])
-  const format = formatOf(table)
+  formatOf(table)
   const [start, end] = [options.start, options.end].map((key) =>
-    key === undefined ? undefined : encodeKeyPrefix(format, cellsOfKey(table, key), codecForNewRows(table.definition)),
+    key === undefined ? undefined : boundaryOf(table, key),
   )
   for await (const pair of scan({ ...options, start, end })) yield rowOfPair(table, pair)
 }
+
+/** Returns the first possible key of the rows whose first key columns have these values. */
+export const boundaryOf = (table: CatalogueTable, key: RowKey): Uint8Array =>
+  encodeKeyPrefix(formatOf(table), cellsOfKey(table, key), codecForNewRows(table.definition))
+
+/** Whether a key of `leaderOf` or `split` is given as values of the key columns, and not as in `get`. */
+export const isRowKey = (table: CatalogueTable, key: RowKey): boolean =>
+  table.rows !== undefined && typeof key !== 'string' && !(key instanceof Uint8Array)
 
 function cellsOfKey(table: CatalogueTable, key: RowKey): readonly Cell[] {
   const { columns, keyColumns } = formatOf(table)

@@ -269,6 +269,13 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
         await using client = await connect(cluster.addresses.coordinators)
         // @ts-expect-error
         await startCluster({ store: 3 })
+        interface Person { id: bigint; name: string }
+        const ada: Person = { id: BigInt(1), name: 'Ada' }
+        await (await client.table('people')).putRow(ada)
+        const people = await client.table<Person>('people')
+        const name: string | undefined = (await client.transaction((work) => work.getRow(people, 1)))?.name
+        // @ts-expect-error
+        await people.putRow({ id: name })
         return await client.table('people')
       }
       // @ts-expect-error

@@ -101,6 +101,10 @@ describe.each([false, true])('a table with transactional: %s', (transactional) =
       ])
         await expect(table.putRow(row as never)).rejects.toMatchObject(invalid)
       await expect(table.getRow('london')).rejects.toMatchObject(invalid)
+      await expect(table.putRows([ada, { city: 'rome' }])).rejects.toMatchObject({ ...invalid, details: { index: 1 } })
+      await table.split(['london', 9])
+      expect(await table.regions()).toHaveLength(3)
+      expect(await table.leaderOf(['london', 7])).toBe((await table.regions())[0]?.leader)
       expect(await table.deleteRow(['paris', 1])).toBe(true)
       if (!transactional) return
       const seen = await client.transaction(async (transaction) => {
@@ -127,3 +131,13 @@ describe.each([false, true])('a table with transactional: %s', (transactional) =
     }),
   )
 })
+
+it(
+  'gives a TIMESTAMP its offset, so that Date reads it in every time zone',
+  inCluster(async (world) => {
+    const columns = { id: 'INTEGER', at: 'TIMESTAMP' }
+    const table = await clientOf(world).client.createTable<{ id: number; at: string }>('t', { columns })
+    await table.putRow({ id: 1, at: '2024-08-15 12:34:56+08:00' })
+    expect(await table.getRow(1)).toEqual({ id: 1, at: '2024-08-15 04:34:56+00:00' })
+  }),
+)

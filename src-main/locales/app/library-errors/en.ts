@@ -13,6 +13,7 @@ export const en = {
   notRow: 'A row must be an object with the names of its columns.',
   notCell:
     'The value for {column} must be a string, number, bigint, boolean or Uint8Array, a list of these, or null. Give a date as text.',
+  inRow: 'The row at index {index} is not valid, so nothing was written. {reason}',
   useRows: 'Use putRow(), putRows() or putRowIfAbsent().',
   plainPair: 'The table {table} has a key that belongs to no row. Read it with scan().',
   notPassable: 'An argument of {method}() contains itself or a symbol, or cannot be read.',

@@ -14,6 +14,7 @@ export const zhCN: Texts<typeof en> = {
   notPairs: 'putMany() 需要一个 Map，或由 [key, value] 组成的列表。',
   notRow: '行必须是以列名为属性的对象。',
   notCell: '{column} 的值必须是字符串、数字、bigint、布尔值、Uint8Array、它们的列表或 null。日期请以文本给出。',
+  inRow: '下标为 {index} 的行无效，因此没有写入任何内容。{reason}',
   useRows: '请使用 putRow()、putRows() 或 putRowIfAbsent()。',
   plainPair: '表 {table} 中有不属于任何行的键。请用 scan() 读取。',
   notPassable: '{method}() 的某个参数包含自身或 symbol，或者无法读取。',

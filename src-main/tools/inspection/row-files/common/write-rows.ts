@@ -128,8 +128,8 @@ function* jsonParts(cell: Cell): Iterable<string> {
 
 const isList = (cell: Cell): cell is Extract<RowValue, readonly unknown[]> => Array.isArray(cell)
 
-/** Adds the offset to times, because the file may be read in another time zone. */
-function withZone(cell: Cell, kind: ValueKind | undefined, timeZone: TimeZone): Cell {
+/** Adds the offset to times, because the reader may be in another time zone. */
+export function withZone(cell: Cell, kind: ValueKind | undefined, timeZone: TimeZone): Cell {
   if (kind !== 'timestamp') return cell
   if (isList(cell)) return cell.map((element) => withOffset(String(element), timeZone))
   return typeof cell === 'string' ? withOffset(cell, timeZone) : cell
