@@ -49,7 +49,8 @@ export const en = {
     terminal: 'Shell',
     python: 'Python',
     table: 'Table',
-    prefix: 'RawKV knows no tables, so each key must begin with the prefix of its partition.',
+    prefix:
+      'RawKV knows no tables, so each key must begin with the prefix of its partition. Install the SDK with pip install dingosdk.',
     noTable:
       'The example needs a table of keys and values without transactions or hash partitions. You can create one in Data.',
     java: 'Java',

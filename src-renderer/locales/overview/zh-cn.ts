@@ -49,7 +49,7 @@ export const zhCN: Texts<typeof en> = {
     terminal: '终端',
     python: 'Python 代码',
     table: '表',
-    prefix: 'RawKV 没有表的概念，因此每个 key 都必须以所在分区的前缀开头。',
+    prefix: 'RawKV 没有表的概念，因此每个 key 都必须以所在分区的前缀开头。请用 pip install dingosdk 安装 SDK。',
     noTable: '此示例需要一张不使用事务和哈希分区的键值表，可以在“数据”中创建。',
     java: 'Java 代码',
     addresses: '地址',

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { shellQuote } from '#base/strings/shell-words'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
@@ -39,12 +39,18 @@ const tables = computed(() =>
     .map(({ tableId, schema, name }) => ({ value: tableId, label: `${schema}.${name}` })),
 )
 const chosenId = ref<number>()
+/** Only its details say that a table is transactional, so the tables are tried in turn. */
+const unsuitableIds = reactive(new Set<number>())
+const defaultTable = computed(() => tables.value.find(({ value }) => !unsuitableIds.has(value)))
 const tableId = computed({
-  get: () => (tables.value.find(({ value }) => value === chosenId.value) ?? tables.value[0])?.value,
+  get: () => (tables.value.find(({ value }) => value === chosenId.value) ?? defaultTable.value)?.value,
   set: (value) => (chosenId.value = value),
 })
 const detail = useApiQuery('tables.detail', {
   input: () => (isPython.value && tableId.value !== undefined ? { tableId: tableId.value } : undefined),
+})
+watch(detail.data, (loaded) => {
+  if (loaded !== undefined && loaded.rawPrefixes === undefined) unsuitableIds.add(loaded.table.tableId)
 })
 const prefixes = computed(() => detail.data.value?.rawPrefixes)
 const error = computed(() => tree.error.value ?? detail.error.value)
@@ -84,7 +90,7 @@ const snippetParts = computed(() => {
         <p v-else-if="hasLoaded" class="quiet">{{ t('overview.connect.noTable') }}</p>
       </template>
       <div v-else class="code canvas row wrap">
-        <code class="mono small copyable">
+        <code class="mono small copyable" :class="{ 'program scroll': isPython }" :tabindex="isPython ? 0 : undefined">
           <span v-for="(part, at) in snippetParts" :key="at" class="breaks">{{ part }}</span>
         </code>
         <CopyButton :text="snippetParts.join('')" :label="t('action.copy')" :done-label="t('action.copied')" />
@@ -124,5 +130,15 @@ code span {
   display: inline-block;
   max-width: 100%;
   white-space: pre-wrap;
+}
+
+/* Python's indentation has a meaning, so its lines do not wrap. */
+.program {
+  min-width: 0;
+}
+
+.program span {
+  max-width: none;
+  white-space: pre;
 }
 </style>
