@@ -3,6 +3,8 @@
 /**
  * The command `dingo-sandbox`, also `npx .` in a checkout. Without a command, it opens the screens, as `npm start` does.
  */
+// The parent may end while the program loads, and an orphan gets another one. cluster/watch-parent.ts needs the first.
+Object.assign(process, { firstParentId: process.ppid })
 require('../launcher/require-node.cjs')
 const { existsSync } = require('node:fs')
 const { join } = require('node:path')

@@ -62,7 +62,7 @@ export class ProcessOutput implements Output {
   }
 }
 
-const NPM_POLL_INTERVAL_MS = 500
+const PARENT_POLL_INTERVAL_MS = 250
 /** The id of the init process, which adopts orphaned processes. */
 const INIT_PID = 1
 /** Matches an npm script that runs only this program, so that npm's shell waits for it. */
@@ -79,21 +79,24 @@ interface ProcessContext {
  * Calls back when the npm that started this program has ended, and returns a function that stops watching.
  *
  * npm passes a signal only to its shell, so nothing would stop a cluster that was started with `npx . cluster &`. Other
- * parents are not watched: a shell may start a service and exit.
+ * parents end only an ephemeral cluster (cluster/watch-parent.ts): a shell may start a service and exit.
  */
 export function watchNpm(context: ProcessContext, onNpmExit: () => void): () => void {
   if (!FOREGROUND_NPM_SCRIPT.test(context.environment['npm_lifecycle_script'] ?? '')) return () => undefined
   const parentId = context.parentId()
   // In a container, npm may be the first process, which never ends before this one.
   if (parentId === INIT_PID) return () => undefined
+  return pollParent(context.clock, () => context.parentId() !== parentId, onNpmExit)
+}
+
+/** Calls back once `hasEnded` says so, and returns a function that stops asking. Node has no event for a parent's end. */
+export function pollParent(clock: Pick<Clock, 'setTimer'>, hasEnded: () => boolean, onEnd: () => void): () => void {
   const check = () => {
-    if (context.parentId() !== parentId) onNpmExit()
-    else timer = context.clock.setTimer(NPM_POLL_INTERVAL_MS, check)
+    if (hasEnded()) onEnd()
+    else timer = clock.setTimer(PARENT_POLL_INTERVAL_MS, check)
   }
-  let timer = context.clock.setTimer(NPM_POLL_INTERVAL_MS, check)
-  return () => {
-    timer.cancel()
-  }
+  let timer = clock.setTimer(PARENT_POLL_INTERVAL_MS, check)
+  return () => timer.cancel()
 }
 
 /**

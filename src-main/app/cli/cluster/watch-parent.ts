@@ -1,9 +1,9 @@
 import { fstatSync, readFileSync } from 'node:fs'
 import type { Clock } from '#base/env'
 import { pidExists } from '#base/env/real/processes/process-identity'
+import { pollParent } from '../process'
 
 const STANDARD_OUTPUT = 1
-const POLL_INTERVAL_MS = 250
 
 /**
  * Calls back when the process that started this one has ended, if standard output is a pipe or a socket, as under a test
@@ -14,19 +14,14 @@ export function watchParent(clock: Pick<Clock, 'setTimer'>, onEnd: () => void): 
   // Windows gives a pipe no type.
   const isPipe = process.platform === 'win32' ? !output.isFile() && !output.isCharacterDevice() : output.isFIFO()
   if (!isPipe && !output.isSocket()) return () => undefined
-  const parentId = process.ppid
+  const parentId = (process as { readonly firstParentId?: number }).firstParentId ?? process.ppid
   // npx and its shell outlive the process that started them.
   const npm = [parentId, linuxProcess(parentId)?.parentId].map(linuxProcess).find((each) => each?.runsCommand)
   const hasEnded = () =>
     // An orphan gets another parent, except on Windows.
     (process.platform === 'win32' ? !pidExists(parentId) : process.ppid !== parentId) ||
     (npm !== undefined && linuxProcess(npm.id)?.parentId !== npm.parentId)
-  const check = () => {
-    if (hasEnded()) onEnd()
-    else timer = clock.setTimer(POLL_INTERVAL_MS, check)
-  }
-  let timer = clock.setTimer(POLL_INTERVAL_MS, check)
-  return () => timer.cancel()
+  return pollParent(clock, hasEnded, onEnd)
 }
 
 /** Returns undefined on other systems, and for a process that is gone. */

@@ -90,3 +90,22 @@ it('keeps all nodes running after a hang-up if the output goes to no terminal', 
     await closed
   }
 })
+
+it('ends an ephemeral cluster whose parent is killed while the program loads', needsUnix('sh'), async () => {
+  const small = '--coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0 --ephemeral'
+  const killParent = `import Module from 'node:module'
+    const load = Module._load
+    Module._load = (name, ...rest) => {
+      if (name.endsWith('main/dingo-sandbox.cjs')) {
+        const parent = process.ppid
+        for (process.kill(parent, 'SIGKILL'); process.ppid === parent; );
+      }
+      return load(name, ...rest)
+    }`
+  const script = `"$0" --import "$1" "$2" cluster ${small}; exit $?`
+  const preload = `data:text/javascript,${encodeURIComponent(killParent)}`
+  const parent = spawn('sh', ['-c', script, process.execPath, preload, BIN], { stdio: ['ignore', 'pipe', 'ignore'] })
+  parent.stdout.resume()
+  // Closes when the cluster has ended.
+  expect(await once(parent, 'close')).toEqual([null, 'SIGKILL'])
+})
