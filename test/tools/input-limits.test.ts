@@ -53,6 +53,12 @@ describe('a gzip file', () => {
     expect(file.partsRead).toBeLessThan(250)
   })
 
+  it('with long lines that unpack a thousandfold is refused before its end', async () => {
+    const file = packedFile('id,name\n', `1,${'a'.repeat(MEBIBYTE - 3)}\n`, 2_000)
+    await expect(detectDialect(file, {})).rejects.toThrow('420 MiB plus 100 times')
+    expect(file.partsRead).toBeLessThan(600)
+  })
+
   it('is accepted if its long values unpack a thousandfold', async () => {
     const file = packedFile('id,name\n', `1,${'a'.repeat(MEBIBYTE - 3)}\n`, 210)
     expect(await detectDialect(file, {})).toMatchObject({ format: 'csv' })

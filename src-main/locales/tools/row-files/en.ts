@@ -26,6 +26,8 @@ export const en = {
   },
   strayLineBreak:
     'Line {line} ({words}) may be one row or several, because it contains another kind of line break than the file uses. Save the file with one kind of line break, or put the value in quotes.',
+  repeatedBytes:
+    'The gzip file unpacks to more than {size} MiB plus {ratio} times its size, which is the limit. If that is right, unpack it first.',
   repeatedLines:
     'The gzip file unpacks to more than {lines} lines plus {perByte} for each packed byte, which is the limit. If its lines are meant to repeat, unpack it first.',
   damagedGzip:

@@ -27,6 +27,8 @@ export const zhCN: Texts<typeof en> = {
   },
   strayLineBreak:
     '第 {line} 行（{words}）可能是一行数据，也可能是多行，因为其中的换行符与文件所用的不同。请用同一种换行符保存文件，或给该值加上引号。',
+  repeatedBytes:
+    '该 gzip 文件解压后的大小超过了上限：{size} MiB，另加其自身大小的 {ratio} 倍。如果文件确实如此，请先解压。',
   repeatedLines:
     '该 gzip 文件解压后的行数超过了上限：{lines} 行，每个压缩字节另加 {perByte} 行。如果这些行本来就是重复的，请先解压。',
   damagedGzip: '无法解压该 gzip 文件，它可能已损坏或被截断。请重新获取，或尝试用 gunzip 解压。',
