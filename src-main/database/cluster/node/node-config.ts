@@ -1,8 +1,9 @@
 import { joinPath, parentPath } from '#base/env/disk-path'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import { remotePermissions, type RemotePermission } from '#database/rpc/node-access'
+import { text } from '#locales/database/text'
 import { readRawEngineSpec, type RawEngineSpec } from '../engines/user-engine'
 import { PlainData } from '../plain-data'
 import type { Watched } from './node-events'
@@ -99,8 +100,8 @@ export const recordPathOf = ({ recordDirectory, directory }: NodeConfig, name: s
  * Parses and validates the JSON of `node.json`.
  * @throws SandboxError INVALID_ARGUMENT, naming the field
  */
-export function parseNodeConfig(text: string): NodeConfig {
-  return readNodeConfig(PlainData.parse(text, 'node.json'))
+export function parseNodeConfig(json: string): NodeConfig {
+  return readNodeConfig(PlainData.parse(json, 'node.json'))
 }
 
 /**
@@ -108,6 +109,11 @@ export function parseNodeConfig(text: string): NodeConfig {
  * @throws SandboxError INVALID_ARGUMENT, naming the field
  */
 export function readNodeConfig(data: PlainData): NodeConfig {
+  // Without its used ids, a restored coordinator would hand them out again.
+  if (data.field('usedIdsFile').exists) {
+    const name = usedIdsNameOf(data.field('clusterId').integer(1))
+    throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.usedIdsFile', { name }))
+  }
   return {
     clusterId: data.field('clusterId').integer(1),
     nodeId: data.field('nodeId').integer(1),

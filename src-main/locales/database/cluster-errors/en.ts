@@ -53,6 +53,8 @@ export const en = {
   folderGone: 'The workspace folder {directory} was removed, moved or renamed while its cluster was open.',
   closedForFolder: 'The cluster was closed, because new data would have been lost.',
   folderLocked: 'Process {pid} still locks {directory} after {time} ms.',
+  usedIdsFile:
+    'The field usedIdsFile is no longer read. Name a folder in recordDirectory instead, and move that file there as {name}.',
   olderFolder:
     'An older version of this program wrote the cluster in {directory}, in a format that this version cannot read. Nothing was changed.',
   newerFolder:

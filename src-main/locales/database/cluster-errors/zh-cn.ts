@@ -54,6 +54,8 @@ export const zhCN: Texts<typeof en> = {
   folderGone: '集群打开期间，它的工作区文件夹 {directory} 被删除、移动或重命名。',
   closedForFolder: '集群已关闭，否则新数据会丢失。',
   folderLocked: '{time} ms 后，进程 {pid} 仍锁定着 {directory}。',
+  usedIdsFile:
+    '字段 usedIdsFile 已不再读取。请改用 recordDirectory 指定一个文件夹，并把该文件移到那里，命名为 {name}。',
   olderFolder: '{directory} 中的集群由本程序的较早版本写入，当前版本无法读取它的格式。没有改动任何内容。',
   newerFolder: '{directory} 中的集群由本程序的更高版本写入，当前版本无法读取它的格式。没有改动任何内容。',
   noRecord: '工作区 {directory} 中有节点（{nodes}），但缺少它的 {file}。',

@@ -25,6 +25,10 @@ const without = (name: keyof NodeConfig) =>
 const withField = (name: string, value: unknown) => JSON.stringify({ ...config, [name]: value })
 
 describe('parseNodeConfig', () => {
+  it("refuses the first release's usedIdsFile instead of ignoring it", () => {
+    expect(() => parseNodeConfig(withField('usedIdsFile', '/ids.json'))).toThrow(/recordDirectory.*used-ids-7\.json/)
+  })
+
   it('restores a configuration from its JSON', () => {
     expect(parseNodeConfig(JSON.stringify(config))).toEqual(config)
   })
