@@ -1,12 +1,14 @@
 // Lets one thread use the objects of another. RemoteCalls cannot do that: it passes no functions or iterators, and birpc
 // takes its ids from `Math.random`, which tests replace. This file uses no timer, and none of the globals that jsdom has.
 
+import { AsyncResource } from 'node:async_hooks'
 import { Buffer } from 'node:buffer'
 import { isDate, isUint8Array } from 'node:util/types'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
 
 type Fields = ReadonlyArray<readonly [name: string, value: Wire]>
+type Methods = ReadonlyArray<readonly [name: string, isEnumerable: boolean]>
 type Method = (...args: unknown[]) => unknown
 
 /** A value in a message. With an `id`, the sender keeps the original until the receiver releases it. */
@@ -14,7 +16,7 @@ type Wire =
   | { readonly kind: 'plain'; readonly value: unknown }
   | { readonly kind: 'list'; readonly items: readonly Wire[] }
   | { readonly kind: 'data'; readonly fields: Fields }
-  | { readonly kind: 'object'; readonly id: number; readonly fields: Fields; readonly methods: readonly string[] }
+  | { readonly kind: 'object'; readonly id: number; readonly fields: Fields; readonly methods: Methods }
   | { readonly kind: 'error'; readonly id: number; readonly error: SerializedSandboxError }
   | { readonly kind: 'function' | 'returned'; readonly id: number }
 
@@ -130,7 +132,8 @@ export class ObjectLink {
   }
 
   readonly #encode = (value: unknown): Wire => {
-    if (typeof value === 'function') return { kind: 'function', id: this.#keep(value) }
+    // A function runs in the context of the call that has passed it, which loggers read from AsyncLocalStorage.
+    if (typeof value === 'function') return { kind: 'function', id: this.#keep(AsyncResource.bind(value as Method)) }
     if (typeof value !== 'object' || value === null || isDate(value)) return { kind: 'plain', value }
     // A view would be sent with all of its buffer.
     if (isUint8Array(value)) return { kind: 'plain', value: new Uint8Array(value) }
@@ -144,7 +147,10 @@ export class ObjectLink {
     const fields = Object.entries(value)
       .filter(([name]) => !methods.includes(name))
       .map(([name, field]) => [name, this.#encode(field)] as const)
-    return methods.length === 0 ? { kind: 'data', fields } : { kind: 'object', id: this.#keep(value), fields, methods }
+    if (methods.length === 0) return { kind: 'data', fields }
+    // The methods of a class must not become the columns of a row.
+    const described = methods.map((name) => [name, Object.hasOwn(value, name)] as const)
+    return { kind: 'object', id: this.#keep(value), fields, methods: described }
   }
 
   readonly #decode = (wire: Wire): unknown => {
@@ -165,7 +171,13 @@ export class ObjectLink {
       }
       case 'object': {
         const object = this.#adopt(wire.id, this.#decode({ kind: 'data', fields: wire.fields }) as object)
-        for (const name of wire.methods) Object.assign(object, { [name]: this.#methodOf(object, name) })
+        for (const [name, enumerable] of wire.methods)
+          Object.defineProperty(object, name, {
+            value: this.#methodOf(object, name),
+            enumerable,
+            writable: true,
+            configurable: true,
+          })
         return object
       }
     }

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
@@ -112,6 +113,22 @@ describe('a cluster of the library', () => {
     await expect(client.transaction((transaction) => transaction.put(plain, 'a', '1'))).rejects.toThrow(
       'not for transactions',
     )
+  })
+
+  it("runs a transaction in its caller's context, and takes instances of classes as rows", async () => {
+    class Person {
+      id = 1
+      greet() {}
+    }
+    const table = await client.createTable('instances', { transactional: true, columns: { id: 'INTEGER' } })
+    const storage = new AsyncLocalStorage()
+    const seen = await storage.run(7, () =>
+      client.transaction(async (transaction) => {
+        await transaction.putRow(table, new Person())
+        return storage.getStore()
+      }),
+    )
+    expect([seen, await table.getRow(1)]).toEqual([7, { id: 1 }])
   })
 
   it('traces a put and a get, also at the same time', async () => {
@@ -248,7 +265,7 @@ it('runs your own raw engine and your own Engine in a process, whose port stays 
   expect(String(await table.get('ada'))).toBe('London')
   await kill('S1')
   await expect(listenOn(addresses.stores[0]!)).rejects.toMatchObject({ code: 'EADDRINUSE' })
-  await expect(connect(addresses.stores)).rejects.toThrow('Nothing listens')
+  await expect(connect(addresses.stores)).rejects.toThrow('Nothing accepts connections')
   await start('S1')
 })
 
