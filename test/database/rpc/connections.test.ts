@@ -150,10 +150,10 @@ describe('a connection', () => {
     stranger.close()
     await expect(call(`127.0.0.1:${port}`)).rejects.toMatchObject({
       code: 'RPC_UNAVAILABLE',
-      message: `No answer from 127.0.0.1:${port} to dingodb.pb.store.StoreService/KvGet: nothing listens on that port.`,
+      message: `No answer from 127.0.0.1:${port} to dingodb.pb.store.StoreService/KvGet: nothing accepts connections on that port.`,
     })
     const put = channels().to(`127.0.0.1:${port}`).unary(StoreService.method.kvPut, {}, { timeoutMs: 20_000 })
-    await expect(put).rejects.toThrow('nothing listens on that port; it had no effect.')
+    await expect(put).rejects.toThrow('nothing accepts connections on that port; it had no effect.')
     await expect(call('nowhere.invalid:1')).rejects.toMatchObject({
       details: { sent: false, reason: 'cannot resolve the name nowhere.invalid:1' },
     })

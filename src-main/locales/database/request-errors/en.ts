@@ -8,7 +8,7 @@ export const en = {
   noSecret: '{address} refused {method}: only the account that runs the node may call it.',
   refusedCall: '{address} refused {method} ({status}): {reason}.',
 
-  nothingListens: 'nothing listens on that port',
+  nothingListens: 'nothing accepts connections on that port',
   hostUnreachable: 'the host is unreachable ({code})',
   connectionTimedOut: 'the connection timed out ({code})',
   otherProtocol: 'the server there does not speak gRPC without TLS',

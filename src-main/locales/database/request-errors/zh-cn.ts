@@ -10,7 +10,7 @@ export const zhCN: Texts<typeof en> = {
   noSecret: '{address} 拒绝了 {method}：只有运行该节点的帐户才能调用它。',
   refusedCall: '{address} 拒绝了 {method}（{status}）：{reason}。',
 
-  nothingListens: '该端口没有服务在监听',
+  nothingListens: '该端口没有服务接受连接',
   hostUnreachable: '主机不可达（{code}）',
   connectionTimedOut: '连接超时（{code}）',
   otherProtocol: '那里的服务器不支持无 TLS 的 gRPC',

@@ -4,7 +4,7 @@ import { en as advice } from '#locales/base/advice/en'
 export const en = {
   notReached: {
     'unknown-name': 'This computer does not know the name in {address}.',
-    refused: 'Nothing listens on {address}.',
+    refused: 'Nothing accepts connections on {address}.',
     unreachable: '{address} cannot be reached from here.',
     'unreachable-by-ssh': 'The SSH host cannot connect to {address}{ssh}.',
     'no-answer': 'No answer from {address} after {seconds} s.',

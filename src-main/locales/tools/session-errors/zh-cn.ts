@@ -5,7 +5,7 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   notReached: {
     'unknown-name': '本机无法解析 {address} 中的主机名。',
-    refused: '{address} 上没有程序在监听。',
+    refused: '{address} 上没有程序接受连接。',
     unreachable: '从本机无法访问 {address}。',
     'unreachable-by-ssh': 'SSH 主机无法连接 {address}{ssh}。',
     'no-answer': '{address} 在 {seconds} 秒内没有应答。',

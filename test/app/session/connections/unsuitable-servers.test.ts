@@ -82,7 +82,7 @@ describe('contactCoordinators', () => {
   it('says only once what to do when several coordinators do not answer', async () => {
     const addresses = ['127.0.0.1:1', '127.0.0.1:2']
     const error = await failureAt(...addresses)
-    expect(error.message).toMatch(/^Nothing listens on 127\.0\.0\.1:1, 127\.0\.0\.1:2\. Check [^.]*\.$/)
+    expect(error.message).toMatch(/^Nothing accepts connections on 127\.0\.0\.1:1, 127\.0\.0\.1:2\. Check [^.]*\.$/)
   })
 
   it('explains a closed port, an unknown name and a silent server', async () => {
