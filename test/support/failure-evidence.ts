@@ -6,7 +6,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFile
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { TestRunner, type RunnerTestCase, type RunnerTestFile } from 'vitest'
+import { TestRunner, type RunnerTestCase, type RunnerTestFile, type RunnerTestSuite } from 'vitest'
 
 const PRINTED_LINES = 30
 /** A page that does not answer must not hold up the run. */
@@ -43,7 +43,13 @@ export default class EvidenceRunner extends TestRunner {
     super.onCollectStart(file)
   }
 
-  async onTaskFinished({ result, file, name, id }: RunnerTestCase): Promise<void> {
+  override async onBeforeRunSuite(suite: RunnerTestSuite): Promise<void> {
+    await super.onBeforeRunSuite(suite)
+    // A failed `beforeAll` fails its suite. The hook that is added last runs first.
+    TestRunner.getSuiteHooks(suite).afterAll.push(() => this.onTaskFinished(suite))
+  }
+
+  async onTaskFinished({ result, file, name, id }: RunnerTestCase | RunnerTestSuite): Promise<void> {
     if (result?.state !== 'fail') return
     const directory = join(this.config.root, 'test-results', 'failures', `${basename(file.name, '.test.ts')}-${id}`)
     mkdirSync(directory, { recursive: true })

@@ -40,6 +40,22 @@ it('keeps and prints the log and the page of a failed test that removes its fold
   expect(readFileSync(join(kept, 'report.txt'), 'utf8')).toContain('as planned')
 })
 
+it('prints the log of a program that fails to start in a hook', () => {
+  const code = `
+    import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+    import { tmpdir } from 'node:os'
+    import { afterAll, beforeAll, it } from 'vitest'
+    const folder = mkdtempSync(tmpdir() + '/program-')
+    beforeAll(() => {
+      writeFileSync(folder + '/sandbox-1-3.jsonl', ['The', 'line'].join(' first '))
+      throw new Error('as planned')
+    })
+    afterAll(() => rmSync(folder, { recursive: true }))
+    it('is skipped', () => {})`
+  const { status, output } = runAlone(code, { runner: join(import.meta.dirname, 'failure-evidence.ts') })
+  expect([status, output]).toEqual([1, expect.stringContaining('The first line')])
+})
+
 it('fails a file of the deterministic lane that sets a real timer', () => {
   const code = `
     import { it } from 'vitest'

@@ -35,8 +35,8 @@ export async function runTests(vitestArguments) {
   await generate()
   const vitest = [join(projectDir, 'node_modules/vitest/vitest.mjs'), 'run']
   const reporters = ['--reporter=default', '--reporter=./test/support/summary-reporter.ts']
-  const project = /(?:^| )--project[ =]([\w-]+)/.exec(vitestArguments.join(' '))?.[1]
-  const projects = project === undefined ? QUICK_PROJECTS.map((name) => `--project=${name}`) : []
+  const namesProject = vitestArguments.some((argument) => argument.startsWith('--project'))
+  const projects = namesProject ? [] : QUICK_PROJECTS.map((name) => `--project=${name}`)
   // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is skipped.
   if (vitestArguments.length === 0) await findElectron().catch(() => undefined)
   const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
@@ -44,8 +44,8 @@ export async function runTests(vitestArguments) {
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
   /** @type {NodeJS.ProcessEnv} */
   const env = {
+    DURATIONS_FILE: join(projectDir, 'test-results', 'durations.txt'),
     ...process.env,
-    DURATIONS_FILE: join(projectDir, 'test-results', `durations-${project ?? 'quick'}.txt`),
   }
   if (vitestArguments.some((argument) => argument.startsWith('--coverage'))) env.COVERAGE = '1'
   return await new Promise((done, failed) => {
