@@ -107,6 +107,7 @@ describe.each(releases)('a workspace of %s', (release) => {
           return true
         },
       )
+      if (step <= 3) expect(isKilled, `the migration replaces more than ${step} files`).toBe(true)
       expect(await expectToOpen(directory, release, 'killed'), `after ${step} files`).toEqual([])
     }
   })

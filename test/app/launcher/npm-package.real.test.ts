@@ -11,7 +11,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { projectDirectory, requireCapability, requireCapabilityOfAll } from '#test/support/capabilities'
 import { startCluster } from '#test/support/cluster-process'
-import { isThorough, onlyNightly } from '#test/support/thorough'
+import { isThorough, nightly, onlyNightly } from '#test/support/thorough'
 import { expectHelpOpensDocument } from '#test/window/support/help'
 import { followConsole } from '#test/window/support/page-checks'
 import { launchChromium } from '#test/window/support/window-hosts'
@@ -23,6 +23,7 @@ const runFile = promisify(execFile)
 
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund']
 const JEST = 'jest@30.5.2'
+const JSDOM = 'jest-environment-jsdom@29.7.0'
 const OLDER_JEST = 'jest-29@npm:jest@29.7.0'
 const OLDER_TYPESCRIPT = 'typescript@5.9.3'
 
@@ -52,7 +53,7 @@ beforeAll(async () => {
   const pack = await npm(projectDirectory, 'pack', '--json', '--ignore-scripts', '--pack-destination', root)
   packed = (JSON.parse(pack) as [typeof packed])[0]
   await writeFile(join(project, 'package.json'), '{}')
-  const tools = [JEST, ...onlyNightly(OLDER_JEST, OLDER_TYPESCRIPT)]
+  const tools = [JEST, ...onlyNightly(OLDER_JEST, JSDOM, OLDER_TYPESCRIPT)]
   await npm(project, ...INSTALL, join(root, packed.filename), ...tools)
   if (!isThorough) return
   // This installs the last commit, and not the files of the working tree.
@@ -212,7 +213,7 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
   /** Writes the README's example as a test. A `.js` file gets `require`, as Jest needs without a transform. */
   async function writeExample(file: string, runner: string): Promise<void> {
     const readme = readFileSync(join(projectOf(source), 'node_modules/dingodb-store-sandbox/README.md'), 'utf8')
-    const [, example = ''] = /```ts\n([^]*?)```/.exec(readme) ?? []
+    const [, example = ''] = /```js\n([^]*?)```/.exec(readme) ?? []
     expect(example).toContain("'node:test'")
     const code = example.replace("'node:test'", `'${runner}'`)
     const content = file.endsWith('.js') ? code.replace(/^import (.*) from ('.*?')/gm, 'const $1 = require($2)') : code
@@ -243,6 +244,13 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
   it.each(['jest', ...onlyNightly('jest-29')])("runs the README's example under %s", async (jest) => {
     await writeExample('jest.test.js', '@jest/globals')
     expect(await node(`node_modules/${jest}/bin/jest.js`, 'jest.test.js')).toContain('1 passed')
+  })
+
+  // library.real.test.ts replaces the same globals by hand.
+  it("runs the README's example with jsdom and fake timers", nightly, async () => {
+    await writeExample('jest.test.js', '@jest/globals')
+    const config = JSON.stringify({ testEnvironment: 'jsdom', fakeTimers: { enableGlobally: true } })
+    expect(await node('node_modules/jest-29/bin/jest.js', 'jest.test.js', '--config', config)).toContain('1 passed')
   })
 
   it.each([
