@@ -83,6 +83,7 @@ export const useRowStore = defineStore('row', () => {
     () => ownValues.clear(),
   )
   const selectedKey = shallowRef<Uint8Array>()
+  let selectionChanges = 0
   const rowQuery = useCustomQuery(['keyspace.page', 'keyspace.expiry'], readRow, {
     input: () => selectedKey.value,
     isManual: true,
@@ -115,6 +116,7 @@ export const useRowStore = defineStore('row', () => {
   }
 
   function select(key: Uint8Array | undefined): void {
+    if (key === undefined || !isSelected(key)) selectionChanges += 1
     selectedKey.value = key
     if (!fullValue.isLoading.value) fullValueKey.value = undefined
   }
@@ -158,9 +160,8 @@ export const useRowStore = defineStore('row', () => {
 
   /** Selects a row that was changed, unless the user has selected another one meanwhile. */
   async function showChanged(key: Uint8Array, previousKeyHex: string | undefined): Promise<void> {
-    if (selectedKeyHex() === previousKeyHex) await show(key)
-    // The change itself has succeeded.
-    else await rowQuery.loadOther(key)
+    if (selectedKeyHex() === previousKeyHex) select(key)
+    await reread(key)
   }
 
   /** Writes a row if it still has the expected value. Otherwise, `present` in the result has the value that is stored. */
@@ -203,7 +204,13 @@ export const useRowStore = defineStore('row', () => {
   }
 
   /** Reads a row after a change. It ignores a failure, because the change itself has succeeded. */
-  const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : rowQuery.loadOther(key))
+  async function reread(key: Uint8Array): Promise<void> {
+    if (!isSelected(key)) return rowQuery.loadOther(key)
+    const changesBefore = selectionChanges
+    await show(key)
+    // Selecting another row has cancelled that read, so the list would keep the old value.
+    if (selectionChanges !== changesBefore) await rowQuery.loadOther(key)
+  }
 
   /** Writes or deletes a row without selecting it, and resolves to false if it no longer has the expected value. */
   async function replace(

@@ -91,6 +91,18 @@ async function click(selector: string, text: string): Promise<void> {
   await flushPromises()
 }
 
+it('shows a saved value although the user selects another row while it is read again', async () => {
+  await open()
+  const answerWrite = delay('keyspace.compareAndSet')
+  await press('ArrowDown', 'ArrowDown', '7', 'Enter')
+  const answerRead = delay('keyspace.page')
+  await answerWrite()
+  await press('ArrowUp')
+  await answerRead()
+  await expect.poll(() => textsOf('.cell[aria-busy=true]')).toEqual([])
+  expect([stored(), textsOf('[role=gridcell]').at(-1)]).toEqual([['Ann 30', 'Ben 30', 'Cy 7'], '7'])
+})
+
 describe('while a write waits', () => {
   it('shows the typed values as pending, and writes them where they were typed after a click elsewhere', async () => {
     await open()
