@@ -113,17 +113,7 @@ export default defineConfig({
           include: ['test/renderer/**/*.slow.test.ts'],
         },
       },
-      {
-        test: {
-          ...inNode,
-          name: 'real',
-          include: [realTests],
-          // A cluster and a browser together keep two processors busy.
-          maxWorkers: '50%',
-          // Vitest needs a group of its own for a project with another number of workers.
-          sequence: { groupOrder: 1 },
-        },
-      },
+      { test: { ...inNode, name: 'real', include: [realTests] } },
     ],
   },
 })

@@ -39,7 +39,11 @@ export async function runTests(vitestArguments) {
   const projects = namesProject ? [] : QUICK_PROJECTS.map((name) => `--project=${name}`)
   // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is skipped.
   if (vitestArguments.length === 0) await findElectron().catch(() => undefined)
-  const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
+  // A real cluster and a browser together keep two processors busy.
+  const isRealTime =
+    vitestArguments.includes('real') && !vitestArguments.some((argument) => argument.startsWith('--maxWorkers'))
+  const workers = isRealTime ? ['--maxWorkers=50%'] : []
+  const command = [process.execPath, ...vitest, ...reporters, ...projects, ...workers, ...vitestArguments]
   const [program, ...programArguments] =
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
   /** @type {NodeJS.ProcessEnv} */

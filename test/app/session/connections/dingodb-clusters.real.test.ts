@@ -6,7 +6,6 @@ import { SeededRandom } from '#base/env'
 import { FakeDingoDB, type FakeDingoDBOptions } from '#test/support/fake-dingodb/fake-dingodb'
 import { jumpIntoOutage } from '#test/support/fake-dingodb/outages'
 import { troubles } from '#test/support/fake-dingodb/troubles'
-import { untilDone } from '#test/support/sleep-driven-clock'
 
 let cluster: FakeDingoDB
 afterEach(() => cluster.close())
@@ -68,7 +67,7 @@ describe('a connection to DingoDB', () => {
     const leader = cluster.leaderOf('meta')
     const follower = cluster.coordinators.find((each) => each !== leader)
     if (leader !== undefined) leader.behaviour = 'silent'
-    const ends = await untilDone(cluster.clock, test({ coordinators: [follower?.address ?? ''] }))
+    const ends = await test({ coordinators: [follower?.address ?? ''] })
     expect(ends.get('version')).toMatchObject({ state: 'done', count: undefined })
   })
 
