@@ -4,7 +4,7 @@ import { onlyNightly } from '#test/support/thorough'
 import { projectDirectory, requireCapability } from '../support/capabilities'
 
 /** Together they have all engines, all kinds of rows, one to five replicas, and both languages and sizes. Those above 100 have found defects. */
-const SEEDS = [2, 4, 5, 9, ...onlyNightly(15, 17, 103, 105, 106, 142, 198, 215, 225, 240, 990015, 734112906)]
+const SEEDS = [2, 4, ...onlyNightly(5, 9, 15, 17, 103, 105, 106, 142, 198, 215, 225, 240, 990015, 734112906)]
 
 it('finds nothing wrong when a random user clicks through the window', { timeout: 900_000 }, async (context) => {
   await requireCapability(context, 'chromium')

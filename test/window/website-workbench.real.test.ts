@@ -4,6 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { nightly } from '#test/support/thorough'
 import { brokenRules } from './support/page-checks'
 import { dropFile } from './support/page-scripts.js'
 import { asWebsite, type RunningProgram } from './support/window-hosts'
@@ -103,7 +104,8 @@ describe('the Workbench of the website', () => {
     await page.getByRole('heading', { name: /SyntaxError.*\(my-engine\.mjs:3\)/ }).waitFor({ timeout: 60_000 })
   })
 
-  it('ends an engine that never answers, and continues with corrected code', async () => {
+  // It waits twice for a real time limit, which supervise.test.ts has on a simulated clock.
+  it('ends an engine that never answers, and continues with corrected code', nightly, async () => {
     await write('for (;;);')
     await page.getByRole('heading', { name: 'did not answer for 10 seconds' }).waitFor({ timeout: 60_000 })
     await write(`// Mine\n${example}`)

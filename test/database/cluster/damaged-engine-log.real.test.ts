@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
 import { keyOf } from '#test/support/raft-region'
-import { onlyNightly } from '#test/support/thorough'
+import { nightly, onlyNightly } from '#test/support/thorough'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { temporaryDirectory } from '../raw-engines/support/fixtures'
@@ -136,19 +136,24 @@ describe('a damaged table file', () => {
     return { ...parts, filler, record: join(parts.directory, 'store-1', 'known-damage.json') }
   }
 
-  it('of LevelDB is reported and not read, also after a restart, until the user accepts the loss', async () => {
-    const { cluster, restart, faults, filler, record } = await damageRow('level', 1)
-    await expect(cluster.get('c')).rejects.toThrow('damaged block')
-    await expect(cluster.client.kv.delete(keyOf('c'))).rejects.toThrow('accepts no writes')
-    await restart()
-    await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
-    expect(await cluster.get('e')).toBe(filler)
-    await rm(record)
-    await expect(cluster.get('c')).rejects.toThrow('damaged block')
-    await restart()
-    expect(await cluster.get('c')).toBeUndefined()
-    await expect.poll(faults).toBe('')
-  })
+  // Every run has the next test for LevelDB, and those of RocksDB.
+  it(
+    'of LevelDB is reported and not read, also after a restart, until the user accepts the loss',
+    nightly,
+    async () => {
+      const { cluster, restart, faults, filler, record } = await damageRow('level', 1)
+      await expect(cluster.get('c')).rejects.toThrow('damaged block')
+      await expect(cluster.client.kv.delete(keyOf('c'))).rejects.toThrow('accepts no writes')
+      await restart()
+      await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
+      expect(await cluster.get('e')).toBe(filler)
+      await rm(record)
+      await expect(cluster.get('c')).rejects.toThrow('damaged block')
+      await restart()
+      expect(await cluster.get('c')).toBeUndefined()
+      await expect.poll(faults).toBe('')
+    },
+  )
 
   it('of LevelDB is replaced with the data of the other stores, which ends its record', async () => {
     const { cluster, faults, filler } = await damageRow('level', 3)

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { build } from 'vite'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import { processEngineModule } from '#database/raw-engines/process/process-engine-module'
@@ -100,4 +100,14 @@ it('ends an engine in an endless loop when its parent process is killed', needsU
   } finally {
     await rm(directory, { recursive: true })
   }
+})
+
+it('names the unknown capabilities of an executable', async () => {
+  const directory = await temporaryDirectory()
+  onTestFinished(() => rm(directory, { recursive: true }))
+  const names = ['persistent', 'verifyReads', 'snapshots', 'compact', 'vary.cache']
+  const module = processEngineModule([process.execPath, oddEngine, 'declares', ...names])
+  const engine = await openModuleEngine(module, { directory, disk: new RealDisk() })
+  await engine.close()
+  expect(engine.ignoredCapabilities).toEqual(['verifyReads'])
 })

@@ -18,7 +18,7 @@ import { runProgram } from '#test/app/cli/program'
 import { bytesOf, defaultDirectory, readLines, readTables } from '#test/sql-layer/recorded-tables'
 import { launchCluster, startCluster } from '#test/support/cluster-process'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
-import { isThorough } from '#test/support/thorough'
+import { isThorough, nightly, onlyNightly } from '#test/support/thorough'
 import { upTo } from '#test/support/turns'
 import { recordedCatalogue } from '#test/tools/inspection/support/sql-cluster'
 import { foldersOf } from '#tools/inspection/folder-source'
@@ -119,7 +119,7 @@ async function rowsOfEngine(
   return { pairs, accounts }
 }
 
-describe.each(['rocksdb', 'level'] as const)('the folders of our nodes on %s', (library) => {
+describe.each(['rocksdb', ...onlyNightly('level')] as const)('the folders of our nodes on %s', (library) => {
   it('have the rows that the engine has after kill -9, and no half of a transaction', async () => {
     const place = await workspace('--engine', library)
     for (let seed = 1; seed <= (isThorough ? 3 : 2); seed += 1) {
@@ -229,7 +229,8 @@ describe('a workspace', () => {
     expect([status, stderr]).toEqual([6, expect.stringMatching(/FOLDER_ROWS_MISSING.*No open folder has these keys/s)])
   })
 
-  it('keeps its rows if two of three stores are removed, by the commands that doctor gives', async () => {
+  // It waits for real heartbeats. own-advice.slow.test.ts follows the advice of doctor in the simulation.
+  it('keeps its rows if two of three stores are removed, by the commands that doctor gives', nightly, async () => {
     const { run, runWords, directory } = await workspace()
     await run('table create shop --column name:VARCHAR --column id:BIGINT --column price:DECIMAL(8,2) --key id,name')
     await run('table import shop -', 'name,id,price\n1,1,2.50\n2,1,\n')

@@ -1,5 +1,4 @@
 import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
@@ -8,7 +7,6 @@ import { RealClock, type DiskFile, type OpenOptions } from '#base/env'
 import { RealDisk } from '#base/env/real'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
-import { processEngineModule } from '#database/raw-engines/process/process-engine-module'
 import { english } from '#locales/tools/text'
 import { acceptRealTime } from '#test/support/real-time'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
@@ -76,17 +74,6 @@ it('names the unknown capabilities of a module', async () => {
   }
   const view = await observe({ name: 'mine', open: () => Promise.resolve(engine) })
   expect(view?.ignoredCapabilities).toEqual(['verifyReads', 'limits.maxValueByte'])
-})
-
-it('names the unknown capabilities of an executable', async () => {
-  const script = join(import.meta.dirname, '../../database/raw-engines/support/odd-engine.mjs')
-  const names = ['persistent', 'verifyReads', 'snapshots', 'compact', 'vary.cache']
-  const engine = await openModuleEngine(processEngineModule([process.execPath, script, 'declares', ...names]), {
-    directory,
-    disk,
-  })
-  await engine.close()
-  expect(engine.ignoredCapabilities).toEqual(['verifyReads'])
 })
 
 it('does not call it a missing ability if an engine cannot open its files again', async () => {

@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { nightly, onlyNightly } from '#test/support/thorough'
 import { runProgram } from '../program'
 
 // Small engines in the built program: what their verdicts say, and how findings lead to their lines.
@@ -79,8 +80,10 @@ describe('an engine with only some steps', () => {
   const refusesLongKeys = "put(key, value) { if (key.length > 600) throw new Error('too long'); rows.set(key, value) }"
   it.each([
     ['a field that is named like a step, and a helper that is named write', 'keys: rows, write() {}'],
-    ['a limit for keys that it does not declare', refusesLongKeys],
-    ['a limit for keys that it declares', `${refusesLongKeys}, capabilities: { limits: { maxKeyBytes: 600 } }`],
+    ...onlyNightly(
+      ['a limit for keys that it does not declare', refusesLongKeys],
+      ['a limit for keys that it declares', `${refusesLongKeys}, capabilities: { limits: { maxKeyBytes: 600 } }`],
+    ),
   ])('passes with %s', async (_name, members) => {
     const longest = (await test(mapEngine(members), '--only conformance --json')).stdout
     const bytes = Math.min(Number(/"supports":.*?"maxKeyBytes":(\d+)/.exec(longest)?.[1]), 600)
@@ -187,9 +190,10 @@ describe('a finding', () => {
   })
 })
 
-// Each waits for the time limit of a call, so they wait together.
+// Each waits for the time limit of a call, so they wait together. Every run has one loop and one call that never answers.
 describe.concurrent('the check for hangs', () => {
-  it('does not take many slow calls for a hang', async () => {
+  // wait-limit.test.ts has the rule without real time.
+  it('does not take many slow calls for a hang', nightly, async () => {
     const slow = mapEngine(
       'slowGets: 256, keys: () => [], get() { if (this.slowGets-- > 0) return new Promise((resolve) => setTimeout(resolve, 50)) }',
     )
@@ -211,12 +215,12 @@ describe.concurrent('the check for hangs', () => {
       'another function',
       'get: function find(key) { const retry = () =>\n find(key)\n return new Promise((done) => setTimeout(done, 5)).then(() => retry()) }',
     ],
-  ])('names the endless recursion of a function through %s', async (_name, member) => {
+  ])('names the endless recursion of a function through %s', nightly, async (_name, member) => {
     const { stdout } = await replay(mapEngine(member), "get default 'a'")
     expect(stdout).toMatch(/The loop at mine\.mjs:8 was still running\./)
   })
 
-  it('names an endless loop although a timer of the engine runs, too', async () => {
+  it('names an endless loop although a timer of the engine runs, too', nightly, async () => {
     const members = [
       'timer: (function sweep() { setTimeout(() => sweep(), 2).unref() })(),',
       'async get() { for (;;) await new Promise((done) => setTimeout(done, 1)) }',
@@ -225,7 +229,7 @@ describe.concurrent('the check for hangs', () => {
     expect(stdout).toContain('The loop at mine.mjs:8 was still running.')
   })
 
-  it('names a loop that waits in each round', async () => {
+  it('names a loop that waits in each round', nightly, async () => {
     const waits = mapEngine('async get() {\n while (true) await new Promise((resolve) => setTimeout(resolve, 400)) }')
     expect((await replay(waits, "get default 'a'")).stdout).toContain('The loop at mine.mjs:8 was still running.')
   })

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { launchCluster, startCluster, type ClusterProcess } from '#test/support/cluster-process'
+import { nightly } from '#test/support/thorough'
 import { editedTemplate, KEEPS_DELETED_KEY, type Edits } from '#test/tools/workbench/upper/planted-engines'
 import { runProgram } from '../program'
 
@@ -140,7 +141,8 @@ describe('a cluster with added Engines', () => {
     expect(await run('scan --table bank')).toMatchObject(failsWith('bank has no transactions'))
   })
 
-  it('starts although a file is missing and a module loops, and keeps their rows', async () => {
+  // It waits for a real time limit. Every run has a file that does not exist, and an Engine that does not leave a loop.
+  it('starts although a file is missing and a module loops, and keeps their rows', nightly, async () => {
     await rm(join(root, 'cached.ts'))
     await writeEngine('looping', [['const textOf', 'while (true);\n$&']])
     await restart('cached', 'looping')

@@ -2,7 +2,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { MEBIBYTE } from '#base/budget'
 import { ClusterClient } from '#database/client/cluster-client'
 import { TestCluster } from '#test/support/test-cluster'
-import { onlyNightly } from '#test/support/thorough'
+import { nightly, onlyNightly } from '#test/support/thorough'
 import { CommandLine } from '../support'
 
 const line = new CommandLine()
@@ -24,7 +24,8 @@ beforeAll(async () => {
   await run('table create texts --vector 1 --index flat --replicas 1')
 })
 
-it('imports, exports, gets and finds vectors that together do not fit into a message', async () => {
+// Every run has rows and plain values that do not fit into a message.
+it('imports, exports, gets and finds vectors that together do not fit into a message', nightly, async () => {
   const count = 66
   const long = 'x'.repeat(MEBIBYTE)
   line.files.set('in.csv', Buffer.from(`vector,text\n${`[1],${long}\n`.repeat(count)}`))

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { ConnectionSettings, ConnectionTestStep } from '#app/session/connections/connection'
 import { testConnection } from '#app/session/connections/connection-test'
 import { RemoteCluster } from '#app/session/connections/remote-cluster'
-import { SeededRandom } from '#base/env'
+import { RealClock, SeededRandom } from '#base/env'
 import { FakeDingoDB, type FakeDingoDBOptions } from '#test/support/fake-dingodb/fake-dingodb'
 import { jumpIntoOutage } from '#test/support/fake-dingodb/outages'
 import { troubles } from '#test/support/fake-dingodb/troubles'
@@ -11,7 +11,7 @@ let cluster: FakeDingoDB
 afterEach(() => cluster.close())
 
 async function open(options: FakeDingoDBOptions = {}) {
-  cluster = await FakeDingoDB.open(options)
+  cluster = await FakeDingoDB.open({ ...options, clock: new RealClock() })
   const parts = {
     clock: cluster.clock,
     random: new SeededRandom(1),

@@ -7,6 +7,7 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { english } from '#locales/tools/text'
 import { needs } from '#test/support/capabilities'
 import { engineProcesses } from '#test/support/engine-processes'
+import { nightly, onlyNightly } from '#test/support/thorough'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { formatUnsyncedCalls } from '#tools/workbench/crash-image'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
@@ -82,15 +83,20 @@ describe('power losses of an engine that accesses its files directly', await nee
     expect(finding?.remains?.files.map(({ path }) => path)).toContain('current')
   })
 
-  it('blame a directory that is not synced only on the strict file system, and name the missing fsync', async () => {
-    const engine = moduleAt('log-engine.mjs', 'the directory is not synced')
-    expect((await lose(engine)).findings).toEqual([])
-    const { findings } = await lose(engine, 'strict')
-    expect(findings).toHaveLength(1)
-    expect(findings[0]?.details?.map(english).join('\n')).toMatch(
-      /Not yet synced: \/engine\/.*\nThis needs --file-system strict.*\nMissing: fsync of the directory \/engine\/data,/,
-    )
-  })
+  // strict-file-system.slow.test.ts has this on the simulated disk.
+  it(
+    'blame a directory that is not synced only on the strict file system, and name the missing fsync',
+    nightly,
+    async () => {
+      const engine = moduleAt('log-engine.mjs', 'the directory is not synced')
+      expect((await lose(engine)).findings).toEqual([])
+      const { findings } = await lose(engine, 'strict')
+      expect(findings).toHaveLength(1)
+      expect(findings[0]?.details?.map(english).join('\n')).toMatch(
+        /Not yet synced: \/engine\/.*\nThis needs --file-system strict.*\nMissing: fsync of the directory \/engine\/data,/,
+      )
+    },
+  )
 
   it('show a defect of a recovery that another power loss interrupts', async () => {
     const { findings } = await lose(moduleAt('log-engine.mjs', 'recovery removes the old files first'))
@@ -99,10 +105,9 @@ describe('power losses of an engine that accesses its files directly', await nee
   })
 
   it.each<[string, RawEngineSpec]>([
-    ...['log-engine.mjs', 'level-binding.mjs', 'classic-level.mjs'].map((name): [string, RawEngineSpec] => [
-      name,
-      moduleAt(name),
-    ]),
+    ...['log-engine.mjs', ...onlyNightly('level-binding.mjs', 'classic-level.mjs')].map(
+      (name): [string, RawEngineSpec] => [name, moduleAt(name)],
+    ),
     ['rocksdb', 'rocksdb'],
   ])('show no defect of %s', async (_, engine) => {
     const { findings, checks, notes, skipped } = await lose(engine)
@@ -140,7 +145,7 @@ describe('power losses of an engine that accesses its files directly', await nee
     })
   })
 
-  it('follow each sync of a long list, and no other operation', async () => {
+  it('follow each sync of a long list, and no other operation', nightly, async () => {
     const work = {
       engine: moduleAt('level-binding.mjs'),
       run: 'power-loss',
@@ -150,7 +155,7 @@ describe('power losses of an engine that accesses its files directly', await nee
     expect(await processes.runEngine(work)).toMatchObject({ findings: [], checks: 43 })
   })
 
-  it('show no defect of level after random operations', async () => {
+  it('show no defect of level after random operations', nightly, async () => {
     const observed = await processes.observeEngine({ engine: 'level', onEvent: () => undefined })
     const work = { engine: 'level', observed, run: 'power-loss', seed: 1, timeMs: 0, onEvent: () => undefined } as const
     expect(await processes.runEngine(work)).toMatchObject({ findings: [], skipped: undefined })
