@@ -118,7 +118,9 @@ describe('a cluster of the library', () => {
   it("runs a transaction in its caller's context, and takes instances of classes as rows", async () => {
     class Person {
       id = 1
-      greet() {}
+      greet() {
+        return 'Hello'
+      }
     }
     const table = await client.createTable('instances', { transactional: true, columns: { id: 'INTEGER' } })
     const storage = new AsyncLocalStorage()

@@ -78,7 +78,7 @@ describe('an engine with only some steps', () => {
   })
 
   const refusesLongKeys = "put(key, value) { if (key.length > 600) throw new Error('too long'); rows.set(key, value) }"
-  it.each([
+  it.each<readonly [string, string]>([
     ['a field that is named like a step, and a helper that is named write', 'keys: rows, write() {}'],
     ...onlyNightly(
       ['a limit for keys that it does not declare', refusesLongKeys],
