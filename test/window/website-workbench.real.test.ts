@@ -108,11 +108,13 @@ describe('the Workbench of the website', () => {
   it('ends an engine that never answers, and continues with corrected code', nightly, async () => {
     await write('for (;;);')
     await page.getByRole('heading', { name: 'did not answer for 10 seconds' }).waitFor({ timeout: 60_000 })
-    await write(`// Mine\n${example}`)
+    await write(example)
     await expect.poll(text, patiently).toMatch(/Random steps\s+(?:running|passed)/)
   })
 
   it('keeps the code after a reload', async () => {
+    await write(`// Mine\n${example}`)
+    await expect.poll(text, patiently).toMatch(/Random steps\s+(?:running|passed)/)
     await page.reload()
     await page.getByRole('button', { name: 'Start from an example' }).click()
     await editor().getByText('// Mine').waitFor()
