@@ -55,7 +55,8 @@ const table = {
         'inspection',
       ],
     },
-    operations: { mayImport: ['rpc', 'client', 'inspection'] },
+    'row-files': { mayImport: ['rpc', 'client', 'inspection'] },
+    operations: { mayImport: ['rpc', 'client', 'inspection', 'row-files'] },
     simulation: {
       mayImport: [
         'operations/*',
@@ -86,7 +87,7 @@ const table = {
         'simulation/linearizability',
       ],
     },
-    stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster', 'inspection', 'operations/*'] },
+    stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster', 'inspection', 'row-files', 'operations/*'] },
     faults: { mayImport: ['rpc', 'cluster'] },
     lessons: { mayImport: ['rpc', 'tracing', 'cluster', 'stepping'], mayImportTypes: ['client', 'lab'] },
   },
@@ -97,6 +98,7 @@ const table = {
         'client',
         'inspection',
         'folders',
+        'row-files',
         'operations/*',
         'cluster',
         'workbench',
@@ -108,7 +110,7 @@ const table = {
       mayImportTypes: ['tracing', 'simulation'],
     },
     api: {
-      mayImport: ['tracing', 'inspection', 'operations/*', 'cluster', 'lessons', 'session'],
+      mayImport: ['tracing', 'inspection', 'row-files', 'operations/*', 'cluster', 'lessons', 'session'],
       mayImportTypes: ['simulation'],
     },
     launcher: {},
@@ -119,6 +121,7 @@ const table = {
         'client',
         'inspection',
         'folders',
+        'row-files',
         'operations/*',
         'cluster',
         'stepping',
@@ -133,7 +136,7 @@ const table = {
       mayImportTypes: ['tracing'],
     },
     library: {
-      mayImport: ['rpc', 'client', 'inspection', 'operations/*', 'cluster', 'stepping', 'cli'],
+      mayImport: ['rpc', 'client', 'inspection', 'row-files', 'operations/*', 'cluster', 'stepping', 'cli'],
       mayImportTypes: ['tracing'],
     },
     server: { mayImport: ['cluster', 'session', 'api'] },

@@ -7,8 +7,8 @@ import { tokenizeLine } from '#base/strings/split-command-line'
 import { readNodeConfigFile } from '#database/cluster/node/containers/node-process'
 import { checkWordCount, OPERATIONS_HEADER } from '#database/raw-engines/operations/line-tokens'
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
-import { detectDialect } from '#tools/inspection/row-files/common/detect-dialect'
-import { inferColumns } from '#tools/inspection/row-files/common/infer-columns'
+import { detectDialect } from '#tools/row-files/common/detect-dialect'
+import { inferColumns } from '#tools/row-files/common/infer-columns'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 
 /** A file that counts how many of its parts were read. */

@@ -4,7 +4,7 @@ import type { PlantedBugName } from '../simulation/cluster/planted-bugs'
 import type { SimulationRun } from '../simulation/cluster/run-file'
 import type { RunAttempt } from '../simulation/cluster/shrink-attempt'
 import type { ClusterReport } from '../simulation/cluster/simulate-cluster'
-import type { CheckName } from './common/lab-rules'
+import type { CheckName } from '../simulation/common/rules'
 import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
 
 /** One RPC to a node at a position of the run. */

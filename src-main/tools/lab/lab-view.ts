@@ -2,7 +2,7 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { TextValue } from '#locales/text'
 import type { LoggedRequest } from '../simulation/cluster/clients/request-log'
 import type { PlantedBugName } from '../simulation/cluster/planted-bugs'
-import type { CheckName } from './common/lab-rules'
+import type { CheckName } from '../simulation/common/rules'
 import type { JudgedViolation } from './common/lab-verdicts'
 import type { RecordedCluster, RecordedRegion } from './recording'
 

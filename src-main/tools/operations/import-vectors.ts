@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, VectorTable } from '#database/client/cluster-client'
 import type { VectorRow } from '#database/model/vector-row'
 import { text } from '#locales/tools/text'
-import type { FileVector } from '../inspection/row-files/common/read-vectors'
+import type { FileVector } from '../row-files/common/read-vectors'
 import { ImportRecovery } from './import-recovery'
 import { explainShortRows, mayReplace, type ImportOptions, type RefusedRow } from './import-rows'
 

@@ -4,8 +4,8 @@ import { NO_MEMBERS, type Membership } from '#database/raft/core/model/membershi
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
-import type { CheckName } from '../lab/common/lab-rules'
 import { CommittedHistory } from './committed-history'
+import type { CheckName } from './common/rules'
 import { NodeRecord } from './node-record'
 import type { Violation } from './violation'
 

@@ -1,6 +1,6 @@
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { TextValue } from '#locales/text'
-import type { CheckName } from '../lab/common/lab-rules'
+import type { CheckName } from './common/rules'
 
 /** A broken invariant that a checker has found during a simulation. */
 export interface Violation {

@@ -8,10 +8,10 @@ import type { TraceView, ComposedRequest } from '#database/tracing/tracing-views
 import { TxnGetResponseSchema, KvGetResponseSchema } from '#proto/dingodb/store_pb'
 import { firstExistingKey } from '../inspection/keys/scan-pairs'
 import { type PossibleKeys, storeKeysOf } from '../inspection/keys/typed-key'
-import type { RowPair } from '../inspection/row-files/row-files'
 import { checkExpiry } from '../operations/check-expiry'
 import type { OperatedCluster } from '../operations/operated-cluster'
 import { findKeyToChange, readRow } from '../operations/rows'
+import type { RowPair } from '../row-files/row-files'
 import { putRequest, getRequest } from './common/composed-request'
 
 type SignalOption = Pick<OperationOptions, 'signal'>

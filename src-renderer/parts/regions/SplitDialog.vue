@@ -11,7 +11,7 @@ import TextField from '#renderer/ui/fields/TextField.vue'
 import { NO_INPUT, toTypedBytes } from '#renderer/ui/fields/typed-bytes'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
-import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
+import { parseVectorId } from '#tools/row-files/common/parse-vectors'
 import ChangeButtons from './ChangeButtons.vue'
 import { useRegionChangeStore } from './region-change-store'
 

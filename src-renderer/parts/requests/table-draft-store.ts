@@ -20,8 +20,8 @@ import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { protectStoredInput } from '#renderer/ui/fields/unsaved-input'
 import type { RegionKeys } from '#tools/inspection/regions/region-keys'
-import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import type { TableJob } from '#tools/inspection/tables/tables'
+import { parseVectorId } from '#tools/row-files/common/parse-vectors'
 
 /** A column in the form for a new table. */
 export interface DraftColumn {

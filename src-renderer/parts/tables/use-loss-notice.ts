@@ -3,7 +3,7 @@ import type { RowValue } from '#database/model/rows/cells'
 import { columnTypeOf, type RowColumn } from '#database/model/rows/row-columns'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
-import { LossyValueReporter } from '#tools/inspection/row-files/common/lossy-value-reporter'
+import { LossyValueReporter } from '#tools/row-files/common/lossy-value-reporter'
 
 /** Returns functions that show a notice if a write has other values than were typed, such as rounded numbers. */
 export function useLossNotice() {

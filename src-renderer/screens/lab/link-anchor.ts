@@ -1,6 +1,6 @@
-import { ruleOf } from '#tools/lab/common/lab-rules'
 import type { LinkAnchor } from '#tools/lab/common/links'
 import type { LabBranch } from '#tools/lab/lab-view'
+import { ruleOf } from '#tools/simulation/common/rules'
 import { upperBound, type NotableEvent } from './region-timeline'
 
 // Event numbers differ between versions of the program, so a link also names the event that the headline showed. These

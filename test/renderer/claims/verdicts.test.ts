@@ -4,8 +4,8 @@ import { verdictsEn } from '#locales/tools/lab/verdicts-en'
 import { verdictsZhCN } from '#locales/tools/lab/verdicts-zh-cn'
 import { en as messages } from '#locales/tools/violations/en'
 import { english } from '#renderer/locales/text'
-import { checkNames } from '#tools/lab/common/lab-rules'
 import { riskOf, verdictNameOf } from '#tools/lab/common/lab-verdicts'
+import { checkNames } from '#tools/simulation/common/rules'
 import { couldFollow, unsupportedWords } from './lab/verdict-facts'
 
 it.each([verdictsEn, verdictsZhCN])('no two checks share a verdict (language %#)', ({ broken }) => {

@@ -1,6 +1,7 @@
 import { deflateSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { addressOfRun, isLink, parseLinkAddress, parseLabLink, MAX_RUN_CHARACTERS } from '#tools/lab/common/links'
+import { addressOfRun, isLink, parseLinkAddress, parseLabLink } from '#tools/lab/common/links'
+import { MAX_RUN_CHARACTERS } from '#tools/simulation/common/statements'
 
 const run = 'dingo-lab 1\nseed 7\nnote zh: 断电\n@0/3000ms put people/ada "🚀 ~?>"\n'
 const linkTo = (text: string) => `#/lab?run=${deflateSync(text).toString('base64url')}`

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { RowValue } from '#database/model/rows/cells'
 import type { KeyInput, TextOrHex } from '#tools/inspection/keys/keyspace'
-import { extraColumns } from '#tools/inspection/row-files/common/extra-columns'
+import { extraColumns } from '#tools/row-files/common/extra-columns'
 
 /** Accepts a node, region or table id. */
 export const id = z.int().min(1)

@@ -11,7 +11,6 @@ import { readStores } from '#tools/inspection/health/read-stores'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
-import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import {
   planSplit,
   splitKeyOf,
@@ -22,6 +21,7 @@ import {
 } from '#tools/operations/change-region'
 import { findTableToChange } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { bytesJson } from '#tools/row-files/common/cell-json'
 import { parseStore } from '../cluster/store-commands'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'

@@ -1,8 +1,8 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
-import { ambiguities } from '#tools/inspection/row-files/common/ambiguity'
-import { DELIMITERS, dialectFromFileName } from '#tools/inspection/row-files/common/detect-dialect'
-import type { Dialect, DialectOverrides } from '#tools/inspection/row-files/common/dialect'
+import { ambiguities } from '#tools/row-files/common/ambiguity'
+import { DELIMITERS, dialectFromFileName } from '#tools/row-files/common/detect-dialect'
+import type { Dialect, DialectOverrides } from '#tools/row-files/common/dialect'
 import { usageError, type Option, type ParsedOptions } from '../options'
 
 const CSV_OPTIONS = ['delimiter', 'skip', ...['header', 'quotes', 'comments'].flatMap((name) => [name, `no-${name}`])]

@@ -1,6 +1,6 @@
 import { MEBIBYTE } from '#base/budget'
 import { text } from '#locales/app/text'
-import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
+import type { PeekableFile } from '#tools/row-files/common/file-text'
 import type { CommandContext } from '../command'
 import { usageError } from '../options'
 

@@ -5,7 +5,7 @@ import {
   RowMeter,
   type RowCounts,
   type RowProgress,
-} from '#tools/inspection/row-files/common/row-meter'
+} from '#tools/row-files/common/row-meter'
 import type { CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
 

@@ -1,10 +1,10 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { shellJoin } from '#base/strings/shell-words'
 import { english } from '#locales/app/text'
-import { mayMeanNull } from '#tools/inspection/row-files/common/infer-type'
-import type { FileRow } from '#tools/inspection/row-files/common/read-rows'
-import { describeRefusedLines, RefusedRowGroups } from '#tools/inspection/row-files/common/refused-row-groups'
 import type { RefusedRow } from '#tools/operations/import-rows'
+import { mayMeanNull } from '#tools/row-files/common/infer-type'
+import type { FileRow } from '#tools/row-files/common/read-rows'
+import { describeRefusedLines, RefusedRowGroups } from '#tools/row-files/common/refused-row-groups'
 import { formatError, jsonLine, type Output } from '../command'
 import { withOptionHint } from './dialect-options'
 

@@ -2,18 +2,18 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { printableLine } from '#base/strings/visible-text'
 import { english, text } from '#locales/app/text'
-import type { DialectOverrides } from '#tools/inspection/row-files/common/dialect'
-import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
-import { inferColumns } from '#tools/inspection/row-files/common/infer-columns'
+import { fullName } from '#tools/operations/find-table'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import type { DialectOverrides } from '#tools/row-files/common/dialect'
+import type { PeekableFile } from '#tools/row-files/common/file-text'
+import { inferColumns } from '#tools/row-files/common/infer-columns'
 import {
   describeHeader,
   plannedColumns,
   planTable,
   dryRunPlan,
   type TablePlan,
-} from '#tools/inspection/row-files/common/table-plan'
-import { fullName } from '#tools/operations/find-table'
-import type { OperatedCluster } from '#tools/operations/operated-cluster'
+} from '#tools/row-files/common/table-plan'
 import { printResult, type CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
 import { textTable } from '../output/format'

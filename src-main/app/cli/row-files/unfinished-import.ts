@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { shellJoin } from '#base/strings/shell-words'
 import { english, text } from '#locales/app/text'
 import type { Sentences } from '#locales/text'
-import type { BatchImportResult } from '#tools/inspection/row-files/common/import-batches'
+import type { BatchImportResult } from '#tools/row-files/common/import-batches'
 import { markPartlyDone, type CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
 

@@ -11,8 +11,8 @@ import {
   type KeyVersionsView,
 } from '#tools/inspection/keys/key-versions'
 import { rowTextOf } from '#tools/inspection/keys/row-text'
-import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { readRow } from '#tools/operations/rows'
+import { bytesJson } from '#tools/row-files/common/cell-json'
 import { exitStatus, printResult, type CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
 import { textTable } from '../output/format'

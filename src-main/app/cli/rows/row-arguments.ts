@@ -4,10 +4,10 @@ import { printableLine } from '#base/strings/visible-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
 import { english, text } from '#locales/app/text'
 import { typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
-import { rowJsonAdvice } from '#tools/inspection/row-files/common/cell-json'
-import type { RowPair } from '#tools/inspection/row-files/row-files'
 import { fullName } from '#tools/operations/find-table'
 import { expectPairFits } from '#tools/operations/rows'
+import { rowJsonAdvice } from '#tools/row-files/common/cell-json'
+import type { RowPair } from '#tools/row-files/row-files'
 import type { CommandContext, Output } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { parseBytesArgument, readByteArguments, type UserKeyCodec } from './byte-arguments'
@@ -71,9 +71,9 @@ export async function readPairArguments(
   const row = rowArgument ?? (await readRowArgument(options, context))
   if (row !== undefined) {
     // Only a row needs the JSON parser and the code for columns.
-    const { pairOfRow } = await import('#tools/inspection/row-files/row-files')
-    const { cellsOfJson } = await import('#tools/inspection/row-files/common/row-json')
-    const { LossyValueReporter } = await import('#tools/inspection/row-files/common/lossy-value-reporter')
+    const { pairOfRow } = await import('#tools/row-files/row-files')
+    const { cellsOfJson } = await import('#tools/row-files/common/row-json')
+    const { LossyValueReporter } = await import('#tools/row-files/common/lossy-value-reporter')
     const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
     return ({ table }) => {
       if (table?.rows === undefined) throw usageError(text('commandErrors.missing', { name: 'VALUE' }))

@@ -7,17 +7,12 @@ import { vectorRangesOf } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'
 import type { VectorRow } from '#database/model/vector-row'
 import { english, text } from '#locales/app/text'
-import { LossyValueReporter } from '#tools/inspection/row-files/common/lossy-value-reporter'
-import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import {
-  parseVectorRow,
-  scalarCellsJson,
-  vectorRowJson,
-  vectorValuesJson,
-} from '#tools/inspection/row-files/common/vector-json'
 import { shortName } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { putVector, deleteVector } from '#tools/operations/rows'
+import { LossyValueReporter } from '#tools/row-files/common/lossy-value-reporter'
+import { parseVectorId } from '#tools/row-files/common/parse-vectors'
+import { parseVectorRow, scalarCellsJson, vectorRowJson, vectorValuesJson } from '#tools/row-files/common/vector-json'
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { checkCommandList, checkCommandRead, printCount, reportReadCheck } from './read-check'

@@ -5,8 +5,8 @@ import { nearestName } from '#base/strings/nearest-name'
 import { tokenizeLine } from '#base/strings/split-command-line'
 import { printableLine } from '#base/strings/visible-text'
 import { text } from '#locales/app/text'
-import { truncateForQuote } from '#tools/inspection/row-files/common/truncate-for-quote'
 import { findTable, findVectorTable, shortName } from '#tools/operations/find-table'
+import { truncateForQuote } from '#tools/row-files/common/truncate-for-quote'
 import {
   formatError,
   exitStatus,

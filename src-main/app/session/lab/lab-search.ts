@@ -1,9 +1,9 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { ruleOf, type CheckName, type RuleName } from '#tools/lab/common/lab-rules'
 import type { SeedResult } from '#tools/lab/lab-calls'
 import { LabThread, type StartLabThread } from '#tools/lab/lab-thread'
 import type { LabSearch } from '#tools/lab/lab-view'
 import type { PlantedBugName } from '#tools/simulation/cluster/planted-bugs'
+import { ruleOf, type CheckName, type RuleName } from '#tools/simulation/common/rules'
 
 /** The number of events with load and faults in each run. Then everything is repaired and checked. */
 const EVENTS_PER_RUN = 10_000

@@ -27,20 +27,15 @@ import { type PairPageRequest, readPairs } from '#tools/inspection/keys/pair-pag
 import { rowView } from '#tools/inspection/keys/row-view'
 import { readKeyExpiry } from '#tools/inspection/keys/scan-pairs'
 import { typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
-import type { ExtraColumn } from '#tools/inspection/row-files/common/extra-columns'
-import type { RowFileFormat } from '#tools/inspection/row-files/common/file-table'
-import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import {
-  type ExportOptions,
-  type ExportPosition,
-  type RowFilePart,
-  exportRows,
-} from '#tools/inspection/row-files/export-rows'
 import { findTableById, assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { ImportRecovery } from '#tools/operations/import-recovery'
 import { type ImportOptions, importRows } from '#tools/operations/import-rows'
 import { writerOf, pinCluster, type OperatedCluster } from '#tools/operations/operated-cluster'
 import { readRow, findKeyToChange, putRow, deleteRow, restoreRow, replaceRow } from '#tools/operations/rows'
+import type { ExtraColumn } from '#tools/row-files/common/extra-columns'
+import type { RowFileFormat } from '#tools/row-files/common/file-table'
+import { parseVectorId } from '#tools/row-files/common/parse-vectors'
+import { type ExportOptions, type ExportPosition, type RowFilePart, exportRows } from '#tools/row-files/export-rows'
 
 const MAX_IMPORTS = 16
 

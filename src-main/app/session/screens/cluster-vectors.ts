@@ -9,7 +9,6 @@ import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { checkListedRows } from '#tools/inspection/comparison/check-read'
-import { vectorValuesOf } from '#tools/inspection/row-files/common/parse-vectors'
 import { assertTableWritable, findTableById } from '#tools/inspection/tables/catalogue'
 import { readableVectors } from '#tools/inspection/vectors/readable-vectors'
 import type {
@@ -21,6 +20,7 @@ import type {
 } from '#tools/inspection/vectors/vector-view-types'
 import { pinCluster, type OperatedCluster } from '#tools/operations/operated-cluster'
 import { putVector, deleteVector } from '#tools/operations/rows'
+import { vectorValuesOf } from '#tools/row-files/common/parse-vectors'
 
 /** The number of leading components of each vector that a list includes. */
 const PREVIEW_DIMENSIONS = 8

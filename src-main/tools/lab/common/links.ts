@@ -3,10 +3,8 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { visibleText } from '#base/strings/visible-text'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { MAX_RUN_CHARACTERS } from '#tools/simulation/common/statements'
 import { toBase64 } from '#tools/stepping/common/composed-request'
-
-/** The length limit for the text of a run. */
-export const MAX_RUN_CHARACTERS = 1_000_000
 
 /** The length limit for a run in a link. Few programs pass on longer links. */
 const MAX_LINK_CHARACTERS = 65_536

@@ -8,7 +8,7 @@ import { takeBatch } from '#database/client/calls/call-sizes'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { text } from '#locales/tools/text'
-import { MAX_BATCHES_IN_FLIGHT } from '#tools/inspection/row-files/common/import-batches'
+import { MAX_BATCHES_IN_FLIGHT } from '#tools/row-files/common/import-batches'
 
 /** The recent batches kept per partition. Batches finish in any order, so the newest sample may not be the newest write. */
 const MAX_BATCHES_PER_PARTITION = 2 * MAX_BATCHES_IN_FLIGHT

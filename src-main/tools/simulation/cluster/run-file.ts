@@ -5,8 +5,14 @@ import { visibleText } from '#base/strings/visible-text'
 import { checkTopology, DEFAULT_TOPOLOGY, type ClusterTopology } from '#database/cluster/cluster-topology'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { MAX_RUN_CHARACTERS } from '#tools/lab/common/links'
-import { formatStatement, invalidText, parseStatement, valuesOf, type ArgumentRule } from '../common/statements'
+import {
+  MAX_RUN_CHARACTERS,
+  formatStatement,
+  invalidText,
+  parseStatement,
+  valuesOf,
+  type ArgumentRule,
+} from '../common/statements'
 import { actionForms, actionRules, requiredTopology, type Action } from './actions'
 import { partsOfValue } from './clients/client-values'
 import { isPlantedBug, plantedBugs } from './planted-bugs'

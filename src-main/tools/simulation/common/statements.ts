@@ -5,6 +5,9 @@ import { text } from '#locales/tools/text'
 
 // The language of lessons and run files: each line is a statement that has a form such as `put KEY VALUE`.
 
+/** The length limit for the text of a run. */
+export const MAX_RUN_CHARACTERS = 1_000_000
+
 /**
  * A parsed line: its form and its values. In a form, words in capitals are arguments, `?` marks optional ones at the
  * end, and `|` separates alternatives. `NODE` also takes the three words `leader of KEY`.

@@ -5,8 +5,8 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import CheckField from '#renderer/ui/fields/CheckField.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
-import { DELIMITERS, dialectFromFileName } from '#tools/inspection/row-files/common/detect-dialect'
-import type { Dialect, DialectOverrides } from '#tools/inspection/row-files/common/dialect'
+import { DELIMITERS, dialectFromFileName } from '#tools/row-files/common/detect-dialect'
+import type { Dialect, DialectOverrides } from '#tools/row-files/common/dialect'
 import FirstLines from './FirstLines.vue'
 
 /** Lets the user choose a file, and describe its format. */

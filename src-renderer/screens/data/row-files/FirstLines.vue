@@ -2,8 +2,8 @@
 import { computedAsync } from '@vueuse/core'
 import { useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { readFirstLines } from '#tools/inspection/row-files/common/detect-dialect'
-import type { DialectOverrides } from '#tools/inspection/row-files/common/dialect'
+import { readFirstLines } from '#tools/row-files/common/detect-dialect'
+import type { DialectOverrides } from '#tools/row-files/common/dialect'
 import { previewOfCell } from '../values/value-preview'
 import { toPeekableFile } from './chosen-file'
 

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { translateText } from '#renderer/services/messages/translate-text'
-import { describeRefusedLines, type RowRefusal } from '#tools/inspection/row-files/common/refused-row-groups'
+import { describeRefusedLines, type RowRefusal } from '#tools/row-files/common/refused-row-groups'
 
 /** Lists why rows of a file cannot be written, each reason once. */
 defineProps<{ refusals: readonly RowRefusal[] }>()

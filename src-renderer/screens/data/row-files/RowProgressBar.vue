@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatCount } from '#renderer/ui/format'
-import { formatTimeLeft, type RowProgress } from '#tools/inspection/row-files/common/row-meter'
+import { formatTimeLeft, type RowProgress } from '#tools/row-files/common/row-meter'
 
 /**
  * The progress bar of an import or export, with rows, rate and time left. It is not an ARIA live region, because it

@@ -1,8 +1,8 @@
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#renderer/locales/text'
 import { toApiError } from '#renderer/services/connection/api-client'
-import type { Dialect } from '#tools/inspection/row-files/common/dialect'
-import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
+import type { Dialect } from '#tools/row-files/common/dialect'
+import type { PeekableFile } from '#tools/row-files/common/file-text'
 
 /** The size of the chunks in which a file is read. The page handles events between two chunks. */
 const CHUNK_BYTES = 256 * 1024

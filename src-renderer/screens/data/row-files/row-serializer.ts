@@ -6,16 +6,16 @@ import { isFullyLoaded, rawKey } from '#renderer/parts/tables/row-store'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import { withExpiry } from '#tools/inspection/row-files/common/extra-columns'
+import type { TableNode } from '#tools/inspection/tables/table-view-types'
+import { withExpiry } from '#tools/row-files/common/extra-columns'
 import {
   cellsOfPair,
   pairFormat,
   rowFileExtensions,
   type FileTable,
   type RowFileFormat,
-} from '#tools/inspection/row-files/common/file-table'
-import { missingExtraColumns, createRowWriter } from '#tools/inspection/row-files/common/write-rows'
-import type { TableNode } from '#tools/inspection/tables/table-view-types'
+} from '#tools/row-files/common/file-table'
+import { missingExtraColumns, createRowWriter } from '#tools/row-files/common/write-rows'
 import { safeFileName } from '../file-name'
 
 /** Describes a table for the writers of row files. `table` is undefined for a key-value table. */

@@ -1,11 +1,6 @@
 import { timestamp, useIntervalFn } from '@vueuse/core'
 import { shallowRef, watch, type Ref } from 'vue'
-import {
-  MEASURE_EVERY_MS,
-  RowMeter,
-  type RowCounts,
-  type RowProgress,
-} from '#tools/inspection/row-files/common/row-meter'
+import { MEASURE_EVERY_MS, RowMeter, type RowCounts, type RowProgress } from '#tools/row-files/common/row-meter'
 
 /** Returns the progress of an import or export, which is measured periodically while it runs. */
 export function useRowMeter(isRunning: () => boolean, counts: () => RowCounts): Readonly<Ref<RowProgress | undefined>> {

@@ -1,17 +1,12 @@
 import { timestamp } from '@vueuse/core'
 import { computed, shallowRef, watch } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import { dialectFromFileName } from '#tools/inspection/row-files/common/detect-dialect'
-import type { DialectOverrides } from '#tools/inspection/row-files/common/dialect'
-import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
-import { inferColumns, type InferredColumns } from '#tools/inspection/row-files/common/infer-columns'
-import { RefusedRowGroups, type RowRefusal } from '#tools/inspection/row-files/common/refused-row-groups'
-import {
-  planTable,
-  dryRunPlan,
-  type PlanOverrides,
-  type DryRunResult,
-} from '#tools/inspection/row-files/common/table-plan'
+import { dialectFromFileName } from '#tools/row-files/common/detect-dialect'
+import type { DialectOverrides } from '#tools/row-files/common/dialect'
+import type { PeekableFile } from '#tools/row-files/common/file-text'
+import { inferColumns, type InferredColumns } from '#tools/row-files/common/infer-columns'
+import { RefusedRowGroups, type RowRefusal } from '#tools/row-files/common/refused-row-groups'
+import { planTable, dryRunPlan, type PlanOverrides, type DryRunResult } from '#tools/row-files/common/table-plan'
 import { toPeekableFile, fileError } from './chosen-file'
 
 /** Returns a name for the table of a file. DingoDB's Java client finds only names in capitals. */

@@ -14,12 +14,8 @@ import { submitOnEnter } from '#renderer/ui/fields/submit-on-enter'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { formatDateTime } from '#renderer/ui/format'
-import { parsePastedVector, parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import {
-  parseScalarCells,
-  reportLossyScalarCells,
-  scalarCellsJson,
-} from '#tools/inspection/row-files/common/vector-json'
+import { parsePastedVector, parseVectorId } from '#tools/row-files/common/parse-vectors'
+import { parseScalarCells, reportLossyScalarCells, scalarCellsJson } from '#tools/row-files/common/vector-json'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { useVectorRowsStore } from './vector-rows-store'

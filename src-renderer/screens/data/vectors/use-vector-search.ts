@@ -1,8 +1,8 @@
 import { computed } from 'vue'
 import { useApiQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { parsePastedVector, parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import type { SearchSubject } from '#tools/inspection/vectors/vector-view-types'
+import { parsePastedVector, parseVectorId } from '#tools/row-files/common/parse-vectors'
 import type { VectorQueryInput } from './vector-address'
 import type { VectorTableInfo } from './vector-text'
 

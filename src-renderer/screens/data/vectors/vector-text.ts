@@ -1,7 +1,7 @@
 import { shortFloat } from '#base/strings/short-float'
 import type { VectorIndexDefinition } from '#database/model/vector-index'
 import { nameKeyOf, type ScalarCells, type VectorRow } from '#database/model/vector-row'
-import { scalarCellJson } from '#tools/inspection/row-files/common/vector-json'
+import { scalarCellJson } from '#tools/row-files/common/vector-json'
 
 /** The description of a vector table that its components share. */
 export interface VectorTableInfo {

@@ -1,9 +1,9 @@
 import { printableLine } from '#base/strings/visible-text'
 import type { TextValue } from '#locales/text'
 import { text } from '#renderer/locales/text'
-import { EXTRA_CLIENT } from '#tools/lab/common/lab-rules'
 import type { RecordedCluster } from '#tools/lab/recording'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
+import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import type { EventSpan } from '../time-axis'
 
 /** The maximum number of client rows. Further clients share the last row. */

@@ -11,9 +11,9 @@ import { dropAndWait } from '#test/support/operated'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readPairs } from '#tools/inspection/keys/pair-page'
-import { exportRows } from '#tools/inspection/row-files/export-rows'
 import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { readTableDetail } from '#tools/inspection/tables/tables'
+import { exportRows } from '#tools/row-files/export-rows'
 import { CommandLine } from '../support'
 
 const { txnBatchRollback, txnCommit, txnGc, txnPessimisticLock } = StoreService.method

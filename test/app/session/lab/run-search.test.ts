@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { CurrentSearch } from '#app/session/lab/current-search'
 import { RunSearch } from '#app/session/lab/lab-search'
 import { fakeLab } from '#test/support/fake-lab'
-import type { CheckName } from '#tools/lab/common/lab-rules'
 import type { StartLabThread } from '#tools/lab/lab-thread'
+import type { CheckName } from '#tools/simulation/common/rules'
 
 type Report = (text: string, actions: number) => Promise<unknown>
 

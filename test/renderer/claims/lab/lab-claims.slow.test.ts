@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { en } from '#renderer/locales/en'
 import { isThorough } from '#test/support/thorough'
-import { checkNames } from '#tools/lab/common/lab-rules'
+import { checkNames } from '#tools/simulation/common/rules'
 import { ClaimCheck } from '../claim'
 import { labClaims } from './lab-claims'
 import { LabPlayer } from './lab-player'

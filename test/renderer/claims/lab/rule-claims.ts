@@ -1,6 +1,6 @@
 import { en } from '#renderer/locales/en'
-import { ruleNames, ruleOf, type RuleName } from '#tools/lab/common/lab-rules'
 import { verdictNameOf, type VerdictName } from '#tools/lab/common/lab-verdicts'
+import { ruleNames, ruleOf, type RuleName } from '#tools/simulation/common/rules'
 import type { Said } from '../claim'
 import type { TrueAction } from '../true-run'
 import { idOf } from '../truth'

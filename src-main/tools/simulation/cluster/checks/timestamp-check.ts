@@ -5,7 +5,7 @@ import type { LocalMessage } from '#database/rpc/local/local-message'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { MetaService, TsoResponseSchema } from '#proto/dingodb/meta_pb'
-import type { CheckName } from '#tools/lab/common/lab-rules'
+import type { CheckName } from '#tools/simulation/common/rules'
 
 const TSO_METHOD = methodName(MetaService.method.tsoService)
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { ImportCounter } from '#tools/inspection/row-files/common/import-counter'
-import { formatTimeLeft, RowMeter } from '#tools/inspection/row-files/common/row-meter'
+import { ImportCounter } from '#tools/row-files/common/import-counter'
+import { formatTimeLeft, RowMeter } from '#tools/row-files/common/row-meter'
 
 describe('the progress of an import or export', () => {
   it('has a rate and a time left after one second', () => {

@@ -4,10 +4,10 @@ import type { Cell } from '#database/model/rows/cells'
 import { decodeRow } from '#database/model/rows/decode-row'
 import { encodeRow } from '#database/model/rows/encode-row'
 import { formatOf, hex } from '#test/database/model/rows/support'
-import { detectDialect } from '#tools/inspection/row-files/common/detect-dialect'
-import { cellsOfPair, pairFormat, pairOfCells, type FileTable } from '#tools/inspection/row-files/common/file-table'
-import { readRows, type FileRow } from '#tools/inspection/row-files/common/read-rows'
-import { createRowWriter } from '#tools/inspection/row-files/common/write-rows'
+import { detectDialect } from '#tools/row-files/common/detect-dialect'
+import { cellsOfPair, pairFormat, pairOfCells, type FileTable } from '#tools/row-files/common/file-table'
+import { readRows, type FileRow } from '#tools/row-files/common/read-rows'
+import { createRowWriter } from '#tools/row-files/common/write-rows'
 
 const columns = [
   'id BIGINT KEY',

@@ -6,7 +6,7 @@ import { wrapChannels } from '#database/rpc/rpc-channel'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 // A simulated clock would not wait while the export loads its code.
-import '#tools/inspection/row-files/export-rows'
+import '#tools/row-files/export-rows'
 
 const WRITES = new Set(['KvBatchPut', 'KvBatchPutIfAbsent', 'TxnPrewrite'])
 

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { detectDialect, dialectFromFileName } from '#tools/inspection/row-files/common/detect-dialect'
-import { decodeChunks } from '#tools/inspection/row-files/common/file-text'
+import { detectDialect, dialectFromFileName } from '#tools/row-files/common/detect-dialect'
+import { decodeChunks } from '#tools/row-files/common/file-text'
 
 const rows = Array.from({ length: 20_000 }, (_, id) => `${id};中\n`).join('')
 const packed = gzipSync(rows)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { RefusedRowGroups } from '#tools/inspection/row-files/common/refused-row-groups'
+import { RefusedRowGroups } from '#tools/row-files/common/refused-row-groups'
 
 it('groups errors without a translation by their message', () => {
   const refusals = new RefusedRowGroups()

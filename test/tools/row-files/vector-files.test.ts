@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import type { VectorIndexDefinition } from '#database/model/vector-index'
-import { detectDialect } from '#tools/inspection/row-files/common/detect-dialect'
-import { parsePastedVector } from '#tools/inspection/row-files/common/parse-vectors'
-import { readVectors } from '#tools/inspection/row-files/common/read-vectors'
-import { parseVectorRow, vectorRowJson } from '#tools/inspection/row-files/common/vector-json'
+import { detectDialect } from '#tools/row-files/common/detect-dialect'
+import { parsePastedVector } from '#tools/row-files/common/parse-vectors'
+import { readVectors } from '#tools/row-files/common/read-vectors'
+import { parseVectorRow, vectorRowJson } from '#tools/row-files/common/vector-json'
 
 const scalarSchema = [{ key: 'zip', type: 'STRING', isSpedUp: false }] as const
 const index: VectorIndexDefinition = { type: 'flat', metric: 'l2', dimension: 2, scalarSchema }

@@ -1,6 +1,6 @@
 import { setImmediate as settled } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { importBatches } from '#tools/inspection/row-files/common/import-batches'
+import { importBatches } from '#tools/row-files/common/import-batches'
 
 /** Each character is the key of a row, on a line of its own. The test ends the writes. */
 function feeding(batches: ReadonlyArray<string | Error>, fromLine?: number) {

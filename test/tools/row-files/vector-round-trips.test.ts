@@ -8,7 +8,7 @@ import { IndexService } from '#proto/dingodb/index_pb'
 import { CommandLine } from '#test/app/cli/support'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { parseScalarCells, scalarCellsJson } from '#tools/inspection/row-files/common/vector-json'
+import { parseScalarCells, scalarCellsJson } from '#tools/row-files/common/vector-json'
 
 const TTL_MS = 600_000
 

@@ -4,11 +4,11 @@ import { noBytes } from '#base/bytes/bytes'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import type { RowFilePart } from '#tools/inspection/row-files/export-rows'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { importRows } from '#tools/operations/import-rows'
+import type { RowFilePart } from '#tools/row-files/export-rows'
 // A simulated clock would not wait while the export loads its code.
-import '#tools/inspection/row-files/export-rows'
+import '#tools/row-files/export-rows'
 
 const columns = [
   { name: 'id', sqlType: 'BIGINT' },
