@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { CommandLine } from '../app/cli/support'
 import { RecordedCluster, statesOf } from './recorded-cluster'
 

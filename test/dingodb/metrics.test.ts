@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { clusterFactsOf } from '#tools/inspection/regions/region-facts'
 import { CommandLine } from '../app/cli/support'
 import { RecordedCluster } from './recorded-cluster'

@@ -7,7 +7,7 @@ import type { SessionView } from '#app/session/session-view'
 import type { Clock } from '#base/env'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { HealthMonitor, type JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import { HealthMonitor, type JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import { closedSession } from './closed-session'
 
 /** Polls a cluster as the program does while a page is open. It is local unless `remote` is given. */

@@ -10,7 +10,7 @@ import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
 import type { Sentences, TextId } from '#locales/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { parseVersionTag } from '#tools/inspection/health/node-versions'
+import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { differentClusterError } from '../session/connections/explain-no-contact'
 import type { KnownConnection } from '../session/connections/saved-connections'
@@ -257,7 +257,7 @@ const interruptible = (cluster: OperatedCluster, signal: AbortSignal): OperatedC
 })
 
 async function askCoordinators(client: ClusterClient, error: SandboxError, signal: AbortSignal): Promise<SandboxError> {
-  const { explainOutage } = await import('#tools/inspection/health/explain-outage')
+  const { explainOutage } = await import('#tools/inspection/nodes/explain-outage')
   return explainOutage(client, error, client.knownCoordinators, signal)
 }
 

@@ -9,7 +9,7 @@ import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secre
 import { remoteClusterTuning } from '#database/rpc/rpc-transport'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
+import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 import { keyViewOf, type TableNames } from '#tools/inspection/keys/key-view'
 import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'

@@ -1,8 +1,8 @@
 import { Emitter } from '#base/emitter'
 import type { Clock, Timer } from '#base/env'
-import type { HealthMonitor, JudgedOverview } from '#tools/inspection/doctor/health-monitor'
-import type { StoreView } from '#tools/inspection/health/overview'
+import type { HealthMonitor, JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import { withLoadPause } from '#tools/inspection/load-pause'
+import type { StoreView } from '#tools/inspection/overview/overview'
 import type { Session } from './session'
 
 const ACTIVE_INTERVAL_MS = 1_000

@@ -5,7 +5,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { text } from '#locales/tools/text'
-import { readStores, runningStoreIds } from '../inspection/health/read-stores'
+import { readStores, runningStoreIds } from '../inspection/nodes/read-stores'
 import { probeLeaders } from '../inspection/regions/probe-leaders'
 import { runningLeader } from '../inspection/regions/region-facts'
 

@@ -6,7 +6,7 @@ import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluste
 import type { NodeFaultKind } from '#database/model/node-fault'
 import { ownNodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
-import type { CoordinatorView, ClusterOverview, StoreView } from '#tools/inspection/health/overview'
+import type { CoordinatorView, ClusterOverview, StoreView } from '#tools/inspection/overview/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { sortTilesByKey } from '../regions/use-region-names'
 

@@ -4,7 +4,7 @@ import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount, formatList, formatTime } from '#renderer/ui/format'
-import type { StoreView } from '#tools/inspection/health/overview'
+import type { StoreView } from '#tools/inspection/overview/overview'
 import { useProblemHeadings, type ProblemTexts } from './problem-messages'
 
 const MAX_NAMED_NODES = 3

@@ -1,7 +1,7 @@
 import { maxOf } from '#base/collections'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { MetricChart, ChartSeries } from './metric-charts'
 
 /** The interval over which nodes average the metrics that they publish. */

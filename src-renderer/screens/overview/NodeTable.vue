@@ -20,7 +20,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatBytes, formatCount, formatTime } from '#renderer/ui/format'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
-import { FULL_DISK_RATIO } from '#tools/inspection/health/common/verdict'
+import { FULL_DISK_RATIO } from '#tools/inspection/diagnosis/common/verdict'
 
 /**
  * Lists the stores and coordinators, with action menus in a local cluster. Arrow keys select a store, and Enter shows

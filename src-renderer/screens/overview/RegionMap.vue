@@ -8,7 +8,7 @@ import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { useRowProblems } from '#renderer/parts/regions/region-problems'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatList } from '#renderer/ui/format'
-import type { RemoteOverview, TableSquares } from '#tools/inspection/health/remote-overview'
+import type { RemoteOverview, TableSquares } from '#tools/inspection/overview/remote-overview'
 import { layOutSquares, squarePosition, squareAt, TABLE_NAME_PX } from './region-map-layout'
 
 /** Draws one square per region, on a canvas because there can be thousands. */

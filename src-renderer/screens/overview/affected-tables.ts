@@ -3,7 +3,7 @@ import { regionSquareStates } from '#database/model/region-choices'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { formatList } from '#renderer/ui/format'
 import type { DifferenceKind } from '#tools/inspection/comparison/common/region-differences'
-import type { RemoteOverview } from '#tools/inspection/health/remote-overview'
+import type { RemoteOverview } from '#tools/inspection/overview/remote-overview'
 import type { RegionKeys } from '#tools/inspection/regions/region-keys'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 

@@ -4,7 +4,7 @@ import type { HealthIssue } from '#renderer/parts/problems/use-health-issues'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatTime } from '#renderer/ui/format'
-import type { RemoteOverview } from '#tools/inspection/health/remote-overview'
+import type { RemoteOverview } from '#tools/inspection/overview/remote-overview'
 
 const MAX_SENTENCES = 2
 

@@ -1,5 +1,5 @@
 import { nodeNamesOf } from '#database/model/node-names'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { Entity } from '../entity'
 
 /** The number of hex digits after which a key's label is truncated. */

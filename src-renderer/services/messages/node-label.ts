@@ -1,5 +1,5 @@
 import { ownNodeNames } from '#database/model/node-names'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import { entityLabel } from './entity-label'
 
 /**

@@ -4,7 +4,7 @@ import { RegionMapSchema } from '#proto/dingodb/common_pb'
 import { GetRegionMapResponseSchema } from '#proto/dingodb/coordinator_pb'
 import type { TxnScanLockRequest } from '#proto/dingodb/store_pb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { answerWith, endlessKeys, setUp } from './hostile-cluster'
 
 it('stops reading locks that are too large together, and says so', async () => {

@@ -27,7 +27,7 @@ await Promise.all([
   import('#tools/inspection/saved-cluster/open-saved-cluster'),
   import('#tools/inspection/cluster-reader'),
   import('#app/cli/rows/key-versions'),
-  import('#tools/inspection/health/explain-outage'),
+  import('#tools/inspection/nodes/explain-outage'),
   import('#app/session/connections/cluster-route'),
   import('#app/session/connections/fall-back-to-stores'),
   import('#app/files/file-writer'),

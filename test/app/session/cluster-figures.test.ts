@@ -8,7 +8,7 @@ import type { SessionView } from '#app/session/session-view'
 import { Emitter } from '#base/emitter'
 import { SimulatedClock } from '#base/env/simulated'
 import { GetMetricsResponseSchema, type GetMetricsResponse } from '#proto/sandbox/inspection_pb'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 
 class SwitchedSession {

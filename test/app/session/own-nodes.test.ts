@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { hasOwnNodes } from '#app/session/own-nodes'
-import { parseVersionTag } from '#tools/inspection/health/node-versions'
+import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 
 it.each([
   ['dingodb-store-sandbox-v1.0.0', true],

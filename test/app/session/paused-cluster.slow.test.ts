@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from 'vitest'
 import type { TracingState } from '#database/tracing/tracing-views'
 import { SimulatedProgram, type PageCall } from '#test/renderer/claims/live/simulated-program'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { getRequest, putRequest } from '#tools/stepping/common/composed-request'
 

@@ -8,7 +8,7 @@ import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { realEnv } from '#base/env/real'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 
 let userDataDirectory: string
 let cluster: FakeDingoDB

@@ -1,5 +1,5 @@
 import { overviewCoverage } from '#test/support/coverage'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { RangeEnd, RegionRow } from '#tools/inspection/regions/region-row'
 import type { RegionRowsPage, RegionRowsQuery } from '#tools/inspection/regions/region-rows'
 

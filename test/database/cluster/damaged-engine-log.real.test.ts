@@ -7,7 +7,7 @@ import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabili
 import { keyOf } from '#test/support/raft-region'
 import { nightly, onlyNightly } from '#test/support/thorough'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { temporaryDirectory } from '../raw-engines/support/fixtures'
 import { RealCluster } from './real-cluster'
 

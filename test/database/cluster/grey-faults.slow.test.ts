@@ -6,9 +6,9 @@ import { operated } from '#test/support/operated'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { findNodeFailures, UnresponsiveStoreTracker } from '#tools/inspection/last-hour/find-failures'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { transferLeader } from '#tools/operations/steps/transfer-leader'
 
 const HOUR_MS = 3_600_000

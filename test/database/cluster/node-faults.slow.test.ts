@@ -11,7 +11,7 @@ import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { CommandLine } from '#test/app/cli/support'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 
 const STORE = 20_001

@@ -7,7 +7,7 @@ import { ServiceRegistry } from '#database/rpc/service-registry'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { PushService } from '#proto/dingodb/push_pb'
 import { TestCluster } from '#test/support/test-cluster'
-import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const C1 = 22_001

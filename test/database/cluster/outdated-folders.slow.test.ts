@@ -4,7 +4,7 @@ import { readClusterRecord } from '#database/cluster/cluster-record'
 import { nodeConfigs } from '#database/cluster/node-configs'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
-import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const STORES = [20_001, 20_002, 20_003] as const

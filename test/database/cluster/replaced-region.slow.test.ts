@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Disk } from '#base/env'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { TestCluster } from '#test/support/test-cluster'
-import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 
 const C1 = 22_001
 const bytes = (text: string) => new TextEncoder().encode(text)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { bestMatches } from '#renderer/shell/search/best-matches'
 import { unlistedRegionItems, clusterItems } from '#renderer/shell/search/navigation-items'
 import { keySearches, parseHexKey } from '#renderer/shell/search/typed-keys'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
 
 const tables = [{ tableId: 60001, name: 'users', schema: 'DINGO' }] as unknown as readonly TableNode[]

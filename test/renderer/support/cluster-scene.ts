@@ -1,9 +1,9 @@
 import type { SessionView } from '#app/session/session-view'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
 import { overviewCoverage } from '#test/support/coverage'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
-import { verdictOf, type Evidence } from '#tools/inspection/health/common/verdict'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import { verdictOf, type Evidence } from '#tools/inspection/diagnosis/common/verdict'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { closedSession } from './fake-api'
 

@@ -2,7 +2,7 @@ import { onTestFinished } from 'vitest'
 import { SimulatedClock } from '#base/env/simulated'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { FakeDingoDB, type FakeDingoDBOptions } from './fake-dingodb'
 import { needsLocks, troubles, type Trouble } from './troubles'
 

@@ -8,7 +8,7 @@ import { storeOf } from '#database/rpc/messages/store'
 import { RegionSchema, StoreMetricsSchema, StoreSchema } from '#proto/dingodb/common_pb'
 import { GetCoordinatorMapResponseSchema } from '#proto/dingodb/coordinator_pb'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 
 /** With coordinators that can be silenced. */
 function someCluster() {

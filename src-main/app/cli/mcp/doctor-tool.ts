@@ -1,5 +1,5 @@
 import { NodeNames } from '#database/model/node-names'
-import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
 import { connectAndDiagnose, connectionHint } from '../doctor/doctor-command'
 import { clusterLink, quoteUntrusted, sanitizeLine } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'

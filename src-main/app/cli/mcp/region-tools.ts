@@ -10,7 +10,7 @@ import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '#databa
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { examineRegion, quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/doctor/examine'
+import { examineRegion, quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/diagnosis/examine'
 import { readLogPage, type RaftLogEntryView } from '#tools/inspection/regions/raft-log'
 import {
   readRegionDetail,

@@ -11,8 +11,8 @@ import type { Store } from '#database/model/store'
 import { text } from '#locales/tools/text'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import { describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
-import { ignoreCallFailure } from '../health/failure-coverage'
-import { contactStore } from '../health/store-identity'
+import { ignoreCallFailure } from '../coverage'
+import { contactStore } from '../nodes/store-identity'
 
 /** braft compacts a log only up to its previous snapshot, so it can take two, and a store answers before it has saved one. */
 const MAX_SNAPSHOTS = 5

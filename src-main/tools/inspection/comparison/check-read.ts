@@ -12,8 +12,8 @@ import type { ClusterSnapshot, RegionRead } from '#database/client/cluster-snaps
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { ignoreCallFailure } from '../coverage'
 import { foldersOf } from '../folder-source'
-import { ignoreCallFailure } from '../health/failure-coverage'
 import { splitByRegion, type RegionPart } from '../regions/split-by-region'
 import type { Catalogue } from '../tables/catalogue'
 import {

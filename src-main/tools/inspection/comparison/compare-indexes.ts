@@ -3,7 +3,7 @@ import type { NodeInspection } from '#database/client/inspection-client'
 import type { IndexSummary } from '#database/model/index-summary'
 import type { MappedRegion } from '#database/model/mapped-region'
 import type { ClusterMaps } from '../cluster-reader'
-import { ignoreCallFailure } from '../health/failure-coverage'
+import { ignoreCallFailure } from '../coverage'
 import { VectorCounter } from '../vectors/count-vectors'
 import {
   queryIndexStates,

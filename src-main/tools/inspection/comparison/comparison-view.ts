@@ -1,7 +1,7 @@
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
-import type { ComparisonCheck, CoverageOf } from '../health/common/checks'
+import type { ComparisonCheck, CoverageOf } from '../diagnosis/common/checks'
 import type { KeyView } from '../keys/key-view'
 import { createLockWaitBudget, readLockWaits } from '../transactions/lock-waits'
 import { readOldLocks, type OldLockHolder } from '../transactions/old-locks'

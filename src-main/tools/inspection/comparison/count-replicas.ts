@@ -13,9 +13,9 @@ import { text } from '#locales/tools/text'
 import { RaftNodeState, StoreRegionState } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
-import { ignoreCallFailure } from '../health/failure-coverage'
-import { readStores, runningStoreIds } from '../health/read-stores'
-import { contactStore } from '../health/store-identity'
+import { ignoreCallFailure } from '../coverage'
+import { readStores, runningStoreIds } from '../nodes/read-stores'
+import { contactStore } from '../nodes/store-identity'
 
 /** The size of one replica. */
 export interface ReplicaCount {

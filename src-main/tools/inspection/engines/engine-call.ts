@@ -1,8 +1,8 @@
 import { decodeMessage } from '#database/rpc/messages/decode-message'
 import { WatchEngineCallsResponseSchema, type EngineCall, type EngineCallKey } from '#proto/sandbox/inspection_pb'
 import type { ClusterReader } from '../cluster-reader'
-import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, keyViewOf, type TableNames } from '../keys/key-view'
+import { inspectNode } from '../nodes/inspect-node'
 
 /** A call of a store's raw engine. */
 export interface EngineCallView {

@@ -4,10 +4,10 @@ import { partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { timestampWallMs } from '#database/model/keys/timestamp'
 import type { ColumnFamily, GetEngineResponse, KeyPlace as Place, TableFile } from '#proto/sandbox/inspection_pb'
 import type { ClusterReader } from '../cluster-reader'
-import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, keyViewOf, plainFormOf, type KeyView, type TableNames } from '../keys/key-view'
 import { type KeyInput, possibleKeysOf } from '../keys/keyspace'
 import { storeKeysOf, typedRowKeys } from '../keys/typed-key'
+import { inspectNode } from '../nodes/inspect-node'
 import { findRegionOfKey } from '../regions/region-of-key'
 
 /** The state of a node's raw engine. Values that the engine does not report are undefined. */

@@ -4,8 +4,8 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'
 import type { ClusterReader } from '../cluster-reader'
 import { describeStoredValue } from '../comparison/differing-row'
-import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey } from '../keys/key-view'
+import { inspectNode } from '../nodes/inspect-node'
 import { KeyCallSearch, type FoundKeyCalls } from './key-call-search'
 
 /** A key as the raw engine of one node stores it. */

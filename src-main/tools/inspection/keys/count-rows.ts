@@ -1,7 +1,7 @@
 import { ReadPoints } from '#database/client/read-points'
 import type { KeyRange } from '#database/model/key-range'
 import type { ClusterReader } from '../cluster-reader'
-import { inspectNode } from '../health/inspect-node'
+import { inspectNode } from '../nodes/inspect-node'
 
 const TIMEOUT_MS = 3_000
 

@@ -5,7 +5,7 @@ import {
   type FolderCondition,
   type NodeFaultCondition,
 } from '#database/client/common/cluster-conditions'
-import type { ClusterOverview, StoreView } from '../health/overview'
+import type { ClusterOverview, StoreView } from '../overview/overview'
 import type { FailureKind, HourFinding } from './common/last-hour'
 
 /** A failure in one overview. */

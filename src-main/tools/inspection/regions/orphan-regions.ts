@@ -5,8 +5,8 @@ import type { Region } from '#database/model/region'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { Errno } from '#proto/dingodb/error_pb'
-import { ignoreCallFailure } from '../health/failure-coverage'
-import { contactStore } from '../health/store-identity'
+import { ignoreCallFailure } from '../coverage'
+import { contactStore } from '../nodes/store-identity'
 
 const STORE_TIMEOUT_MS = 3_000
 

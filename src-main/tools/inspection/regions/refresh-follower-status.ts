@@ -1,8 +1,8 @@
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import type { Store } from '#database/model/store'
-import { runningStoreIds } from '../health/read-stores'
-import { contactStore } from '../health/store-identity'
 import type { RegionReport, StoreReport } from '../metrics/report-reducer'
+import { runningStoreIds } from '../nodes/read-stores'
+import { contactStore } from '../nodes/store-identity'
 import { replicaRaftOf, storeIdLookup } from './replica-raft'
 
 /** The maximum number of regions to query on one store. The others are updated by its next report. */

@@ -2,7 +2,7 @@ import type { ClusterClient, OperationOptions } from '#database/client/cluster-c
 import type { Region } from '#database/model/region'
 import { epochMessage } from '#database/rpc/messages/region'
 import { IndexService } from '#proto/dingodb/index_pb'
-import { ignoreCallFailure } from '../health/failure-coverage'
+import { ignoreCallFailure } from '../coverage'
 import { VectorCounter } from '../vectors/count-vectors'
 import { queryIndexStates } from '../vectors/query-index-states'
 import type { ResponseRecorder } from './response-recorder'

@@ -5,7 +5,7 @@ import type { Store } from '#database/model/store'
 import { text } from '#locales/tools/text'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
-import { contactStore } from '../health/store-identity'
+import { contactStore } from '../nodes/store-identity'
 
 /** A store to read, with the maps that list it. */
 export interface StoreSource {

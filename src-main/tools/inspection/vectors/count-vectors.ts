@@ -8,7 +8,7 @@ import { vectorIdRangeOf } from '#database/model/keys/vector-key'
 import type { Region } from '#database/model/region'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { ClusterMaps } from '../cluster-reader'
-import { ignoreCallFailure } from '../health/failure-coverage'
+import { ignoreCallFailure } from '../coverage'
 import type { RegionFacts } from '../regions/region-facts'
 import { queryIndexStates, mergeIndexSummaries } from './query-index-states'
 

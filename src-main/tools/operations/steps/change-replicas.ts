@@ -17,7 +17,7 @@ import {
   describeUncounted,
   type ReplicaCounts,
 } from '#tools/inspection/comparison/count-replicas'
-import { readStores, runningStoreIds } from '#tools/inspection/health/read-stores'
+import { readStores, runningStoreIds } from '#tools/inspection/nodes/read-stores'
 import { type OperatedCluster, writerOf } from '../operated-cluster'
 import { requireEqualCounts, type RowCheckOptions } from './check-change'
 import { type FollowOptions, type JobOutcome, requestOptions, followLatestJob, followJob } from './follow-job'

@@ -22,7 +22,7 @@ import {
   describeUncounted,
   type ReplicaCounts,
 } from '#tools/inspection/comparison/count-replicas'
-import { readStores, runningStoreIds } from '#tools/inspection/health/read-stores'
+import { readStores, runningStoreIds } from '#tools/inspection/nodes/read-stores'
 import type { CallerOptions } from '../operated-cluster'
 
 /** The time within which the stores report a change to the coordinators. */

@@ -1,4 +1,4 @@
-import type { StoreView } from '#tools/inspection/health/overview'
+import type { StoreView } from '#tools/inspection/overview/overview'
 import type { RegionDetail, ReplicaFields, ReplicaView } from '#tools/inspection/regions/region-detail'
 import type { FieldRow } from '../field-row'
 

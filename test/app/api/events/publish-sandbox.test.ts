@@ -8,7 +8,7 @@ import type { SessionView } from '#app/session/session-view'
 import { absentPart } from '#test/support/absent-part'
 import { closedSession } from '#test/support/closed-session'
 import { openTestSandbox, type TestSandbox } from '#test/support/test-sandbox'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 
 let world: TestSandbox
 let hub: EventHub

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { ClusterClient } from '#database/client/cluster-client'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
+import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 import { SCHEMA_VERSIONS_RANGE } from '#tools/inspection/tables/sql-catalogue-keys'
 import { CommandLine } from '../support'
 

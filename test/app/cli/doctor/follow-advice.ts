@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
 
 type Run = (
   command: string,

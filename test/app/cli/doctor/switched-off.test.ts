@@ -5,7 +5,7 @@ import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import type { Release } from '#test/support/fake-dingodb/releases'
 import { useInlineGzip } from '#test/support/inline-gzip'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { CommandLine } from '../support'
 
 const SPLIT = 'FLAGS_region_enable_auto_split'

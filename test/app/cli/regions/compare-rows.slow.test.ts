@@ -10,7 +10,7 @@ import { RawWriteBatch, type RawWriteOperation } from '#database/raw-engines/raw
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
-import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { CommandLine } from '../support'
 

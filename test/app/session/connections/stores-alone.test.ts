@@ -6,8 +6,8 @@ import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-view
 import { ClusterClient } from '#database/client/cluster-client'
 import { CommandLine } from '#test/app/cli/support'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { verdictOf } from '#tools/inspection/health/common/verdict'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { verdictOf } from '#tools/inspection/diagnosis/common/verdict'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { RemoteWorld } from './remote-world'
 
 const COORDINATOR_ID = 22_001

@@ -10,7 +10,7 @@ import { closedSession, apiError, FakeApi } from '#test/renderer/support/fake-ap
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
 import { remoteSession } from '#test/renderer/support/remote-session'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 
 let api: FakeApi
 let keyspace: FakeKeyspace

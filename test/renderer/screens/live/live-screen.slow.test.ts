@@ -15,7 +15,7 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { FakeLiveLog, pausedAt, someProgress } from '#test/renderer/support/fake-live-log'
-import type { ClusterOverview } from '#tools/inspection/health/overview'
+import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { LessonProgress } from '#tools/lessons/lesson'
 
 const atCommit = pausedAt('raftNode.commit')

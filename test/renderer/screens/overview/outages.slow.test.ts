@@ -12,8 +12,8 @@ import type { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { outages, type Outage } from '#test/support/fake-dingodb/outages'
 import { expectTrueVerdicts, smallCluster, type Said } from '#test/support/fake-dingodb/watch-outage'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { HealthMonitor } from '#tools/inspection/doctor/health-monitor'
-import { readRemoteOverview } from '#tools/inspection/health/remote-overview'
+import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
+import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 
 /** Enough for the page's own requests to a cluster that answers. */

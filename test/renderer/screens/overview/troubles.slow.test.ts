@@ -14,7 +14,7 @@ import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { verdicts } from '#test/support/fake-dingodb/verdicts'
 import { readComparison, type ComparisonView } from '#tools/inspection/comparison/comparison-view'
-import { readRemoteOverview } from '#tools/inspection/health/remote-overview'
+import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 
 /** Opens Overview on a healthy cluster. Then the trouble begins. */

@@ -9,7 +9,7 @@ import { judged, someOverview, someSession, someTile } from '#test/renderer/supp
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { answerEvents } from '#test/renderer/support/region-changes'
 import { overviewCoverage } from '#test/support/coverage'
-import type { JudgedOverview } from '#tools/inspection/doctor/health-monitor'
+import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import { someDetail, someFields } from './some-detail'
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 
 it('names the keys of each region, also after a split within a partition', async () => {
   const cluster = new FakeCluster()

@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf'
 import { StoreMetricsSchema, type RegionMetrics } from '#proto/dingodb/common_pb'
-import type { CoordinatorList } from '#tools/inspection/health/coordinator-list'
 import { ReportReducer, type StoreReport } from '#tools/inspection/metrics/report-reducer'
+import type { CoordinatorList } from '#tools/inspection/nodes/coordinator-list'
 import { storeIdLookup } from '#tools/inspection/regions/replica-raft'
 
 export const noCoordinators: CoordinatorList = {

@@ -3,8 +3,8 @@
 
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
-import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
-import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
 import type { FinalAccident } from '../actions'
 import type { RunParts } from '../run-parts'
 import { timeLimitsOf } from '../time-limits'

@@ -5,9 +5,9 @@ import { rowLockedError } from '#database/client/transactions/transaction-errors
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { diagnoseCluster } from '#tools/inspection/doctor/diagnose'
-import type { DoctorFinding } from '#tools/inspection/doctor/findings'
-import { MAX_TSO_LEAD_MS } from '#tools/inspection/health/read-conditions'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
+import { MAX_TSO_LEAD_MS } from '#tools/inspection/diagnosis/read-conditions'
 import type { RunParts } from '../run-parts'
 import { advisedNodeIds, performSteps } from './perform-advice'
 
