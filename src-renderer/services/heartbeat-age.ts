@@ -13,11 +13,11 @@ export function useHeartbeatAge(): (ageMs: number) => string {
   const session = useSessionStore()
   return (ageMs) => {
     if (ageMs < FRESH_MS) {
-      return session.isSaved
+      return session.capabilities.recorded
         ? t('savedCluster.justBeforeSaving')
         : t('cluster.heartbeatFresh', { seconds: FRESH_MS / 1000 })
     }
-    return t(session.isSaved ? 'savedCluster.beforeSaving' : 'cluster.ago', {
+    return t(session.capabilities.recorded ? 'savedCluster.beforeSaving' : 'cluster.ago', {
       age: formatExactAge(ageMs, locale.value),
     })
   }

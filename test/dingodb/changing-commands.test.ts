@@ -129,7 +129,7 @@ describe('the actions of the window, in DingoDB', () => {
     await run('table create pairs')
     await run('table import pairs -', { input: 'key,value\na,1\nz,2\n' })
     const client = cluster.client()
-    const reader = new ClusterReader(() => client, clock)
+    const reader = new ClusterReader({ kind: 'local', client }, clock)
     const changes = new ClusterRegionChanges(reader)
     async function expectDone(begun: Promise<RegionJob>): Promise<void> {
       const { jobId } = await clock.finish(begun)

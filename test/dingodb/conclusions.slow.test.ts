@@ -19,11 +19,7 @@ async function doctor(cluster: RecordedCluster): Promise<readonly string[]> {
 /** The conclusions on the screens Overview and Regions. */
 async function screens(cluster: RecordedCluster): Promise<string> {
   const client = cluster.client()
-  const reader = new ClusterReader(
-    () => client,
-    cluster.clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, cluster.clock)
   const overviews = new OverviewReader(reader)
   const { coordinators, stores, concerns, ...overview } = await cluster.clock.finish(overviews.read())
   expect(coordinators.filter(({ isLeader }) => isLeader)).toHaveLength(1)

@@ -9,7 +9,9 @@ it('lets a store of DingoDB that was down during a forced drop delete its rows w
   await clock.finish(cluster.stop(store))
   await clock.advance(60_000)
   const client = cluster.client({ readOnly: false })
-  await clock.finish(dropRegion(new ClusterReader(() => client, clock), CHANGED_REGION_ID, { force: true }))
+  await clock.finish(
+    dropRegion(new ClusterReader({ kind: 'local', client }, clock), CHANGED_REGION_ID, { force: true }),
+  )
   expect([...store.undeletedRegionIds]).toEqual([CHANGED_REGION_ID])
   await clock.finish(cluster.start(store))
   await clock.advance(10_000)

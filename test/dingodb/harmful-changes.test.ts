@@ -16,7 +16,7 @@ async function open() {
   const client = cluster.client()
   return {
     ...opened,
-    changes: new ClusterRegionChanges(new ClusterReader(() => client, clock)),
+    changes: new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock)),
     endedNodes: () => cluster.nodes.filter(({ stoppedAtMs }) => stoppedAtMs !== undefined).map(({ id }) => id),
   }
 }

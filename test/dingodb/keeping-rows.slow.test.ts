@@ -26,7 +26,7 @@ async function splitTable(namespace = 'r') {
 
 function windowChanges(cluster: FakeDingoDB): ClusterRegionChanges {
   const client = cluster.client()
-  return new ClusterRegionChanges(new ClusterReader(() => client, cluster.clock))
+  return new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, cluster.clock))
 }
 
 /** Adds a row and a log entry at each interval. Followers are one entry behind, and each count takes 10 ms. */
@@ -254,11 +254,7 @@ describe('"region compare --rows" in DingoDB', () => {
   it('works on a read-only connection', async () => {
     const { clock, cluster } = await clusterToChange()
     const client = cluster.client({ readOnly: true })
-    const reader = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined }),
-    )
+    const reader = new ClusterReader({ kind: 'remote', client }, clock)
     expect(await clock.finish(compareReplicaRows(reader, { regionId: 1_055 }))).toMatchObject([{ outcome: 'equal' }])
   })
 })

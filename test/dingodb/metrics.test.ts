@@ -7,11 +7,7 @@ import { RecordedCluster } from './recorded-cluster'
 
 function readerOf(cluster: RecordedCluster): ClusterReader {
   const client = cluster.client()
-  return new ClusterReader(
-    () => client,
-    cluster.clock,
-    () => ({ timeZone: undefined }),
-  )
+  return new ClusterReader({ kind: 'remote', client }, cluster.clock)
 }
 
 async function figures(file: string): Promise<Record<number, readonly unknown[]>> {

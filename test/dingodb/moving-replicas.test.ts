@@ -116,7 +116,7 @@ describe('moving a replica of DingoDB in the window', () => {
   async function begun() {
     const { clock, cluster, region } = await clusterToChange()
     const client = cluster.client()
-    const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
+    const changes = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock))
     const first = await clock.finish(
       changes.start({ kind: 'move', regionId: CHANGED_REGION_ID, from: 20_003, to: 20_004 }),
     )

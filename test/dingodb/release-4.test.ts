@@ -118,11 +118,7 @@ describe('the recorded answers of DingoDB 4.0.0', () => {
   it.each(states)('lead to the right conclusions in "%s" with %o', async (state, others, problems, first) => {
     const { clock, cluster } = await replay(state, others)
     const client = cluster.client({ readOnly: true })
-    const reader = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined }),
-    )
+    const reader = new ClusterReader({ kind: 'remote', client }, clock)
     const { conditions, concerns } = await clock.finish(new OverviewReader(reader).read())
     expect(conditions.map(({ kind }) => kind)).toEqual(problems.filter((kind) => /read-only|gc/.test(kind)))
     expect(concerns).toMatchObject({ 'no-leader': 0, degraded: state === 'store-killed' ? 51 : 0 })

@@ -14,6 +14,8 @@ it('prints the records of the stores of DingoDB that answer', async () => {
 it("does not count a replica's present state among its earlier ones", async () => {
   const { clock, cluster } = await clusterToChange()
   const client = cluster.client()
-  const { replicas } = await clock.finish(readRegionDetail(new ClusterReader(() => client, clock), CHANGED_REGION_ID))
+  const { replicas } = await clock.finish(
+    readRegionDetail(new ClusterReader({ kind: 'local', client }, clock), CHANGED_REGION_ID),
+  )
   expect(replicas[0]).toMatchObject({ fields: { state: 'NORMAL' }, earlierStates: ['NEW'] })
 })

@@ -33,7 +33,7 @@ async function setUp(namespace = 'r') {
     return outcome
   }
   const client = cluster.client({ readOnly: true })
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const keyspace = new ClusterKeyspaceViews(reader)
   return {
     clock,
@@ -259,8 +259,8 @@ describe('the comparison of replicas after a read from DingoDB', () => {
       answers['Debug'] = () => ({ regionActualMetrics: { regionMetricses: [{ rowCount: BigInt(id) }] } })
     for (const command of ['table export V --scalars', 'scan --table V --count'])
       expect((await run(command)).stderr).toContain('lacks rows')
-    const { indexId } = await clock.finish(reader.client().vectors.table('V'))
-    const lastPage = new ClusterVectors(reader, reader.client).page(indexId, 1n, 10)
+    const { indexId } = await clock.finish(reader.client.vectors.table('V'))
+    const lastPage = new ClusterVectors(reader).page(indexId, 1n, 10)
     await expect(clock.finish(lastPage)).rejects.toThrow(/lacks rows/)
   })
 

@@ -100,7 +100,7 @@ describe('store show on DingoDB', () => {
 it('concludes nothing about the coordinators from maps that the stores have given', async () => {
   const { clock, cluster } = await open()
   const client = cluster.client()
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const outage = { kind: 'coordinator-outage', answering: [], silent: [], knowsAll: false } as const
   const maps = { ...(await clock.finish(reader.maps())), regions: [], outage }
   for (const coordinator of cluster.coordinators) await cluster.stop(coordinator)
@@ -124,7 +124,7 @@ it('asks a store only for the records of one page', async () => {
       return channel.unary(method, request, options)
     }),
   )
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const source = storeSource(reader, { maps: await clock.finish(reader.maps()) }, 20_001)
   askedIds.length = 0
   await clock.finish(readStoreRecords(source, { offset: 1, limit: 2 }))

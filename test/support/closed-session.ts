@@ -1,4 +1,5 @@
 import type { SessionView } from '#app/session/session-view'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 
 export const closedSession: SessionView = {
   phase: 'closed',
@@ -17,6 +18,6 @@ export const closedSession: SessionView = {
   needsRepair: false,
   writeLoad: undefined,
   warnings: [],
-  capabilities: { control: false, pause: false, write: false, inspect: false },
+  capabilities: { ...capabilitiesOf({ kind: 'local' }), control: false, write: false, inspect: false },
   error: undefined,
 }

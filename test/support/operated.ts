@@ -5,7 +5,7 @@ import { findTableToDrop } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 
 /** The cluster of a client, as operations take it. */
-export const operated = (client: ClusterClient): OperatedCluster => new ClusterReader(() => client, client.clock)
+export const operated = (client: ClusterClient): OperatedCluster => new ClusterReader({ kind: 'local', client })
 
 /** Drops a table or vector table, and waits for its stores. */
 export async function dropAndWait(client: ClusterClient, { name }: Pick<DefinedTable, 'name'>, timeoutMs?: number) {

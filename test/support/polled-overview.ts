@@ -12,11 +12,7 @@ import { closedSession } from './closed-session'
 
 /** Polls a cluster as the program does while a page is open. It is local unless `remote` is given. */
 export function pollOverview(clock: Clock, client: ClusterClient, remote?: RemoteCluster) {
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => remote?.view,
-  )
+  const reader = new ClusterReader(remote ?? { kind: 'local', client }, clock)
   const monitor = new HealthMonitor(reader)
   const view = (): SessionView => ({ ...closedSession, phase: 'running', remote: remote?.view })
   let pollCount = 0

@@ -153,7 +153,7 @@ async function runWithClient<Result>(
     const hasOtherWayIn = () =>
       readOnly && savedCluster === undefined && (options.flag('node') || knownStores.length > 0)
     const { signal } = context
-    let tag = savedCluster?.versionTag
+    let tag: string | undefined
     let tableReader: OperatedCluster | undefined
     /** Makes sure that the coordinators answer, and returns the table of `--table` if one call has found it. */
     const reachCoordinators = async () => {
@@ -203,20 +203,11 @@ async function runWithClient<Result>(
         const readers = await import('#tools/inspection/cluster-reader')
         // A coordinator that has sent the table was not asked for its version.
         if (named !== undefined) tag ??= await client.inspection.versionTag({ signal })
-        const remoteSettings = {
-          timeZone: knownConnection?.timeZone,
-          savedAtMs: savedCluster?.savedAtMs,
-          readTimeoutMs: readTimeoutMs(options),
-          version: parseVersionTag(tag ?? ''),
-        }
-        return (reader ??= new readers.ClusterReader(
-          () => client,
-          client.clock,
-          () => remoteSettings,
-        ))
+        const source = savedCluster ?? { kind: 'remote', client, version: parseVersionTag(tag ?? '') }
+        const settings = { timeZone: knownConnection?.timeZone, readTimeoutMs: readTimeoutMs(options) }
+        return (reader ??= new readers.ClusterReader({ ...source, ...settings }))
       }
-      const tables =
-        named === undefined ? await loadReader() : { client: () => client, catalogue: () => Promise.resolve(named) }
+      const tables = named === undefined ? await loadReader() : { client, catalogue: () => Promise.resolve(named) }
       tableReader = tables
       const act = () => action(client, { connection, loadReader, cluster: interruptible(tables, signal), reconnect })
       if (folderNotes === undefined || subject === 'health') return act()

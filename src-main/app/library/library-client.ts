@@ -75,12 +75,7 @@ export function openLibraryClient(
   remote?: { readonly client: ClusterClient; readonly version: string | undefined },
 ): Client {
   const client = remote?.client ?? connectToCluster(env, connection)
-  const facts = remote && { timeZone: undefined, version: remote.version }
-  const reader = new ClusterReader(
-    () => client,
-    client.clock,
-    () => facts,
-  )
+  const reader = new ClusterReader(remote ? { kind: 'remote', ...remote } : { kind: 'local', client })
   const traces = new SerialQueue()
   const parts: TableParts = {
     reader,

@@ -144,7 +144,7 @@ export class LibraryTable implements Table {
 
   async #replace(row: PossibleKeys, expected?: Uint8Array, value?: Uint8Array, ttlMs?: number): Promise<boolean> {
     const key = await this.#whileExisting(findKeyToChange(this.#reader, row))
-    return this.#change(replacePairAtomically(this.#reader.client(), key, expected, value, { ttlMs }), value ?? null)
+    return this.#change(replacePairAtomically(this.#reader.client, key, expected, value, { ttlMs }), value ?? null)
   }
 
   async putMany(pairs: Iterable<readonly [Bytes, Bytes]>, options = {}): Promise<void> {
@@ -172,7 +172,7 @@ export class LibraryTable implements Table {
     const pairs: KeyValue[] = []
     for (const write of writes)
       pairs.push({ key: await this.#whileExisting(findKeyToChange(this.#reader, write)), value: write.value })
-    return this.#change(writePairs(this.#reader.client(), pairs, ttlMs))
+    return this.#change(writePairs(this.#reader.client, pairs, ttlMs))
   }
 
   async get(key: Bytes): Promise<Uint8Array | undefined> {
@@ -222,7 +222,7 @@ export class LibraryTable implements Table {
   }
 
   async *#scanSnapshot(options: ScanOptions | undefined, notes: string[]): AsyncIterableIterator<Row> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const ranges = this.#rangesToScan(options)
     const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required: ranges })
     const verify = async () => {
@@ -247,7 +247,7 @@ export class LibraryTable implements Table {
   }
 
   async regions(): Promise<readonly Region[]> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const { short } = this.#reader.nodeNames
     const regions = await readTableRegions(client, await this.#current())
     const leaderOf = await confirmLeaders(client, regions)
@@ -277,7 +277,7 @@ export class LibraryTable implements Table {
   }
 
   async leaderOf(key: RowKey): Promise<string> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const table = this.#definition
     const keys = isRowKey(table, key) ? keysOfRow(table, key) : keysOf(table, key as Bytes)
     const [storeKey = noBytes] = storeKeysOf(client, keys)
@@ -285,7 +285,7 @@ export class LibraryTable implements Table {
   }
 
   async split(key: RowKey): Promise<number> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const table = await this.#current()
     const storeKey =
       typeof key === 'string'
@@ -303,7 +303,7 @@ export class LibraryTable implements Table {
   ): Promise<void> {
     readOptions(stores, 'move', ['from', 'to'])
     const [from, to] = [stores.from, stores.to].map((node) => (node === undefined ? undefined : readNode(node)))
-    const regions = await readTableRegions(this.#reader.client(), await this.#current())
+    const regions = await readTableRegions(this.#reader.client, await this.#current())
     if (!regions.some(({ entry }) => entry.id === regionId))
       throw new SandboxError(
         'CLIENT_NOT_FOUND',
@@ -327,7 +327,7 @@ export class LibraryTable implements Table {
 
   async drop(): Promise<void> {
     // DingoDB looks for the regions of dropped tables only once a minute.
-    await planDrop(this.#reader, await this.#current()).run({ wait: this.#reader.hasOwnNodes })
+    await planDrop(this.#reader, await this.#current()).run({ wait: this.#reader.capabilities.ownNodes })
     this.#parts.droppedIds.add(this.#found.tableId)
   }
 
@@ -338,7 +338,7 @@ export class LibraryTable implements Table {
   ): AsyncIterableIterator<Row> {
     const ranges = this.#rangesToScan(options)
     const table = this.#definition
-    const keys = this.#reader.client().tables.keys(table)
+    const keys = this.#reader.client.tables.keys(table)
     try {
       for (const range of ranges) {
         for await (const { key, value } of read(range, rangesOfTables([table])))
@@ -355,12 +355,9 @@ export class LibraryTable implements Table {
       typeof key === 'string' ? typedBoundary(this.#definition, key) : key === undefined ? undefined : readBytes(key),
     )
     const table = this.#definition
-    expectDefinition(this.#reader.client(), table)
+    expectDefinition(this.#reader.client, table)
     expectNoDocuments(table)
-    return this.#reader
-      .client()
-      .tables.keys(table)
-      .ranges(start ?? noBytes, end)
+    return this.#reader.client.tables.keys(table).ranges(start ?? noBytes, end)
   }
 
   /** The cluster with the tables that are known already, so that reading a row needs no coordinator. */

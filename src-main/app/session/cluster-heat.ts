@@ -50,7 +50,7 @@ export class ClusterHeat {
 
   #currentView(): HeatView {
     const { reader } = this.#parts
-    const client = reader.client()
+    const client = reader.client
     const view = this.#viewsByClient.get(client) ?? new HeatView(reader.clock)
     this.#viewsByClient.set(client, view)
     return view
@@ -75,8 +75,8 @@ export class ClusterHeat {
 
   /** Returns a map without data, for example for a remote cluster whose first overview has not been read yet. */
   #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
-    const { isRemote, isSaved, nowMs } = this.#parts.reader
-    const expectsData = isRemote && !isSaved
+    const { source, nowMs } = this.#parts.reader
+    const expectsData = source.kind === 'remote'
     const totals = {
       count: 0,
       regionCount: 0,

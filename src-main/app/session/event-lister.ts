@@ -49,7 +49,7 @@ export class EventLister {
   /** Returns the events that a filter selects. @throws SandboxError CLUSTER_NOT_RUNNING */
   async list(filter: EventFilter): Promise<EventList> {
     const { session, reader, history, lastHour } = this.#parts
-    const client = reader.client()
+    const client = reader.client
     const { changes, error, isCurrent } = await this.#parts.changes.list(filter.regionId)
     const isOwnCluster = session.view.remote === undefined
     const record = isOwnCluster ? history.list({}).map(fromHistory) : this.#polledEvents(changes.length > 0)

@@ -5,6 +5,7 @@ import type { ClusterHost } from '#database/cluster/cluster-host'
 import { rawEngineTitle } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/app/text'
 import type { TextId } from '#locales/text'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { ExternalCluster } from './connections/connection'
 import type { SessionView, SessionWarning, WorkspaceReference, WriteLoadView } from './session-view'
 
@@ -62,8 +63,8 @@ export function sessionViewOf(
     writeLoad: isRunning ? cluster.writeLoad : undefined,
     warnings: cluster?.warnings ?? [],
     capabilities: {
+      ...capabilitiesOf(remote ?? { kind: 'local' }),
       control: isHosted,
-      pause: isHosted,
       write: isHosted || (isRunning && remote?.isReadOnly === false && remote.state !== 'stores-alone'),
       inspect: isHosted || (isRunning && cluster.remote?.answersInspection === true),
     },

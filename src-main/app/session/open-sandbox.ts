@@ -29,7 +29,6 @@ import { Lab } from './lab/lab'
 import { LiveLog } from './live-log'
 import type { Machine } from './machine'
 import { OverviewPoller } from './overview-poller'
-import { hasOwnNodes } from './own-nodes'
 import { openPreferences, type PreferenceFile } from './preferences'
 import { FileLog, logDefect, logSession, type ProgramLog } from './program-log'
 import { RecentWorkspaces } from './recent-workspaces'
@@ -194,12 +193,28 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     lastRunPath: joinDiskPath(userDataPath, 'last-run.lab'),
   })
   await lab.restore()
-  const reader: ClusterReader = new ClusterReader(
-    () => session.running().client,
-    clock,
-    () => session.view.remote,
-    () => stepping.steppedRegionIds(),
-  )
+  const shown = {
+    get kind() {
+      return session.view.remote?.kind ?? 'local'
+    },
+    get client() {
+      return session.running().client
+    },
+    get version() {
+      return session.view.remote?.version
+    },
+    get timeZone() {
+      return session.view.remote?.timeZone
+    },
+    get savedAtMs() {
+      return session.view.remote?.savedAtMs ?? clock.wallTimeMs()
+    },
+    get connectionError() {
+      return session.view.remote?.error
+    },
+    steppedRegionIds: () => stepping.steppedRegionIds(),
+  }
+  const reader: ClusterReader = new ClusterReader(shown as ClusterReader['source'], clock)
   const overviews: HealthMonitor = new HealthMonitor(reader, () => stepping.isFrozen)
   const { lastHour } = overviews
   const regionRows = new RegionRowsReader(clock)
@@ -343,7 +358,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     savedClusters,
     files: new FileOpener({ disk: env.disk, session, savedClusters, lab, workbench }),
     keyspace: new ClusterKeyspaceViews(reader, writer),
-    vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
+    vectors: new ClusterVectors(reader, writer),
     metrics,
     heat,
     ...logs,

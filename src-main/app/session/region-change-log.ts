@@ -52,8 +52,8 @@ export class RegionChangeLog {
    * the history of one region.
    */
   async list(regionId: number | undefined): Promise<KnownChanges> {
-    const client = this.#reader.client()
-    if (!this.#reader.isRemote) return this.#listLocal(client)
+    const client = this.#reader.client
+    if (this.#reader.capabilities.hosted) return this.#listLocal(client)
     try {
       const changes = regionId === undefined ? [] : await readRegionHistory(this.#reader, regionId)
       return { changes: changes.reverse(), isCurrent: true }
@@ -67,7 +67,7 @@ export class RegionChangeLog {
    * map advances even while the coordinators do not answer.
    */
   async recent(): Promise<OwnChanges> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const atMs = this.#reader.clock.monotonicMs()
     const cachedChanges = this.#cache.get(client) ?? NO_CHANGES
     if (atMs - cachedChanges.atMs >= CHANGES_TTL_MS) {

@@ -5,7 +5,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { text } from '#locales/app/text'
 import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
-import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster, type SavedFile, type SaveOptions } from '#tools/inspection/saved-cluster/save-cluster'
 import { fileExtensions } from './common/file-kind'
@@ -49,12 +48,12 @@ export class SavedClusters {
 
   /** Shows a saved cluster instead of the open one. @throws the errors of openSavedCluster and Session.show */
   async open(file: Uint8Array): Promise<void> {
-    const { client, savedAtMs, name, versionTag, lastHour } = openSavedCluster(file, this.#parts)
+    const { client, savedAtMs, name, version, lastHour } = openSavedCluster(file, this.#parts)
     if (lastHour !== undefined) this.#parts.lastHour.restore(client, lastHour)
     await this.#parts.session.show(
       createPastCluster({
         client,
-        view: { connectionId: '', name, colour: 'grey', version: parseVersionTag(versionTag), savedAtMs },
+        view: { kind: 'saved', connectionId: '', name, colour: 'grey', version, savedAtMs },
         answersInspection: false,
         refusal: { reason: text('sessionErrors.savedIsReadOnly'), advice: text('sessionErrors.adviceFor.NOT_SAVED') },
       }),
@@ -72,12 +71,12 @@ export class SavedClusters {
     const path = paths.find((each) => !isAbsolute(each))
     if (path !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('folders.notAbsolute', { path }))
     const { openFolders } = await import('#tools/folders/open-folders')
-    const { client, savedAtMs, versionTag } = await openFolders(paths, { access, clock, random })
+    const { client, savedAtMs, version } = await openFolders(paths, { access, clock, random })
     const names = { connectionId: `folders ${paths.join()}`, name: paths.map((each) => basename(each)).join(', ') }
     await session.showOverlay(
       createPastCluster({
         client,
-        view: { ...names, colour: 'grey', version: parseVersionTag(versionTag), savedAtMs, folders: paths },
+        view: { kind: 'folders', ...names, colour: 'grey', version, savedAtMs, folders: paths },
         answersInspection: true,
         refusal: { reason: text('folders.readOnly'), advice: text('folders.needsCluster') },
       }),

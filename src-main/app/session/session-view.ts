@@ -11,6 +11,7 @@ import type { RawEngineName } from '#database/cluster/engines/raw-engine-registr
 import type { EngineEdit, PrintedLine } from '#database/cluster/engines/user-code'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
+import type { Capabilities } from '#tools/inspection/common/cluster-kind'
 import type { LoadPattern } from './common/write-load'
 import type { RemoteClusterView } from './connections/connection'
 
@@ -28,11 +29,8 @@ export interface SessionWarning {
   readonly warning: SerializedSandboxError
 }
 
-/** The kinds of action that the open cluster supports. */
-export interface SessionCapabilities {
-  /** Whether nodes can be stopped, killed and restarted, and links disconnected. */
-  readonly control: boolean
-  readonly pause: boolean
+/** The capabilities of the open cluster, with those that can change while it is open. `control` needs a running cluster. */
+export interface SessionCapabilities extends Capabilities {
   /** Whether the cluster may be changed. A remote cluster is read-only until `connections.allowWriting`. */
   readonly write: boolean
   /** Whether nodes answer InspectionService, for Raft logs and engines. Those of DingoDB do not. */

@@ -3,13 +3,12 @@ import { maxOf, pushAll } from '#base/collections'
 import type { Clock, Random } from '#base/env'
 import type { FolderAccess } from '#base/env/folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { ClusterClient } from '#database/client/cluster-client'
 import { VERSION_TAG } from '#database/rpc/messages/node-identity'
 import type { CallOptions, RpcChannels } from '#database/rpc/rpc-channel'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { setFolders } from '../inspection/folder-source'
-import type { OpenedSavedCluster } from '../inspection/saved-cluster/open-saved-cluster'
+import { PastClient, type PastSource } from '../inspection/cluster-source'
+import { parseVersionTag } from '../inspection/nodes/node-versions'
 import { folderAnswers, notInFoldersError } from './folder-answers'
 import { FolderCluster } from './folder-cluster'
 import { openNodeFolders, type NodeFolder } from './node-folder'
@@ -27,7 +26,7 @@ const CHECK_INTERVAL_MS = 1_000
 export async function openFolders(
   paths: readonly string[],
   { access, clock, random }: { readonly access: FolderAccess; readonly clock: Clock; readonly random: Random },
-): Promise<Pick<OpenedSavedCluster, 'client' | 'savedAtMs' | 'versionTag'>> {
+): Promise<PastSource> {
   const folders: NodeFolder[] = []
   const unreadable: Text[] = []
   const onUnreadable = ({ message }: SandboxError) => unreadable.push(text('folders.leftOut', { reason: message }))
@@ -57,12 +56,10 @@ export async function openFolders(
     to: (address) => ({ address, unary: unary(address) }),
     close: () => Promise.resolve(),
   }
-  const options = { clock, random, channels, coordinators: ['folders:1'], readOnly: true, timeoutMs: TIMEOUT_MS }
-  const client = new ClusterClient(options)
-  setFolders(client, cluster)
   return {
-    client,
+    kind: 'folders',
+    client: new PastClient({ clock, random, channels, coordinators: ['folders:1'], timeoutMs: TIMEOUT_MS }, cluster),
     savedAtMs: Math.floor(maxOf(folders.map(({ directory }) => directory.modifiedAtMs))),
-    versionTag: folders[0]?.own === undefined ? '' : VERSION_TAG,
+    version: folders[0]?.own === undefined ? undefined : parseVersionTag(VERSION_TAG),
   }
 }

@@ -8,7 +8,9 @@ import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { RegionEntry } from '#database/model/region'
 import type { Store } from '#database/model/store'
-import { foldersOf, incompleteRegionIds, type FolderSource } from './folder-source'
+import type { ClusterSource } from './cluster-source'
+import { capabilitiesOf, type Capabilities } from './common/cluster-kind'
+import { incompleteRegionIds, type FolderSource } from './folder-source'
 import type { TableNames } from './keys/key-view'
 import { withLoadPause } from './load-pause'
 import { ReportReducer, type StoreReport } from './metrics/report-reducer'
@@ -109,33 +111,10 @@ interface Cached<Value> {
   readonly value: Value
 }
 
-/** Settings for a cluster that this program does not run. */
-export interface RemoteFacts {
-  /** The time zone of TIMESTAMP columns, as an IANA name. Default: that of the SQL layer, or UTC. */
-  readonly timeZone: string | undefined
-  /** The wall time at which the cluster was saved, if it is a saved cluster, which is read once and never changes. */
-  readonly savedAtMs?: number | undefined
-  /** The user's time limit for each read. It replaces the reader's own, which allow for large and distant clusters. */
-  readonly readTimeoutMs?: number | undefined
-  /** The cluster's version, such as `DingoDB 4.0.0`; undefined if it is unknown. */
-  readonly version?: string | undefined
-  /** The marker of a simulated cluster, whose nodes are like those of this program. */
-  readonly lab?: object | undefined
-  /** The error that explains why the cluster is not connected. */
-  readonly error?: SerializedSandboxError | undefined
-}
-
 /** Reads the cluster's metadata, with caches that all screens share. Every method throws the errors of the client. */
 export class ClusterReader {
-  /**
-   * Returns the client of the open cluster.
-   * @throws SandboxError CLUSTER_NOT_RUNNING
-   */
-  readonly client: () => ClusterClient
+  readonly source: ClusterSource
   readonly clock: Clock
-  readonly #getRemoteFacts: () => RemoteFacts | undefined
-  /** Returns the ids of the regions that the user is changing step by step. */
-  readonly steppedRegionIds: () => ClusterMaps['steppedRegionIds']
   #catalogueCache: Cached<Promise<Catalogue>> | undefined
   #lastCatalogue: Catalogue | undefined
   readonly #namedPartitions = new Map<number, CatalogueTable>()
@@ -160,32 +139,27 @@ export class ClusterReader {
   /** The time at which the stores last confirmed each set of leaders, on the monotonic clock. */
   readonly #confirmedAtMs = new WeakMap<LeaderProbeResult, number>()
 
-  constructor(
-    client: () => ClusterClient,
-    clock: Clock,
-    remote: () => RemoteFacts | undefined = () => undefined,
-    steppedRegionIds: () => ClusterMaps['steppedRegionIds'] = () => undefined,
-  ) {
-    this.steppedRegionIds = steppedRegionIds
-    this.client = client
+  constructor(source: ClusterSource, clock: Clock = source.client.clock) {
+    this.source = source
     this.clock = clock
-    this.#getRemoteFacts = remote
   }
 
-  /** Whether the cluster is remote or saved, rather than local or simulated. */
-  get isRemote(): boolean {
-    const remote = this.#getRemoteFacts()
-    return remote !== undefined && remote.lab === undefined
+  get client(): ClusterClient {
+    return this.source.client
   }
 
-  /** Whether this program has started the nodes, perhaps on another machine or before the cluster was saved. */
-  get hasOwnNodes(): boolean {
-    return !this.isRemote || this.#getRemoteFacts()?.version?.startsWith('DingoDB Store Sandbox') === true
+  get capabilities(): Capabilities {
+    return capabilitiesOf(this.source)
+  }
+
+  /** Returns the ids of the regions that the user is changing step by step. */
+  steppedRegionIds(): ClusterMaps['steppedRegionIds'] {
+    return this.source.kind === 'local' ? this.source.steppedRegionIds?.() : undefined
   }
 
   /** The names of the nodes for users. It recognises index and document nodes once the maps have been read. */
   get nodeNames(): NodeNames {
-    return new NodeNames(this.hasOwnNodes, this.#lastMaps?.value.stores)
+    return new NodeNames(this.capabilities.ownNodes, this.#lastMaps?.value.stores)
   }
 
   /**
@@ -205,26 +179,21 @@ export class ClusterReader {
 
   /** The regions of the last maps, for callers that must not wait for the cluster. */
   get lastRegions(): ClusterMaps['regions'] {
-    return this.#lastMaps?.client === this.client() ? this.#lastMaps.value.regions : []
+    return this.#lastMaps?.client === this.client ? this.#lastMaps.value.regions : []
   }
 
   /** Why the connection to a remote cluster is lost, if it is. Cached maps can still be returned. */
   get connectionError(): SerializedSandboxError | undefined {
-    return this.#getRemoteFacts()?.error
+    return this.source.kind === 'remote' ? this.source.connectionError : undefined
   }
 
   get isDisconnected(): boolean {
     return this.connectionError !== undefined
   }
 
-  /** Whether this is a saved cluster, which never changes. */
-  get isSaved(): boolean {
-    return this.#getRemoteFacts()?.savedAtMs !== undefined
-  }
-
-  /** The folders of stopped nodes that are read in place of a cluster, if any. They count as saved, too. */
+  /** The folders of stopped nodes that are read in place of a cluster, if any. */
   get folders(): FolderSource | undefined {
-    return this.isSaved ? foldersOf(this.client()) : undefined
+    return this.source.kind === 'folders' ? this.source.client.folders : undefined
   }
 
   /** Checks all files of the folders, if there are any. @throws the errors of {@link FolderSource.verify} */
@@ -236,7 +205,7 @@ export class ClusterReader {
 
   /** The current wall time, or for a saved cluster the time at which it was saved. */
   get nowMs(): number {
-    return this.#getRemoteFacts()?.savedAtMs ?? this.clock.wallTimeMs()
+    return 'savedAtMs' in this.source ? this.source.savedAtMs : this.clock.wallTimeMs()
   }
 
   /** Returns the schemas and tables, from the cache if it is not older than `maxAgeMs`. */
@@ -326,7 +295,7 @@ export class ClusterReader {
     reading.then(
       ({ result: value, pauseMs }) => {
         const elapsedMs = this.clock.monotonicMs() - startedMs
-        const minTtlMs = this.isRemote ? REMOTE_MAPS_TTL_MS : MAPS_TTL_MS
+        const minTtlMs = !this.capabilities.hosted ? REMOTE_MAPS_TTL_MS : MAPS_TTL_MS
         cacheEntry.ttlMs = elapsedMs + Math.max(minTtlMs, pauseMs)
         if (this.#mapsCache === cacheEntry) this.#lastMaps = { client, atMs: startedMs, value }
       },
@@ -349,7 +318,7 @@ export class ClusterReader {
     readonly maps: ClusterMaps
     readonly error: SandboxError | undefined
   }> {
-    const client = this.client()
+    const client = this.client
     try {
       const cachedMaps = await this.maps()
       const maps = forVerdict ? await this.withCurrentLeaders(cachedMaps) : cachedMaps
@@ -363,7 +332,7 @@ export class ClusterReader {
 
   /** Reads the reports of a large remote cluster, which {@link maps} lacks until then. */
   async readPendingReports(): Promise<void> {
-    const client = this.client()
+    const client = this.client
     const { stores, regions, reports } = await this.maps()
     if (reports.isPending === true)
       await this.#addReportsToMaps(client, await this.#readReports(client, stores, regions))
@@ -376,11 +345,11 @@ export class ClusterReader {
    */
   async withCurrentLeaders(maps: ClusterMaps): Promise<ClusterMaps> {
     const { leaders } = maps
-    if (leaders === undefined || this.isSaved) return maps
+    if (leaders === undefined || !this.capabilities.live) return maps
     if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
     const [currentLeaders, currentIndexes] = await Promise.all([
-      this.askLeaders(this.client(), maps.stores, maps.regions),
-      refreshIndexes(this.client(), maps),
+      this.askLeaders(this.client, maps.stores, maps.regions),
+      refreshIndexes(this.client, maps),
     ])
     if (haveSameProblems(leaders, currentLeaders) && haveSameIndexProblems(maps.askedIndexes, currentIndexes)) {
       this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
@@ -393,9 +362,9 @@ export class ClusterReader {
 
   /** Asks the stores which of these regions they lead. Never rejects. */
   async askLeaders(client: ClusterClient, stores: readonly Store[], regions: readonly MappedRegion[]) {
-    const timeoutMs = this.isRemote ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
+    const timeoutMs = !this.capabilities.hosted ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
     // A large saved cluster skips the followers, because it would decode the Raft states of all replicas.
-    const withFollowers = this.isRemote && !(this.isSaved && this.#isLarge(regions))
+    const withFollowers = !this.capabilities.hosted && !(!this.capabilities.live && this.#isLarge(regions))
     const leaders = await probeLeaders(client, this.clock, { stores, regions, withFollowers, timeoutMs })
     this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
     return leaders
@@ -403,7 +372,7 @@ export class ClusterReader {
 
   /** Returns the client, and invalidates the caches if it has changed between the coordinators and the stores. */
   #clientOfCaches(): ClusterClient {
-    const client = this.client()
+    const client = this.client
     const isFromStores = client.outage !== undefined
     if (isFromStores !== this.#isFromStores) {
       this.#isFromStores = isFromStores
@@ -416,16 +385,16 @@ export class ClusterReader {
   }
 
   get #timeoutMs(): number {
-    return this.#timeoutOr(this.isRemote ? REMOTE_TIMEOUT_MS : TIMEOUT_MS)
+    return this.#timeoutOr(!this.capabilities.hosted ? REMOTE_TIMEOUT_MS : TIMEOUT_MS)
   }
 
   #timeoutOr(defaultMs: number): number {
-    return this.#getRemoteFacts()?.readTimeoutMs ?? defaultMs
+    return this.source.readTimeoutMs ?? defaultMs
   }
 
   #isFresh<Value>(cached: Cached<Value> | undefined, client: ClusterClient, ttlMs: number): cached is Cached<Value> {
     if (cached?.client !== client) return false
-    return this.isSaved || this.clock.monotonicMs() - cached.atMs < ttlMs
+    return !this.capabilities.live || this.clock.monotonicMs() - cached.atMs < ttlMs
   }
 
   async #readMaps(client: ClusterClient): Promise<ClusterMaps> {
@@ -440,15 +409,15 @@ export class ClusterReader {
     ])
     // Read the region map last: on a slow link, the other calls would wait for its large response and time out.
     const mapped = await readRegionMap(client, { ...options, onLeftOut })
-    const folders = foldersOf(client)
+    const { folders } = this
     const leaders =
-      !folders && (this.isRemote || mapped.some(lacksLeader))
+      !folders && (!this.capabilities.hosted || mapped.some(lacksLeader))
         ? await this.askLeaders(client, stores, mapped)
         : undefined
     const regions = leaders === undefined ? mapped : withElectedLeaders(mapped, leaders)
     const cacheEntry = this.#reportsCache?.client === client ? this.#reportsCache.value : PENDING_REPORTS
     const coordinatorReports = this.#isLarge(regions) ? cacheEntry : await this.#readReports(client, stores, regions)
-    const reports = this.isRemote
+    const reports = !this.capabilities.hosted
       ? coordinatorReports
       : await refreshFollowerStatus(client, stores, coordinatorReports, { timeoutMs: LEADERS_TIMEOUT_MS })
     const askedIndexes = await refreshIndexes(client, { stores, regions, reports })
@@ -467,7 +436,7 @@ export class ClusterReader {
       stores,
       regions,
       reports,
-      leaders: this.isRemote ? leaders : undefined,
+      leaders: !this.capabilities.hosted ? leaders : undefined,
       askedIndexes,
       names: current,
       regionsLeftOut,
@@ -486,13 +455,12 @@ export class ClusterReader {
   }
 
   async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
-    const isFromStores = (client.outage ?? foldersOf(client)) !== undefined
+    const isFromStores = (client.outage ?? this.folders) !== undefined
     // In this order, an outage of the coordinators is not remembered as a failure of the SQL layer's stores.
     const coordinatorTables = await this.#readCoordinatorTables(client)
     const sql = await this.#readSqlTables(client, coordinatorTables)
     const hasSqlTables = sql.list.tables.length > 0
-    const timeZone =
-      this.#getRemoteFacts()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
+    const timeZone = this.source.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
     // If there is a list of SQL tables, ignore the regions: they outlive dropped tables, and would bring those back.
     const regions = hasSqlTables || this.#sqlVectorRegions?.client !== client ? [] : this.#sqlVectorRegions.regions
     const unlistedTables = isFromStores
@@ -503,7 +471,7 @@ export class ClusterReader {
       sqlError: sql.error,
       indexError: coordinatorTables.indexError,
     })
-    foldersOf(client)?.addTableRanges(rangesOfTables(catalogue.tables.filter(({ source }) => source !== 'regions')))
+    this.folders?.addTableRanges(rangesOfTables(catalogue.tables.filter(({ source }) => source !== 'regions')))
     return catalogue
   }
 
@@ -511,7 +479,7 @@ export class ClusterReader {
   async #readCoordinatorTables(client: ClusterClient): Promise<TableList> {
     if (client.outage !== undefined)
       return this.#coordinatorTables?.client === client ? this.#coordinatorTables.list : { schemas: [], tables: [] }
-    const options = this.isRemote ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
+    const options = !this.capabilities.hosted ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
     const [tables, schemas] = await Promise.all([client.tables.list(options), client.tables.schemas(options)])
     const indexes = schemas.some(({ hasIndexes }) => hasIndexes) ? await readListedIndexes(client, options) : undefined
     const listedTables = [...tables, ...(indexes?.documentIndexes ?? [])]
@@ -551,7 +519,7 @@ export class ClusterReader {
 
   /** Whether this is a remote cluster so large that reading its reports takes longer than everything else. */
   #isLarge(regions: readonly MappedRegion[]): boolean {
-    return this.isRemote && regions.length > MAX_REGIONS_PER_RESPONSE
+    return !this.capabilities.hosted && regions.length > MAX_REGIONS_PER_RESPONSE
   }
 
   #refreshLargeReports(client: ClusterClient, { stores, regions }: ClusterMaps): void {

@@ -2,7 +2,6 @@
 // what only folders can say besides: which files are damaged, and which rows they lack.
 
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { ClusterClient } from '#database/client/cluster-client'
 import type { KeyRange } from '#database/model/key-range'
 import type { Text } from '#locales/text'
 import type { LockInfo } from '#proto/dingodb/store_pb'
@@ -68,15 +67,6 @@ export interface FolderSource {
   /** Throws if a file has changed since the folders were opened. */
   expectUnchanged(): Promise<void>
 }
-
-const sourcesByClient = new WeakMap<ClusterClient, FolderSource>()
-
-/** Returns the folders that a client reads, or undefined for any other cluster. */
-export const foldersOf = (client: ClusterClient): FolderSource | undefined => sourcesByClient.get(client)
-
-/** Records which folders a client reads. */
-export const setFolders = (client: ClusterClient, source: FolderSource): void =>
-  void sourcesByClient.set(client, source)
 
 /** Whether an error with which a workspace does not start is about its data, so that its folders are worth reading. */
 export const offersFolders = (thrown: unknown): boolean =>

@@ -85,7 +85,7 @@ export async function planSplit(
   options: ChangeOptions = {},
 ): Promise<RegionChangePlan<JobOutcome & { readonly newRegionId: number }> & { readonly key: Uint8Array }> {
   const { signal } = options
-  const client = cluster.client()
+  const client = cluster.client
   const catalogue = await cluster.catalogue()
   let key: Uint8Array
   if (place instanceof Uint8Array) key = place
@@ -153,7 +153,7 @@ export async function planMerge(
   options: ChangeOptions = {},
 ): Promise<RegionChangePlan & { readonly targetId: number }> {
   const { signal } = options
-  const client = cluster.client()
+  const client = cluster.client
   const { entry } = await findRegion(client, regionId, signal)
   const targetId =
     givenId === undefined
@@ -198,7 +198,7 @@ export async function planMove(
 ): Promise<RegionChangePlan & { readonly storeIds: readonly number[] }> {
   if (from === undefined && to === undefined) throw refusal(text('operations.fromOrTo'))
   const { signal } = options
-  const client = cluster.client()
+  const client = cluster.client
   const { entry } = await findRegion(client, regionId, signal)
   const present = storeIdsOf(entry)
   if (from !== undefined && !present.includes(from)) throw noReplicaError(entry, from)
@@ -238,7 +238,7 @@ export async function planTransfer(
   options: ChangeOptions = {},
 ): Promise<RegionChangePlan<void>> {
   const { signal } = options
-  const client = cluster.client()
+  const client = cluster.client
   const region = await findRegion(client, regionId, signal)
   if (!storeIdsOf(region.entry).includes(storeId)) {
     const isKnown = (await storesForRegion(client, region.entry, storeId, signal)).includes(storeId)

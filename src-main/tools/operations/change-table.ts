@@ -56,7 +56,7 @@ export async function planCreation(
   description: TableDescription | VectorTableDescription,
   options: ReplicaOptions = {},
 ): Promise<TableChangePlan<CreationRunOptions, CreatedTable>> {
-  const client = cluster.client()
+  const client = cluster.client
   const writer = writerOf(cluster)
   const replicas = await chooseReplicas(client, description, options)
   // The coordinators allow one name for a table of each kind, but users could then name only one of them.
@@ -144,7 +144,7 @@ export function planDrop(
   void
 > {
   assertTableWritable(table)
-  const client = cluster.client()
+  const client = cluster.client
   const writer = writerOf(cluster)
   return {
     async run({ wait = true, isOwnCluster = wait, traceId, ...options } = {}) {

@@ -22,7 +22,7 @@ export async function createRegion(
   description: RegionToCreate,
   options: CreateRegionOptions & ReplicaOptions = {},
 ): Promise<{ readonly regionId: number; readonly replicas: number }> {
-  const replicas = await chooseReplicas(cluster.client(), description, options)
+  const replicas = await chooseReplicas(cluster.client, description, options)
   return { regionId: await writerOf(cluster).regions.create({ ...description, replicas }, options), replicas }
 }
 
@@ -37,7 +37,7 @@ export async function dropRegion(
   { force = false, wait = true, ...options }: DeletionOptions & { readonly wait?: boolean },
 ): Promise<void> {
   const { signal } = options
-  const client = cluster.client()
+  const client = cluster.client
   const { entry: region } = await findRegion(client, regionId, signal)
   if (isPlanned(region) && !force) await dropOrphanRegion(client, regionId, { signal })
   else {

@@ -45,7 +45,7 @@ export async function endTransaction(reader: ClusterReader, key: Uint8Array, sta
 
 async function readLockOwner(reader: ClusterReader, key: Uint8Array) {
   // The window can turn to another cluster meanwhile.
-  const client = reader.client()
+  const client = reader.client
   const { regions, names } = await reader.maps()
   return { client, ...(await readBlockingTransaction(client, regions, key, names)) }
 }

@@ -117,7 +117,7 @@ async function matchTables(...[cluster, name, schema]: TableQuery) {
       : catalogue.sqlError && text('operations.unreadSqlTables', { reason: catalogue.sqlError.fullText })
   const missing = new SandboxError(
     'CLIENT_NOT_FOUND',
-    text(cluster.client().outage ? 'operations.noTableOnStores' : 'operations.noTable', { table: wanted }),
+    text(cluster.client.outage ? 'operations.noTableOnStores' : 'operations.noTable', { table: wanted }),
     { advice, details: { table: name, ...(schema !== undefined && { schema }) } },
   )
   const toRead = exact ?? (similar.length === 1 ? similar.find(isOfSqlLayer) : undefined)

@@ -26,7 +26,7 @@ export async function readRows(
   table: CatalogueTable,
   rows: readonly PossibleKeys[],
 ): Promise<Array<KeyValue | undefined>> {
-  const client = cluster.client()
+  const client = cluster.client
   // Without the table's definition, a key can be in any partition.
   if (table.source === 'regions') {
     const reads = new Semaphore(MAX_CONCURRENT_READS)

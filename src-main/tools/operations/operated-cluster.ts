@@ -12,7 +12,7 @@ export interface OperatedCluster
 }
 
 /** Returns the client that sends an operation's changes. */
-export const writerOf = (cluster: OperatedCluster): ClusterClient => cluster.writer ?? cluster.client()
+export const writerOf = (cluster: OperatedCluster): ClusterClient => cluster.writer ?? cluster.client
 
 /** Returns the same cluster with another client for changes. */
 export const withWriter = (cluster: OperatedCluster, writer: ClusterClient): OperatedCluster => ({
@@ -36,12 +36,12 @@ export interface CallerOptions {
  * @throws SandboxError CLUSTER_NOT_RUNNING, as do the lookups of the result
  */
 export function pinCluster(reader: ClusterReader, writer?: ClusterClient): OperatedCluster {
-  const client = reader.client()
+  const client = reader.client
   return {
-    client: () => client,
+    client,
     writer,
     catalogue: async (maxAgeMs) => {
-      if (reader.client() !== client) throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
+      if (reader.client !== client) throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
       return reader.catalogue(maxAgeMs)
     },
     invalidateTables: () => reader.invalidateTables(),

@@ -29,7 +29,7 @@ interface RebuildOptions extends Pick<OperationOptions, 'signal' | 'timeoutMs'> 
  */
 export async function rebuildIndex(reader: ClusterReader, regionId: number, options: RebuildOptions) {
   const { signal } = options
-  const client = reader.client()
+  const client = reader.client
   const { facts, maps } = await readRegion(reader, regionId)
   const node = leaderNodeOf(client, facts, maps)
   if (facts.index === undefined || node === undefined) {
@@ -55,7 +55,7 @@ const hasFailed = (index: IndexSummary | undefined): boolean => index?.state.end
 async function readRegion(reader: ClusterReader, regionId: number) {
   const { facts, maps } = await clusterFactsOf(await reader.maps(), reader.clock)
   const regionFacts = facts.find(({ entry }) => entry.id === regionId)
-  if (regionFacts === undefined) throw regionNotFound(reader.client(), regionId)
+  if (regionFacts === undefined) throw regionNotFound(reader.client, regionId)
   return { facts: regionFacts, maps }
 }
 

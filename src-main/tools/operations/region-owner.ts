@@ -46,7 +46,7 @@ export async function requireKnownOwner(
 ): Promise<void> {
   if (force) return
   for (const regionId of regionIds) {
-    const { entry } = await reader.client().regions.get(regionId, { signal })
+    const { entry } = await reader.client.regions.get(regionId, { signal })
     // The table may be newer than the cached catalogue.
     const refusal =
       describeUnknownOwner(await reader.catalogue(), entry) && describeUnknownOwner(await reader.catalogue(0), entry)

@@ -101,7 +101,7 @@ export async function findKeyToChange(
   row: PossibleKeys,
   options: SignalOption = {},
 ): Promise<Uint8Array> {
-  const client = cluster.client()
+  const client = cluster.client
   if (row.table !== undefined) assertTableWritable(row.table)
   const keys = storeKeysOf(client, row)
   // A read-only client refuses every change itself.
@@ -214,7 +214,7 @@ export async function findKeyInTransaction(
 ): Promise<Uint8Array> {
   const likeliestKey = await findKeyToChange(cluster, { ...row, keys: row.keys.slice(0, 1) }, options)
   if (row.keys.length < 2) return likeliestKey
-  for (const key of storeKeysOf(cluster.client(), row)) if ((await transaction.get(key)) !== undefined) return key
+  for (const key of storeKeysOf(cluster.client, row)) if ((await transaction.get(key)) !== undefined) return key
   return likeliestKey
 }
 
@@ -237,7 +237,7 @@ export async function putVector(
 /** Makes the checks of {@link putVector}, for a caller that traces the write. */
 export async function checkVectorPut(cluster: OperatedCluster, table: VectorTable, row: VectorRow): Promise<void> {
   assertTableWritable(await findTableById(cluster, table.indexId))
-  cluster.client().vectors.check(table, row)
+  cluster.client.vectors.check(table, row)
 }
 
 /** Deletes a row of a vector table, and returns whether it existed. @throws as {@link assertTableWritable} */

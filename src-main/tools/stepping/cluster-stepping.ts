@@ -202,7 +202,9 @@ export class ClusterStepping {
       onRouted({ regionId: undefined, key: table.name })
       // The clock of this client keeps running, so that it notices a deletion while the last store is paused.
       const pollingClient = (this.#pollingClient ??= this.#openClient({ clock: this.#clock }))
-      const plan = await table.plan(withWriter(new ClusterReader(() => pollingClient, this.#clock), this.client))
+      const plan = await table.plan(
+        withWriter(new ClusterReader({ kind: 'local', client: pollingClient }, this.#clock), this.client),
+      )
       await traceTableRequest(trace, { name: table.name, keys: [] }, async () => {
         await plan.run({ traceId: trace.traceId, timeoutMs: TRACED_WAIT_MS })
       })

@@ -31,7 +31,7 @@ export async function planTracedPut(
   row: PossibleKeys & RowPair,
   options: SignalOption = {},
 ): Promise<TracedRowRequest> {
-  const client = cluster.client()
+  const client = cluster.client
   const { value, expiresAtMs } = row
   const key = await findKeyToChange(cluster, row, options)
   checkExpiry(client, { key, value, expiresAtMs })
@@ -45,7 +45,7 @@ export async function planTracedGet(
   row: PossibleKeys,
   options: SignalOption = {},
 ): Promise<TracedRowRequest> {
-  const client = cluster.client()
+  const client = cluster.client
   const key = await firstExistingKey(client, await cluster.catalogue(), storeKeysOf(client, row), options)
   return { key, request: getRequest(key) }
 }

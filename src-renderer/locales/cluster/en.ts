@@ -52,7 +52,6 @@ export const en = {
   },
   refusal: {
     notOurs: 'This program can only control nodes that it runs itself.',
-    noPause: 'Nodes of this cluster cannot be paused.',
     runsAlready: 'It is already running.',
     notRunning: 'It is not running.',
     isPaused: 'It is paused. Resume or kill it.',

@@ -55,7 +55,6 @@ export const zhCN: Texts<typeof en> = {
   },
   refusal: {
     notOurs: '本程序只能控制由它运行的节点。',
-    noPause: '此集群的节点不能暂停。',
     runsAlready: '它已在运行。',
     notRunning: '它没有运行。',
     isPaused: '它已暂停，请恢复或终止它。',

@@ -278,7 +278,6 @@ export const en = {
     theNode: 'the selected node',
     noNode: 'Select a store or a coordinator first.',
     noControl: 'This program can only control nodes that it runs itself.',
-    noPause: 'Nodes of this cluster cannot be paused.',
     wrongState: 'State of the node: {state}',
     nodeAction: {
       start: 'Start {node}',

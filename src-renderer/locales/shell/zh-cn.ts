@@ -276,7 +276,6 @@ export const zhCN: Texts<typeof en> = {
     theNode: '所选节点',
     noNode: '请先选择一个 Store 或 Coordinator。',
     noControl: '本程序只能控制由它运行的节点。',
-    noPause: '此集群的节点不能暂停。',
     wrongState: '节点状态：{state}',
     nodeAction: {
       start: '启动 {node}',

@@ -15,7 +15,7 @@ const connections = useRemoteConnectionsStore()
 
 <template>
   <template v-if="session.remote">
-    <ReadOnlyMark v-if="session.neverChanges" :title="t('remote.readOnlyHint', { name: session.remote.name })" />
+    <ReadOnlyMark v-if="!session.capabilities.live" :title="t('remote.readOnlyHint', { name: session.remote.name })" />
     <button
       v-else-if="session.remote.isReadOnly"
       class="inline-row rigid nowrap quiet"

@@ -12,7 +12,7 @@ const control = useNodeControlStore()
 </script>
 
 <template>
-  <ActionButton v-if="session.view?.capabilities.control" :disabled="control.isAddingStore" @click="control.addStore()">
+  <ActionButton v-if="session.capabilities.control" :disabled="control.isAddingStore" @click="control.addStore()">
     <Plus :size="15" aria-hidden="true" />{{ t(control.isAddingStore ? 'cluster.store.adding' : 'cluster.store.add') }}
   </ActionButton>
 </template>

@@ -34,7 +34,7 @@ const linkInRoute = computed(() => {
     : { first: Number(first), second: second === undefined ? undefined : Number(second) }
 })
 const isOpen = computed({
-  get: () => linkInRoute.value !== undefined && session.view?.capabilities.control === true,
+  get: () => linkInRoute.value !== undefined && session.capabilities.control,
   set: (open) => {
     if (!open) close()
   },

@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { entityAddress } from '#renderer/services/entity'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import StoreMark from '#renderer/ui/StoreMark.vue'
 
 /** A badge with a store's name, which leads to the store on Stores. It is red and dashed while the store is down. */
@@ -24,11 +25,10 @@ const {
 const { t } = useI18n()
 const router = useRouter()
 const overview = useOverviewStore()
+const session = useSessionStore()
 const label = computed(() => overview.storeName(storeId))
 /** Selects the store's colour. DingoDB stores get none, because operators would read green or orange as a state. */
-const ordinal = computed(() =>
-  overview.overview?.hasOwnNodes === false ? 0 : (overview.storesById.get(storeId)?.ordinal ?? 0),
-)
+const ordinal = computed(() => (session.capabilities.ownNodes ? (overview.storesById.get(storeId)?.ordinal ?? 0) : 0))
 const isDown = computed(() => !isPast && overview.downStoreIds.has(storeId))
 const address = computed(() => entityAddress({ kind: 'store', storeId }))
 

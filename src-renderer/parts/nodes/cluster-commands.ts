@@ -35,8 +35,7 @@ export function useClusterCommands(): void {
   )
   const leaderOfCoordinators = computed(() => picture.value.coordinators.find(({ isLeader }) => isLeader))
 
-  const noClusterReason = () =>
-    session.view?.capabilities.control === true ? undefined : t('cluster.command.noCluster')
+  const noClusterReason = () => (session.capabilities.control ? undefined : t('cluster.command.noCluster'))
 
   const linkCommand = (
     id: string,

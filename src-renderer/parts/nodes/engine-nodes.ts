@@ -32,9 +32,7 @@ export function useEngineNodes() {
         const isDown = !['running', 'starting'].includes(state)
         return { nodeId, role, ordinal, label: ownNodeNames.short(nodeId), isDown }
       })
-  const hasFiles = computed(
-    () => session.remote === undefined || (session.view?.capabilities.inspect === true && !session.folders),
-  )
+  const hasFiles = computed(() => session.remote === undefined || (session.capabilities.inspect && !session.folders))
   const stores = computed<readonly EngineNode[]>(() =>
     session.remote === undefined
       ? ownNodes('store')
@@ -43,7 +41,7 @@ export function useEngineNodes() {
           .map(({ storeId, type, ordinal, name, answers }) => ({
             nodeId: storeId,
             role: roleOfStore({ type }),
-            ordinal: overview.overview?.hasOwnNodes === false ? 0 : ordinal,
+            ordinal: !session.capabilities.ownNodes ? 0 : ordinal,
             label: name,
             isDown: !answers,
           })),

@@ -5,7 +5,6 @@ import type { NodeCondition } from './cluster-picture'
 /** The reason why an action on a node is disabled. */
 export type ActionRefusal =
   | 'notOurs'
-  | 'noPause'
   | 'runsAlready'
   | 'notRunning'
   | 'isPaused'
@@ -23,7 +22,6 @@ export function actionRefusalOf(
   capabilities: SessionCapabilities,
 ): ActionRefusal | undefined {
   if (!capabilities.control || condition === 'silent') return 'notOurs'
-  if ((action === 'pause' || action === 'resume') && !capabilities.pause) return 'noPause'
   const isUp = condition === 'running' || condition === 'paused' || condition === 'starting'
   switch (action) {
     case 'start':

@@ -85,10 +85,10 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
 
   function describeConditionProblem(condition: ClusterCondition): ProblemTexts {
     if (condition.kind === 'job-stuck') return describeJobProblem(condition)
-    const hasOwnNodes = overview.overview?.hasOwnNodes !== false
+    const hasOwnNodes = session.capabilities.ownNodes
     const { title, effect, advice } = describeClusterCondition(condition, { time: dateTimeText, list }, hasOwnNodes)
     const seen = overview.overview?.conditions.find(({ kind }) => kind === condition.kind)
-    const isWatched = seen !== undefined && !session.neverChanges
+    const isWatched = seen !== undefined && session.capabilities.live
     const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []
     const messages = {
       title: translateText(t, title),

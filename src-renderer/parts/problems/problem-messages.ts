@@ -72,7 +72,7 @@ export function useProblemMessages() {
       return t('overview.silent.timeoutAdvice')
     return t(`problem.${kind}.advice`, {
       jobs: t('problem.place.jobs'),
-      route: t(session.isSaved ? 'problem.place.routeOfSaved' : 'problem.place.route'),
+      route: t(session.capabilities.recorded ? 'problem.place.routeOfSaved' : 'problem.place.route'),
       locks: t('problem.place.locks'),
       drop: t('problem.place.drop'),
       // The overview of a large cluster may not know which region has a broken index.

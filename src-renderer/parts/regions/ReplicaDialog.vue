@@ -132,7 +132,7 @@ function confirm(): void {
       />
       <p>{{ consequence }}</p>
       <p v-if="shownAction === 'move' && session.remote">{{ t('regions.change.move.twoJobs') }}</p>
-      <p v-if="shownAction === 'add' && overview.overview?.hasOwnNodes === false">{{ t('regions.change.add.stay') }}</p>
+      <p v-if="shownAction === 'add' && !session.capabilities.ownNodes">{{ t('regions.change.add.stay') }}</p>
       <CheckField
         v-if="shownAction === 'lead' && session.remote"
         v-model="force"

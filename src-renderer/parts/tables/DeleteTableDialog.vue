@@ -120,12 +120,9 @@ const dropInSteps = () =>
     </div>
     <template #footer>
       <ActionButton @click="open = false">{{ t('action.cancel') }}</ActionButton>
-      <ActionButton
-        v-if="session.view?.capabilities.control"
-        :disabled="!isConfirmed || isDropping"
-        @click="dropInSteps"
-        >{{ t('data.deleteTable.inSteps') }}</ActionButton
-      >
+      <ActionButton v-if="session.capabilities.control" :disabled="!isConfirmed || isDropping" @click="dropInSteps">{{
+        t('data.deleteTable.inSteps')
+      }}</ActionButton>
       <ActionButton danger :disabled="!isConfirmed || isDropping" @click="drop">{{
         t('data.deleteTable.do')
       }}</ActionButton>

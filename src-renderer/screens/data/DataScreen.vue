@@ -94,7 +94,7 @@ const { changes, keysToDelete, isConfirmingDelete, countToDelete, remove, remove
   close,
 })
 
-const canWrite = computed(() => session.view?.capabilities.write === true)
+const canWrite = computed(() => session.capabilities.write)
 const whyReadOnly = computed(() => {
   const { source = 'coordinator', tenant } = node.value ?? {}
   if (hasDocuments.value) return t('data.ofDocuments')
@@ -252,13 +252,15 @@ provideDataCommands({
       <TableDropdown v-if="isNarrow" :name />
     </template>
     <template #commands>
-      <span v-if="session.remote && !session.neverChanges && !isNarrow" class="note">{{ t('data.safeReads') }}</span>
+      <span v-if="session.remote && session.capabilities.live && !isNarrow" class="note">{{
+        t('data.safeReads')
+      }}</span>
       <!-- Those of all tables: a user who waits for one does not know its table. -->
       <ActionButton v-if="keyLineStore.segments.some(canBeLocked)" quiet @click="openTable('all', { view: 'locks' })">{{
         t('data.allLocks')
       }}</ActionButton>
       <IconButton
-        v-if="listedTable && view !== 'structure' && !session.neverChanges"
+        v-if="listedTable && view !== 'structure' && session.capabilities.live"
         :label="t('data.reload')"
         :icon="RotateCw"
         @click="reload"

@@ -87,6 +87,6 @@ export function provideDataCommands(actions: DataActions): void {
   )
   provideCommands(
     [{ id: 'data.reload', title: () => t('data.reload'), group: 'view', run: actions.reload }],
-    () => !session.neverChanges,
+    () => session.capabilities.live,
   )
 }

@@ -16,8 +16,7 @@ export function useDataViews(
   const { t } = useI18n()
   const session = useSessionStore()
   /** Whether a region can have locks: it must be transactional, and not in a saved cluster. */
-  const canBeLocked = ({ startKey }: KeySegment) =>
-    (!session.isSaved || session.folders !== undefined) && isTransactionalKeyView(startKey)
+  const canBeLocked = ({ startKey }: KeySegment) => session.capabilities.rows && isTransactionalKeyView(startKey)
   const views = computed(() => {
     if (hasDocuments.value) return [{ value: 'structure' as const, label: t('data.view.structure') }]
     const offeredViews: DataView[] = hasVectors.value ? ['rows', 'search'] : ['rows']

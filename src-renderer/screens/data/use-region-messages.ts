@@ -25,7 +25,7 @@ export function useRegionMessages(regions: () => TableRegions) {
     const store = silentStoreOf(region)
     const hasRows = region.rows.length > 0
     if (store !== undefined) {
-      if (session.isSaved) return t('data.storeWasSilent', { store })
+      if (session.capabilities.recorded) return t('data.storeWasSilent', { store })
       return t(hasRows ? 'data.storeSilentRows' : 'regionErrors.storeSilent', { store })
     }
     const segment = segmentOf(region)
@@ -36,7 +36,7 @@ export function useRegionMessages(regions: () => TableRegions) {
 
   function restText(region: RegionRows): string {
     if (rowsStore.canRead(region.regionId)) return '…'
-    if (session.isSaved) return t(session.folders ? 'problem.rows-missing.label' : 'data.notSaved')
+    if (session.capabilities.recorded) return t(session.folders ? 'problem.rows-missing.label' : 'data.notSaved')
     return t(silentStoreOf(region) === undefined ? 'data.waitsForLeader' : 'data.waitsForStore')
   }
 

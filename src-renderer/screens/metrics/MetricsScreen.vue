@@ -82,7 +82,7 @@ const toggleAll = () => router.push({ query: { ...route.query, view: showsAll.va
 
 <template>
   <ScreenFrame :title="t('screen.metrics')">
-    <template v-if="!session.isSaved && !isPhone" #about>
+    <template v-if="!session.capabilities.recorded && !isPhone" #about>
       <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="viewOptions" />
     </template>
     <template v-if="showsHeatMap || !session.remote || session.remote.readsRequests" #commands>
@@ -91,12 +91,12 @@ const toggleAll = () => router.push({ query: { ...route.query, view: showsAll.va
       }}</ActionButton>
       <SegmentedControl v-model="windowParam" :label="t('metrics.window.label')" :options="windowOptions" />
     </template>
-    <div v-if="!session.isSaved && isPhone" class="flex mb-3">
+    <div v-if="!session.capabilities.recorded && isPhone" class="flex mb-3">
       <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="viewOptions" />
     </div>
     <HeatMapView v-if="showsHeatMap" :minutes />
     <template v-else-if="session.remote">
-      <RemoteRequests v-if="session.remote.readsRequests !== undefined && !session.view?.capabilities.inspect" />
+      <RemoteRequests v-if="session.remote.readsRequests !== undefined && !session.capabilities.inspect" />
       <ReportedStats />
     </template>
     <ErrorCard v-else-if="metrics.samples.length === 0 && metrics.error" :error="metrics.error" :retry="metrics.load" />

@@ -160,7 +160,7 @@ const ticks = computed(() =>
     </ul>
     <div ref="host" class="relative axis quiet numbers">
       <span v-for="tick in ticks" :key="tick.leftPx" :style="{ left: `${tick.leftPx}px` }">{{ tick.text }}</span>
-      <span class="now">{{ session.isSaved ? tickText(hour.untilMs) : t('overview.hour.now') }}</span>
+      <span class="now">{{ session.capabilities.recorded ? tickText(hour.untilMs) : t('overview.hour.now') }}</span>
     </div>
     <details>
       <summary class="medium accent">

@@ -129,7 +129,7 @@ const isCompared = computed(() => comparison.comparison?.onlyMap === false)
 const comparisonLinkText = computed(() => {
   if (!isCompared.value) return t('overview.compared.start')
   const lacksCounts = comparison.comparison?.coverage.indexes === 'skipped'
-  return t(lacksCounts && !session.isSaved ? 'overview.compared.count' : 'overview.compared.show')
+  return t(lacksCounts && !session.capabilities.recorded ? 'overview.compared.count' : 'overview.compared.show')
 })
 function iconOf({ id, about, tone }: HealthIssue) {
   if (id === 'cut' || id === 'delayed') return Unplug
@@ -218,7 +218,7 @@ function refresh(): void {
       <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />
       <FolderTable v-if="overview.overview?.folders" :folders="overview.overview.folders" />
       <NodeTable v-else v-model:selected="selectedStoreId" :picture />
-      <ConnectClient v-if="!session.isSaved && !isStoresAlone && isNarrow" :addresses />
+      <ConnectClient v-if="!session.capabilities.recorded && !isStoresAlone && isNarrow" :addresses />
     </template>
     <template v-if="isReady" #aside>
       <h3>{{ t('overview.attention') }}</h3>
@@ -277,10 +277,10 @@ function refresh(): void {
         }}</RouterLink>
       </p>
       <p v-if="!isOwn && !comparison.comparison?.oldLocks.length" class="compared">
-        <template v-if="session.isSaved && !session.folders">{{ t('savedCluster.noLocks') }}</template>
+        <template v-if="!session.capabilities.rows">{{ t('savedCluster.noLocks') }}</template>
         <RouterLink v-else to="/data/all?view=locks">{{ t('overview.locks') }}</RouterLink>
       </p>
-      <ConnectClient v-if="!session.isSaved && !isStoresAlone && !isNarrow" :addresses />
+      <ConnectClient v-if="!session.capabilities.recorded && !isStoresAlone && !isNarrow" :addresses />
     </template>
   </ScreenFrame>
 </template>

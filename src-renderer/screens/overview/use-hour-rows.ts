@@ -32,7 +32,7 @@ export function useHourRows(): ComputedRef<readonly HourRow[]> {
     const from = isStartUncertain ? t('overview.hour.already', { time: timeText(fromMs) }) : timeText(fromMs)
     if (isChangeFinding(event)) return lastMs === fromMs ? from : `${from} – ${timeText(lastMs)}`
     if (isStillSeen(event, nowMs()))
-      return `${from} – ${t(session.isSaved ? 'overview.hour.saved' : 'overview.hour.now')}`
+      return `${from} – ${t(session.capabilities.recorded ? 'overview.hour.saved' : 'overview.hour.now')}`
     return `${from} – ${toMs === undefined ? t('overview.hour.still', { time: timeText(lastMs) }) : timeText(toMs)}`
   }
 

@@ -129,9 +129,7 @@ const mergeTargetId = computed(() => {
   if (change === undefined || change.regionId !== regionId.value || change.hasFailed) return undefined
   return change.steps.find(({ kind }) => kind === 'merge')?.otherRegionId
 })
-const canChange = computed(
-  () => session.view?.capabilities.write === true && !region.isGone.value && !isWithoutRaft.value,
-)
+const canChange = computed(() => session.capabilities.write && !region.isGone.value && !isWithoutRaft.value)
 
 const regionMenuItems = computed(() => [
   { id: 'all', label: t('regions.allRegions'), run: () => void router.push(regionTabAddress(undefined, tab.value)) },
@@ -145,8 +143,7 @@ const regionMenuItems = computed(() => [
 ])
 const hasList = computed(() => !(isOfAll.value && hasManyRegions.value))
 const asideKind = computed(() => {
-  if (isOfAll.value)
-    return tab.value === 'history' && session.view?.capabilities.control === true ? 'scheduling' : undefined
+  if (isOfAll.value) return tab.value === 'history' && session.capabilities.control ? 'scheduling' : undefined
   if (detail.value === undefined || (isGone.value && mergeTargetId.value !== undefined)) return undefined
   if (tab.value === 'metadata') return 'record'
   return tab.value === 'log' && hasLog.value && selected.value !== undefined ? 'entry' : undefined
@@ -172,7 +169,7 @@ const isListAMenu = computed(
 
 provideCommands(
   [{ id: 'regions.refresh', title: () => t('regions.command.refresh'), group: 'view', run: region.load }],
-  () => !session.neverChanges,
+  () => session.capabilities.live,
 )
 </script>
 
@@ -212,7 +209,7 @@ provideCommands(
           :title="t('regions.empty.title')"
           :text="t('regions.empty.text')"
         >
-          <ActionButton v-if="session.view?.capabilities.write" primary @click="router.push('/data/new')">{{
+          <ActionButton v-if="session.capabilities.write" primary @click="router.push('/data/new')">{{
             t('regions.empty.action')
           }}</ActionButton>
         </EmptyState>

@@ -38,7 +38,7 @@ const updated = useUpdatedAgo(() => takenAtMs)
       <p class="quiet">{{ t(`stores.node.${node.role}`, { name: node.label }) }}{{ subject && ` · ${subject}` }}</p>
       <template v-if="takenAtMs !== undefined">
         <span class="small quiet at-end numbers">{{ updated }}</span>
-        <button v-if="!session.neverChanges" class="text-button small" type="button" @click="refresh">
+        <button v-if="session.capabilities.live" class="text-button small" type="button" @click="refresh">
           {{ t('regions.refresh') }}
         </button>
       </template>
@@ -48,7 +48,7 @@ const updated = useUpdatedAgo(() => takenAtMs)
     </h2>
     <h2 v-else-if="headline" class="headline numbers">{{ translateText(t, headline) }}</h2>
   </header>
-  <div v-if="error && node.isDown && session.view?.capabilities.control" class="row wrap gap-2">
+  <div v-if="error && node.isDown && session.capabilities.control" class="row wrap gap-2">
     <ActionButton primary @click="nodeControl.runNodeAction('start', node.nodeId)">
       {{ t('storage.start', { node: node.label }) }}
     </ActionButton>

@@ -39,7 +39,7 @@ export function useStoreRead<Path extends QueryPath>(
 
   function poll(): void {
     const isTooLarge = error.value?.code === 'CLIENT_TOO_LARGE' || (view.value !== undefined && isCostly(view.value))
-    if (!session.neverChanges && !isTooLarge) void load()
+    if (session.capabilities.live && !isTooLarge) void load()
   }
 
   watch([input, isLoading], ([newInput, isReading]) => isReading || (askedInput.value = newInput))
@@ -48,7 +48,7 @@ export function useStoreRead<Path extends QueryPath>(
   refreshWhenStale(() => endedAtMs, session.remote === undefined ? LOCAL_REFRESH_MS : REMOTE_REFRESH_MS, poll)
   provideCommands(
     [{ id: 'stores.refresh', title: () => t('stores.refresh'), group: 'view', run: load }],
-    () => !session.neverChanges,
+    () => session.capabilities.live,
   )
   return { view, error, load }
 }

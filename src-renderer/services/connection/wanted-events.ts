@@ -26,7 +26,7 @@ export function useWantedEvents(): WantedEvents {
     engineCalls: () => engineCalls.nodeId !== undefined,
   }
   /** Whether a remote cluster's last hour is being recorded, which must continue while the page is hidden. */
-  const isRecorded = () => session.remote !== undefined && !session.neverChanges
+  const isRecorded = () => session.remote !== undefined && session.capabilities.live
 
   function choose(allTopics: readonly Topic[], isVisible: boolean): EventFilter {
     const topics = allTopics.filter((topic) => {

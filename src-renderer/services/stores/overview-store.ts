@@ -33,7 +33,7 @@ export const useOverviewStore = defineStore('overview', () => {
   const clockMs = useTimestamp({ interval: 1_000 })
   const receivedAtMs = ref(clockMs.value)
   /** The time since the overview arrived. A saved cluster does not age. */
-  const ageMs = computed(() => (session.neverChanges ? 0 : Math.max(0, clockMs.value - receivedAtMs.value)))
+  const ageMs = computed(() => (!session.capabilities.live ? 0 : Math.max(0, clockMs.value - receivedAtMs.value)))
   /** The age of all data while a remote cluster is disconnected, and otherwise 0. */
   const outdatedByMs = computed(() => (session.isDisconnected ? ageMs.value : 0))
   /** Whether the verdict is too old to describe the present. That of a lost connection stays true until it ends. */
@@ -45,10 +45,10 @@ export const useOverviewStore = defineStore('overview', () => {
   )
   /** The stores that are offline or silent. If all remote stores are silent, they count as merely unreachable. */
   const downStoreIds = computed(() => {
-    const { stores = [], hasOwnNodes, folders } = overview.value ?? {}
+    const { stores = [], folders } = overview.value ?? {}
     // A store whose folder is not open may well be running.
     if (folders !== undefined) return new Set<number>()
-    const canReachStores = hasOwnNodes === true || stores.some(({ answers }) => answers)
+    const canReachStores = session.capabilities.hosted || stores.some(({ answers }) => answers)
     const downStores = stores.filter(({ state, answers }) => state === 'STORE_OFFLINE' || (canReachStores && !answers))
     return new Set(downStores.map(({ storeId }) => storeId))
   })

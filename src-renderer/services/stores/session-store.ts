@@ -3,8 +3,11 @@ import { computed } from 'vue'
 import { clusterKeyOf } from '#app/api/common/cluster-key'
 import type { SessionView } from '#app/session/session-view'
 import { supportedEngines } from '#database/model/rows/table-description'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { useClusterGeneration } from '../connection/cluster-generation'
 import { useApiQuery } from '../connection/queries'
+
+const NO_CLUSTER = { ...capabilitiesOf({ kind: 'local' }), control: false, write: false, inspect: false }
 
 /** A copy of the server's session: which cluster is open, and the state of its nodes and links. */
 export const useSessionStore = defineStore('session', () => {
@@ -23,13 +26,12 @@ export const useSessionStore = defineStore('session', () => {
   const labEvent = computed(() => remote.value?.lab?.event)
   /** The paths of the stopped nodes' folders that the screens show, or undefined for other clusters. */
   const folders = computed(() => remote.value?.folders)
-  /** Whether the cluster is a fixed snapshot: a saved file, folders, or one event of a run in the Lab. */
-  const neverChanges = computed(() => remote.value?.savedAtMs !== undefined)
-  const isSaved = computed(() => neverChanges.value && labEvent.value === undefined)
-  /** The engines that new tables can have. The `inspect` capability shows whether the nodes are this program's own. */
-  const engines = computed(() => supportedEngines(view.value?.capabilities.inspect === true))
+  /** What the shown cluster offers. Before the first view, that is what a local cluster offers while it is closed. */
+  const capabilities = computed(() => view.value?.capabilities ?? NO_CLUSTER)
+  /** The engines that new tables can have. */
+  const engines = computed(() => supportedEngines(capabilities.value.ownNodes))
   /** The key of the shown cluster, if changes can be meant for it. */
-  const changeableCluster = computed(() => (neverChanges.value ? undefined : clusterKeyOf(view.value)))
+  const changeableCluster = computed(() => (capabilities.value.live ? clusterKeyOf(view.value) : undefined))
   /** A counter that increases with each cluster start, which invalidates older data. */
   const { generation } = storeToRefs(useClusterGeneration())
 
@@ -51,9 +53,8 @@ export const useSessionStore = defineStore('session', () => {
     isLesson,
     remote,
     isDisconnected,
-    neverChanges,
+    capabilities,
     changeableCluster,
-    isSaved,
     folders,
     labEvent,
     engines,

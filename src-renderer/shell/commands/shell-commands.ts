@@ -104,14 +104,14 @@ function provideScreenCommands(t: Translate): void {
     group: 'view',
     run: () => void router.push('/metrics?view=keys'),
   }
-  provideCommands([heatMap], () => !session.isSaved && session.remote?.lab === undefined)
+  provideCommands([heatMap], () => session.capabilities.live)
   const locks: PageCommand = {
     id: 'view.locks',
     title: () => t('command.locks'),
     group: 'view',
     run: () => void router.push('/data/all?view=locks'),
   }
-  provideCommands([locks], () => session.remote !== undefined && (!session.isSaved || session.folders !== undefined))
+  provideCommands([locks], () => session.remote !== undefined && session.capabilities.rows)
 }
 
 function provideSharingCommands(t: Translate): void {

@@ -119,7 +119,7 @@ const actions = computed(() =>
         <span class="tools inline-row at-end">
           <DropdownMenu v-if="actions.length > 0" :label="t('inspector.actions')" :items="actions" />
           <IconButton
-            v-if="!isNode && !session.neverChanges"
+            v-if="!isNode && session.capabilities.live"
             :label="t('inspector.refresh')"
             :icon="RefreshCw"
             @click="load()"
@@ -147,7 +147,7 @@ const actions = computed(() =>
         <RegionProblems v-if="details?.kind === 'region'" :detail="details.detail" />
         <InspectorFields :fields />
         <CancelChange
-          v-if="details?.kind === 'job' && !details.job.isFinished && !session.neverChanges"
+          v-if="details?.kind === 'job' && !details.job.isFinished && session.capabilities.live"
           :key="details.job.jobId"
           :job-id="details.job.jobId"
         />

@@ -43,8 +43,7 @@ export function provideNodeCommands(entity: () => Entity | undefined): void {
     const nodeId = node()
     const nodeInfo = session.view?.nodes.find((candidate) => candidate.nodeId === nodeId)
     if (nodeId === undefined) return t('inspector.noNode')
-    if (nodeInfo === undefined || !session.view?.capabilities.control) return t('inspector.noControl')
-    if ((action === 'pause' || action === 'resume') && !session.view.capabilities.pause) return t('inspector.noPause')
+    if (nodeInfo === undefined || !session.capabilities.control) return t('inspector.noControl')
     return allowsAction(nodeInfo.state, action)
       ? undefined
       : t('inspector.wrongState', { state: t(`cluster.state.${nodeInfo.state}`) })

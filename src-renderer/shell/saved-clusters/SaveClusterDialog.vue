@@ -37,7 +37,7 @@ provideCommands([
       if (!session.isRunning) return t('shell.noCluster')
       if (session.remote?.state === 'stores-alone') return t('savedCluster.needsCoordinators')
       if (session.folders) return t('folders.needsCluster')
-      return session.isSaved ? t('savedCluster.isSaved') : undefined
+      return session.capabilities.recorded ? t('savedCluster.isSaved') : undefined
     },
     run: () => {
       // Reset the option each time, so that rows are never saved by mistake.

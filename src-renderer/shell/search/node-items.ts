@@ -36,7 +36,7 @@ export function useNodeItems() {
     if (nodes === undefined || capabilities?.control !== true) return []
     const actionItems = nodes.toSorted(firstIf(({ role }) => role === 'store')).flatMap(({ nodeId, role, state }) =>
       nodeActions
-        .filter((action) => allowsAction(state, action) && (capabilities.pause || !/pause|resume/.test(action)))
+        .filter((action) => allowsAction(state, action))
         .map((action) => ({
           id: `${action}-${nodeId}`,
           label:

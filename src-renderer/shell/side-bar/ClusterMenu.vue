@@ -105,7 +105,7 @@ provideCommands(
       },
     },
   ],
-  () => session.remote?.isReadOnly === true && !session.neverChanges,
+  () => session.remote?.isReadOnly === true && session.capabilities.live,
 )
 provideCommands(
   [
@@ -121,7 +121,7 @@ provideCommands(
 
 const remoteItems = computed<readonly MenuItem[]>(() => {
   const { remote } = session
-  if (remote === undefined || session.neverChanges) return []
+  if (remote === undefined || !session.capabilities.live) return []
   const writeAccessItem = remote.isReadOnly
     ? { label: t('remote.allow.command'), run: () => (isAllowWritingDialogOpen.value = true) }
     : {
@@ -185,7 +185,7 @@ const items = computed<readonly MenuItem[]>(() => [
         },
       ]
     : []),
-  ...(session.isRunning && !session.isSaved && session.remote?.state !== 'stores-alone'
+  ...(session.isRunning && !session.capabilities.recorded && session.remote?.state !== 'stores-alone'
     ? [{ id: 'save', label: t('savedCluster.save'), separated: true, run: () => void runCommand('session.save') }]
     : []),
   { id: 'openFile', label: t('openFile.title'), run: () => void runCommand('file.open') },

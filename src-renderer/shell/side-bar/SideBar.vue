@@ -66,13 +66,13 @@ const remoteStatusText = computed(() => {
     if (answering === nodes.length) continue
     const all = t(COUNT_TEXTS[role], { count: nodes.length }, nodes.length)
     return t(
-      session.isSaved ? 'sideBar.storesAnswered' : 'sideBar.storesAnswer',
+      session.capabilities.recorded ? 'sideBar.storesAnswered' : 'sideBar.storesAnswer',
       { answering, all },
       nodes.length === 1 ? 1 : answering,
     )
   }
   if (currentProblemCount.value > 0) return t('sideBar.problems', currentProblemCount.value)
-  return t(session.isSaved ? 'sideBar.allAnswered' : 'sideBar.allAnswer')
+  return t(session.capabilities.recorded ? 'sideBar.allAnswered' : 'sideBar.allAnswer')
 })
 const statusText = computed(() => {
   if (session.remote !== undefined) return remoteStatusText.value

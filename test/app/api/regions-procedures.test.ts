@@ -16,7 +16,7 @@ beforeEach(async () => {
   cluster = await TestCluster.start({ coordinators: 1, stores: 4 })
   const { client, env } = cluster
   const { sandbox } = await openTestSandbox()
-  const regionChanges = new ClusterRegionChanges(new ClusterReader(() => client, env.clock))
+  const regionChanges = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, env.clock))
   const assets = () => Promise.resolve(undefined)
   api = createApi({ sandbox: { ...sandbox, regionChanges }, assets, report: () => undefined })
   const keys = client.tables.keys(await cluster.run(client.tables.create({ name: 'people' })))

@@ -34,7 +34,7 @@ async function recorded(stores = 3) {
   const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics } as unknown as RecorderParts)
   onTestFinished(() => metrics.close())
   metrics.watch()
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const heat = new ClusterHeat({ reader, metrics, lastHour: { logGrowth: () => undefined } })
   const advance = (timeMs: number) => cluster.simulated.simulation.clock.advance(timeMs)
   // Simulated time would not wait for it.

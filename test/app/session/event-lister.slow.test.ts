@@ -29,7 +29,7 @@ async function localCluster() {
   await simulated.run(host.start())
   const cluster = new TestCluster(simulated)
   const regionId = await cluster.createRegion()
-  const reader = new ClusterReader(() => cluster.client, env.clock)
+  const reader = new ClusterReader({ kind: 'local', client: cluster.client }, env.clock)
   const changes = new RegionChangeLog(reader)
   const session = { view: { remote: undefined } }
   const lister = new EventLister({ session, reader, history, lastHour: new HourRecorder(reader), changes })

@@ -27,7 +27,7 @@ async function loaded(pattern: LoadPattern) {
   const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics } as unknown as RecorderParts)
   onTestFinished(() => metrics.close())
   metrics.watch()
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const heat = new ClusterHeat({ reader, metrics, lastHour: { logGrowth: () => undefined } })
   // Simulated time would not wait for it.
   await import('#tools/inspection/heat-map/heat-view')

@@ -42,7 +42,7 @@ describe('SavedClusters', () => {
     expect(session.view).toMatchObject({
       phase: 'running',
       remote: { name: 'a b', version: 'DingoDB 4.0.0', isReadOnly: true, savedAtMs: expect.any(Number) },
-      capabilities: { control: false, pause: false, write: false, inspect: false },
+      capabilities: { control: false, write: false, inspect: false },
     })
     expect(() => session.remote().allowWriting('a b')).toThrow(expect.objectContaining({ code: 'CLIENT_READ_ONLY' }))
     expect(() => session.hosted()).toThrow(/a b is a saved cluster/)

@@ -28,14 +28,14 @@ describe('Session.open', () => {
       workspace: { directory: resolve('/w'), name: 'w' },
       topology: { coordinators: 3, stores: 3 },
       engine: 'rocksdb',
-      capabilities: { control: false, pause: false, write: false },
+      capabilities: { control: false, write: false },
     })
     expect(() => world.session.running()).toThrow(expect.objectContaining({ code: 'CLUSTER_NOT_RUNNING' }))
     await world.until('running')
     expect(world.phases).toEqual(['starting', 'running'])
     expect(world.session.view).toMatchObject({
       progress: { phase: 'ready' },
-      capabilities: { control: true, pause: true, write: true },
+      capabilities: { control: true, write: true },
       error: undefined,
     })
     expect(world.session.view.nodes.map(({ state }) => state)).toEqual(Array(6).fill('running'))
@@ -314,7 +314,7 @@ describe('Session.show', () => {
     const remote = remoteCluster()
     await show(remote)
     expect(world.phases).toEqual(['starting', 'running', 'closing', 'closed', 'running'])
-    const capabilities = { control: false, pause: false, write: false, inspect: false }
+    const capabilities = { control: false, write: false, inspect: false }
     expect(world.session.view).toMatchObject({
       remote: { name: 'prod' },
       workspace: undefined,

@@ -31,7 +31,7 @@ export async function measureFilling(cluster: GrowingCluster, size: number, metr
 
 /** Takes the median times of requests that are sent one after the other. */
 export async function measureRequests({ client, plain, transactional }: GrowingCluster, metrics: Metrics) {
-  const views = new ClusterKeyspaceViews(new ClusterReader(() => client, client.clock))
+  const views = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }))
   const { start, end } = plain.range
   const requests: Readonly<Record<string, () => Promise<void>>> = {
     'put of a new key': async () => {
@@ -91,7 +91,7 @@ async function restart(cluster: GrowingCluster, how: 'stop' | 'kill'): Promise<v
 
 async function measureSplit(cluster: GrowingCluster, region: Region, metrics: Metrics): Promise<void> {
   const { client } = cluster
-  const names = await new ClusterReader(() => client, client.clock).catalogue()
+  const names = await new ClusterReader({ kind: 'local', client }).catalogue()
   const begunMs = performance.now()
   const key = await findMiddleKey(client, names, region)
   metrics.set('finding the middle of the region, ms', performance.now() - begunMs)

@@ -68,16 +68,12 @@ async function measureDistant(place: DistantCluster) {
   const connecting = await timed('connect', async () => (cluster = await openDistantCluster(env, place)))
   if (cluster === undefined) return []
   const { client, view } = cluster
-  const reader = new ClusterReader(
-    () => client,
-    env.clock,
-    () => view,
-  )
+  const reader = new ClusterReader({ kind: 'remote', client, version: view.version }, env.clock)
   const overviews = new OverviewReader(reader)
   const readPage = pagesOf(reader)
   const rows = [
     connecting,
-    await timed('stores, leader, number of regions', () => readSummary(reader.client())),
+    await timed('stores, leader, number of regions', () => readSummary(reader.client)),
     await timed('all regions', () => readPage({ ...firstPage, offset: 5_000 })),
     await timed('overview', () => overviews.read()),
     await timed("stores' reports", async () => {
@@ -93,7 +89,7 @@ async function measureDistant(place: DistantCluster) {
 const firstPage: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 
 async function measure(client: ClusterClient) {
-  const reader = new ClusterReader(() => client, env.clock)
+  const reader = new ClusterReader({ kind: 'local', client }, env.clock)
   const overviews = new OverviewReader(reader)
   const readPage = pagesOf(reader)
   const keyspace = new ClusterKeyspaceViews(reader)

@@ -34,11 +34,7 @@ async function setUp(engine: NonNullable<ClusterOptions['engine']>, stores = 1) 
   }
   const restart = () => cluster.host.stopNode(STORE).then(() => cluster.host.startNode(STORE))
   const faults = async () => {
-    const reader = new ClusterReader(
-      () => cluster.client,
-      cluster.env.clock,
-      () => ({ timeZone: undefined }),
-    )
+    const reader = new ClusterReader({ kind: 'remote', client: cluster.client }, cluster.env.clock)
     const { conditions, stores: seen } = await new OverviewReader(reader).read()
     if (seen.filter(({ answers }) => answers).length < stores) return 'a store does not answer'
     return conditions.flatMap((each) => ('nodes' in each ? `${each.kind}: ${each.nodes[0]?.reason ?? ''}` : [])).join()

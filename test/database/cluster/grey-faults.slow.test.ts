@@ -198,7 +198,7 @@ it('names a store that is cut off from the coordinators', async () => {
   await cluster.pass(15_000)
   expect(await cluster.doctor()).toMatchObject([{ problem: 'node-cut-off', storeIds: [20002] }])
   const overview = await cluster.run(
-    new OverviewReader(new ClusterReader(() => cluster.client, cluster.env.clock)).read(),
+    new OverviewReader(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)).read(),
   )
   expect(findNodeFailures(overview, new UnresponsiveStoreTracker())).toMatchObject([
     { kind: 'store-faulty', subject: '20002' },

@@ -68,8 +68,7 @@ async function setUp(topology: ClusterTopology = { coordinators: 1, stores: 3 })
       const { findings } = JSON.parse(stdout) as { findings: ReadonlyArray<{ problem: string }> }
       return findings.map(({ problem }) => problem).filter((problem) => problem.startsWith('node-'))
     }
-    const remote = () => ({ timeZone: undefined })
-    const reader = new ClusterReader(() => cluster.client, cluster.env.clock, remote)
+    const reader = new ClusterReader({ kind: 'remote', client: cluster.client }, cluster.env.clock)
     const { conditions } = await cluster.run(new OverviewReader(reader).read())
     const kinds = conditions.map(({ kind }) => kind)
     expect([await problemsOf('status'), await problemsOf('doctor')]).toEqual([kinds, kinds])

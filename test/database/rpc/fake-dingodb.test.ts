@@ -21,7 +21,7 @@ describe('the fake DingoDB', () => {
     const cluster = await open({ overGrpc: true, release: '0.9.0' })
     const client = cluster.client()
     onTestFinished(() => client.close())
-    const { stores, regions, reports, names } = await new ClusterReader(() => client, cluster.clock).maps()
+    const { stores, regions, reports, names } = await new ClusterReader({ kind: 'local', client }, cluster.clock).maps()
     expect(stores).toHaveLength(3)
     expect(regions.length).toBe(cluster.regions.size)
     expect(names.tables.map(({ name }) => name)).toContain('ACCOUNTS')

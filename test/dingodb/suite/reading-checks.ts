@@ -185,11 +185,7 @@ const idsOf = (stores: ReadonlyArray<{ readonly id: bigint }>): readonly string[
 /** The first ones that have rows in a region that can be read. */
 async function tablesWithRows(cluster: CheckedCluster): Promise<readonly CatalogueTable[]> {
   const { client, signal } = cluster
-  const reader = new ClusterReader(
-    () => client,
-    client.clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client })
   const names = await reader.catalogue()
   const running = await cluster.runningStores()
   const found: CatalogueTable[] = []

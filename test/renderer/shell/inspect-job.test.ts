@@ -82,6 +82,7 @@ describe('inspected job', () => {
     })
     const page = await inspect('job-12')
     const remote = {
+      kind: 'remote',
       connectionId: 'c1',
       name: 'prod',
       colour: 'red',

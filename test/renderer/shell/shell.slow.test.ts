@@ -15,6 +15,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useSystemStore } from '#renderer/services/stores/system-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import App from '#renderer/shell/App.vue'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { TableJob } from '#tools/inspection/tables/tables'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { table } from '../screens/data/some-tables'
@@ -36,7 +37,7 @@ const running = {
   phase: 'running',
   topology: { coordinators: 3, stores: 3 },
   nodes: [{ ...store, state: 'running', directory: '/w/store-1', lastError: undefined }],
-  capabilities: { control: true, pause: true, write: true, inspect: true },
+  capabilities: { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true },
 } as unknown as SessionView
 
 let door: FakeApi

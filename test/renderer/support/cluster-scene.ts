@@ -1,6 +1,7 @@
 import type { SessionView } from '#app/session/session-view'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
 import { overviewCoverage } from '#test/support/coverage'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { verdictOf, type Evidence } from '#tools/inspection/diagnosis/common/verdict'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
@@ -29,7 +30,7 @@ export function someSession(states: Readonly<Record<number, ClusterNodeState>> =
     nodes: [1, 2, 3]
       .flatMap((at) => [node(22_000 + at, 'coordinator', `coordinator-${at}`)])
       .concat([1, 2, 3].map((at) => node(20_000 + at, 'store', `store-${at}`))),
-    capabilities: { control: true, pause: true, write: true, inspect: true },
+    capabilities: { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true },
   }
 }
 

@@ -1,10 +1,12 @@
 import type { RemoteClusterView } from '#app/session/connections/connection'
 import type { SessionView } from '#app/session/session-view'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { closedSession } from './fake-api'
 
 /** A cluster of DingoDB, which does not answer InspectionService. */
 export function remoteSession(given: Partial<RemoteClusterView> = {}): SessionView {
   const remote: RemoteClusterView = {
+    kind: given.lab ? 'lab' : given.folders ? 'folders' : given.savedAtMs === undefined ? 'remote' : 'saved',
     connectionId: 'c1',
     name: 'Production',
     colour: 'red',
@@ -15,6 +17,6 @@ export function remoteSession(given: Partial<RemoteClusterView> = {}): SessionVi
     error: undefined,
     ...given,
   }
-  const capabilities = { control: false, pause: false, write: !remote.isReadOnly, inspect: false }
+  const capabilities = { ...capabilitiesOf(remote), write: !remote.isReadOnly, inspect: false }
   return { ...closedSession, phase: 'running', remote, capabilities }
 }

@@ -16,11 +16,7 @@ export async function troubledCluster(
   const cluster = await FakeDingoDB.open({ ...options, clock, moment: needsLocks(trouble) ? 'killed' : 'end' })
   onTestFinished(() => cluster.close())
   const client = cluster.client({ readOnly: true, channels: wrap(cluster.channels()) })
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const begin = () => clock.finish(Promise.resolve(troubles[trouble](cluster)))
   return { clock, cluster, client, reader, overviews: new OverviewReader(reader), begin }
 }

@@ -21,7 +21,7 @@ import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { isThorough, nightly, onlyNightly } from '#test/support/thorough'
 import { upTo } from '#test/support/turns'
 import { recordedCatalogue } from '#test/tools/inspection/support/sql-cluster'
-import { foldersOf } from '#tools/inspection/folder-source'
+import { foldersOf } from '#tools/inspection/cluster-source'
 import { dingoFolders, expectNoSilentDamage, filesIn, hex, open, rowsOf, stateOf, writeFiles } from './support'
 
 const ACCOUNTS = 20

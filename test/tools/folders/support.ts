@@ -13,7 +13,7 @@ import { CommandLine } from '#test/app/cli/support'
 import { damageOne, type Files } from '#test/database/raw-engines/support/damaged-files'
 import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { openFolders } from '#tools/folders/open-folders'
-import { foldersOf } from '#tools/inspection/folder-source'
+import { foldersOf } from '#tools/inspection/cluster-source'
 
 export const FIXTURES = join(import.meta.dirname, '..', '..', 'dingodb', 'stopped')
 

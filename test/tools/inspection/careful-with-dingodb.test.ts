@@ -26,12 +26,7 @@ async function setUp() {
     return channel.unary(method, request, options)
   })
   const client = cluster.client({ channels })
-  const remote = { timeZone: undefined }
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => remote,
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const run = <Result>(work: Promise<Result>): Promise<Result> => clock.finish(work)
   return { cluster, calls, client, reader, run, keyspace: new ClusterKeyspaceViews(reader) }
 }

@@ -18,7 +18,7 @@ import { anyRegion } from './support/all-regions'
 
 const cluster = await TestCluster.start({ coordinators: 3, stores: 3 })
 const { client, env, host } = cluster
-const reader = new ClusterReader(() => client, env.clock)
+const reader = new ClusterReader({ kind: 'local', client }, env.clock)
 const overviews = new OverviewReader(reader)
 const everything: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 let regionId = 0
@@ -105,7 +105,7 @@ describe('inspection of a cluster', () => {
 
   it('shows a job with its tasks, and rejects an unknown one', async () => {
     const [{ jobId = 0 } = {}] = await cluster.run(readRegionHistory(reader, regionId))
-    const job = await cluster.run(readJob(reader.client(), jobId).then(jobDetail))
+    const job = await cluster.run(readJob(reader.client, jobId).then(jobDetail))
     expect(job).toMatchObject({
       jobId,
       name: 'CreateRegion',
@@ -117,7 +117,7 @@ describe('inspection of a cluster', () => {
     expect(job.tasks[0]?.commands.map(({ type, status, error }) => [type, status, error])).toEqual(
       [1, 2, 3].map(() => ['CMD_CREATE', 'STATUS_DONE', undefined]),
     )
-    await expect(cluster.run(readJob(reader.client(), jobId + 1000).then(jobDetail))).rejects.toMatchObject({
+    await expect(cluster.run(readJob(reader.client, jobId + 1000).then(jobDetail))).rejects.toMatchObject({
       code: 'CLIENT_NOT_FOUND',
     })
   })
@@ -138,7 +138,7 @@ describe('inspection of a cluster', () => {
       after: { storeIds: [expect.any(Number), expect.any(Number), expect.any(Number)] },
     })
     expect(others).toEqual([])
-    const { tasks } = await cluster.run(readJob(reader.client(), split?.jobId ?? 0).then(jobDetail))
+    const { tasks } = await cluster.run(readJob(reader.client, split?.jobId ?? 0).then(jobDetail))
     expect(tasks.flatMap(({ checks }) => checks)).toEqual([
       { storeId: undefined, regionId: childId, waitsFor: 'leader', isDone: true },
     ])
@@ -191,7 +191,7 @@ describe('inspection of RocksDB', () => {
     const real = new RealCluster({ isolation: 'inline', topology: { coordinators: 1, stores: 1 } })
     onTestFinished(() => real.remove())
     await real.start()
-    const realReader = new ClusterReader(() => real.client, real.env.clock)
+    const realReader = new ClusterReader({ kind: 'local', client: real.client }, real.env.clock)
     const storeId = await real.leaderOf(await real.createRegion())
     await real.put('a', 'one')
     const key = { kind: 'raw', hex: Buffer.from(keyOf('a')).toString('hex') } as const

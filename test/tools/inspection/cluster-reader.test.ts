@@ -6,7 +6,7 @@ import { ClusterReader } from '#tools/inspection/cluster-reader'
 function setUp() {
   const client = new FakeCluster().client()
   const clock = new SimulatedClock()
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const namesInASecond = async () => {
     await clock.finish(clock.sleep(1_000))
     return (await reader.maps()).names.tables.map(({ name }) => name)

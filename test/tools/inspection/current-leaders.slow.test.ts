@@ -16,14 +16,12 @@ import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 import { readTableDetail } from '#tools/inspection/tables/tables'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 
-const remote = () => ({ timeZone: undefined })
-
 async function setUp(options: FakeDingoDBOptions = {}) {
   const clock = new SimulatedClock({ epochMs: Date.UTC(2026, 11, 27) })
   const cluster = await FakeDingoDB.open({ clock, moment: 'end', withVectors: true, ...options })
   onTestFinished(() => cluster.close())
   const client = cluster.client()
-  const reader = new ClusterReader(() => client, clock, remote)
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const overviews = new OverviewReader(reader)
   const line = new CommandLine()
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
@@ -157,12 +155,7 @@ describe('the leaders of a DingoDB cluster', () => {
     await jumpIntoOutage(cluster, 'raft-ports-cut', 0)
     const { bytes } = await saveCluster(cluster.client(), clock, { name: 'cut', keysPerRegion: 0, hideKeys: false })
     const saved = openSavedCluster(bytes, { clock, random: new SeededRandom(1) })
-    const facts = { timeZone: undefined, savedAtMs: saved.savedAtMs }
-    const reader = new ClusterReader(
-      () => saved.client,
-      clock,
-      () => facts,
-    )
+    const reader = new ClusterReader(saved, clock)
     const { concerns } = await new OverviewReader(reader).read()
     expect(concerns['no-leader']).toBe(cluster.regions.size)
   })
@@ -198,7 +191,7 @@ describe('the leaders of our own cluster, seen from another program', () => {
     const { clock } = cluster.env
     await cluster.createRegion(engine)
     await cluster.put('a', '1')
-    const overviews = new OverviewReader(new ClusterReader(() => cluster.client, clock, remote))
+    const overviews = new OverviewReader(new ClusterReader({ kind: 'remote', client: cluster.client }, clock))
     const concernsLater = async () => {
       await cluster.run(clock.sleep(12_000))
       return (await cluster.run(overviews.read())).concerns

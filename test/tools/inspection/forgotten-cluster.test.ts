@@ -42,7 +42,7 @@ describe('cached data of a cluster', () => {
   it('shows the last data while the coordinators do not answer, and drops it when the cluster closes', async () => {
     const clock = new SimulatedClock()
     const { world, client } = someCluster()
-    const reader = new ClusterReader(() => client, clock)
+    const reader = new ClusterReader({ kind: 'local', client }, clock)
     const overviews = new OverviewReader(reader)
     expect((await overviews.read()).regionCount).toBe(1)
     world.answers = false
@@ -64,12 +64,7 @@ describe('cached data of a cluster', () => {
       regionMap: () => Promise.resolve({ regions: [...regions] }),
       storeMetrics,
     })
-    const remote = { timeZone: undefined }
-    const reader = new ClusterReader(
-      () => client,
-      clock,
-      () => remote,
-    )
+    const reader = new ClusterReader({ kind: 'remote', client }, clock)
     await clock.finish(reader.maps())
     await clock.advance(10_000)
     expect(storeMetrics).not.toHaveBeenCalled()

@@ -28,7 +28,7 @@ async function importing(namespace: 'r' | 'x', keyType?: string) {
   })
   const { coordinators } = cluster.host.addresses()
   const client = new ClusterClient({ ...cluster.env, channels, coordinators, retryUnknown: true, timeoutMs: 60_000 })
-  const keyspace = new ClusterKeyspaceViews(new ClusterReader(() => client, cluster.env.clock))
+  const keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
   const columns = [
     { name: 'key', sqlType: keyType ?? '' },
     { name: 'value', sqlType: 'VARCHAR' },

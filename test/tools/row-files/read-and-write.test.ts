@@ -17,7 +17,7 @@ const columns = [
 
 async function withTable(cluster: TestCluster, description: Partial<TableDescription> = {}) {
   const { client, env } = cluster
-  const keyspace = new ClusterKeyspaceViews(new ClusterReader(() => client, env.clock))
+  const keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, env.clock))
   const { tableId } = await cluster.run(client.tables.create({ name: 'notes', columns, ...description }))
   const write = (notes: ReadonlyArray<readonly [id: string, note: string]>, replaces = false) =>
     cluster.run(
@@ -99,7 +99,9 @@ it.each([1, 2])('refuses a DECIMAL key with more digits than its column has (cod
   const cluster = await TestCluster.start()
   const priced = [{ name: 'price', sqlType: 'DECIMAL(5,2)' }, columns[1] as (typeof columns)[number]]
   const { tableId } = await cluster.run(cluster.client.tables.create({ name: 'prices', columns: priced }))
-  const catalogue = await cluster.run(new ClusterReader(() => cluster.client, cluster.env.clock).catalogue())
+  const catalogue = await cluster.run(
+    new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock).catalogue(),
+  )
   const created = catalogue.table(tableId) as CatalogueTable
   const table = { ...created, definition: { ...created.definition, codecVersion } }
   const rows = ['1.25', '1.255', '1000'].map((price, index) => ({ line: index + 1, cells: [price, 'a'] }))

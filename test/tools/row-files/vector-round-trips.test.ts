@@ -68,7 +68,7 @@ beforeAll(async () => {
   line.connect = ({ readOnly }) =>
     new ClusterClient({ ...cluster.env, readOnly, coordinators, channels: cluster.simulated.createChannels() })
   table = await cluster.run(cluster.client.vectors.create({ name: 'points', dimension: 2 }))
-  vectors = new ClusterVectors(new ClusterReader(() => cluster.client, cluster.env.clock))
+  vectors = new ClusterVectors(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock))
 })
 
 async function write(ttlMs: number): Promise<void> {

@@ -26,7 +26,7 @@ beforeEach(async () => {
 })
 
 const overviewsOf = (client: SteppedCluster['client']) =>
-  new OverviewReader(new ClusterReader(() => client, cluster.env.clock))
+  new OverviewReader(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
 
 it("pauses only at the author's stage that a condition names, and prints it with its line", async () => {
   const { controller } = cluster
@@ -69,6 +69,6 @@ it('keeps the name of an added Engine in a saved cluster with hidden keys', asyn
   const saved = openSavedCluster(file.bytes, env).client
   const { tiles } = await cluster.run(overviewsOf(saved).read())
   expect(tiles.map(({ addedEngine }) => addedEngine)).toEqual(['cached', 'cached'])
-  const catalogue = await cluster.run(new ClusterReader(() => saved, env.clock).catalogue())
+  const catalogue = await cluster.run(new ClusterReader({ kind: 'local', client: saved }, env.clock).catalogue())
   expect(engineNameOfTable(catalogue.table(tiles[1]!.tableId!)!.definition)).toBe('cached')
 })

@@ -248,7 +248,7 @@ describe('traced changes of tables', () => {
 describe('breakpoints', () => {
   it('does not let a put from the key screen time out while it is paused', async () => {
     await cluster.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
-    const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+    const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
     const keyspace = new ClusterKeyspaceViews(reader, () => cluster.stepping.client)
     const key = { kind: 'raw', hex: bytesToHex(keyOf('a')) } as const
     const put = keyspace.put(key, Uint8Array.of(49), undefined)
@@ -261,7 +261,10 @@ describe('breakpoints', () => {
 
   it('does not let the creation or drop of a table time out while the nodes are paused', async () => {
     const { controller, env, stepping } = cluster
-    const tables = new ClusterTableViews(new ClusterReader(() => cluster.client, env.clock), () => stepping.client)
+    const tables = new ClusterTableViews(
+      new ClusterReader({ kind: 'local', client: cluster.client }, env.clock),
+      () => stepping.client,
+    )
     const description = { name: 'people' }
     const lastJob = () => tables.jobs()[0]
     for (const stage of ['coordinator.validateTable', 'coordinator.validateDrop'] as const) {

@@ -20,7 +20,7 @@ let followedRegionId: number | undefined
 
 beforeEach(async () => {
   cluster = await SteppedCluster.start()
-  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
   tables = new ClusterTableViews(
     reader,
     () => cluster.stepping.client,

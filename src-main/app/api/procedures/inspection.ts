@@ -66,7 +66,7 @@ const sourceOf = async (reader: ClusterReader, storeId: number) =>
 /** The procedures that inspect the open cluster: its regions, Raft logs, engines, locks and metrics. */
 export const inspectionRouter = router({
   /** Returns the coordinators, the stores and the region count. On a large cluster, it is far faster than `overview`. */
-  summary: procedure.query(({ ctx }) => readSummary(ctx.reader.client())),
+  summary: procedure.query(({ ctx }) => readSummary(ctx.reader.client)),
   /** Returns the current overview of the cluster, with its verdict. The topic `overview` sends updates. */
   overview: procedure.query(({ ctx }) => ctx.overviews.read()),
   /** Works like `overview`, but bypasses the caches, checks the connection, and starts a comparison. */
@@ -133,7 +133,7 @@ export const inspectionRouter = router({
     .query(({ ctx, input }) => ctx.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
   job: procedure
     .input(z.strictObject({ jobId: id }))
-    .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client(), input.jobId), ctx.reader.nodeNames)),
+    .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client, input.jobId), ctx.reader.nodeNames)),
   raftLog: procedure
     .input(z.strictObject({ ...replicaFields, fromIndex: z.int().min(0), limit: z.int().min(1).max(500) }))
     .query(({ ctx, input }) => readLogPage(ctx.reader, input)),

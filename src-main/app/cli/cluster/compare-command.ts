@@ -117,7 +117,7 @@ export async function withComparisonProgress<Result>(
 function formatDifferences(
   differences: readonly RegionDifference[],
   isComplete: boolean,
-  { nodeNames: nodes, isSaved, folders }: ClusterReader,
+  { nodeNames: nodes, capabilities, folders }: ClusterReader,
   width: number | undefined,
 ): string {
   if (differences.length === 0) {
@@ -126,7 +126,7 @@ function formatDifferences(
     const verdict = isComplete
       ? 'The coordinators and the stores agree on the metadata.'
       : 'No differences were found in the metadata of the stores that answer.'
-    return `${verdict} Rows were not compared${isSaved ? '' : '; for that, add --rows'}.`
+    return `${verdict} Rows were not compared${capabilities.live ? '; for that, add --rows' : ''}.`
   }
   const idText = (id: number | undefined) => (id === undefined ? '' : String(id))
   const rows = differences

@@ -23,7 +23,7 @@ export function runRowComparison(
   options.refuseTogether('rows', ['problem', 'csv', 'saved', 'folder'])
   return withClient(context, options, 'reads', async (client, { reader }) => {
     // DingoDB only counts, but our nodes add an entry to the Raft log. A saved connection stays read-only.
-    if (reader.hasOwnNodes && !options.flag('connection')) client.isReadOnly = false
+    if (reader.capabilities.ownNodes && !options.flag('connection')) client.isReadOnly = false
     const regions = await compareReplicaRows(reader, {
       ...selection,
       signal: context.signal,

@@ -29,7 +29,7 @@ export async function withFolderNotes<Result>(
   output.note(english(text('folders.limits')))
   const result = await run()
   await folders.expectUnchanged()
-  if (checkedClients.has(reader.client())) return result
+  if (checkedClients.has(reader.client)) return result
   const names = await reader.catalogue()
   const losses = [...folders.skippedRows.map((each) => describeMissingRows(each, names)), ...lostWritesOf(folders)]
   for (const loss of losses) output.note(`FOLDER_ROWS_MISSING: ${printableLine(english(loss))}`)

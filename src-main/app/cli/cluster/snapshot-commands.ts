@@ -1,10 +1,10 @@
 import { basename, resolve } from 'node:path'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
-import { isSandboxVersion } from '#database/client/inspection-client'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { text } from '#locales/app/text'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { compareClusters, type ClusterDifference } from '#tools/inspection/saved-cluster/compare-clusters'
 import { MAX_KEYS_PER_REGION } from '#tools/inspection/saved-cluster/file-limit'
 import { saveCluster, type MissingParts } from '#tools/inspection/saved-cluster/save-cluster'
@@ -77,7 +77,7 @@ const diffCommand: Command = {
     const [before, after] = await Promise.all(files.map((file) => openSavedFile(context, file)))
     if (before === undefined || after === undefined) return exitStatus.usage
     const differences = await compareClusters(before, after, context.env.clock)
-    const nodeNames = new NodeNames(isSandboxVersion(after.versionTag))
+    const nodeNames = new NodeNames(capabilitiesOf(after).ownNodes)
     const json = { beforeMs: before.savedAtMs, afterMs: after.savedAtMs, differences }
     return printResult(context, options, json, () =>
       [

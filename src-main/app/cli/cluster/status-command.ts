@@ -62,7 +62,8 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
   const versionAt = new Map(versions.map(({ address, version }) => [address, version]))
   const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
   const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
-  const engines = reader.hasOwnNodes && !reader.folders ? await differingEngines(client, overview, signal) : undefined
+  const engines =
+    reader.capabilities.ownNodes && !reader.folders ? await differingEngines(client, overview, signal) : undefined
   const status = {
     ...verdictJson(verdict),
     /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
@@ -96,7 +97,9 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
     },
   }
   const nodes = reader.nodeNames
-  const coordinators = overview.coordinators.map(({ nodeId }) => (reader.hasOwnNodes ? [nodes.short(nodeId)] : []))
+  const coordinators = overview.coordinators.map(({ nodeId }) =>
+    reader.capabilities.ownNodes ? [nodes.short(nodeId)] : [],
+  )
   return { status, named: { findings: namedFindings, nodes, coordinators } }
 }
 

@@ -71,7 +71,7 @@ const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.subj
 
 function serverText(server: StoreServer, source: StoreSource, width: number | undefined): string {
   const formatAge = (ageMs: number) =>
-    `${formatCount(Math.round(ageMs / 1000), 'en')} s ${source.reader.isSaved ? 'before saving' : 'ago'}`
+    `${formatCount(Math.round(ageMs / 1000), 'en')} s ${!source.reader.capabilities.live ? 'before saving' : 'ago'}`
   const rows = serverFields(server, 'en', formatAge).map(({ label, value }) => [english(label), english(value)])
   return textTable([nameOf(source), ''], rows, width)
 }

@@ -36,7 +36,7 @@ export async function clusterNames(
     case 'schema':
       return (await reader.catalogue()).schemas.map(({ name }) => ({ word: name, description: 'schema' }))
     case 'region':
-      return (await readRegionMap(reader.client(), { signal }))
+      return (await readRegionMap(reader.client, { signal }))
         .filter(({ entry }) => !lacksKeys(entry) && !entry.state.startsWith('REGION_DELET'))
         .map(({ entry }) => ({ word: String(entry.id), description: entry.name }))
     case 'store':
@@ -70,7 +70,7 @@ async function storeNames(
   { typed, region = '' }: NameQuery,
   signal: AbortSignal,
 ): Promise<readonly CompletionCandidate[]> {
-  const { inspection, regions } = reader.client()
+  const { inspection, regions } = reader.client
   const [stores, versionTag] = await Promise.all([inspection.stores({ signal }), inspection.versionTag({ signal })])
   const hasRoles = stores.some((store) => roleOfStore(store) !== 'store')
   const namedRegion = hasRoles && /^\d+$/.test(region) ? await regions.get(Number(region), { signal }) : undefined
@@ -132,7 +132,7 @@ async function sampleKeys(
   const keys: Uint8Array[] = []
   const readKeys = (start: Uint8Array, limit: number) => {
     const readOptions = { limit, keysOnly: true, signal, onRegion: () => undefined }
-    return readByRegion(reader.client(), catalogue, [{ start, end: range.end }], readOptions, ({ key }) => {
+    return readByRegion(reader.client, catalogue, [{ start, end: range.end }], readOptions, ({ key }) => {
       keys.push(key)
       return Promise.resolve()
     })

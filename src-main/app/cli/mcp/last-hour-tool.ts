@@ -1,9 +1,9 @@
 import { SerialQueue } from '#base/queues'
 import { pluralize } from '#base/strings/pluralize'
 import { namesCoordinators } from '#database/client/common/coordinator-outage'
-import { isSandboxVersion } from '#database/client/inspection-client'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { eventText } from '#tools/inspection/last-hour/common/hour-event-text'
 import { bySeverity, HOUR_MS, type HourEvent, type LastHour } from '#tools/inspection/last-hour/common/last-hour'
 import { OverviewReader } from '#tools/inspection/overview/overview-reader'
@@ -104,7 +104,7 @@ export const lastHourTool = ({ options }: McpSettings, poller: LastHourPoller) =
       const file = options.text('saved')
       const saved = file === undefined ? undefined : await openSavedFile(context, file)
       const hour = saved === undefined ? await unlessInterrupted(poller.refresh(), context.signal) : saved.lastHour
-      const nodes = saved === undefined ? poller.nodeNames : new NodeNames(isSandboxVersion(saved.versionTag))
+      const nodes = saved === undefined ? poller.nodeNames : new NodeNames(capabilitiesOf(saved).ownNodes)
       if (hour !== undefined)
         return { lines: hourLines(hour, nodes), next: file === undefined ? [] : [clusterLink('/overview')] }
       return {

@@ -150,7 +150,7 @@ async function nodeAndTableLines(
   const regionsByTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
   const yesOrNo = (value: boolean) => (value ? 'yes' : 'no')
   return [
-    `${reader.isSaved ? subject : 'The cluster'} at ${formatWallTime(reader.nowMs)} (UTC).`,
+    `${!reader.capabilities.live ? subject : 'The cluster'} at ${formatWallTime(reader.nowMs)} (UTC).`,
     ...findings.map(findingHeadline),
     QUICK_CHECK_NOTE,
     ...listSection('coordinator', coordinators, (rows) =>
@@ -346,7 +346,7 @@ export const regionLogTool = ({ options, showsRows }: McpSettings) =>
         const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
           if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
           throw usageError(
-            reader.isSaved && !reader.folders
+            !reader.capabilities.live && !reader.folders
               ? text('commandErrors.noSavedEntries')
               : text('commandErrors.hiddenEntries'),
             text('commandErrors.seeLogPositions'),

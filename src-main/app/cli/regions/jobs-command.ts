@@ -25,7 +25,7 @@ const listCommand: Command = {
         }),
         readStores(client, reader.nowMs, { signal: context.signal }),
       ])
-      const nodeNames = new NodeNames(reader.hasOwnNodes, stores)
+      const nodeNames = new NodeNames(reader.capabilities.ownNodes, stores)
       const jobs = rawJobs
         .map((job) => ({
           ...jobDetail(job, options.flag('json') ? undefined : nodeNames),

@@ -34,9 +34,9 @@ export async function readDifferingRows(
   reader: ClusterReader,
   { stores, names }: ClusterMaps,
 ): Promise<ReadonlyMap<number, DifferingRow>> {
-  if (!reader.hasOwnNodes) return new Map()
+  if (!reader.capabilities.ownNodes) return new Map()
   const requests = stores.map(async ({ serverLocation }) => {
-    const node = reader.client().inspection.node(formatLocation(serverLocation))
+    const node = reader.client.inspection.node(formatLocation(serverLocation))
     return (await node.nodeInfo({ timeoutMs: STORE_TIMEOUT_MS }).catch(() => undefined))?.rowDifferences ?? []
   })
   const [condition] = rowsDifferConditions((await Promise.all(requests)).flat(), names)

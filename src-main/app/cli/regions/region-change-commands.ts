@@ -97,7 +97,7 @@ async function readSplitKey(
   const codec = await resolveKeyCodec(cluster, options, findTableToChange)
   const [word = '', ...moreWords] = options.positionals
   if (codec.table?.rows !== undefined && moreWords.length === 0 && !hasRawKey(options))
-    return splitKeyOf(cluster.client(), codec.table, word)
+    return splitKeyOf(cluster.client, codec.table, word)
   return codec.encode(keysOf(codec)[0] ?? noBytes)
 }
 

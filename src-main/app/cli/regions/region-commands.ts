@@ -117,7 +117,7 @@ they differ. A value that all of them share is printed once. "region compare" ch
       ])
       if (isUncounted) context.output.note(english(text('indexState.uncounted', { count: 1 })))
       const facts = withIndex(region, index)
-      const nodes = new NodeNames(reader.hasOwnNodes, maps.stores)
+      const nodes = new NodeNames(reader.capabilities.ownNodes, maps.stores)
       const withRecords = options.flag('record') || reader.folders !== undefined
       noteUncheckedFiles(reader, context)
       const row = differingRows.get(regionId)

@@ -83,7 +83,7 @@ async function exportTable(
   if (vectorTable !== undefined) return exportVectors(reader, vectorTable, options, context)
   const table = await findTable(reader, name, options.text('schema'))
   expectNoDocuments(table)
-  const client = reader.client()
+  const client = reader.client
   const names = await reader.catalogue()
   const ranges = client.tables.keys(table).ranges(noBytes, undefined)
   const required = rangesOfTables([table])

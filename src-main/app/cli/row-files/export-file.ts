@@ -98,5 +98,5 @@ export async function exportFile(
 /** Returns the number of rows that the stores have last reported, or undefined if they have not counted them. */
 async function readReportedRowCount(reader: OperatedCluster, tableId: number): Promise<number | undefined> {
   const table = (await reader.catalogue()).table(tableId)
-  return table && sizeOfRegions(await readTableRegions(reader.client(), table)).keyCount
+  return table && sizeOfRegions(await readTableRegions(reader.client, table)).keyCount
 }

@@ -191,7 +191,7 @@ async function importFile(
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<BatchImportResult> {
-  const client = reader.client()
+  const client = reader.client
   const onNote = (note: Text) => {
     // With --create, the plan has already printed these notes.
     if (!options.flag('create')) context.output.note(printableLine(english(note)))
@@ -276,7 +276,7 @@ async function expectFreeRowNumber(
     // Only generated numbers are bigints: a number from the file is still text.
     if (typeof rowNumber !== 'bigint') return
     const dryRunOptions = { replaces: false, isDry: true, checkedKeys: new DuplicateKeyDetector(() => undefined) }
-    const [refusedRow] = await importRows(reader.client(), table, [firstRow], dryRunOptions)
+    const [refusedRow] = await importRows(reader.client, table, [firstRow], dryRunOptions)
     if (refusedRow?.error.code !== 'CLIENT_KEY_EXISTS') return
     throw usageError(
       text('commandErrors.rowNumberTaken', { table: shortName(table), rowNumber: String(rowNumber) }),

@@ -55,7 +55,7 @@ export async function exportVectors(
   }
   const { signal } = context
   const ranges = table.partitions.map(({ range }) => range)
-  const snapshot = reader.client().open(ClusterSnapshot, 'copy', { ranges, required: ranges })
+  const snapshot = reader.client.open(ClusterSnapshot, 'copy', { ranges, required: ranges })
   const read = async (addRow: (parts: Iterable<string>) => Promise<void>) => {
     for await (const row of snapshot.scanVectors(table, { signal })) await addRow([vectorRowJson(row), '\n'])
     await snapshot.verify({ signal })

@@ -119,7 +119,7 @@ export async function resolveKeyCodec(
   if (name === undefined && options.text('schema') !== undefined)
     throw usageError(text('commandErrors.needsOption', { option: 'schema', other: 'table' }))
   const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'))
-  return keyCodecOf(reader.client(), table)
+  return keyCodecOf(reader.client, table)
 }
 
 /**

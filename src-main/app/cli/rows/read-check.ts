@@ -3,8 +3,8 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { KeyRange } from '#database/model/key-range'
 import { english } from '#locales/app/text'
+import { foldersOf } from '#tools/inspection/cluster-source'
 import { checkListedRows, checkRead, type ReadCheck } from '#tools/inspection/comparison/check-read'
-import { foldersOf } from '#tools/inspection/folder-source'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { exitStatus, jsonLine, type Output } from '../command'
 import type { Option, ParsedOptions } from '../options'
@@ -20,7 +20,6 @@ export const checkedClients = new WeakSet<ClusterClient>()
 
 const checkOptionsOf = (options: ParsedOptions, signal: AbortSignal) => ({
   skipsComparison: options.flag('no-compare'),
-  isSaved: options.text('saved') !== undefined,
   signal,
 })
 
@@ -33,7 +32,7 @@ export async function checkCommandRead(
   signal: AbortSignal,
   required = ranges,
 ): Promise<ReadCheck | undefined> {
-  const client = cluster.client()
+  const client = cluster.client
   const names = foldersOf(client) && (await cluster.catalogue())
   checkedClients.add(client)
   return checkRead(client, snapshot, ranges, { ...checkOptionsOf(options, signal), required, names })
@@ -45,7 +44,7 @@ export const checkCommandList = (
   snapshot: ClusterSnapshot,
   options: ParsedOptions,
   signal: AbortSignal,
-): Promise<ReadCheck | undefined> => checkListedRows(cluster.client(), snapshot, checkOptionsOf(options, signal))
+): Promise<ReadCheck | undefined> => checkListedRows(cluster.client, snapshot, checkOptionsOf(options, signal))
 
 /** Prints what was not compared, and returns the exit status. */
 export function reportReadCheck(check: ReadCheck | undefined, output: Output): number {

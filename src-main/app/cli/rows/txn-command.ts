@@ -189,7 +189,7 @@ class TransactionSession {
       const isPessimistic = form === 'begin pessimistic'
       this.#openTransactions.set(
         name,
-        await this.#cluster.client().transactions.begin({ isPessimistic, signal: this.#context.signal }),
+        await this.#cluster.client.transactions.begin({ isPessimistic, signal: this.#context.signal }),
       )
       this.#failedTransactions.delete(name)
       return undefined

@@ -67,7 +67,7 @@ export async function writeVector(
 export async function getVector(...[cluster, table, options, { output, signal }]: VectorCommandArguments) {
   refuseForVectors(options, 'output')
   const id = readVectorId(options)
-  const [row] = await cluster.client().vectors.get(table, [id], { signal })
+  const [row] = await cluster.client.vectors.get(table, [id], { signal })
   if (row !== undefined) {
     const json = vectorRowJson(row)
     if (row.hasBadDimension === true && !options.flag('json')) output.note(english(invalidVectorsText([String(id)])))
@@ -96,7 +96,7 @@ export async function listVectors(
   ...[cluster, table, options, { output, signal }]: VectorCommandArguments
 ) {
   refuseForVectors(options, 'hex', 'prefix')
-  const client = cluster.client()
+  const client = cluster.client
   if (options.positionals.length > 2) options.expectPositionals('START', 'END')
   const [start, end] = options.positionals.map((word) =>
     word === '' ? undefined : word === '0' ? 0n : parseVectorId(word),

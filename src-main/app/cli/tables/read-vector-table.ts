@@ -37,7 +37,7 @@ export async function findVectorTableToRead(
   if (table === undefined && options.flag('scalars'))
     throw usageError(text('commandErrors.scalarsNeedVectors'), text('commandErrors.seeTables'))
   if (table === undefined || scalarUse === 'unused') return table
-  const isDingoDb = !neverExpires(table) && !(await reader.client().inspection.isSandbox({ signal }))
+  const isDingoDb = !neverExpires(table) && !(await reader.client.inspection.isSandbox({ signal }))
   const readable = readableVectors(table, { isDingoDb, allowsScalars: options.flag('scalars') })
   if (readable.withoutScalars !== true) return readable
   if (scalarUse === 'needed')

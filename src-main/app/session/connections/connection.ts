@@ -1,6 +1,7 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressRule } from '#database/rpc/address-map'
+import type { ClusterKind } from '#tools/inspection/common/cluster-kind'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import type { LabPosition } from '#tools/lab/lab-view'
 import type { TestStepName } from '../common/connection-test-steps'
@@ -70,6 +71,7 @@ export interface NodeProblem {
 
 /** The open remote cluster, in the session's view. */
 export interface RemoteClusterView {
+  readonly kind: Exclude<ClusterKind, 'local'>
   readonly connectionId: string
   readonly name: string
   readonly colour: ConnectionColour

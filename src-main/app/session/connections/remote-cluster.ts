@@ -1,7 +1,7 @@
 import { backOffMs } from '#base/back-off'
 import { Emitter } from '#base/emitter'
 import type { PageFailure, WebPage } from '#base/env'
-import { SandboxError } from '#base/errors/sandbox-error'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { CheckedConnections, isChange, usesRows } from '#database/client/checked-connections'
 import { ClusterClient } from '#database/client/cluster-client'
 import { fingerprintOf, isSameCluster, mayBeSameCluster, type Fingerprint } from '#database/client/cluster-fingerprint'
@@ -15,6 +15,7 @@ import { needsSecret } from '#database/rpc/node-access'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { text } from '#locales/app/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import type { RemoteSource } from '#tools/inspection/cluster-source'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import { explainOutage } from '#tools/inspection/nodes/explain-outage'
 import type { ClusterRoute, RouteParts } from './cluster-route'
@@ -48,7 +49,8 @@ const MAX_PROBES = 3
  * A connection to a cluster that this program does not run. It is read-only until {@link allowWriting}. {@link check}
  * detects a lost connection, and reconnects. While no coordinator leads, it reads from the stores alone.
  */
-export class RemoteCluster implements ExternalCluster {
+export class RemoteCluster implements ExternalCluster, RemoteSource {
+  readonly kind = 'remote'
   /** The client, which stays the same across reconnections. While the cluster is disconnected, its calls fail at once. */
   readonly client: ClusterClient
   readonly #parts: RouteParts
@@ -125,6 +127,7 @@ export class RemoteCluster implements ExternalCluster {
   get view(): RemoteClusterView {
     const { connectionId, name, colour, timeZone } = this.#settings
     return {
+      kind: 'remote',
       connectionId,
       name,
       colour,
@@ -135,6 +138,18 @@ export class RemoteCluster implements ExternalCluster {
       state: this.#disconnectReason ? 'reconnecting' : this.#fallback ? 'stores-alone' : 'connected',
       error: this.#disconnectReason?.serialize(),
     }
+  }
+
+  get version(): string | undefined {
+    return this.#version
+  }
+
+  get timeZone(): string | undefined {
+    return this.#settings.timeZone
+  }
+
+  get connectionError(): SerializedSandboxError | undefined {
+    return this.#disconnectReason?.serialize()
   }
 
   get fingerprint(): Fingerprint {

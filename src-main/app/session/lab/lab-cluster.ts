@@ -8,9 +8,9 @@ import {
   type MessageShape,
 } from '@bufbuild/protobuf'
 import type { Clock, Random } from '#base/env'
-import { ClusterClient } from '#database/client/cluster-client'
 import type { CallOptions, RpcChannel, RpcChannels } from '#database/rpc/rpc-channel'
 import { text } from '#locales/app/text'
+import { PastClient } from '#tools/inspection/cluster-source'
 import type { LabNodeRequest } from '#tools/lab/lab-calls'
 import type { BranchRecording, LabPosition } from '#tools/lab/lab-view'
 import type { ExternalCluster } from '../connections/connection'
@@ -30,8 +30,9 @@ export function clusterAtPosition({ clock, random, position, recording, callNode
   const { coordinators, epochMs, timesMs, firstEvent } = recording
   const channels = new LabChannels(position, callNode)
   return createPastCluster({
-    client: new ClusterClient({ clock, random, channels, coordinators, readOnly: true }),
+    client: new PastClient({ clock, random, channels, coordinators }),
     view: {
+      kind: 'lab',
       connectionId: `lab ${position.branch} ${position.event}`,
       name: 'Lab',
       colour: 'violet',

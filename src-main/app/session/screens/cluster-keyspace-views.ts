@@ -47,7 +47,7 @@ export class ClusterKeyspaceViews {
   readonly #importRecoveries = new Map<string, ImportRecovery>()
 
   /** Creates the views, which read and write keys with `client`. Unlike the reader's, its deadlines may be paused. */
-  constructor(reader: ClusterReader, client: () => ClusterClient = reader.client) {
+  constructor(reader: ClusterReader, client: () => ClusterClient = () => reader.client) {
     this.#reader = reader
     this.#getClient = client
   }
@@ -99,7 +99,7 @@ export class ClusterKeyspaceViews {
   async page(request: PairPageRequest) {
     const client = this.#getClient()
     const catalogue = await this.#reader.catalogue()
-    return readPairs(client, catalogue, request, this.#reader.isSaved)
+    return readPairs(client, catalogue, request)
   }
 
   /** Reads the whole value of a key, even a large one. */
@@ -152,7 +152,7 @@ export class ClusterKeyspaceViews {
     { skipsComparison = false, isExact, signal }: ExportOptions = {},
   ): Promise<RowFilePart> {
     const table = await findTableById(this.#reader, tableId)
-    const options = { skipsComparison, isExact, isSaved: this.#reader.isSaved, signal }
+    const options = { skipsComparison, isExact, signal }
     return exportRows(this.#getClient(), await this.#reader.catalogue(), table, format, from, extras, options)
   }
 
@@ -203,7 +203,7 @@ export class ClusterKeyspaceViews {
    */
   async delete(input: KeyInput) {
     const cluster = this.#cluster()
-    const keepsCopy = !this.#reader.hasOwnNodes
+    const keepsCopy = !this.#reader.capabilities.ownNodes
     const { timestamp, copy } = await deleteRow(cluster, await possibleKeysOf(input, cluster), { keepsCopy })
     return { timestamp, ...(copy && { copy }) }
   }
@@ -239,7 +239,7 @@ async function keyPrefixes(tableId: number, typed: TextOrHex, reader: ClusterRea
   const table = await findTableById(reader, tableId)
   if (table.vectors !== undefined && typeof typed === 'string' && typed !== '')
     return { tableName: table.name, prefixes: [keyOfVector(table.vectors, parseVectorId(typed))] }
-  const keyEncoder = reader.client().tables.keys(table)
+  const keyEncoder = reader.client.tables.keys(table)
   const userPrefixes = userKeyPrefixes(table, typed)
   return { tableName: keyEncoder.tableName, prefixes: userPrefixes.flatMap((start) => keyEncoder.encodePrefix(start)) }
 }

@@ -78,7 +78,7 @@ export class ClusterRegionChanges {
 
   /** Starts a change, and resolves with its first state when the coordinators have accepted it. {@link get} has later ones. */
   async start(request: RequestedJob): Promise<RegionJob> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const changes = this.#changesIn(client)
     const warnings: Text[] = []
     const plan = await this.plan(request, (warning) => pushAll(warnings, warning))
@@ -118,7 +118,7 @@ export class ClusterRegionChanges {
    * @throws SandboxError CLIENT_NOT_FOUND
    */
   async get(jobId: number): Promise<RegionJob> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     return this.#changesIn(client).get(jobId)?.latestJob ?? regionChangeOf(await readJob(client, jobId))
   }
 
@@ -127,7 +127,7 @@ export class ClusterRegionChanges {
    * @throws SandboxError CLIENT_NOT_FOUND
    */
   async planCancel(jobId: number): Promise<CancelPlan> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     return planCancel(client, await readJob(client, jobId))
   }
 
@@ -137,7 +137,7 @@ export class ClusterRegionChanges {
    * @throws SandboxError CLIENT_UNSAFE_MOVE while a new replica that lacks rows is being removed; as {@link cancelJob}
    */
   async cancel(jobId: number, cleanUp = false): Promise<RegionJob> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const changes = this.#changesIn(client)
     const { latestJob, abortController } = changes.get(jobId) ?? {}
     if (latestJob?.isFinished === false && latestJob.steps.some(isFailedCheck))
@@ -157,7 +157,7 @@ export class ClusterRegionChanges {
 
   /** Drops the empty region that a cancelled or failed split has left. */
   async dropOrphan(regionId: number): Promise<void> {
-    await dropOrphanRegion(this.#reader.client(), regionId)
+    await dropOrphanRegion(this.#reader.client, regionId)
     this.#reader.invalidateTables()
   }
 

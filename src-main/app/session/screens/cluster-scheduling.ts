@@ -24,13 +24,13 @@ export class ClusterScheduling {
 
   /** Returns the current state of the schedulers. */
   async get(): Promise<SchedulingView> {
-    return schedulingView(await this.#reader.client().scheduling.read(), await this.#reader.catalogue())
+    return schedulingView(await this.#reader.client.scheduling.read(), await this.#reader.catalogue())
   }
 
   /** Returns the changes that schedulers made to a region, oldest first, or none if the coordinators do not respond. */
   async decisions(regionId: number): Promise<readonly DecisionView[]> {
     try {
-      const { decisions } = await this.#reader.client().scheduling.read({ regionId })
+      const { decisions } = await this.#reader.client.scheduling.read({ regionId })
       const catalogue = await this.#reader.catalogue()
       return decisions.map((decision) => decisionView(plainOf(decision), catalogue))
     } catch (thrown) {
@@ -45,17 +45,17 @@ export class ClusterScheduling {
     readonly mode?: SchedulerMode | undefined
     readonly limits?: LimitPreset | undefined
   }): Promise<void> {
-    await configureSchedulers(this.#reader.client(), schedulingSettings(choice))
+    await configureSchedulers(this.#reader.client, schedulingSettings(choice))
   }
 
   /** Runs a scheduler once, and returns its decision: the change that it made, or why there is none. */
   async run(scheduler: SchedulerName): Promise<DecisionView | undefined> {
-    const decision = await this.#reader.client().scheduling.run(scheduler)
+    const decision = await this.#reader.client.scheduling.run(scheduler)
     return decision && decisionView(plainOf(decision), await this.#reader.catalogue())
   }
 
   /** Marks a store as leaving the cluster, so that its replicas are moved away, or undoes that. */
   setLeaving(storeId: number, isLeaving: boolean): Promise<void> {
-    return this.#reader.client().scheduling.setLeaving(storeId, isLeaving)
+    return this.#reader.client.scheduling.setLeaving(storeId, isLeaving)
   }
 }

@@ -70,7 +70,7 @@ export class ClusterTableViews {
    */
   constructor(
     reader: ClusterReader,
-    client: () => ClusterClient = reader.client,
+    client: () => ClusterClient = () => reader.client,
     getTracer: () => TableTracer | undefined = () => undefined,
   ) {
     this.#getTracer = getTracer
@@ -93,20 +93,20 @@ export class ClusterTableViews {
 
   /** Reads a table with its columns and regions. @throws SandboxError CLIENT_NOT_FOUND */
   async detail(tableId: number): Promise<TableDetail> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const table = await this.#reader.freshTable(tableId)
     return readTableDetail(client, table, await this.#reader.catalogue(), this.#reader)
   }
 
   /** Returns the request, regions and problems that creating a table would lead to. */
   async preview(description: TableDescription): Promise<TablePreview> {
-    return previewTable(this.#reader.client(), description)
+    return previewTable(this.#reader.client, description)
   }
 
   /** Validates a table's description, and starts a job that creates the table in the background. */
   async create(description: TableDescription, stepMode: StepMode = false): Promise<TableJob> {
     const cluster = this.#cluster()
-    const client = cluster.client()
+    const client = cluster.client
     const { problems, replicas, regions } = await previewTable(client, description)
     const allProblems = [...checkTable(description), ...problems]
     if (allProblems.length > 0) throw invalidTable(description.name, allProblems)
@@ -119,7 +119,7 @@ export class ClusterTableViews {
   /** Starts a job that creates a vector table in the background. */
   async createVectors(description: VectorTableDescription, stepMode: StepMode = false) {
     const cluster = this.#cluster()
-    const client = cluster.client()
+    const client = cluster.client
     const { name, schema = DEFAULT_SCHEMA, boundaries = [] } = description
     // Vectors and ordinary tables can be on different nodes, so only the name is checked here.
     const problems = [...checkTable({ name }), ...(await previewTable(client, { name, schema })).problems]
@@ -135,18 +135,18 @@ export class ClusterTableViews {
   /** Creates the table `people` with its rows, in the background. */
   createExample(): TableJob {
     const cluster = this.#cluster()
-    const job = creationJob(cluster.client(), exampleTable, partitionCountOf(exampleTable))
+    const job = creationJob(cluster.client, exampleTable, partitionCountOf(exampleTable))
     return this.#jobs.begin(job, async (progress) => {
       const { tableId } = await runCreateTable(progress, await planCreation(cluster, exampleTable))
       // A lesson may be shown by now, and the reader has its tables then.
-      const reader = new ClusterReader(cluster.client, this.#reader.clock)
+      const reader = new ClusterReader({ kind: 'local', client: cluster.client })
       await writeExampleRows(withWriter(reader, writerOf(cluster)), tableId)
     })
   }
 
   /** Returns the regions and the amount of data that dropping a table would delete. */
   async dropPreview(tableId: number): Promise<DropPreview> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     return readDropPreview(client, await this.#reader.freshTable(tableId))
   }
 
@@ -157,7 +157,7 @@ export class ClusterTableViews {
    */
   async drop(tableId: number, stepMode: StepMode = false): Promise<TableJob> {
     const cluster = this.#cluster()
-    const client = cluster.client()
+    const client = cluster.client
     const table = await findTableById(cluster, tableId, 0)
     const plan = planDrop(cluster, table)
     const regions = (await readTableRegions(client, table))
@@ -198,7 +198,7 @@ export class ClusterTableViews {
   /** Returns the table jobs of the open cluster, or none if no cluster is open. */
   jobs(): readonly TableJob[] {
     try {
-      return this.#jobs.list(this.#reader.client())
+      return this.#jobs.list(this.#reader.client)
     } catch (thrown) {
       if (SandboxError.is(thrown, 'CLUSTER_NOT_RUNNING')) return []
       throw thrown

@@ -34,19 +34,16 @@ const SEARCH_TIMEOUT_MS = 2_500
 export class ClusterVectors {
   readonly #reader: ClusterReader
   readonly #getWriteClient: () => ClusterClient
-  readonly #isDingoDb: () => boolean
   /** The ids of the tables passed to {@link allowScalars}, for each connection. */
   readonly #tablesWithAllowedScalars = new WeakMap<ClusterClient, Set<number>>()
 
   /**
    * Creates the views.
    * @param writer returns the client for changes, whose requests can be paused at breakpoints
-   * @param isDingoDb returns whether the nodes are DingoDB's own rather than this program's
    */
-  constructor(reader: ClusterReader, writer: () => ClusterClient = reader.client, isDingoDb = () => false) {
+  constructor(reader: ClusterReader, writer: () => ClusterClient = () => reader.client) {
     this.#reader = reader
     this.#getWriteClient = writer
-    this.#isDingoDb = isDingoDb
   }
 
   /** Returns a vector table or SQL vector index, marked `withoutScalars` if reading them could crash a node. */
@@ -57,7 +54,7 @@ export class ClusterVectors {
 
   /** Allows a table's scalar values to be read, even if that could crash a DingoDB node, until the cluster is closed. */
   async allowScalars(tableId: number): Promise<void> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const { indexId } = await this.table(tableId)
     this.#tablesWithAllowedScalars.set(
       client,
@@ -68,12 +65,12 @@ export class ClusterVectors {
   /** Reads up to `limit` rows in id order, beginning at the id `from`. */
   async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
     const table = await this.table(tableId)
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const { rows, snapshot } = await firstVectors(client, table, { start: from, limit: limit + 1 })
     // Pages go by id and not by region, so the earlier rows of a region are not known.
     const earlier = { start: noBytes, rows: from === undefined ? 0 : undefined }
     return {
-      check: await checkListedRows(client, snapshot, { isSaved: this.#reader.isSaved, earlier }),
+      check: await checkListedRows(client, snapshot, { earlier }),
       rows: rows.slice(0, limit).map(withPreviewValues),
       next: rows[limit]?.id,
       lacksScalars: table.withoutScalars === true,
@@ -92,11 +89,11 @@ export class ClusterVectors {
    */
   async search(tableId: number, subject: SearchSubject, count: number): Promise<SimilarVectors | WaitingForRegion> {
     const table = await this.table(tableId)
-    const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : SEARCH_TIMEOUT_MS }
+    const options = { isRequested: true, timeoutMs: !this.#reader.capabilities.hosted ? undefined : SEARCH_TIMEOUT_MS }
     try {
       const { like, values } = await this.#resolveSubject(table, subject, options)
       const lacksScalars = table.withoutScalars === true
-      const { vectors } = this.#reader.client()
+      const { vectors } = this.#reader.client
       const matches = await vectors.search(table, values, { ...options, count, except: like?.id })
       return { values, like, rows: matches.map(withPreviewValues), lacksScalars }
     } catch (thrown) {
@@ -146,8 +143,8 @@ export class ClusterVectors {
   async #findTable(cluster: OperatedCluster, tableId: number): Promise<VectorTable> {
     const { vectors, name } = await findTableById(cluster, tableId)
     if (vectors === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: name }))
-    const allowsScalars = this.#tablesWithAllowedScalars.get(cluster.client())?.has(tableId) === true
-    return readableVectors(vectors, { isDingoDb: this.#isDingoDb(), allowsScalars })
+    const allowsScalars = this.#tablesWithAllowedScalars.get(cluster.client)?.has(tableId) === true
+    return readableVectors(vectors, { isDingoDb: !this.#reader.capabilities.ownNodes, allowsScalars })
   }
 
   async #writableTable(cluster: OperatedCluster, tableId: number, needsScalars: boolean): Promise<VectorTable> {
@@ -161,7 +158,7 @@ export class ClusterVectors {
   async #resolveSubject(table: VectorTable, subject: SearchSubject, options: OperationOptions) {
     if ('values' in subject) return { like: undefined, values: vectorValuesOf(table.index, subject.values) }
     const id = 'id' in subject ? subject.id : await this.#idOfName(table, subject.name, options)
-    const like = id === undefined ? undefined : await readRowById(this.#reader.client(), table, id, options)
+    const like = id === undefined ? undefined : await readRowById(this.#reader.client, table, id, options)
     if (like !== undefined) return { like, values: like.values }
     const errorText =
       'id' in subject
@@ -178,7 +175,7 @@ export class ClusterVectors {
     if (table.withoutScalars === true) {
       throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.scalarsUnread', { table: table.name }))
     }
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const [firstRow] = (await firstVectors(client, table, { ...options, limit: 1 })).rows
     if (firstRow === undefined) return undefined
     const nameKey = nameKeyOf(firstRow.scalars) ?? 'name'
@@ -205,7 +202,7 @@ const readRowById = async (client: ClusterClient, table: VectorTable, id: bigint
   (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 })).rows[0]
 
 const readWholeRow = async (cluster: OperatedCluster, table: VectorTable, id: bigint): Promise<VectorRowView> => ({
-  row: await readRowById(cluster.client(), table, id),
+  row: await readRowById(cluster.client, table, id),
   isPartial: table.withTableData !== true,
 })
 

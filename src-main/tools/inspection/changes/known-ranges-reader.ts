@@ -66,7 +66,7 @@ export class KnownRangesReader {
 
   async #queryCoordinators({ regions }: TracedChange, nodes: readonly QueriedNode[]): Promise<RangesResponse> {
     const affectedRange = { start: regions[0].range.start, end: (regions.at(-1) ?? regions[0]).range.end }
-    const scannedRegions = await this.#reader.client().inspection.scanRegions(affectedRange, CALL_OPTIONS)
+    const scannedRegions = await this.#reader.client.inspection.scanRegions(affectedRange, CALL_OPTIONS)
     return {
       keys: [],
       regions: scannedRegions.map(({ regionId, range, regionEpoch: epoch, status, voters, learners }) => {
@@ -84,10 +84,7 @@ export class KnownRangesReader {
 
   async #queryStore({ serverAddress }: QueriedNode, { regions, parts }: TracedChange): Promise<RangesResponse> {
     const regionIds = regions.map(({ id }) => id)
-    const replicas = await this.#reader
-      .client()
-      .inspection.node(serverAddress)
-      .heldRanges(parts, regionIds, CALL_OPTIONS)
+    const replicas = await this.#reader.client.inspection.node(serverAddress).heldRanges(parts, regionIds, CALL_OPTIONS)
     return {
       keys: replicas.flatMap(({ keys }) => keys),
       regions: replicas.flatMap(({ definition, state, isLeader, isJoining, lacksVote, savedIndex: index, ...log }) => {

@@ -12,8 +12,8 @@ import type { ClusterSnapshot, RegionRead } from '#database/client/cluster-snaps
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { foldersOf, PastClient } from '../cluster-source'
 import { ignoreCallFailure } from '../coverage'
-import { foldersOf } from '../folder-source'
 import { splitByRegion, type RegionPart } from '../regions/split-by-region'
 import type { Catalogue } from '../tables/catalogue'
 import {
@@ -56,8 +56,6 @@ export interface ReadCheck {
 export interface ReadCheckOptions {
   /** Whether the user has turned the check off. */
   readonly skipsComparison?: boolean | undefined
-  /** Whether the rows come from a saved cluster, which needs no check. */
-  readonly isSaved?: boolean | undefined
   /** The ranges that must have regions. By default, all must. */
   readonly required?: readonly KeyRange[]
   /** The tables, which name the keys that folders lack. Only a read of folders needs them. */
@@ -83,19 +81,19 @@ export async function checkRead(
   ranges: readonly KeyRange[],
   options: ReadCheckOptions,
 ): Promise<ReadCheck | undefined> {
-  const { skipsComparison = false, isSaved = false, names } = options
+  const { skipsComparison = false, names } = options
   const folders = foldersOf(client)
   if (folders !== undefined) {
     assert(names !== undefined, 'a read of folders has the names of their tables')
     return (await import('../folder-findings')).checkFolderRead(folders, ranges, names)
   }
-  if (isSaved) return undefined
+  if (client instanceof PastClient) return undefined
   const check = skipsComparison || ranges.length === 0 ? undefined : await compareReplicas(client, ranges, options)
   return withCaveats(snapshot, check)
 }
 
 /** The options of {@link checkListedRows}. */
-export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsComparison' | 'isSaved' | 'signal'> {
+export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsComparison' | 'signal'> {
   /** For a page: the key at which the earlier pages began, and their number of rows in the page's first region, if known. */
   readonly earlier?: { readonly start: Uint8Array; readonly rows: number | undefined }
 }
@@ -110,9 +108,9 @@ export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsCompariso
 export async function checkListedRows(
   client: ClusterClient,
   snapshot: ClusterSnapshot,
-  { skipsComparison = false, isSaved = false, signal, earlier }: ListCheckOptions,
+  { skipsComparison = false, signal, earlier }: ListCheckOptions,
 ): Promise<ReadCheck | undefined> {
-  if (isSaved || foldersOf(client) !== undefined) return undefined
+  if (client instanceof PastClient) return undefined
   if (skipsComparison || client.readsStoresAlone) return withCaveats(snapshot, undefined)
   const differing: Array<{ region: number; counts: ReplicaCounts }> = []
   const notes: Text[] = []

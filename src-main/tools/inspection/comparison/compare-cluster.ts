@@ -123,7 +123,7 @@ export async function compareCluster(
   { regionId, onlyMap = false, withCounts = false, signal, onRepeat }: ComparisonOptions = {},
 ): Promise<ClusterComparison> {
   const { clock } = reader
-  const client = reader.client()
+  const client = reader.client
   const maps = await reader.withCurrentLeaders(await reader.maps())
   if (maps.outage !== undefined) throw needsCoordinatorsError()
   const wantedRegionIds = regionId === undefined ? undefined : new Set([regionId])
@@ -147,10 +147,10 @@ export async function compareCluster(
   }
   // No stopped replica leads.
   if (folders) return { ...firstPass, differences: firstPass.differences.filter(({ kind }) => kind !== 'no-leader') }
-  if (reader.isSaved) return firstPass
+  if (!reader.capabilities.live) return firstPass
   const wait = async (durationMs: number) => {
     await clock.sleep(durationMs, signal)
-    if (reader.client() !== client) throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
+    if (reader.client !== client) throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
     if (client.outage !== undefined) throw needsCoordinatorsError()
   }
   if (!needsSecondPass(firstPass, maps, regionId))
@@ -216,7 +216,9 @@ async function withCurrentLeaderless(
     await wait(TRANSFER_GRACE_MS)
     leaderlessRegions = await findLeaderless(await reader.withCurrentLeaders(maps))
   }
-  const differences = reader.hasOwnNodes ? comparison.differences : markIrremovable(comparison.differences, maps)
+  const differences = reader.capabilities.ownNodes
+    ? comparison.differences
+    : markIrremovable(comparison.differences, maps)
   const otherDifferences = differences.filter(({ kind }) => kind !== 'no-leader')
   return { ...comparison, differences: [...leaderlessRegions, ...otherDifferences].sort(bySeverity) }
 }
@@ -267,7 +269,7 @@ async function readSuspects(
     const newMaps = await reader.maps()
     return { fullMaps: newMaps, maps: newMaps, wantedRegionIds, storesToAsk: newMaps.stores, checksRanges }
   }
-  const client = reader.client()
+  const client = reader.client
   const stores = await readStores(client, reader.nowMs, { signal })
   const regions: MappedRegion[] = []
   for (const regionId of wantedRegionIds) {

@@ -66,7 +66,7 @@ export async function compareReplicaRows(
   options: RowComparisonOptions = {},
 ): Promise<readonly RegionRowComparison[]> {
   const { regionId, storeId, table = '', onProgress, ...callOptions } = options
-  if (regionId !== undefined) await reader.client().regions.get(regionId, callOptions)
+  if (regionId !== undefined) await reader.client.regions.get(regionId, callOptions)
   reader.invalidateAll()
   const { facts, maps } = await clusterFactsOf(await reader.withCurrentLeaders(await reader.maps()), reader.clock)
   const selectedRegions = facts.filter(
@@ -104,10 +104,10 @@ async function compareRegion(
   if (concerns.includes('no-leader')) return [uncheckedResult('incomplete', text('rowComparison.noLeader'))]
   const parts: RegionRowComparison[] = []
   try {
-    if (!reader.hasOwnNodes)
-      return [{ ...comparisonOfCounts(entry.id, await countReplicas(reader.client(), entry, callOptions)), tableName }]
+    if (!reader.capabilities.ownNodes)
+      return [{ ...comparisonOfCounts(entry.id, await countReplicas(reader.client, entry, callOptions)), tableName }]
     for (let key = entry.range.start; compareBytes(key, entry.range.end) < 0;) {
-      const result = await reader.client().regions.checkConsistency(key, callOptions)
+      const result = await reader.client.regions.checkConsistency(key, callOptions)
       parts.push({ ...comparisonOf(result, reader, names), tableName })
       key = keyRangeOf(result.range).end
     }

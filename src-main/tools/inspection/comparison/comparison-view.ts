@@ -45,7 +45,7 @@ export async function readComparison(
   /** Reads once more after a pause if the result has a gap, because a region may just have moved or changed its leader. */
   async function withRetry<Result>(read: () => Promise<Result>, hasGap: (result: Result) => boolean): Promise<Result> {
     const first = await read()
-    if (!hasGap(first) || reader.isSaved) return first
+    if (!hasGap(first) || !reader.capabilities.live) return first
     await reader.clock.sleep(RETRY_PAUSE_MS, signal)
     reader.invalidateTables()
     return read()
@@ -94,15 +94,18 @@ async function readLockProblems(reader: ClusterReader, isRequested: boolean): Pr
   const transactionalRegions = regions.filter(({ entry }) => isTransactionalKey(entry.range.start))
   const budget = createLockWaitBudget()
   const [oldLocks, waits] = await Promise.all([
-    readOldLocks(reader.client(), regions, names, isRequested),
-    readLockWaits(reader.client(), transactionalRegions, names, budget),
+    readOldLocks(reader.client, regions, names, isRequested),
+    readLockWaits(reader.client, transactionalRegions, names, budget),
   ])
   const deadlocks = [...(waits.byHolder ?? [])].flatMap(([holder, waiters]) =>
     waiters.filter(({ isDeadlock }) => isDeadlock).map(({ startTs, key }) => ({ startTs, holder, key })),
   )
   // DingoDB's stores do not know who waits, however the call fails.
   const isUnsupported =
-    !reader.hasOwnNodes && budget.error === undefined && waits.byHolder === undefined && transactionalRegions.length > 0
+    !reader.capabilities.ownNodes &&
+    budget.error === undefined &&
+    waits.byHolder === undefined &&
+    transactionalRegions.length > 0
   return {
     oldLocks: oldLocks.holders,
     deadlocks,

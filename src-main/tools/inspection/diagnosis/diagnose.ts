@@ -67,10 +67,6 @@ export function diagnoseOutage(thrown: unknown, nowMs: number): Diagnosis {
 async function openReader(client: ClusterClient, signal: AbortSignal | undefined): Promise<ClusterReader> {
   // The reader would wait much longer for a leader, because its answers can be large.
   await client.inspection.coordinatorMap({ signal })
-  const facts = { timeZone: undefined, version: parseVersionTag(await client.inspection.versionTag({ signal })) }
-  return new ClusterReader(
-    () => client,
-    client.clock,
-    () => facts,
-  )
+  const version = parseVersionTag(await client.inspection.versionTag({ signal }))
+  return new ClusterReader({ kind: 'remote', client, version })
 }

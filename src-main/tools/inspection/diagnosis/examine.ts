@@ -43,13 +43,17 @@ export async function examineCluster(
   { signal, onRepeat, onVerified }: Pick<ComparisonOptions, 'signal' | 'onRepeat' | 'onVerified'> = {},
 ) {
   await reader.verifyFolders(signal, onVerified)
-  if ((reader.client().outage ?? reader.folders) !== undefined) return quickCheckCluster(reader, signal)
+  if ((reader.client.outage ?? reader.folders) !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
   let hasWaited = false
   const awaitHeartbeats = async () => {
     if (hasWaited) return
     let last = await overviewReader.readNow(signal)
-    for (let count = 0; count < MAX_HEARTBEAT_WAITS && needsHeartbeats(last.overview) && !reader.isSaved; count += 1) {
+    for (
+      let count = 0;
+      count < MAX_HEARTBEAT_WAITS && needsHeartbeats(last.overview) && reader.capabilities.live;
+      count += 1
+    ) {
       hasWaited = true
       await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
       // Invalidate the cache: maps that took long to read are cached for longer than the wait.
@@ -62,7 +66,7 @@ export async function examineCluster(
   const [comparison] = await Promise.all([
     readComparison(reader, { withCounts: true, signal, onRepeat }),
     awaitHeartbeats(),
-    reader.hasOwnNodes && !reader.isSaved && awaitNextHeartbeats(reader, signal),
+    reader.capabilities.ownNodes && reader.capabilities.live && awaitNextHeartbeats(reader, signal),
   ])
   // The coordinators may have changed their leader meanwhile.
   await awaitHeartbeats()
@@ -77,7 +81,7 @@ export async function examineCluster(
  */
 async function awaitNextHeartbeats(reader: ClusterReader, signal: AbortSignal | undefined): Promise<void> {
   const readRunning = async () =>
-    (await reader.client().inspection.stores({ signal })).filter(({ state }) => state === 'STORE_NORMAL')
+    (await reader.client.inspection.stores({ signal })).filter(({ state }) => state === 'STORE_NORMAL')
   const firstSeen = new Map((await readRunning()).map(({ id, lastSeenAtMs }) => [id, lastSeenAtMs]))
   for (let waitedMs = 0; waitedMs <= HEARTBEAT_LATE_MS; waitedMs += HEARTBEAT_POLL_MS) {
     await reader.clock.sleep(HEARTBEAT_POLL_MS, signal)
@@ -124,7 +128,7 @@ function needsHeartbeats({ stores, coordinators, conditions, coverage }: Cluster
  * @throws the errors of the client
  */
 export async function examineRegion(reader: ClusterReader, regionId: number, signal?: AbortSignal) {
-  if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
+  if (reader.client.outage !== undefined) return quickCheckCluster(reader, signal)
   const comparison = await readComparison(reader, { regionId, withCounts: true, signal })
   return judge(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)
 }
@@ -136,7 +140,7 @@ async function judge(
   comparison: ComparisonView | undefined,
   signal: AbortSignal | undefined,
 ) {
-  const versions = await readVersions(reader.client(), overview, signal)
+  const versions = await readVersions(reader.client, overview, signal)
   const evidence: ClusterEvidence = {
     overview,
     known,
@@ -148,8 +152,8 @@ async function judge(
     ...evidence,
     versions,
     isComparisonNew: true,
-    mayHaveJustStopped: comparison === undefined && reader.hasOwnNodes,
-    epochsDifferForMs: reader.isSaved ? Infinity : 0,
+    mayHaveJustStopped: comparison === undefined && reader.capabilities.ownNodes,
+    epochsDifferForMs: !reader.capabilities.live ? Infinity : 0,
   })
   return {
     ...evidence,

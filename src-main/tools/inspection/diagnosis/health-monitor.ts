@@ -86,13 +86,13 @@ export class HealthMonitor {
    * @throws the errors of {@link OverviewReader.read}
    */
   async read(): Promise<JudgedOverview> {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const latest = this.latest()
     if (latest !== undefined && this.#reader.connectionError !== undefined) return latest
     const readNumber = ++this.#readCount
     const overview = await this.#overviews.read()
     const fresh: Watch = { client, overview, readNumber, dueAtMs: -Infinity, allowedAtMs: -Infinity, uncleanCount: 0 }
-    if (this.#reader.client() !== client) return this.#judge(fresh)
+    if (this.#reader.client !== client) return this.#judge(fresh)
     const watch = this.#currentWatch() ?? fresh
     this.#watch = watch
     // A slow read can end after a later one.
@@ -142,7 +142,7 @@ export class HealthMonitor {
   }
 
   #currentWatch(): Watch | undefined {
-    if (this.#watch?.client !== this.#reader.client()) this.clearCache()
+    if (this.#watch?.client !== this.#reader.client) this.clearCache()
     const error = this.#reader.connectionError
     if (this.#watch !== undefined && error !== undefined) {
       this.#watch.loss = { error, readNumber: this.#readCount }
@@ -177,8 +177,8 @@ export class HealthMonitor {
   #isComparisonDue({ overview, loss, comparison, running, dueAtMs, allowedAtMs }: Watch): boolean {
     // Without the coordinators, there is nothing to compare the stores with.
     if ((loss ?? overview.error ?? overview.outage ?? running) !== undefined) return false
-    if (comparison !== undefined && this.#reader.isSaved) return false
-    const hasOtherRegions = this.#reader.hasOwnNodes && comparison?.regionCount !== overview.regionCount
+    if (comparison !== undefined && !this.#reader.capabilities.live) return false
+    const hasOtherRegions = this.#reader.capabilities.ownNodes && comparison?.regionCount !== overview.regionCount
     return (hasOtherRegions ? allowedAtMs : dueAtMs) <= this.#reader.clock.monotonicMs()
   }
 
@@ -188,7 +188,7 @@ export class HealthMonitor {
     const { signal } = running
     watch.running = running
     // Cached tables would keep a finding alive after its table was dropped.
-    if (watch.uncleanCount > 0 && this.#reader.hasOwnNodes) this.#reader.invalidateTables()
+    if (watch.uncleanCount > 0 && this.#reader.capabilities.ownNodes) this.#reader.invalidateTables()
     const { regionCount } = watch.overview
     const onlyMap = !isRequested && isLarge(watch.overview)
     const options = { onlyMap, withCounts: isRequested, maxDifferences: MAX_DIFFERENCES, signal }
@@ -217,7 +217,8 @@ export class HealthMonitor {
   }
 
   #scheduleComparison(watch: Watch, isUnclean: boolean, loadPauseMs: number): void {
-    const { hasOwnNodes, clock } = this.#reader
+    const { clock } = this.#reader
+    const hasOwnNodes = this.#reader.capabilities.ownNodes
     const { cleanMs, minMs, maxMs } = hasOwnNodes ? OWN_NODES_PAUSES : DINGODB_PAUSES
     watch.uncleanCount = isUnclean ? watch.uncleanCount + 1 : 0
     const pauseMs = isUnclean ? backOffMs(watch.uncleanCount, minMs, maxMs) : cleanMs
@@ -233,8 +234,8 @@ export class HealthMonitor {
       ...(outcome instanceof SandboxError
         ? { comparisonError: outcome }
         : { comparison: outcome?.view, versions: outcome?.versions }),
-      mayHaveJustStopped: !this.#reader.isRemote,
-      epochsDifferForMs: this.#reader.isSaved ? Infinity : overview.takenAtMs - epochsDifferSinceMs,
+      mayHaveJustStopped: this.#reader.capabilities.hosted,
+      epochsDifferForMs: !this.#reader.capabilities.live ? Infinity : overview.takenAtMs - epochsDifferSinceMs,
     })
     return { ...overview, verdict, comparisonId: comparison?.id }
   }

@@ -136,12 +136,12 @@ export async function compactEngine(
 
 /** Finds where a node stores a key, by family. @throws SandboxError INVALID_ARGUMENT for a key that cannot be read */
 export async function readKeyLocation(reader: ClusterReader, nodeId: number, input: KeyInput): Promise<KeyLocation> {
-  const keys = [...storeKeysOf(reader.client(), await possibleKeysOf(input, reader))]
+  const keys = [...storeKeysOf(reader.client, await possibleKeysOf(input, reader))]
   const { node, maps } = await inspectNode(reader, nodeId)
   const table = input.kind === 'table' ? maps.names.table(input.tableId) : undefined
   const typed = input.kind === 'table' && typeof input.text === 'string' ? input.text : ''
   const shownBytes = bytesOfEscapedText(typed)
-  if (table && shownBytes) keys.push(reader.client().tables.keys(table).encode(shownBytes))
+  if (table && shownBytes) keys.push(reader.client.tables.keys(table).encode(shownBytes))
   // The node decides which key is meant, because the row may be deleted, or its region may have no leader.
   const found = await Promise.all(keys.map(async (key) => ({ key, places: (await node.locateKey(key)).places })))
   const stored = found.find(({ places }) => places.some(({ value, isDeletion }) => value !== undefined || isDeletion))

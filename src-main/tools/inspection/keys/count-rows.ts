@@ -16,9 +16,9 @@ export async function countRegionRows(
   replicas: ReadonlyArray<{ readonly regionId: number; readonly storeId: number } & KeyRange>,
 ): Promise<Map<number, number>> {
   const counts = new Map<number, number>()
-  if (reader.isRemote) return counts
+  if (!reader.capabilities.hosted) return counts
   const readLastWrites = async () =>
-    replicas.length > 1 ? (await reader.client().open(ReadPoints).peek(replicas, { timeoutMs: TIMEOUT_MS })).join() : ''
+    replicas.length > 1 ? (await reader.client.open(ReadPoints).peek(replicas, { timeoutMs: TIMEOUT_MS })).join() : ''
   const lastWrites = await readLastWrites()
   await Promise.allSettled(
     replicas.map(async ({ regionId, storeId, start, end }) => {

@@ -25,8 +25,8 @@ export async function findKeys(
   prefixesOf: (table: CatalogueTable) => readonly Uint8Array[],
   vectors: ReadonlyArray<{ readonly table: VectorTable; readonly id: bigint }>,
 ): Promise<readonly KeyView[]> {
-  if (reader.isRemote) return []
-  const client = reader.client()
+  if (!reader.capabilities.hosted) return []
+  const client = reader.client
   const names = await reader.catalogue()
   const options = {
     required: rangesOfTables(tables),

@@ -50,7 +50,7 @@ export const readKeyVersions = async (reader: ClusterReader, input: KeyInput): P
  * transactions
  */
 export async function readVersionsOf(reader: ClusterReader, key: Uint8Array): Promise<KeyVersionsView> {
-  const client = reader.client()
+  const client = reader.client
   const { regions, names } = (await reader.mapsOrLast()).maps
   const region = findRegionOfKey(regions, key)
   const table = names.tableOfPartition(partitionIdOf(key) ?? 0) ?? names.table(region?.tableId ?? 0)
@@ -90,8 +90,8 @@ export async function readVersionsOf(reader: ClusterReader, key: Uint8Array): Pr
 }
 
 /** Whether the stores can list the versions of a key outside of transactions. A running DingoDB ignores the key. */
-export const listsRawVersions = ({ hasOwnNodes, folders }: ClusterReader): boolean =>
-  hasOwnNodes || folders !== undefined
+export const listsRawVersions = ({ capabilities, folders }: ClusterReader): boolean =>
+  capabilities.ownNodes || folders !== undefined
 
 function rawVersionView({ timestamp, value, expiresAtMs }: KeyVersion): KeyVersionView {
   const atMs = timestampWallMs(timestamp)

@@ -69,8 +69,8 @@ type KeyReader = Pick<ClusterReader, 'client' | 'catalogue'>
  * @throws as {@link possibleKeysOf}
  */
 export async function resolveKeyInput(input: KeyInput, reader: KeyReader): Promise<Uint8Array> {
-  const keys = storeKeysOf(reader.client(), await possibleKeysOf(input, reader))
-  return keys.length > 1 ? firstExistingKey(reader.client(), await reader.catalogue(), keys) : (keys[0] as Uint8Array)
+  const keys = storeKeysOf(reader.client, await possibleKeysOf(input, reader))
+  return keys.length > 1 ? firstExistingKey(reader.client, await reader.catalogue(), keys) : (keys[0] as Uint8Array)
 }
 
 /**

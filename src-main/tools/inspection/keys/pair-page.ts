@@ -59,12 +59,7 @@ const onIndexRegion = () => undefined
  * @returns the pairs, their tables with columns, the start of the next page if there is one, and what is not guaranteed
  * @throws the errors of a scan, and of {@link checkListedRows}
  */
-export async function readPairs(
-  client: ClusterClient,
-  catalogue: Catalogue,
-  request: PairPageRequest,
-  isSaved = false,
-) {
+export async function readPairs(client: ClusterClient, catalogue: Catalogue, request: PairPageRequest) {
   const { from, rangeStart, rowsBefore } = request
   const { snapshot, ...page } = await readVerifiedPage(client, async (snapshot) => ({
     ...(await readUnverifiedPage(client, snapshot, catalogue, request)),
@@ -72,7 +67,7 @@ export async function readPairs(
   }))
   const earlier = { start: rowsBefore === undefined ? largerKey(from, rangeStart) : rangeStart, rows: rowsBefore ?? 0 }
   try {
-    return { ...page, check: await checkListedRows(client, snapshot, { isSaved, earlier }) }
+    return { ...page, check: await checkListedRows(client, snapshot, { earlier }) }
   } catch (thrown) {
     // Show the rows up to the damage. The request for the next page reports the error.
     const { regionIds } = SandboxError.from(thrown).details

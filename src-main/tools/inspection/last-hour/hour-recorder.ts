@@ -54,7 +54,7 @@ export class HourRecorder {
 
   /** Returns the last hour of the open cluster, if it is recorded. @throws SandboxError CLUSTER_NOT_RUNNING */
   view(): LastHour | undefined {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     return this.#savedHours.get(client) ?? this.#recordings.get(client)?.log.view
   }
 
@@ -64,7 +64,7 @@ export class HourRecorder {
    * @throws SandboxError CLUSTER_NOT_RUNNING
    */
   eventsByRegion(): ReadonlyArray<HourEvent | PlacedChange> {
-    const recording = this.#recordings.get(this.#reader.client())
+    const recording = this.#recordings.get(this.#reader.client)
     if (recording === undefined) return this.view()?.events ?? []
     const { log, growth, previousEventIds } = recording
     const positionOf = (each: HourEvent | PlacedChange) => ('id' in each ? each.id : (previousEventIds.get(each) ?? 0))
@@ -77,12 +77,12 @@ export class HourRecorder {
    * @throws SandboxError CLUSTER_NOT_RUNNING
    */
   logGrowth(): LogGrowth | undefined {
-    return this.#recordings.get(this.#reader.client())?.growth
+    return this.#recordings.get(this.#reader.client)?.growth
   }
 
   /** Returns the cluster at an event's worst moment, if still kept. @throws SandboxError CLUSTER_NOT_RUNNING */
   async past(eventId: number): Promise<PastCluster | undefined> {
-    return this.#recordings.get(this.#reader.client())?.log.pastOf(eventId)
+    return this.#recordings.get(this.#reader.client)?.log.pastOf(eventId)
   }
 
   /** Sets the hour of a saved cluster. */
@@ -174,8 +174,8 @@ export class HourRecorder {
   }
 
   #currentRecording(): Recording | undefined {
-    if (!this.#reader.isRemote || this.#reader.isSaved) return undefined
-    const client = this.#reader.client()
+    if (this.#reader.capabilities.hosted || !this.#reader.capabilities.live) return undefined
+    const client = this.#reader.client
     const { nowMs } = this.#reader
     const recording = this.#recordings.get(client) ?? {
       log: new HourLog(nowMs),

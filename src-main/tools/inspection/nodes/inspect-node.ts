@@ -12,7 +12,7 @@ export async function inspectNode(
   reader: ClusterReader,
   nodeId: number,
 ): Promise<{ node: NodeInspection; maps: ClusterMaps }> {
-  const client = reader.client()
+  const client = reader.client
   const { maps } = await reader.mapsOrLast()
   const store = maps.stores.find(({ id }) => id === nodeId)
   const coordinator = maps.coordinators.nodes.find(({ id }) => id === nodeId)

@@ -31,7 +31,7 @@ export class OverviewReader {
    */
   read(): Promise<ClusterOverview> {
     return this.lastHour.recordOverview(async () => {
-      const client = this.#reader.client()
+      const client = this.#reader.client
       const { maps, error } = await this.#reader.mapsOrLast({ forVerdict: true })
       const canProbeCoordinators = error !== undefined && !this.#reader.isDisconnected
       return this.#probeAndBuild(
@@ -47,7 +47,7 @@ export class OverviewReader {
    * @throws the errors of the client
    */
   async readNow(signal?: AbortSignal) {
-    const client = this.#reader.client()
+    const client = this.#reader.client
     const maps = await this.#reader.withCurrentLeaders(await this.#reader.maps())
     return this.#probeAndBuild(client, maps, undefined, signal)
   }
@@ -58,11 +58,13 @@ export class OverviewReader {
     error: SandboxError | undefined,
     signal?: AbortSignal,
   ) {
-    const { isRemote, isSaved, hasOwnNodes, folders } = this.#reader
+    const { capabilities, folders } = this.#reader
+    const { ownNodes: hasOwnNodes, live, control } = capabilities
+    const isRemote = !capabilities.hosted
     const history = this.#historyByClient.get(client) ?? new OverviewHistory()
     this.#historyByClient.set(client, history)
     // The Lab may have to replay its run before it answers.
-    const options = { signal, ...(!isRemote && !isSaved && { timeoutMs: LOCAL_TIMEOUT_MS }) }
+    const options = { signal, ...(control && { timeoutMs: LOCAL_TIMEOUT_MS }) }
     const [known, checks, found] = await Promise.all([
       clusterFactsOf(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, history, signal),
@@ -85,7 +87,7 @@ export class OverviewReader {
       error: error?.serialize(),
     })
     if (folders) return { overview: { ...overview, folders: folders.folders }, known }
-    const rescue = leaderless && hasOwnNodes && !isSaved && (await readRescueCommands(client, known, overview, signal))
+    const rescue = leaderless && hasOwnNodes && live && (await readRescueCommands(client, known, overview, signal))
     return { overview: rescue ? { ...overview, leaderless: { ...leaderless, rescue } } : overview, known }
   }
 }

@@ -98,7 +98,7 @@ const MAX_REPLICAS = 100
  * @throws SandboxError CLIENT_NOT_FOUND, CLIENT_TOO_LARGE
  */
 export async function readRegionDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
-  const client = reader.client()
+  const client = reader.client
   const { facts, maps } = await readRegionFacts(reader)
   const known = facts.find((each) => each.entry.id === regionId)
   if (known === undefined) {

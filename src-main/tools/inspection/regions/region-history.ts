@@ -149,6 +149,6 @@ function changeOf(job: Job, names: TableNames): Change | undefined {
  * @throws the errors of the client
  */
 export async function readRegionHistory(reader: ClusterReader, regionId: number): Promise<RegionHistory> {
-  const [jobs, names] = await Promise.all([reader.client().inspection.jobs({ finished: true }), reader.catalogue()])
+  const [jobs, names] = await Promise.all([reader.client.inspection.jobs({ finished: true }), reader.catalogue()])
   return historyOf(jobs, regionId, names)
 }

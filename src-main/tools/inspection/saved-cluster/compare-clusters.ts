@@ -63,11 +63,7 @@ async function readEntities(
   hidesKeys: boolean,
   clock: Clock,
 ): Promise<Record<EntityKind, EntitiesById>> {
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => ({ timeZone: undefined, savedAtMs }),
-  )
+  const reader = new ClusterReader({ kind: 'saved', client, savedAtMs }, clock)
   const maps = await reader.maps()
   const regions = new Map<string, Entity>()
   await forEachInSlices(maps.regions, clock, (region) => {

@@ -1,8 +1,9 @@
 import type { Clock, Random } from '#base/env'
-import { ClusterClient } from '#database/client/cluster-client'
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { text } from '#locales/tools/text'
+import { PastClient, type PastSource } from '../cluster-source'
 import type { LastHour } from '../last-hour/common/last-hour'
+import { parseVersionTag } from '../nodes/node-versions'
 import { SavedChannels } from './saved-channels'
 import { damagedSavedFileError, decodeSavedCluster } from './saved-file'
 import { readSavedHour } from './saved-hour'
@@ -12,15 +13,9 @@ export interface SavedClusterEnv {
   readonly random: Random
 }
 
-/** A saved cluster that is open for reading. */
-export interface OpenedSavedCluster {
-  /** A client that answers reads from the file. Everything else throws NOT_SAVED or CLIENT_READ_ONLY. */
-  readonly client: ClusterClient
-  /** The wall time at which the cluster was saved. */
-  readonly savedAtMs: number
+/** A saved cluster that is open. Its client answers reads from the file; all else throws NOT_SAVED or CLIENT_READ_ONLY. */
+export interface OpenedSavedCluster extends PastSource {
   readonly name: string
-  /** The cluster's version, such as `v4.0.0`; empty if unknown. */
-  readonly versionTag: string
   /** Whether the boundaries of regions were replaced by numbers. */
   readonly hidesKeys: boolean
   /** The events of the hour before the cluster was saved, if they were recorded. */
@@ -38,11 +33,12 @@ export function openSavedCluster(file: Uint8Array, { clock, random }: SavedClust
   const lastHour = cluster.lastHour && readSavedHour(cluster.lastHour)
   const channels = new SavedChannels(cluster, clock)
   return {
+    kind: 'saved',
     // Any coordinator address works, because the file answers every call.
-    client: new ClusterClient({ clock, random, channels, coordinators: ['saved:1'], readOnly: true }),
+    client: new PastClient({ clock, random, channels, coordinators: ['saved:1'] }),
     savedAtMs,
     name: cluster.name,
-    versionTag: cluster.versionTag,
+    version: parseVersionTag(cluster.versionTag),
     hidesKeys: cluster.hidesKeys,
     lastHour,
   }

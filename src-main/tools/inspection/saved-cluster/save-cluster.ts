@@ -149,7 +149,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   const unreadRegionIds: number[] = []
   const wholeSamples: Sample[] = []
   if (keysPerRegion > 0) {
-    const { names } = await new ClusterReader(() => sourceClient, clock).maps()
+    const { names } = await new ClusterReader({ kind: 'local', client: sourceClient }, clock).maps()
     const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && maySample(entry, names))
     // Waiting for silent stores again would take long.
     const isSilent = ({ status }: MappedRegion) => silentStoreIds.includes(status.lastLeaderId ?? 0)

@@ -139,7 +139,7 @@ function describe(command: RegionCommand, { reader, maps }: StoreSource): TextVa
       const regions = { source: String(command.sourceId), target: String(command.targetId) }
       if (command.phase === 'ROLLBACK') return text('storeView.command.undoMerge', regions)
       // DingoDB merges with one command, which has no phase.
-      const isFreeze = command.phase === 'FREEZE' && reader.hasOwnNodes
+      const isFreeze = command.phase === 'FREEZE' && reader.capabilities.ownNodes
       return text(isFreeze ? 'storeView.command.freeze' : 'storeView.command.merge', regions)
     }
     case 'CMD_CHANGE_PEER':

@@ -40,7 +40,7 @@ export function storeSource(
 
 /** Returns a client for the store, and fails soon if the store is silent. @throws as {@link contactStore} */
 export const contactSource = ({ reader, store, options }: StoreSource): Promise<NodeInspection> =>
-  contactStore(reader.client(), store, { ...options, timeoutMs: FIRST_CALL_TIMEOUT_MS })
+  contactStore(reader.client, store, { ...options, timeoutMs: FIRST_CALL_TIMEOUT_MS })
 
 /**
  * Reads the ids of all regions of which a store has a record, in ascending order, and counts those that it leads.

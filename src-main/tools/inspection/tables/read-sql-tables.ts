@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { foldersOf } from '../folder-source'
+import { foldersOf } from '../cluster-source'
 import { lacksKeys, readRegionMap } from '../regions/region-map'
 import { tablesOfRegions, type TableList } from './catalogue'
 import { readSqlCatalogue, type VersionedSqlCatalogue } from './sql-catalogue'

@@ -150,12 +150,12 @@ export async function readTableDetail(
   client: ClusterClient,
   table: CatalogueTable,
   names: TableNames,
-  reader: Pick<ClusterReader, 'clock' | 'isRemote' | 'askLeaders'>,
+  reader: Pick<ClusterReader, 'clock' | 'capabilities' | 'askLeaders'>,
 ): Promise<TableDetail> {
   const { clock } = reader
   const [regions, stores] = await Promise.all([readTableRegions(client, table), readStores(client, clock.wallTimeMs())])
   const runningStores = runningStoreIds(stores)
-  const leaders = reader.isRemote ? await reader.askLeaders(client, stores, regions) : undefined
+  const leaders = !reader.capabilities.hosted ? await reader.askLeaders(client, stores, regions) : undefined
   const leaderOf = (region: MappedRegion) => runningLeader(region, runningStores, leaders)
   regions.sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   const keyEncoder = client.tables.keys(table)

@@ -109,7 +109,7 @@ export type TimedLocksView = LocksView & { readonly pauseMs: number }
  */
 export async function readSelectedLocks(reader: ClusterReader, selection: LockSelection): Promise<TimedLocksView> {
   const { tableId, regionId, limit } = selection
-  const client = reader.client()
+  const client = reader.client
   const { maps } = await reader.mapsOrLast()
   if (regionId !== undefined && maps.regions.every(({ entry }) => entry.id !== regionId)) {
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {

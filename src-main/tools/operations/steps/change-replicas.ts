@@ -56,7 +56,7 @@ export async function changeReplicas(
   storeIds: readonly number[],
   options: ChangeReplicasOptions,
 ): Promise<JobOutcome> {
-  const client = cluster.client()
+  const client = cluster.client
   if (isSandboxVersion(await client.inspection.versionTag({ signal: options.signal }))) {
     await writerOf(cluster).regions.setStores(regionId, storeIds, requestOptions(options))
     return followLatestJob(cluster, regionId, options)

@@ -25,7 +25,7 @@ export async function checkMayChange(
     if (isTransactionalKey(key) && mayHaveSqlLayer(names)) {
       throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.keyOfSqlLayer'), { advice: text('advice.useSql') })
     }
-    const tableId = partitionId === undefined ? 0 : await tableIdAt(reader.client(), key, options)
+    const tableId = partitionId === undefined ? 0 : await tableIdAt(reader.client, key, options)
     if (tableId === 0) return
     // The table may be newer than the catalogue.
     table = names.table(tableId) ?? (await reader.catalogue(0)).table(tableId)

@@ -32,7 +32,7 @@ export async function followLatestJob(
   regionId: number,
   options: FollowOptions & CallerOptions,
 ): Promise<JobOutcome> {
-  const client = options.traceId === undefined ? cluster.client() : writerOf(cluster)
+  const client = options.traceId === undefined ? cluster.client : writerOf(cluster)
   const job = await client.regions.latestChange(regionId, requestOptions(options))
   const outcome = await followJob(client, regionId, job, options)
   cluster.invalidateTables?.()

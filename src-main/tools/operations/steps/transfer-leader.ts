@@ -31,7 +31,7 @@ export async function transferLeader(
   storeId: number,
   options: RowCheckOptions & FollowOptions,
 ): Promise<void> {
-  const client = cluster.client()
+  const client = cluster.client
   const { force = false, signal } = options
   const store = (await readStores(client, client.clock.wallTimeMs(), { signal })).find(({ id }) => id === storeId)
   const storeDownError = (cause?: unknown) =>
@@ -81,7 +81,7 @@ async function hasLostItsStore(
   storeId: number,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const client = cluster.client()
+  const client = cluster.client
   const oldId = job.steps[job.nextStep]?.[0]?.storeId
   const old = (await readStores(client, client.clock.wallTimeMs(), { signal })).find(({ id }) => id === oldId)
   if (old === undefined) return false

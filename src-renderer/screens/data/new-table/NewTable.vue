@@ -57,7 +57,7 @@ const kindChoices = computed(() =>
     text: t(`newTable.kindHint.${value}`),
   })),
 )
-const readOnlyReason = computed(() => (session.view?.capabilities.write === true ? undefined : t('data.readOnly')))
+const readOnlyReason = computed(() => (session.capabilities.write ? undefined : t('data.readOnly')))
 const problemLookup = computed(() => problemsByPath(t, store.problems))
 /** Returns the error message of a field. An empty name is not reported before the user has typed. */
 const problemOf = (path: string) => (path === 'name' && !store.isTouched ? undefined : problemLookup.value(path))
@@ -75,7 +75,7 @@ watch(
   (problem) => (areMoreOptionsOpen.value ||= problem !== undefined),
   { immediate: true },
 )
-const canStep = computed(() => session.view?.capabilities.control === true && own.unavailableReason() === undefined)
+const canStep = computed(() => session.capabilities.control && own.unavailableReason() === undefined)
 const hasLowerCaseLetters = computed(() => store.form.name !== store.form.name.toUpperCase())
 const error = computed(() => store.createError ?? store.error)
 

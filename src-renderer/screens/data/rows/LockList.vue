@@ -51,9 +51,7 @@ const { data: locks, ...locksQuery } = useApiQuery('inspection.locks', {
   input: () => ({ ...(tableId !== undefined && { tableId }), limit: MAX_LOCKS }),
   // Do not poll DingoDB stores: they do not know who waits and can be far away, so the user decides when to ask them.
   pollMs: (shown) =>
-    session.view?.capabilities.inspect === true && !session.folders
-      ? Math.max(POLL_INTERVAL_MS, shown?.pauseMs ?? 0)
-      : undefined,
+    session.capabilities.inspect && !session.folders ? Math.max(POLL_INTERVAL_MS, shown?.pauseMs ?? 0) : undefined,
 })
 const { isLoading } = locksQuery
 const endError = shallowRef<SerializedSandboxError>()
@@ -128,7 +126,7 @@ function stateOf({ startTs, state, waiters = [] }: LockHolder): keyof typeof bad
 }
 const holderName = ({ executorId }: LockHolder) =>
   executorId === undefined ? t('data.locks.otherClient') : t('data.locks.executor', { executor: executorId })
-const canEnd = computed(() => session.view?.capabilities.write === true)
+const canEnd = computed(() => session.capabilities.write)
 /** The effect of ending a transaction, which the user is asked to confirm. */
 const endPlan = shallowRef<EndTransactionPlan & { readonly key: KeyInput }>()
 const isConfirming = ref(false)

@@ -160,7 +160,7 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
       <p v-if="typeof rowStore.selectedRow.expiresAtMs === 'number'" class="quiet">
         {{ t('data.expires', { time: formatDateTime(rowStore.selectedRow.expiresAtMs, locale) }) }}
       </p>
-      <div v-if="canWrite && session.view?.capabilities.control" class="watch stack gap-2">
+      <div v-if="canWrite && session.capabilities.control" class="watch stack gap-2">
         <ActionButton @click="watchRequest(t('data.watchRead'), startSteppedRead)"
           ><Eye :size="15" aria-hidden="true" />{{ t('data.watchRead') }}</ActionButton
         >

@@ -27,7 +27,7 @@ const client = useApiClient()
 const session = useSessionStore()
 const overview = useOverviewStore()
 /** Whether the nodes can report where they keep a key. DingoDB's nodes cannot. */
-const canLocate = computed(() => session.view?.capabilities.inspect === true && !session.folders)
+const canLocate = computed(() => session.capabilities.inspect && !session.folders)
 const segment = computed(() => (regionId === undefined ? undefined : regions.segmentOf(regionId)))
 const isInMemEngine = computed(() => regions.detail.value?.table.engine === 'memory')
 const keyHex = computed(() => bytesToHex(row.key.bytes))

@@ -63,7 +63,7 @@ defineExpose({ read })
       </StructureView>
       <LoadingNote v-else :text="t('data.loading')" />
     </template>
-    <p v-else-if="session.isSaved && !session.folders" class="unread quiet">{{ t('data.notSaved') }}</p>
+    <p v-else-if="!session.capabilities.rows" class="unread quiet">{{ t('data.notSaved') }}</p>
     <p v-else-if="session.folders && view === 'search'" class="unread quiet">{{ t('folders.needsCluster') }}</p>
     <VectorSearch v-else-if="view === 'search'" ref="shown" :table :regions />
     <VectorRows v-else ref="shown" :table :regions :can-write @open="emit('open')" />

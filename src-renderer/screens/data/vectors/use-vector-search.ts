@@ -37,7 +37,7 @@ export function useVectorSearch(tableId: number, getSubject: () => SearchSubject
     },
     keepsData: true,
     pollMs: (shown, failure) =>
-      shown?.waitsFor === undefined || failure !== undefined || session.neverChanges ? undefined : RETRY_DELAY_MS,
+      shown?.waitsFor === undefined || failure !== undefined || !session.capabilities.live ? undefined : RETRY_DELAY_MS,
   })
   const waitsFor = computed(() => (error.value ? undefined : response.value?.waitsFor))
   const result = computed(() => (error.value || response.value?.waitsFor !== undefined ? undefined : response.value))

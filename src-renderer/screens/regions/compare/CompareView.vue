@@ -186,7 +186,7 @@ watchEffect(() => {
 
 provideCommands(
   [{ id: 'regions.compare', title: () => t('regions.compare.again'), group: 'view', run: () => store.run() }],
-  () => !session.neverChanges,
+  () => session.capabilities.live,
 )
 </script>
 
@@ -207,7 +207,7 @@ provideCommands(
         <span class="quiet at-end">{{ updatedAgo }}</span>
         <ActionButton v-if="shown.length > 0" quiet @click="exportCsv">{{ t('regions.compare.csv') }}</ActionButton>
         <ActionButton v-if="shown.length > 0" quiet @click="exportJson">{{ t('regions.compare.json') }}</ActionButton>
-        <ActionButton v-if="!session.neverChanges" quiet :disabled="store.isRunning" @click="store.run()">{{
+        <ActionButton v-if="session.capabilities.live" quiet :disabled="store.isRunning" @click="store.run()">{{
           t('regions.compare.again')
         }}</ActionButton>
       </template>
@@ -239,7 +239,7 @@ provideCommands(
           >{{ ' ' }}<AdviceText :text="explanation.text" />
         </p>
         <DropOrphan
-          v-if="explanation?.orphanId && session.view?.capabilities.write"
+          v-if="explanation?.orphanId && session.capabilities.write"
           :key="explanation.orphanId"
           :region-id="explanation.orphanId"
         />

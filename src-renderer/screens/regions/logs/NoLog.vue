@@ -18,7 +18,7 @@ const rows = useRaftStateRows(() => detail)
 /** The store whose raw engine the Stores screen can show, if any. */
 const storeId = computed(() => {
   const { leaderStoreId, storeIds, storeEngine } = detail.row
-  const isHidden = session.remote !== undefined && session.view?.capabilities.inspect !== true
+  const isHidden = session.remote !== undefined && !session.capabilities.inspect
   return isHidden || storeEngine === 'STORE_ENG_MEMORY' ? undefined : (leaderStoreId ?? storeIds[0])
 })
 </script>

@@ -46,7 +46,7 @@ export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
   const detail = computed(
     () => reported.value && { ...reported.value, replicas: reported.value.replicas.toSorted(byStoreId) },
   )
-  const isDingoDb = () => session.remote !== undefined && session.view?.capabilities.inspect === false
+  const isDingoDb = () => session.remote !== undefined && !session.capabilities.inspect
   // Do not even try on DingoDB, which logs every failed call.
   const { logs, entryAt, show, refresh } = useRaftLogs(() => (isDingoDb() ? undefined : regionId()))
   const hidesLogs = computed(

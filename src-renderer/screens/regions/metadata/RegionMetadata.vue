@@ -82,7 +82,7 @@ const otherSilent = computed(() => {
   return silent.value.filter(({ storeId }) => advised?.has(storeId) !== true)
 })
 const canWatch = computed(
-  () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && !session.neverChanges,
+  () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && session.capabilities.live,
 )
 const knownDifference = computed(() => overview.differingRowIn(detail.row.regionId))
 const headline = computed(() => {
@@ -92,7 +92,7 @@ const headline = computed(() => {
   return agrees && knownDifference.value !== undefined ? t('regions.rowCheck.differ') : translateText(t, ofMetadata)
 })
 const canMove = computed(() => {
-  if (isGone || !detail.row.hasRaft || session.view?.capabilities.write !== true) return false
+  if (isGone || !detail.row.hasRaft || !session.capabilities.write) return false
   return overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).length > detail.replicas.length
 })
 </script>

@@ -45,9 +45,9 @@ watch(
 /** The difference that the check found, or else the reported one. Stores report only their first differences. */
 const difference = computed(() => results.value.find((each) => each.difference)?.difference ?? known)
 const lacking = computed(() => results.value[0]?.lacking)
-const isCounted = computed(() => overview.overview?.hasOwnNodes === false)
+const isCounted = computed(() => !session.capabilities.ownNodes)
 /** Counting only reads, but the check of our nodes adds a log entry. */
-const isAvailable = computed(() => (isCounted.value ? !session.isSaved : session.view?.capabilities.write === true))
+const isAvailable = computed(() => (isCounted.value ? !session.capabilities.recorded : session.capabilities.write))
 
 function sentencesOf(result: RegionRowComparison) {
   const { outcome, comparedStoreIds, logIndex = 0, versionCount, notCompared, onlyNumbers } = result

@@ -29,7 +29,7 @@ export function useMetadataFormatters(): MetadataFormatters {
       // One name is used for all replicas, so give none if stores can have different engines.
       if (session.view?.nodes.some(({ engine }) => engine !== undefined)) return undefined
       // DingoDB runs the engine named in a region's definition. Our own nodes in another program do not report theirs.
-      const title = overview.overview?.hasOwnNodes === false ? 'rocksdb' : session.view?.engine
+      const title = !session.capabilities.ownNodes ? 'rocksdb' : session.view?.engine
       return title === undefined ? undefined : engineName(title)
     },
   }

@@ -105,7 +105,7 @@ rows.watch()
 
 provideCommands(
   [{ id: 'regions.refreshTable', title: () => t('regions.command.refreshTable'), group: 'view', run: rows.refresh }],
-  () => !session.neverChanges,
+  () => session.capabilities.live,
 )
 provideCommands([
   { id: 'regions.find', title: () => t('regions.command.find'), group: 'view', run: () => filters.value?.focus() },
@@ -127,7 +127,9 @@ provideCommands([
       </div>
       <template v-if="facts && !isComparing">
         <span class="small quiet at-end numbers">{{ updatedAgoText }}</span>
-        <ActionButton v-if="!session.neverChanges" quiet @click="rows.refresh">{{ t('regions.refresh') }}</ActionButton>
+        <ActionButton v-if="session.capabilities.live" quiet @click="rows.refresh">{{
+          t('regions.refresh')
+        }}</ActionButton>
       </template>
     </header>
 
@@ -147,7 +149,7 @@ provideCommands([
       <LoadingNote v-if="!facts && !rows.error" :text="t('regions.loading')" />
       <template v-else-if="facts">
         <EmptyState v-if="facts.all === 0" :title="t('regions.empty.title')" :text="t('regions.empty.text')">
-          <ActionButton v-if="session.view?.capabilities.write" @click="router.push('/data/new')">{{
+          <ActionButton v-if="session.capabilities.write" @click="router.push('/data/new')">{{
             t('regions.empty.action')
           }}</ActionButton>
         </EmptyState>

@@ -55,7 +55,7 @@ const REFRESH_MS = 2_000
 const UNREACHABLE_CODES: ReadonlySet<string> = new Set(['RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED', 'CLIENT_TIMED_OUT'])
 
 const { stores } = useEngineNodes()
-const canStart = computed(() => session.view?.capabilities.control === true)
+const canStart = computed(() => session.capabilities.control)
 const nodeId = computed(() => node.nodeId)
 const nodeName = computed(() => node.label)
 const isStore = computed(() => node.role !== 'coordinator')

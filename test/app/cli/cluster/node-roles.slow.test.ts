@@ -33,7 +33,7 @@ describe('the regions of index nodes and document nodes', () => {
   it('are left out of all keys', async () => {
     const { clock, cluster } = await setUp()
     const client = cluster.client({ readOnly: true })
-    const keys = new ClusterKeyspaceViews(new ClusterReader(() => client, clock))
+    const keys = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, clock))
     const from = cluster.region(DOCUMENT_REGION_ID).range.start
     expect((await clock.finish(keys.page({ ...allKeys, from }))).pairs).toHaveLength(5)
   })
@@ -47,7 +47,7 @@ describe('the regions of index nodes and document nodes', () => {
     const { bytes, missing } = await saveCluster(cluster.client({ readOnly: true }), clock, options)
     expect(missing).toEqual({ storeIds: [], regionIds: [], sqlTables: false })
     const { client } = openSavedCluster(bytes, { clock, random: new SeededRandom(1) })
-    const keys = new ClusterKeyspaceViews(new ClusterReader(() => client, clock))
+    const keys = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, clock))
     const { range } = cluster.region(VECTOR_REGION_ID)
     const page = await keys.page({ ...allKeys, rangeStart: range.start, rangeEnd: range.end })
     expect(page.pairs).toEqual([])

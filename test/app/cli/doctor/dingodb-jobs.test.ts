@@ -155,7 +155,7 @@ describe('a split in DingoDB that waits for a store', () => {
   it('ends as cancelled in the window, with the region that was to be split', async () => {
     const { clock, cluster } = await whileSplitWaits()
     const client = cluster.client()
-    const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
+    const changes = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock))
     const change = await clock.finish(changes.cancel(SPLIT.jobId, true))
     expect(change).toMatchObject({ regionId: SPLIT.regionId, isFinished: true, hasFailed: true })
     expect(cluster.regions.has(newRegionId)).toBe(false)

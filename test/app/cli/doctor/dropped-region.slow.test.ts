@@ -59,7 +59,7 @@ describe('a table that has lost a region', () => {
     const dropRegion = await createTable(PAIRS)
     await run('table create other')
     const { client } = cluster
-    const overviews = new HealthMonitor(new ClusterReader(() => client, client.clock))
+    const overviews = new HealthMonitor(new ClusterReader({ kind: 'local', client }))
     const problemsDuring = async (seconds: number) => {
       const kinds = new Set<string>()
       for (let second = 0; second < seconds; second++) {
@@ -81,7 +81,7 @@ describe('a table that has lost a region', () => {
 
 it("does not take the SQL layer's list of tables for empty if it has no region", async () => {
   const { client } = cluster
-  const read = () => cluster.run(new ClusterReader(() => client, client.clock).catalogue())
+  const read = () => cluster.run(new ClusterReader({ kind: 'local', client }).catalogue())
   await run('region create ddl 740000000000000003 740000000000000004 --hex')
   expect((await read()).sqlError).toBeUndefined()
   await cluster.run(client.transactions.run((each) => each.put(SCHEMA_VERSIONS_RANGE.start, Uint8Array.of(1))))

@@ -41,11 +41,7 @@ async function watch(version: Release | 'main') {
   const parts = await setUp(version)
   const { clock, cluster } = parts
   const client = cluster.client()
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const overviews = new OverviewReader(reader)
   const conditionsAfter = async (ms: number) => {
     await clock.finish(clock.sleep(ms))
@@ -85,11 +81,7 @@ describe('automatic work that is switched off', () => {
   ] as const)('is asked for seldom by the window with %s', async (version, afterOneMinute) => {
     const { clock, cluster, switchOff, queries } = await setUp(version)
     const client = cluster.client({ readOnly: true })
-    const reader = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined }),
-    )
+    const reader = new ClusterReader({ kind: 'remote', client }, clock)
     const overviews = new OverviewReader(reader)
     const kindsAfter = async (ms: number) => {
       await clock.finish(clock.sleep(ms))

@@ -166,11 +166,7 @@ describe('an operator who is called at night', () => {
     const { clock } = cluster
     const { bytes } = await saveCluster(cluster.client(), clock, { name: 'a', keysPerRegion: 0, hideKeys: true })
     const { client, savedAtMs } = openSavedCluster(bytes, { clock, random: new SeededRandom(1) })
-    const reader = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined, savedAtMs }),
-    )
+    const reader = new ClusterReader({ kind: 'saved', client, savedAtMs }, clock)
     const { conditions } = await new OverviewReader(reader).read()
     expect(conditions).toMatchObject([{ kind: 'read-only', shortages: [{ storeId: 20_002 }] }])
   })

@@ -30,11 +30,7 @@ async function clusterWith(given: Partial<FakeIndex> = {}) {
     return stdout + stderr
   }
   const client = cluster.client({ readOnly: true })
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   return { clock, cluster, index, line, run, reader }
 }
 
@@ -142,11 +138,7 @@ describe('a cluster of DingoDB with index nodes', () => {
       clock,
       random: new SeededRandom(1),
     })
-    const saved = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined, savedAtMs }),
-    )
+    const saved = new ClusterReader({ kind: 'saved', client, savedAtMs }, clock)
     const { differences } = await readComparison(saved, { withCounts: true })
     expect(differences).toMatchObject([{ kind: 'index-failed', severity: 'warning' }])
   })
@@ -223,11 +215,7 @@ describe('an index that DingoDB calls ready, but that has none of the stored vec
     Object.assign(cluster.region(VECTOR_REGION_ID).index!, emptied)
     const file = await saveCluster(cluster.client({ readOnly: true }), clock, { name: 'a', keysPerRegion: 0, hideKeys })
     const { client, savedAtMs } = openSavedCluster(file.bytes, { clock, random: new SeededRandom(1) })
-    const saved = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined, savedAtMs }),
-    )
+    const saved = new ClusterReader({ kind: 'saved', client, savedAtMs }, clock)
     const { differences } = await readComparison(saved, { withCounts: true })
     expect(differences).toMatchObject([{ severity: 'error', store: 'VectorCount 1303, index 0' }])
     expect((await readRegionDetail(saved, VECTOR_REGION_ID)).row.concerns).toEqual(['index-incomplete'])

@@ -44,7 +44,7 @@ function importText(name: string, content: string, format = 'csv') {
 }
 
 async function find(name: string) {
-  const names = await new ClusterReader(() => cluster.client, cluster.env.clock).catalogue()
+  const names = await new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock).catalogue()
   return { names, table: names.tables.find((each) => each.name === name) as CatalogueTable }
 }
 

@@ -57,7 +57,7 @@ async function regionOf(name: string) {
 /** Creates a table with the rows ada=1 and zoe=1 in two regions. */
 async function createTable(options = ''): Promise<void> {
   expect(await run(`table create jobs --split-at m ${options}`.trim())).toMatchObject({ status: 0 })
-  names = await cluster.run(new ClusterReader(() => cluster.client, cluster.client.clock).catalogue())
+  names = await cluster.run(new ClusterReader({ kind: 'local', client: cluster.client }).catalogue())
   table = names.tables.find(({ name }) => name === 'jobs') as CatalogueTable
   for (const name of ['ada', 'zoe']) await run(`put ${name} 1 --table jobs`)
 }

@@ -55,7 +55,7 @@ async function createBank(namespace: 'r' | 'x'): Promise<void> {
   const { client } = cluster
   const partitions = { boundaries: [bytes('m')] }
   const { tableId } = await cluster.run(client.tables.create({ name: 'bank', namespace, partitions }))
-  names = await cluster.run(new ClusterReader(() => client, client.clock).catalogue())
+  names = await cluster.run(new ClusterReader({ kind: 'local', client }).catalogue())
   table = names.table(tableId) as CatalogueTable
   ada = client.tables.keys(table).encode(bytes('ada'))
   zoe = client.tables.keys(table).encode(bytes('zoe'))
@@ -138,7 +138,7 @@ describe.each(['r', 'x'] as const)('a range without a region (namespace %s)', (n
   it('fails every read of a table that has lost a region, and scan prints the rest', async () => {
     const { client } = cluster
     const readDetail = () =>
-      cluster.run(readTableDetail(client, table, names, new ClusterReader(() => client, client.clock)))
+      cluster.run(readTableDetail(client, table, names, new ClusterReader({ kind: 'local', client })))
     expect((await readDetail()).lacksRegions).toBe(false)
     await cluster.run(dropRegionOf(ada))
     expect((await readDetail()).lacksRegions).toBe(true)

@@ -47,7 +47,7 @@ it('names a row by its key column, and writes no value that is not a row', async
 
 it.each([1, 2] as const)('finds a row in version %i of the codec', async (codecVersion) => {
   await cluster.run(line.run('table', 'create', 'books', '--namespace', 'x', '--column', 'id:BIGINT'))
-  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
   const { rows } = await cluster.run(findTable(reader, 'books', undefined))
   const { key, value } = encodeRow(rows!, ['7'], { codecVersion, schemaVersion: 1 })
   await cluster.run(line.run('put', bytesToHex(key), bytesToHex(value), '--hex', '--table', 'books'))

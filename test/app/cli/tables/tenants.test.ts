@@ -32,11 +32,7 @@ async function setUp({ secondTenant = 'beta', saves = false } = {}) {
   const changes = () =>
     cluster.nodes.flatMap(({ calls }) => calls).filter((call) => /Drop|Create|Put|Delete|VectorAdd|Split/.test(call))
   const client = cluster.client({ readOnly: false })
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   return { clock, cluster, client, reader, line, run, changes }
 }
 

@@ -78,11 +78,7 @@ describe('a table or index that the program cannot list', () => {
   it('is not changed from the window', async () => {
     const { clock, cluster, changes } = await setUp()
     const client = cluster.client({ readOnly: false })
-    const reader = new ClusterReader(
-      () => client,
-      clock,
-      () => ({ timeZone: undefined }),
-    )
+    const reader = new ClusterReader({ kind: 'remote', client }, clock)
     const deleted = new ClusterKeyspaceViews(reader).delete({ kind: 'raw', hex: KEY_OF_OTHER_TENANT })
     await expect(clock.finish(deleted)).rejects.toThrow('which this program cannot list')
     expect(changes()).toEqual([])

@@ -24,11 +24,7 @@ function run(command: string, node = world.settings.coordinators.join()) {
 
 async function connect(settings: Partial<RemoteConnection> = {}) {
   const remote = await world.run(RemoteCluster.connect(world.parts, { ...world.connection, ...settings }))
-  const reader = new ClusterReader(
-    () => remote.client,
-    world.env.clock,
-    () => remote.view,
-  )
+  const reader = new ClusterReader(remote, world.env.clock)
   const overviews = new OverviewReader(reader)
   async function poll() {
     await world.run(remote.check())

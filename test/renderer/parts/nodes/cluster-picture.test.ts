@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { buildClusterPicture } from '#renderer/parts/nodes/cluster-picture'
 import { actionRefusalOf } from '#renderer/parts/nodes/node-actions'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 
 describe('cluster picture', () => {
   it('removes the leader mark as soon as the session reports that the leader stopped', () => {
@@ -40,7 +41,7 @@ describe('cluster picture', () => {
 })
 
 describe('node actions', () => {
-  const all = { control: true, pause: true, write: true, inspect: true }
+  const all = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
 
   it('disables the same node actions as the server', () => {
     const allowed = (['start', 'stop', 'restart', 'kill', 'pause', 'resume'] as const).map((action) => [
@@ -59,9 +60,8 @@ describe('node actions', () => {
     })
   })
 
-  it('disables all actions on remote nodes, and pausing where it is not supported', () => {
+  it('disables all actions on remote nodes', () => {
     expect(actionRefusalOf('kill', 'running', { ...all, control: false })).toBe('notOurs')
-    expect(actionRefusalOf('pause', 'running', { ...all, pause: false })).toBe('noPause')
     expect(actionRefusalOf('kill', 'silent', all)).toBe('notOurs')
   })
 })

@@ -11,6 +11,7 @@ import { copiedTexts } from '#test/renderer/support/copied-texts'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { column, detail, table } from './some-tables'
 
 const columns = [column('id', 'BIGINT', 0), column('item', 'VARCHAR'), column('weight', 'FLOAT')]
@@ -43,7 +44,7 @@ afterEach(() => {
 async function open(tableId = 1, write = true): Promise<void> {
   await api.router.push(`/data/${tableId}`)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
   screen.get<HTMLElement>('.row-list').element.focus()

@@ -15,6 +15,7 @@ import { someOverview } from '#test/renderer/support/cluster-scene'
 import { closedSession, apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { TableJob } from '#tools/inspection/tables/tables'
 import { detail, table } from './some-tables'
 
@@ -44,7 +45,7 @@ async function open(address: string, write = true, isInFront = true): Promise<vo
   await api.router.push(address)
   const provide = { [screenInViewKey as symbol]: ref(isInFront) }
   screen = mount(DataScreen, { global: { plugins: [api.plugin()], provide }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
 }

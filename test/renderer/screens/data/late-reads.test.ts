@@ -11,6 +11,7 @@ import { useTablesStore } from '#renderer/services/stores/tables-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { detail, table } from './some-tables'
 import { vectorIndex, vectorRows } from './some-vectors'
 
@@ -38,7 +39,7 @@ beforeEach(() => {
 async function open(address: string): Promise<void> {
   await api.router.push(address)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
   await vi.dynamicImportSettled()

@@ -8,6 +8,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, keyView, pair, segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { KeyVersionsView } from '#tools/inspection/keys/key-versions'
 import type { LockHolder, TimedLocksView } from '#tools/inspection/transactions/locks'
@@ -62,7 +63,7 @@ const production = { connectionId: 'c1', name: 'Production' } as RemoteClusterVi
 async function open(address: string, remote: RemoteClusterView | null = production, inspect = false): Promise<void> {
   await api.router.push(address)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: false, pause: false, write: true, inspect }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), control: false, write: true, inspect }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', ...(remote && { remote }), capabilities })
   await flushPromises()
 }

@@ -9,6 +9,7 @@ import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { someOverview } from '#test/renderer/support/cluster-scene'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { TableJob } from '#tools/inspection/tables/tables'
 import { detail, table } from './some-tables'
 
@@ -52,7 +53,7 @@ beforeEach(() => {
 async function open(address: string): Promise<void> {
   await api.router.push(address)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
 }
@@ -212,7 +213,7 @@ describe('new SQL table', () => {
       'One replica in memoryIts rows are lost when its store restarts.MemEngine',
     ])
     useTableDraftStore(api.pinia).form.replicas = 2
-    const capabilities = { control: false, pause: false, write: true, inspect: false }
+    const capabilities = { ...capabilitiesOf({ kind: 'local' }), control: false, write: true, inspect: false }
     useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', engine: 'memory', capabilities })
     await flushPromises()
     expect(engines()).toEqual([

@@ -11,6 +11,7 @@ import { copiedTexts } from '#test/renderer/support/copied-texts'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { column, detail, table } from './some-tables'
 
 const columns = [column('id', 'BIGINT', 0), column('name', 'VARCHAR'), column('age', 'INTEGER')]
@@ -38,7 +39,7 @@ afterEach(() => screen.unmount())
 
 async function open(): Promise<void> {
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await goTo(1)
 }

@@ -10,6 +10,7 @@ import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-ap
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { pair, segment } from '#test/renderer/support/key-views'
 import { savedFiles } from '#test/renderer/support/saved-files'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { column, detail, table } from './some-tables'
 
 const columns = [column('id', 'BIGINT', 0), column('item', 'VARCHAR'), column('seen', 'TIMESTAMP')]
@@ -46,7 +47,7 @@ afterEach(() => {
 async function open(address: string): Promise<void> {
   await api.router.push(address)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
 }

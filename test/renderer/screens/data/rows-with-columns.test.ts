@@ -8,6 +8,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { column, detail, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
@@ -34,7 +35,7 @@ beforeEach(() => {
 async function open(address: string): Promise<void> {
   await api.router.push(address)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
 }

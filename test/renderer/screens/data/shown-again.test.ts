@@ -8,6 +8,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { detail, table } from './some-tables'
 import { vectorIndex, vectorRows } from './some-vectors'
 
@@ -34,7 +35,7 @@ async function open(address: string): Promise<void> {
   const kept = () => h(KeepAlive, [place.value === 'data' ? h(DataScreen) : h('p')])
   const page = () => (place.value === 'other page of data' ? h('p') : kept())
   screen = mount(page, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), write: true, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
 }

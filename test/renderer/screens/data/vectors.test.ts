@@ -7,6 +7,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
 import { detail, table } from './some-tables'
 import { vectorIndex, vectorRows as rows } from './some-vectors'
@@ -59,7 +60,7 @@ afterEach(() => {
 async function open(address: string, write = true): Promise<void> {
   await api.router.push(address)
   screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
-  const capabilities = { control: false, pause: false, write, inspect: true }
+  const capabilities = { ...capabilitiesOf({ kind: 'local' }), control: false, write, inspect: true }
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
   await flushPromises()
   await vi.dynamicImportSettled()

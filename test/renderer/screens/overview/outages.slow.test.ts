@@ -48,11 +48,7 @@ async function connect(cluster: FakeDingoDB): Promise<RemoteCluster> {
 /** Opens Overview. @returns a function that polls as the server does, but without its pauses, and reads the screen */
 async function openOverview(clock: SimulatedClock, cluster: FakeDingoDB): Promise<() => Promise<Said>> {
   const remote = await clock.finish(connect(cluster))
-  const reader = new ClusterReader(
-    () => remote.client,
-    clock,
-    () => remote.view,
-  )
+  const reader = new ClusterReader(remote, clock)
   const overviews = new HealthMonitor(reader)
   const api = new FakeApi()
   api.answers.set('inspection.remoteOverview', async () => readRemoteOverview(await readRegionFacts(reader), clock))

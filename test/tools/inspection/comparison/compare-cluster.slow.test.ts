@@ -13,11 +13,7 @@ async function setUp(options: FakeDingoDBOptions = {}) {
   const cluster = await FakeDingoDB.open({ clock, ...options })
   onTestFinished(() => cluster.close())
   const client = cluster.client()
-  const reader = new ClusterReader(
-    () => client,
-    clock,
-    () => ({ timeZone: undefined }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const compare = (how: ComparisonOptions = {}) => clock.finish(compareCluster(reader, how))
   return { cluster, compare, regions: cluster.regions }
 }
@@ -32,7 +28,7 @@ describe('a comparison of the coordinators with the stores', () => {
     for (const cluster of clusters) addDefects(cluster)
     let client = clusters[0].client()
     const other = clusters[1].client()
-    const comparison = compareCluster(new ClusterReader(() => client, clock), {
+    const comparison = compareCluster(new ClusterReader({ kind: 'local', client }, clock), {
       onRepeat: () => {
         client = other
       },

@@ -8,7 +8,7 @@ it('finds a vector by its id, in the searched tables only', async () => {
   const { client } = cluster
   const points = await cluster.run(client.vectors.create({ name: 'points', dimension: 1 }))
   await cluster.run(client.vectors.put(points, [{ id: 7n, values: Float32Array.of(1) }]))
-  const keyspace = new ClusterKeyspaceViews(new ClusterReader(() => client, cluster.env.clock))
+  const keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
   const find = async (tableIds: number[] | undefined, text: string) =>
     (await cluster.run(keyspace.find(tableIds, text))).map((key) => key.text)
   expect(await find(undefined, '7')).toEqual(['points/7'])

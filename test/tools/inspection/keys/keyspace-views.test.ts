@@ -18,7 +18,7 @@ function setUp() {
   const cluster = new FakeCluster()
   const client = cluster.client()
   const { clock } = cluster.network
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   return {
     cluster,
     client,
@@ -326,11 +326,7 @@ describe('undoing a deletion', () => {
 
   it('returns a copy of a deleted value only on DingoDB, which cannot list the versions of a key', async () => {
     const { cluster, client, reader, keyspace } = withRegions()
-    const ofDingoDb = new ClusterReader(
-      () => client,
-      reader.clock,
-      () => ({ timeZone: undefined }),
-    )
+    const ofDingoDb = new ClusterReader({ kind: 'remote', client }, reader.clock)
     cluster.pairs.set('w-b', bytes('old'))
     expect(text((await new ClusterKeyspaceViews(ofDingoDb).delete(key)).copy)).toBe('old')
     expect(cluster.pairs.size).toBe(0)
@@ -366,17 +362,5 @@ describe('undoing a deletion', () => {
       code: 'CLIENT_NOT_FOUND',
       message: expect.stringContaining('already removed it'),
     })
-  })
-})
-
-describe('without a cluster', () => {
-  it('refuses all operations on keys without a cluster', async () => {
-    const { clock } = new FakeCluster().network
-    const client = (): never => {
-      throw new SandboxError('CLUSTER_NOT_RUNNING', 'No cluster is open.')
-    }
-    const keyspace = new ClusterKeyspaceViews(new ClusterReader(client, clock))
-    await expect(keyspace.line()).rejects.toMatchObject({ code: 'CLUSTER_NOT_RUNNING' })
-    await expect(keyspace.page({ ...OPEN, limit: 1 })).rejects.toMatchObject({ code: 'CLUSTER_NOT_RUNNING' })
   })
 })

@@ -23,7 +23,7 @@ const orders = {
 
 function setUp(cluster = new FakeCluster()) {
   const client = cluster.client()
-  const reader = new ClusterReader(() => client, cluster.network.clock)
+  const reader = new ClusterReader({ kind: 'local', client }, cluster.network.clock)
   return { cluster, client, keyspace: new ClusterKeyspaceViews(reader), tables: new ClusterTableViews(reader) }
 }
 

@@ -11,7 +11,7 @@ it('shows tables and rows of the SQL layer as columns, without side effects', as
   const cluster = await FakeDingoDB.open({ clock })
   onTestFinished(() => cluster.close())
   const client = cluster.client()
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   const run = <Result>(work: Promise<Result>): Promise<Result> => clock.finish(work)
   const schemas = await run(new ClusterTableViews(reader).tree())
   expect(schemas.find(({ name }) => name === 'SHOP')?.tables.length).toBeGreaterThan(10)

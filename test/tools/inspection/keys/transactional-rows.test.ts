@@ -15,7 +15,7 @@ beforeEach(async () => {
   cluster = await TestCluster.start()
   const { client } = cluster
   const { tableId } = await cluster.run(client.tables.create({ name: 'accounts', namespace: 'x' }))
-  keyspace = new ClusterKeyspaceViews(new ClusterReader(() => client, cluster.env.clock))
+  keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
   row = { kind: 'table', tableId, text: 'Anna' }
 })
 
@@ -67,7 +67,7 @@ it('counts a new row before its store has reported it, but not in a region whose
     startKey,
     endKey,
   } = (await cluster.run(keyspace.line())).segments.at(-1)!
-  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
   const count = (start: Uint8Array) =>
     cluster.run(countRegionRows(reader, [{ regionId, storeId, start, end: endKey.bytes }]))
   expect([...(await count(startKey.bytes))]).toEqual([[regionId, 1]])

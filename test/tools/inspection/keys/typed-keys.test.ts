@@ -12,7 +12,10 @@ import { formatUserKey } from '#tools/inspection/keys/row-names'
 function setUp() {
   const cluster = new FakeCluster()
   const client = cluster.client()
-  return { client, keyspace: new ClusterKeyspaceViews(new ClusterReader(() => client, cluster.network.clock)) }
+  return {
+    client,
+    keyspace: new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.network.clock)),
+  }
 }
 
 async function tableWithRow(types: readonly string[], values: readonly string[]) {
@@ -77,7 +80,7 @@ describe('a typed key', () => {
 describe('a key that is typed for a running cluster', () => {
   async function openCluster(namespace: 'r' | 'x' = 'r') {
     const cluster = await TestCluster.start()
-    const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+    const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
     const keyspace = new ClusterKeyspaceViews(reader)
     const columns = [
       { name: 'city', sqlType: 'VARCHAR' },

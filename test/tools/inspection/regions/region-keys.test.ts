@@ -14,7 +14,7 @@ it('names the keys of each region, also after a split within a partition', async
   cluster.regions.push({ ...first!, id: 90_000, start: middle, end })
   Object.assign(first!, { end: middle, version: 2 })
 
-  const reader = new ClusterReader(() => client, cluster.network.clock)
+  const reader = new ClusterReader({ kind: 'local', client }, cluster.network.clock)
   const expected = [
     [first!.id, { from: '', to: 'g' }],
     [first!.id + 1, { from: 'm', to: '' }],
@@ -30,7 +30,7 @@ it('names the part of all hashes that a region of a table partitioned by hash ha
   const cluster = new FakeCluster()
   const client = cluster.client()
   await client.tables.create({ name: 'users', partitions: 2 })
-  const { tiles } = await new OverviewReader(new ClusterReader(() => client, cluster.network.clock)).read()
+  const { tiles } = await new OverviewReader(new ClusterReader({ kind: 'local', client }, cluster.network.clock)).read()
   expect(tiles.map(({ keys }) => keys)).toEqual([
     { hashPart: 0, hashParts: 2 },
     { hashPart: 1, hashParts: 2 },

@@ -10,6 +10,7 @@ import { addDefects } from '#test/support/fake-dingodb/cli'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { untilDone } from '#test/support/sleep-driven-clock'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import type { ClusterSource } from '#tools/inspection/cluster-source'
 import { readComparison } from '#tools/inspection/comparison/comparison-view'
 import { readEngine } from '#tools/inspection/engines/engine'
 import { OverviewReader } from '#tools/inspection/overview/overview-reader'
@@ -37,12 +38,8 @@ const save = async (options: Partial<SaveOptions> = {}): Promise<Uint8Array> => 
 const open = (file: Uint8Array): OpenedSavedCluster =>
   openSavedCluster(file, { clock: cluster.clock, random: new SeededRandom(1) })
 
-function viewsOf({ client, savedAtMs }: Pick<OpenedSavedCluster, 'client'> & { readonly savedAtMs?: number }) {
-  const reader = new ClusterReader(
-    () => client,
-    cluster.clock,
-    () => ({ timeZone: undefined, savedAtMs }),
-  )
+function viewsOf(source: ClusterSource) {
+  const reader = new ClusterReader(source, cluster.clock)
   return { reader, overviews: new OverviewReader(reader), keyspace: new ClusterKeyspaceViews(reader) }
 }
 
@@ -76,10 +73,10 @@ describe('a saved cluster', () => {
         tables: tables.map(({ schema, name, source, rows }) => ({ schema, name, source, rows })),
       }
     }
-    const live = await read(viewsOf({ client: cluster.client() }))
+    const live = await read(viewsOf({ kind: 'remote', client: cluster.client() }))
     const file = open(await save())
     for (const node of cluster.nodes) await cluster.stop(node)
-    expect(file).toMatchObject({ name: 'prod', versionTag: 'v4.0.0' })
+    expect(file).toMatchObject({ name: 'prod', version: 'DingoDB 4.0.0' })
     const saved = await read(viewsOf(file))
     expect(saved).toEqual(live)
     expect(saved.tables.length).toBeGreaterThan(5)
@@ -142,7 +139,7 @@ describe('a saved cluster', () => {
       key.startsWith('t\0\0\0\0\0\0\0') && key.length === 9 && key.charCodeAt(8) <= 3
     expect(boundaries.filter((key) => !isOfAllClusters(key) && content.includes(key))).toEqual([])
     const shown = viewsOf(open(file))
-    const live = viewsOf({ client: cluster.client() })
+    const live = viewsOf({ kind: 'remote', client: cluster.client() })
     const order = async ({ keyspace }: typeof live) =>
       (await keyspace.line()).segments.map((segment) => segment.regionId)
     expect(await order(shown)).toEqual(await order(live))

@@ -7,7 +7,7 @@ import { rangeContains } from '#database/model/key-range'
 import { RegionSchema } from '#proto/dingodb/common_pb'
 import { SchemaSchema } from '#proto/dingodb/meta_pb'
 import { bytesOf, defaultDirectory, readLines } from '#test/sql-layer/recorded-tables'
-import { ClusterReader, type RemoteFacts } from '#tools/inspection/cluster-reader'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { TransactionalScans } from '#tools/inspection/keys/scan-pairs'
 
 export const recordedCatalogue = readLines(defaultDirectory, 'catalog.tsv').map(([key, value]) => ({
@@ -23,7 +23,7 @@ const regionNames = {
 } as const
 
 /** A cluster whose coordinators have only the schema DINGO, and whose stores return the recorded pairs. */
-export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: RemoteFacts) {
+export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: { readonly timeZone: string | undefined }) {
   const world = { pairs, scanned: 0, answers: true, timeZone: 'Asia/Shanghai' as string | undefined }
   const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'lockOf'> = {
     lockOf: () => Promise.resolve(undefined),
@@ -61,10 +61,6 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
     world,
     client,
     clock,
-    reader: new ClusterReader(
-      () => client,
-      clock,
-      () => remote,
-    ),
+    reader: new ClusterReader(remote ? { kind: 'remote', client, ...remote } : { kind: 'local', client }, clock),
   }
 }

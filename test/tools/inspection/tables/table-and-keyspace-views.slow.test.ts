@@ -11,7 +11,7 @@ const NONE = new Uint8Array(0)
 const bytes = (text: string) => new TextEncoder().encode(text)
 
 function viewsOf({ client, env: { clock } }: TestCluster) {
-  const reader = new ClusterReader(() => client, clock)
+  const reader = new ClusterReader({ kind: 'local', client }, clock)
   return { tables: new ClusterTableViews(reader), keyspace: new ClusterKeyspaceViews(reader) }
 }
 

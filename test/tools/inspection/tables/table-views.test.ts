@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { SimulatedClock } from '#base/env/simulated'
-import { SandboxError } from '#base/errors/sandbox-error'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
 import { RegionState } from '#proto/dingodb/common_pb'
@@ -12,7 +11,7 @@ import type { TableJob } from '#tools/inspection/tables/tables'
 function setUp(clock?: SimulatedClock) {
   const cluster = new FakeCluster(clock)
   const client = cluster.client()
-  const tables = new ClusterTableViews(new ClusterReader(() => client, cluster.network.clock))
+  const tables = new ClusterTableViews(new ClusterReader({ kind: 'local', client }, cluster.network.clock))
   const told: TableJob[] = []
   tables.onJob((job) => told.push(job))
   /** Resolves with the first reported job for which the condition is true. */
@@ -301,27 +300,5 @@ describe('dropping a table', () => {
     cluster.regions.shift()
     expect(await end).toMatchObject({ state: 'done', regions: [], ready: 2 })
     expect(await tables.tree()).toMatchObject([{ tables: [] }])
-  })
-})
-
-describe('jobs', () => {
-  it('does not show jobs of a cluster that was closed', async () => {
-    const first = new FakeCluster()
-    const clients = [first.client(), new FakeCluster().client()]
-    const { clock } = first.network
-    let open: number | undefined = 0
-    const client = () => {
-      const current = open === undefined ? undefined : clients[open]
-      if (current === undefined) throw new SandboxError('CLUSTER_NOT_RUNNING', 'No cluster is open.')
-      return current
-    }
-    const tables = new ClusterTableViews(new ClusterReader(client, clock))
-    const { jobId } = await tables.create(PEOPLE)
-    expect(tables.jobs()).toMatchObject([{ jobId }])
-    open = 1
-    expect(tables.jobs()).toEqual([])
-    open = undefined
-    expect(tables.jobs()).toEqual([])
-    tables.giveUp(jobId)
   })
 })

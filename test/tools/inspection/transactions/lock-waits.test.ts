@@ -15,7 +15,7 @@ beforeEach(async () => {
   const { regions } = cluster.client
   await cluster.run(regions.create({ name: 'one', range: { start: key('A'), end: key('M') } }))
   await cluster.run(regions.create({ name: 'two', range: { start: key('M'), end: key('z') } }))
-  reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
 })
 
 const begin = () => cluster.run(cluster.client.transactions.begin({ isPessimistic: true, timeoutMs: 5_000 }))

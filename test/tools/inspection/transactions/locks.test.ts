@@ -23,7 +23,7 @@ async function setUp(options: FakeDingoDBOptions = {}) {
   cluster.nowMs = () => NOW_MS
   const client = cluster.client()
   onTestFinished(() => cluster.close())
-  return { cluster, reader: new ClusterReader(() => client, cluster.clock) }
+  return { cluster, reader: new ClusterReader({ kind: 'local', client }, cluster.clock) }
 }
 
 const raw = (hex: string) => ({ kind: 'raw', hex }) as const
@@ -64,7 +64,7 @@ describe('locks', () => {
     expect(few.hasMore).toBe(true)
     cluster.region(1071).leaderStoreId = 0
     cluster.leaders.tso = -1
-    const otherReader = new ClusterReader(() => cluster.client(), clock)
+    const otherReader = new ClusterReader({ kind: 'local', client: cluster.client() }, clock)
     const { holders, failures } = await clock.finish(
       readSelectedLocks(otherReader, { ...everything, tableId: TABLE_ID }),
     )
@@ -84,7 +84,7 @@ describe('locks', () => {
   it('are found after more locks than the limit, if those are not selected', async () => {
     const { cluster, reader } = await setUp()
     await addEndedTransactions(cluster, 20)
-    const locks = new LockReader(reader.client(), (await reader.maps()).regions)
+    const locks = new LockReader(reader.client, (await reader.maps()).regions)
     const findLast = (limit: number) => findLocks(locks, locks.regions, limit, ({ lockTs }) => lockTs === 1019n)
     expect(await findLast(10)).toMatchObject({ found: [{ lock: { lockTs: 1019n } }], hasMore: false })
   })

@@ -20,7 +20,7 @@ async function namesLike(subject: SearchSubject, count: number) {
 
 beforeAll(async () => {
   cluster = await TestCluster.start()
-  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
   tables = new ClusterTableViews(reader)
   vectors = new ClusterVectors(reader)
   await cluster.run(tables.createVectors({ name: 'colours', dimension: 20, metric: 'cosine', type: 'flat' }))

@@ -11,7 +11,7 @@ it('claims no index for a local region with vectors, and shows their numbers in 
   const table = await cluster.run(client.vectors.create({ name: 'points', dimension: 2, type: 'hnsw' }))
   await cluster.run(client.vectors.put(table, [{ id: 7n, values: Float32Array.of(0.5, 2), scalars: { name: 'a' } }]))
   const regionId = Number((await cluster.run(client.vectors.regions(table)))[0]?.id?.entityId)
-  const reader = new ClusterReader(() => client, env.clock)
+  const reader = new ClusterReader({ kind: 'local', client }, env.clock)
 
   const { row, replicas } = await cluster.run(readRegionDetail(reader, regionId))
   expect(row.hasVectors).toBe(true)

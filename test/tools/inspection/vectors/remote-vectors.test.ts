@@ -55,15 +55,11 @@ function connect(readOnly = true): ClusterClient {
 
 async function open(name: string) {
   const client = connect()
-  const reader = new ClusterReader(
-    () => client,
-    cluster.env.clock,
-    () => ({ timeZone: 'UTC' }),
-  )
+  const reader = new ClusterReader({ kind: 'remote', client, timeZone: 'UTC' }, cluster.env.clock)
   await cluster.run(reader.maps())
   const listed = (await cluster.run(new ClusterTableViews(reader).tree())).flatMap(({ tables }) => tables)
   const table = listed.find((each) => each.name === name)
-  return { table, tableId: table?.tableId ?? 0, vectors: new ClusterVectors(reader, reader.client, () => true) }
+  return { table, tableId: table?.tableId ?? 0, vectors: new ClusterVectors(reader) }
 }
 
 const call = (name: string) => recorded.find((each) => each.name === name)

@@ -17,7 +17,7 @@ const regionId = 1_001
 beforeAll(async () => {
   cluster = await TestCluster.start()
   const { client } = cluster
-  reader = new ClusterReader(() => client, cluster.env.clock)
+  reader = new ClusterReader({ kind: 'local', client }, cluster.env.clock)
   const table = await cluster.run(client.vectors.create({ name: 'points', dimension: 1 }))
   const rows = [1n, 2n, 3n].map((id) => ({ id, values: Float32Array.of(1) }))
   await cluster.run(client.vectors.put(table, rows))

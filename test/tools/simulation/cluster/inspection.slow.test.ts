@@ -25,7 +25,7 @@ function viewsOf(cluster: SimulatedCluster, channels: RpcChannels, env: Pick<Env
   const { clock, random } = env
   const { coordinators } = cluster.host.addresses()
   const own = new ClusterClient({ clock, random, channels, coordinators })
-  const reader = new ClusterReader(() => own, clock)
+  const reader = new ClusterReader({ kind: 'local', client: own }, clock)
   return {
     reader,
     overviews: new OverviewReader(reader),
@@ -53,7 +53,7 @@ const views: readonly View[] = [
   async ({ reader, rows }) => rows.page((await reader.mapsOrLast()).maps, allRows),
   ({ reader }, { regionId }) => readRegionDetail(reader, regionId),
   async ({ reader }, { regionId }) =>
-    readJob(reader.client(), (await readRegionHistory(reader, regionId))[0]?.jobId ?? 0),
+    readJob(reader.client, (await readRegionHistory(reader, regionId))[0]?.jobId ?? 0),
   ({ reader }, { regionId, storeId }) => readLogPage(reader, { regionId, storeId, fromIndex: 0, limit: 100 }),
   ({ reader }, { regionId, storeId }) => readLogEntry(reader, { regionId, storeId, index: 2 }),
   ({ reader }, { storeId }) => readEngine(reader, storeId),

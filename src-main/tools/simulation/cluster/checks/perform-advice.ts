@@ -40,7 +40,7 @@ export async function performSteps(parts: RunParts, steps: readonly AdviceStep[]
 async function performStep(parts: RunParts, client: ClusterClient, step: AdviceStep): Promise<unknown> {
   const { host } = parts.cluster
   const nodeIds = advisedNodeIds(parts, step)
-  const reader = new ClusterReader(() => client, client.clock)
+  const reader = new ClusterReader({ kind: 'local', client })
   switch (step.action) {
     case 'start-node':
     case 'restart-node':

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { hasOwnNodes } from '#app/session/own-nodes'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 
 it.each([
@@ -7,5 +7,5 @@ it.each([
   ['v4.0.0', false],
   ['', false],
 ])('a remote cluster with the version "%s" has our own nodes: %s', (tag, expected) => {
-  expect(hasOwnNodes({ capabilities: { inspect: false }, remote: { version: parseVersionTag(tag) } })).toBe(expected)
+  expect(capabilitiesOf({ kind: 'remote', version: parseVersionTag(tag) }).ownNodes).toBe(expected)
 })
