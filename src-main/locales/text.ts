@@ -4,11 +4,11 @@
 /** The type of a translation. A missing or misspelt key does not compile. */
 export type Texts<T> = { readonly [Key in keyof T]: T[Key] extends string ? string : Texts<T[Key]> }
 
-/** The names of a message's placeholders, such as `region` and `job` in `Region {region} is being changed by job {job}.` */
-type ParametersIn<Message extends string> = string extends Message
+/** A message's placeholders, such as `region` and `store leader` in `Region {region} is led by {store leader}.` */
+type PlaceholdersIn<Message> = string extends Message
   ? string
-  : Message extends `${string}{${infer Name}}${infer Rest}`
-    ? Name | ParametersIn<Rest>
+  : Message extends `${string}{${infer Placeholder}}${infer Rest}`
+    ? Placeholder | PlaceholdersIn<Rest>
     : never
 
 /** The ids of all texts in a catalogue. */
@@ -34,8 +34,39 @@ export interface TextIdsByGroup {}
 /** The path of a message in the catalogue, such as `regionChange.beingChanged`. */
 export type TextId = TextIdsByGroup[keyof TextIdsByGroup]
 
-/** The value of a parameter: a number, nested texts, or an untranslated string such as another program's message. */
-export type TextValue = string | number | Sentences
+/** One or more nodes, each by its id or by its address. `text.node` creates it. */
+export interface NodeParameter {
+  readonly nodes: ReadonlyArray<number | string>
+}
+
+/** A key of the store, which is the user's data. `text.key` creates it. */
+export interface KeyParameter {
+  /** The key in hex, or only its beginning if it is long. It is absent if the key is always shown by its label. */
+  readonly hex?: string
+  /** The key for a reader who does not know its table, such as `r/1002/ada`. */
+  readonly key: string
+}
+
+/** A command line that the user can copy, in parts that are shown without spaces between them. `text.command` creates it. */
+export interface CommandParameter {
+  readonly command: readonly TextValue[]
+}
+
+/** A wall time. `text.time` creates it. */
+export interface TimeParameter {
+  readonly timeMs: number
+}
+
+/** Items that the reader's language joins, as in `a, b and c`. `text.list` creates it. */
+export interface ListParameter {
+  readonly list: readonly TextValue[]
+}
+
+/** A parameter whose words depend on the reader; see {@link Rendering}. */
+export type TypedParameter = NodeParameter | KeyParameter | CommandParameter | TimeParameter | ListParameter
+
+/** The value of a parameter. A string is never translated or changed: it is a name, or another program's message. */
+export type TextValue = string | number | TypedParameter | Sentences
 /** One translatable text, or several values that are shown one after the other. */
 export type Sentences = Text | readonly TextValue[]
 
@@ -48,9 +79,16 @@ export interface Text {
 /** A message with a plural needs `count`, even if it does not show it. */
 type CountIn<Message> = Message extends `${string} | ${string}` ? 'count' : never
 
-type Values<Catalogue, Id extends string> = Readonly<
-  Record<ParametersIn<MessageAt<Catalogue, Id> & string> | CountIn<MessageAt<Catalogue, Id>>, TextValue>
->
+/** A placeholder with a noun, as in `{store leader}`, accepts only nodes. */
+type ValuesFor<Message> = {
+  readonly [
+    Placeholder in PlaceholdersIn<Message> | CountIn<Message> as Placeholder extends `${string} ${infer Name}`
+      ? Name
+      : Placeholder
+  ]: Placeholder extends `${string} ${string}` ? NodeParameter : TextValue
+}
+
+type Values<Catalogue, Id extends string> = ValuesFor<MessageAt<Catalogue, Id>>
 
 type TextFunction<Catalogue> = <const Id extends IdsIn<Catalogue>>(
   id: Id,
@@ -59,12 +97,33 @@ type TextFunction<Catalogue> = <const Id extends IdsIn<Catalogue>>(
 
 /** Names the nodes of one cluster in messages. `NodeNames` in the database implements it. */
 export interface NodeNamer {
-  /** Returns the words for a node parameter and its noun, such as `S1` for `store` and `20001`. */
-  readonly mention: (noun: string, ids: string, isChinese: boolean) => string
+  /** Returns a node's name, such as `S1`, or else its id. */
+  readonly short: (nodeId: number) => string
+  /** Returns the noun for these nodes, such as `index node` for `store`, or undefined if their names need none. */
+  readonly nounFor?: (noun: string, nodeIds: readonly number[], language: string) => string | undefined
 }
 
-/** A message declares that a parameter is a node by the noun before it, as in `store {leader}` or `节点 {peer}`. */
-const NODE_NOUN = /(?:(?<![\w-])(?:[Ss]tore|[Nn]ode|[Cc]oordinator)s?|节点)(?= $)/
+/** How the terminal, the page, MCP or the library shows typed parameters. The defaults suit logs and scripts. */
+export interface Rendering {
+  /** By default, nodes keep their ids. */
+  readonly nodes?: NodeNamer | undefined
+  /** Returns the words for a key. By default, they are its label. */
+  readonly key?: ((key: KeyParameter) => string) | undefined
+  /** The command with which the user has started this program, such as `npx .`. */
+  readonly program?: string | undefined
+  /** By default, a time is in UTC: `2026-11-22 14:02:07 UTC`. */
+  readonly time?: (timeMs: number) => string
+  /** By default, a list is in English. */
+  readonly list?: (items: readonly string[]) => string
+  /** The language of the nouns of nodes, `en` by default. */
+  readonly language?: string | undefined
+}
+
+/** The name of this program in commands, which {@link Rendering.program} replaces. */
+export const PROGRAM = 'dingo-sandbox'
+
+/** The rendering for readers who must not see the user's keys. */
+export const hiddenKeys = { key: () => 'KEY' } as const satisfies Rendering
 
 /** The English messages of the groups that this thread has imported. */
 const loadedMessages = {}
@@ -78,54 +137,125 @@ export function loadTexts<Catalogue extends object>(catalogue: Catalogue): TextF
 /**
  * Renders a text in English, for the command line, files and logs. The parameter `count` chooses between a message's
  * singular and plural, which ` | ` separates.
- * Nodes keep their ids, which scripts and logs need.
  */
-export const english = (content: TextValue): string => englishWithNames(content, undefined)
+export const english = (content: TextValue): string => render(content, {})
 
-/** Renders a text as {@link english} does, with the names of its nodes. */
-export function englishWithNames(content: TextValue, names: NodeNamer | undefined): string {
+/** Renders a text as {@link english} does, for one reader. */
+export function render(content: TextValue, rendering: Rendering): string {
   if (typeof content !== 'object') return String(content)
-  if (!('id' in content)) return content.map((each) => englishWithNames(each, names)).join(' ')
+  if (isList(content)) return content.map((each) => render(each, rendering)).join(' ')
+  if (!isText(content)) return renderParameter(content, rendering)
   const { id, parameters } = content
-  return fillMessage(findParsedMessage(id) ?? parseMessage([id]), parameters, names)
+  return fillMessage(findParsedMessage(id) ?? parseMessage([id]), parameters, rendering)
 }
+
+export const isText = (value: TextValue): value is Text => typeof value === 'object' && 'id' in value
+export const isList = (value: TextValue): value is readonly TextValue[] => Array.isArray(value)
 
 /**
  * Replaces each `{name}` in a message that has no id, in any language. A placeholder without a parameter stays. If there
  * is a parameter `count`, it chooses between singular and plural as in {@link english}.
  */
-export const interpolate = (message: string, parameters: Text['parameters'], names?: NodeNamer): string =>
-  fillMessage(parseMessage('count' in parameters ? message.split(PLURAL_SEPARATOR) : [message]), parameters, names)
+export const interpolate = (message: string, parameters: Text['parameters'], rendering: Rendering = {}): string =>
+  fillMessage(parseMessage('count' in parameters ? message.split(PLURAL_SEPARATOR) : [message]), parameters, rendering)
 
 /** Returns the names of a message's placeholders. */
 export const placeholdersIn = (message: string): readonly string[] => parseMessage([message]).names
 
-function fillMessage({ singular, plural }: ParsedMessage, parameters: Text['parameters'], names?: NodeNamer): string {
+function fillMessage(
+  { singular, plural }: ParsedMessage,
+  parameters: Text['parameters'],
+  rendering: Rendering,
+): string {
   const parts = parameters['count'] === 1 || parameters['count'] === '1' ? singular : plural
-  return parts.reduce((message, part, position) => {
-    if (position % 2 === 0) return message + part
-    const value = parameters[part]
-    if (value === undefined) return `${message}{${part}}`
-    const noun = names && NODE_NOUN.exec(parts[position - 1] ?? '')?.[0]
-    if (names === undefined || noun === undefined) return message + englishWithNames(value, names)
-    const isChinese = /\p{Script=Han}/u.test(parts.join(''))
-    return message.slice(0, -`${noun} `.length) + names.mention(noun, english(value), isChinese)
-  })
+  let message = ''
+  for (const part of parts) {
+    message +=
+      typeof part === 'string' ? part : fillPlaceholder(part, parameters[part.name] ?? `{${part.name}}`, rendering)
+  }
+  return message
 }
 
-/** A parsed message. In both its singular and its plural form, literal text alternates with parameter names. */
+/** Renders the value of a placeholder, after its noun if it needs one. */
+export function fillPlaceholder({ noun }: Placeholder, value: TextValue, rendering: Rendering): string {
+  if (noun === undefined) return render(value, rendering)
+  // Earlier releases have stored and sent a node as its bare id.
+  const node = typeof value === 'number' ? { nodes: [value] } : value
+  const ids = typeof node === 'object' && 'nodes' in node ? node.nodes : []
+  const { nodes, language = 'en' } = rendering
+  const isNamed = nodes?.nounFor !== undefined && ids.length > 0 && ids.every((id) => typeof id === 'number')
+  const shownNoun = isNamed ? nodes.nounFor(noun, ids, language) : noun
+  return shownNoun === undefined ? render(node, rendering) : `${shownNoun} ${render(node, rendering)}`
+}
+
+function renderParameter(parameter: TypedParameter, rendering: Rendering): string {
+  const { nodes, key, program = PROGRAM, time = utcTime, list = englishList } = rendering
+  if ('timeMs' in parameter) return time(parameter.timeMs)
+  if ('list' in parameter) return list(parameter.list.map((item) => render(item, rendering)))
+  if ('key' in parameter) return key?.(parameter) ?? parameter.key
+  if ('command' in parameter) {
+    const line = parameter.command.map((part) => render(part, rendering)).join('')
+    return line.startsWith(`${PROGRAM} `) ? program + line.slice(PROGRAM.length) : line
+  }
+  const names = parameter.nodes.map((node) => (typeof node === 'number' ? (nodes?.short(node) ?? String(node)) : node))
+  return names.length > 1 ? list(names) : names.join('')
+}
+
+const englishList = (items: readonly string[]): string => new Intl.ListFormat('en').format(items)
+
+function utcTime(timeMs: number): string {
+  // eslint-disable-next-line no-restricted-globals -- does not read the clock
+  const isoTime = new Date(timeMs).toJSON() as string | null
+  return isoTime === null ? 'an unknown time' : `${isoTime.replace('T', ' ').slice(0, -'.000Z'.length)} UTC`
+}
+
+/** Returns a copy of a text in which `change` has replaced each typed parameter, at any depth. */
+export function mapParameters<Content extends TextValue>(
+  content: Content,
+  change: (parameter: NodeParameter | KeyParameter | TimeParameter) => TextValue,
+): Content {
+  const map = (value: TextValue): TextValue => {
+    if (typeof value !== 'object') return value
+    if (isList(value)) return value.map(map)
+    if ('list' in value) return { list: value.list.map(map) }
+    if (!isText(value)) return 'command' in value ? { command: value.command.map(map) } : change(value)
+    const entries = Object.entries(value.parameters).map(([name, each]) => [name, map(each)] as const)
+    return { id: value.id, parameters: Object.fromEntries(entries) }
+  }
+  return map(content) as Content
+}
+
+/** Returns a parameter as JSON for scripts has it: one node as its id, and others in English. */
+export const plainParameter = (parameter: TypedParameter): string | number =>
+  'nodes' in parameter && parameter.nodes.length === 1 ? (parameter.nodes[0] ?? '') : english(parameter)
+
+/** `{name}`, or `{noun name}` for nodes. */
+interface Placeholder {
+  readonly name: string
+  readonly noun?: string | undefined
+}
+
+type MessagePart = string | Placeholder
+
 interface ParsedMessage {
-  readonly singular: readonly string[]
-  readonly plural: readonly string[]
+  readonly singular: readonly MessagePart[]
+  readonly plural: readonly MessagePart[]
   readonly names: readonly string[]
 }
 
-const PLURAL_SEPARATOR = ' | '
+export const PLURAL_SEPARATOR = ' | '
 
-function parseMessage(pluralForms: readonly string[]): ParsedMessage {
-  const forms = pluralForms.map((form) => form.split(/\{(\w+)\}/))
+/** Splits the singular and the plural of a message into literal text and placeholders. */
+export function parseMessage(pluralForms: readonly string[]): ParsedMessage {
+  const forms = pluralForms.map((form) =>
+    form.split(/\{((?:\p{L}+ |)\w+)\}/u).map((part, position): MessagePart => {
+      if (position % 2 === 0) return part
+      const [name = '', noun] = part.split(' ').reverse()
+      return { name, noun }
+    }),
+  )
   const [singular = [''], plural = singular] = forms
-  return { singular, plural, names: forms.flatMap((parts) => parts.filter((_, position) => position % 2 === 1)) }
+  return { singular, plural, names: forms.flat().flatMap((part) => (typeof part === 'string' ? [] : part.name)) }
 }
 
 /**
@@ -154,6 +284,7 @@ function findMessage(id: string): string | undefined {
 
 const MAX_CHARACTERS = 4_000
 const MAX_SENTENCES = 20
+const MAX_NODES = 500
 const MAX_DEPTH = 6
 
 /** Validates texts that another program or version sent. Returns undefined for an unknown id or invalid parameters. */
@@ -177,10 +308,19 @@ export function readSentences(value: unknown, depth = 1): Sentences | undefined 
 }
 
 function readValue(value: unknown, depth: number): TextValue | undefined {
-  if (typeof value === 'number') return value
-  if (typeof value === 'string') return value.length <= MAX_CHARACTERS ? value : undefined
-  return readSentences(value, depth + 1)
+  if (typeof value === 'number' || isShortString(value)) return value
+  if (!isObject(value)) return undefined
+  const { nodes, key, hex, timeMs, command, list } = value
+  if (typeof timeMs === 'number') return { timeMs }
+  if (isShortString(key)) return isShortString(hex) ? { key, hex } : { key }
+  if (Array.isArray(nodes) && nodes.length <= MAX_NODES)
+    return nodes.every((node) => typeof node === 'number' || isShortString(node)) ? { nodes } : undefined
+  const parts = readSentences(command ?? list ?? value, depth + 1)
+  if (parts === undefined || !isList(parts)) return parts
+  return command ? { command: parts } : list ? { list: parts } : parts
 }
+
+const isShortString = (value: unknown): value is string => typeof value === 'string' && value.length <= MAX_CHARACTERS
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null

@@ -1,4 +1,5 @@
 import { appTexts } from '#locales/app/text'
+import { typedParameters } from '#locales/database/parameters'
 import { loadTexts, type IdsIn } from '#locales/text'
 import { workbenchTexts } from '#locales/tools/workbench-text'
 import { en as data } from './data/en'
@@ -29,7 +30,7 @@ export const pageTexts = {
 }
 
 /** Creates a translatable text from a message id. The compiler checks the id and the names of the parameters. */
-export const text = loadTexts(pageTexts)
+export const text = Object.assign(loadTexts(pageTexts), typedParameters)
 
 declare module '#locales/text' {
   interface TextIdsByGroup {

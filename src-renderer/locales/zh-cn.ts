@@ -78,6 +78,7 @@ import { zhCN as workbench } from './workbench/zh-cn'
 /** Engines and Raft terms keep the names that engineers use. */
 export const zhCN: Messages = {
   sentences: '{first}{second}',
+  value: '{value}',
   action: {
     copyCommand: '复制命令',
     copied: '已复制',

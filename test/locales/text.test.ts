@@ -5,7 +5,7 @@ import { english, text } from '#renderer/locales/text'
 
 describe('english', () => {
   it('fills in parameters, also with other texts', () => {
-    const reason = text('regionErrors.offline', { store: 30001 })
+    const reason = text('regionErrors.offline', { store: text.node(30001) })
     const refused = text('regionErrors.notNow', { region: 80001, reason })
     expect(english(refused)).toBe('Region 80001 cannot be changed now: store 30001 is offline.')
   })
@@ -41,7 +41,7 @@ describe('text', () => {
 
 describe('an error with a text', () => {
   it('ends with its advice, and keeps both for other languages', () => {
-    const error = new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: 7 }), {
+    const error = new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: text.node(7) }), {
       advice: text('advice.soon'),
     })
     expect(error.message).toBe('The cluster has no store 7. Try again in a moment.')

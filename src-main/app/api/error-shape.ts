@@ -1,10 +1,10 @@
 import type { TRPCError } from '@trpc/server'
 import { ZodError } from 'zod'
 import type { ErrorCode } from '#base/errors/error-codes'
-import { SandboxError, type ErrorDetails, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { errorMessage, SandboxError, type ErrorDetails, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
-import type { Sentences, Text, TextValue } from '#locales/text'
-import { NO_TABLES, withKeyNames, type TableNames } from '#tools/inspection/keys/key-view'
+import { mapParameters, type Sentences, type Text } from '#locales/text'
+import { keyNameOf, NO_TABLES, type TableNames } from '#tools/inspection/keys/key-view'
 import { transformer } from './common/transformer'
 
 /**
@@ -20,29 +20,15 @@ export function errorForPage(
   return errorWithKeyNames(toSandboxError(error, procedure).serialize(), tables)
 }
 
-/** Replaces the raw keys in an error with readable names, as {@link withKeyNames} does. */
+/** Labels the keys in an error with the names of their tables, which the page may not know. */
 export function errorWithKeyNames(error: SerializedSandboxError, tables: TableNames): SerializedSandboxError {
-  const { message, text } = error
-  return {
-    ...error,
-    message: withKeyNames(message, tables),
-    ...(text && { text: sentencesWithKeyNames(text, tables) }),
-  }
+  const message = errorMessage(error, { key: (key) => keyNameOf(key, tables) })
+  return { ...error, message, ...(error.text && { text: textWithKeyNames(error.text, tables) }) }
 }
 
-/** Replaces the raw keys in the parameters of a text with readable names. */
-export function textWithKeyNames({ id, parameters }: Text, tables: TableNames): Text {
-  const entries = Object.entries(parameters).map(([name, value]) => [name, valueWithKeyNames(value, tables)] as const)
-  return { id, parameters: Object.fromEntries(entries) }
-}
-
-const sentencesWithKeyNames = (sentences: Sentences, tables: TableNames): Sentences =>
-  'id' in sentences ? textWithKeyNames(sentences, tables) : sentences.map((each) => valueWithKeyNames(each, tables))
-
-function valueWithKeyNames(value: TextValue, tables: TableNames): TextValue {
-  if (typeof value === 'number') return value
-  return typeof value === 'string' ? withKeyNames(value, tables) : sentencesWithKeyNames(value, tables)
-}
+/** Labels the keys in a text with the names of their tables. */
+export const textWithKeyNames = <Content extends Sentences>(content: Content, tables: TableNames): Content =>
+  mapParameters(content, (each) => ('key' in each ? { key: keyNameOf(each, tables) } : each))
 
 /** tRPC's JSON-RPC code for UNAUTHORIZED. */
 const UNAUTHORIZED = -32_001

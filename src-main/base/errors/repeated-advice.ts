@@ -1,5 +1,5 @@
 import { english } from '#locales/base/text'
-import type { Sentences, TextId, TextValue } from '#locales/text'
+import { isList, isText, type Sentences, type TextId, type TextValue } from '#locales/text'
 
 /** The ids of advice to retry. An outer error's advice replaces them, because it knows whether a retry is safe. */
 const RETRY_ADVICE_IDS: ReadonlySet<TextId> = new Set([
@@ -19,7 +19,7 @@ export function withoutRepeatedAdvice(message: Sentences, advice: Sentences | un
   const seenAdvice = new Set<string>()
 
   function isRepeated(part: TextValue): boolean {
-    if (typeof part !== 'object' || !('id' in part)) return false
+    if (!isText(part)) return false
     const isAdvice = part.id.startsWith('advice.')
     if (!isAdvice && finalAdvice === undefined) return false
     const sentence = english(part)
@@ -36,7 +36,7 @@ export function withoutRepeatedAdvice(message: Sentences, advice: Sentences | un
   function deduplicateValue(part: TextValue): TextValue {
     // A cause can arrive as a message without its text.
     if (typeof part === 'string') return finalAdvice === undefined ? part : part.replace(` ${finalAdvice}`, '')
-    return typeof part === 'number' ? part : deduplicateSentences(part)
+    return isText(part) || isList(part) ? deduplicateSentences(part) : part
   }
 
   function deduplicateSentences(part: Sentences): Sentences {

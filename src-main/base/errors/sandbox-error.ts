@@ -1,5 +1,5 @@
-import { english, readSentences } from '#locales/base/text'
-import type { Sentences } from '#locales/text'
+import { readSentences } from '#locales/base/text'
+import { render, type Rendering, type Sentences } from '#locales/text'
 import { errorCodes, type ErrorCode } from './error-codes'
 import { withoutRepeatedAdvice } from './repeated-advice'
 
@@ -92,7 +92,21 @@ export class SandboxError extends Error {
   }
 }
 
-function formatMessage(description: Sentences | string, advice: Sentences | undefined): string {
-  const sentence = typeof description === 'string' ? description : english(description)
-  return advice === undefined ? sentence : `${sentence} ${english(advice)}`
+function formatMessage(
+  description: Sentences | string,
+  advice: Sentences | undefined,
+  rendering: Rendering = {},
+): string {
+  return render(advice === undefined ? description : [description, advice], rendering)
+}
+
+/**
+ * Renders an error's English message for one reader. A message that is not made from the error's text stays as it is, so
+ * this cannot hide keys.
+ */
+export function errorMessage(error: Omit<SerializedSandboxError, 'code' | 'details'>, rendering: Rendering): string {
+  const text = readSentences(error.text)
+  const advice = readSentences(error.advice)
+  const isFromText = text !== undefined && formatMessage(text, advice) === error.message
+  return isFromText ? formatMessage(text, advice, rendering) : error.message
 }

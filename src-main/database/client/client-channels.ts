@@ -131,7 +131,7 @@ const canCrashNodes = (service: DescService): boolean => service === NodeService
 /** Adds a node's announced address to an error, which so far names only the address that was called. */
 function withAnnouncedAddress(thrown: unknown, announced: string, calledAddress: string): SandboxError {
   const { code, fullText, details } = SandboxError.from(thrown)
-  const addressNote = text('requestErrors.otherAddress', { address: calledAddress, node: announced })
+  const addressNote = text('requestErrors.otherAddress', { address: calledAddress, node: text.node(announced) })
   return new SandboxError(code, calledAddress === announced ? fullText : [fullText, addressNote], {
     details: { ...details, announced },
     cause: thrown,

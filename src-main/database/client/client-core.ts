@@ -5,7 +5,6 @@ import type { Clock, Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { intersectRanges, rangeContains, type KeyRange } from '../model/key-range'
-import { formatStoreKey } from '../model/keys/store-key'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
 import { LeaderSearch } from '../rpc/leader-search'
 import { messageOf, type PlainFields } from '../rpc/messages/plain'
@@ -252,7 +251,7 @@ export class ClientCore {
       const route = await findRoute()
       if (route !== undefined) return route
       await backOff.pause(() =>
-        deadline.timeoutError(undefined, text('requestErrors.findingRegion', { key: formatStoreKey(key) })),
+        deadline.timeoutError(undefined, text('requestErrors.findingRegion', { key: text.key(key) })),
       )
     }
   }
@@ -260,13 +259,13 @@ export class ClientCore {
 
 /** Creates the error for a read of a range whose keys have no region from `key` on. */
 export const missingRegionError = (key: Uint8Array): SandboxError =>
-  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.missingRegion', { key: formatStoreKey(key) }), {
+  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.missingRegion', { key: text.key(key) }), {
     details: { reason: 'missingRegion', key: bytesToHex(key) },
   })
 
 /** Creates the error for a key without a known region while the coordinators cannot say whether it has one. */
 export const notOnFoundStoresError = (key: Uint8Array): SandboxError =>
-  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.notOnFoundStores', { key: formatStoreKey(key) }), {
+  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.notOnFoundStores', { key: text.key(key) }), {
     advice: text('advice.giveMoreNodes'),
     details: { reason: 'notOnFoundStores', key: bytesToHex(key) },
   })
@@ -276,6 +275,6 @@ export function checkClientRange(range: KeyRange): void {
   if (range.start.length > 0 && compareBytes(range.start, range.end) <= 0) return
   throw new SandboxError(
     'INVALID_ARGUMENT',
-    text('requestErrors.invalidRange', { start: formatStoreKey(range.start), end: formatStoreKey(range.end) }),
+    text('requestErrors.invalidRange', { start: text.key(range.start), end: text.key(range.end) }),
   )
 }

@@ -23,7 +23,7 @@ import { Semaphore } from '#base/queues'
 import { text } from '#locales/database/text'
 import { ReadPointService, type GetReadPointResponse } from '#proto/sandbox/read_point_pb'
 import { isEmptyRange, rangeContains, type KeyRange } from '../model/key-range'
-import { formatStoreKey, isTransactionalKey } from '../model/keys/store-key'
+import { isTransactionalKey } from '../model/keys/store-key'
 import { RetryBackOff } from './calls/back-off'
 import type { OperationOptions } from './calls/deadline'
 import { missingRegionError, type ClientCore, type CoverageOptions } from './client-core'
@@ -266,6 +266,6 @@ const timeLeft = (timeoutMs: number, waitedMs: number): number =>
   Math.max(timeoutMs - waitedMs, Math.min(timeoutMs, LATE_CALL_TIMEOUT_MS))
 
 const changedError = (reason: 'rangeDeleted' | 'changedDuringRead', { start }: KeyRange): SandboxError =>
-  new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: formatStoreKey(start) }), {
+  new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: text.key(start) }), {
     details: { reason },
   })

@@ -4,7 +4,6 @@ import { bytesToHex } from '#base/bytes/hex'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { KeyRange } from '../model/key-range'
-import { formatStoreKey } from '../model/keys/store-key'
 import { dingoError } from '../rpc/errors/dingo-error'
 import type { RegionRoute } from './regions/region-route'
 
@@ -96,7 +95,7 @@ const defectiveStoreError = (
   dingoError(
     Errno.EINTERNAL,
     [
-      text(`requestErrors.${problem}`, { key: formatStoreKey(range.start) }),
+      text(`requestErrors.${problem}`, { key: text.key(range.start) }),
       text('requestErrors.defectiveStore', { address, region: route.id }),
     ],
     {

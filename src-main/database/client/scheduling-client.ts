@@ -83,7 +83,8 @@ export class SchedulingClient {
       deadline,
     )
     const store = storemap?.stores.map(storeOf).find(({ id }) => id === storeId)
-    if (store === undefined) throw new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: storeId }))
+    if (store === undefined)
+      throw new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: text.node(storeId) }))
     const storeInState = isLeaving ? StoreInState.STORE_OUT : StoreInState.STORE_IN
     const request = { storeId, keyring: store.keyring, storeInState }
     await this.#core.sendChange(CoordinatorService.method.updateStore, request, deadline)

@@ -18,7 +18,6 @@ import {
   type WriteInfo,
 } from '#proto/dingodb/store_pb'
 import { rangeContains, type KeyRange } from '../model/key-range'
-import { formatStoreKey } from '../model/keys/store-key'
 import { dingoError } from '../rpc/errors/dingo-error'
 import { wireRangeOf } from '../rpc/messages/region'
 import { AdaptivePageSize } from './calls/call-sizes'
@@ -314,5 +313,5 @@ export function serviceOf({ type }: RegionRoute) {
 function checkUnlocked(result: TxnResultInfo | undefined): void {
   const lock = result?.locked
   if (lock === undefined) return
-  throw dingoError(Errno.ETXN_LOCK_CONFLICT, text('requestErrors.keyLocked', { key: formatStoreKey(lock.key) }))
+  throw dingoError(Errno.ETXN_LOCK_CONFLICT, text('requestErrors.keyLocked', { key: text.key(lock.key) }))
 }

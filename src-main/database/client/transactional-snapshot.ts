@@ -6,7 +6,6 @@ import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
 import type { LockInfo } from '#proto/dingodb/store_pb'
 import type { KeyRange } from '../model/key-range'
-import { formatStoreKey } from '../model/keys/store-key'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
 import { isNotServed } from '../rpc/errors/dingo-error'
 import { lastTimestampOf } from '../rpc/messages/timestamps'
@@ -303,7 +302,7 @@ const isVisible = (commitTs: bigint | undefined, timestamp: bigint): boolean =>
   commitTs !== undefined && commitTs > 0n && commitTs <= timestamp
 
 const incompleteReadError = (reason: 'committedDuringRead' | 'undecidedRow' | 'mayBeCollected', key: Uint8Array) =>
-  new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: formatStoreKey(key) }), {
+  new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: text.key(key) }), {
     details: { reason, key: bytesToHex(key) },
   })
 

@@ -450,9 +450,13 @@ export class ClusterHost implements TraceableNodes {
     const node = this.#nodes.get(nodeId)
     if (node !== undefined) return node
     const nodes = [...this.#nodes.keys()].map(shortNodeName).join(', ')
-    throw new SandboxError('NODE_NOT_FOUND', text('clusterErrors.noNode', { node: shortNodeName(nodeId), nodes }), {
-      details: { nodeId },
-    })
+    throw new SandboxError(
+      'NODE_NOT_FOUND',
+      text('clusterErrors.noNode', { node: text.node(shortNodeName(nodeId)), nodes }),
+      {
+        details: { nodeId },
+      },
+    )
   }
 
   /**

@@ -104,7 +104,7 @@ export function portsAfter(ports: readonly NodePorts[], nodeId: NodeId): NodePor
 /** Creates the warning that a node did not get its preferred port. */
 export function portWarning({ nodeId, use, wantedPort, chosenPort }: PortChange) {
   const id = use === 'server' ? 'clusterErrors.portTaken' : 'clusterErrors.raftPortTaken'
-  const errorText = text(id, { wanted: wantedPort, node: nodeId, chosen: chosenPort })
+  const errorText = text(id, { wanted: wantedPort, node: text.node(nodeId), chosen: chosenPort })
   return {
     nodeId,
     warning: new SandboxError('NETWORK_ADDRESS_IN_USE', errorText, { details: { wantedPort, chosenPort } }).serialize(),

@@ -136,7 +136,7 @@ export class ClusterStores {
     const { workspace, findNode } = this.#parts
     const info = findNode(storeId)?.info
     if (info?.role !== 'store') {
-      throw new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: storeId }), {
+      throw new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: text.node(storeId) }), {
         details: { nodeId: storeId },
       })
     }

@@ -23,10 +23,14 @@ export function notLeader(regionId: number, leaderId: number): SandboxError {
       details: { regionId },
     })
   }
-  return dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.otherLeader', { region: regionId, store: leader }), {
-    storeId: leader,
-    details: { regionId, leader },
-  })
+  return dingoError(
+    Errno.ERAFT_NOTLEADER,
+    text('storeErrors.otherLeader', { region: regionId, store: text.node(leader) }),
+    {
+      storeId: leader,
+      details: { regionId, leader },
+    },
+  )
 }
 
 export function regionExists(regionId: number): SandboxError {

@@ -32,7 +32,7 @@ export async function findDuplicateStore(
   if (formatHostPort(node.serverLocation) === formatHostPort(location)) return undefined
   return new SandboxError(
     'NODE_ID_IN_USE',
-    text('nodeErrors.storeIdInUse', { store: String(registered.id), address }),
+    text('nodeErrors.storeIdInUse', { store: text.node(registered.id), address }),
     {
       advice: text('nodeErrors.storeIdInUseAdvice'),
     },
@@ -85,7 +85,7 @@ export async function checkCoordinatorIdIsFree(
   const nodes = await Promise.all(othersOf(knownAddresses).map((address) => identify(channels, address)))
   const first = nodes.find((node) => node?.role === 'COORDINATOR' && node.id === coordinatorId)
   if (first === undefined) return
-  const parameters = { coordinator: String(coordinatorId), address: formatHostPort(first.serverLocation) }
+  const parameters = { coordinator: text.node(coordinatorId), address: formatHostPort(first.serverLocation) }
   throw new SandboxError('NODE_ID_IN_USE', text('nodeErrors.coordinatorIdInUse', parameters), {
     advice: text('nodeErrors.coordinatorIdInUseAdvice'),
   })

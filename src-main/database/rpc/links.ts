@@ -84,7 +84,7 @@ export function withLinks(
         channel.address,
         methodName(method),
         isSent,
-        text('requestErrors.linkToNodeDisconnected', { node: peer }),
+        text('requestErrors.linkToNodeDisconnected', { node: text.node(peer) }),
       )
       abort.abort()
     }

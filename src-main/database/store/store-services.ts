@@ -114,8 +114,8 @@ function createPushService(controller: RegionController, server: StoreServerMeta
       const { storeId, regionCmds } = storeOperation
       if (storeId !== 0n && storeId !== BigInt(server.storeId)) {
         const message = text('storeRequests.pushForOtherStore', {
-          storeId: String(storeId),
-          ownStoreId: server.storeId,
+          storeId: text.node(Number(storeId)),
+          ownStoreId: text.node(server.storeId),
         })
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { storeId: server.storeId } })
       }

@@ -179,7 +179,7 @@ const membershipStages = {
     leave: (_result: unknown, { region }: InReplica) => ({ after: [regionDatum(region)] }),
   },
   'raft.handOver': {
-    enter: ({ storeId }: { storeId: number }) => because(text('causes.raft.handOver', { storeId })),
+    enter: ({ storeId }: { storeId: number }) => because(text('causes.raft.handOver', { storeId: text.node(storeId) })),
   },
   'raft.changeVoters': { enter: describeMemberChange },
   'raft.removeLearner': { enter: describeMemberChange },

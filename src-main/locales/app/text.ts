@@ -1,3 +1,4 @@
+import { typedParameters } from '../database/parameters'
 import { loadTexts, type IdsIn } from '../text'
 import { toolsTexts } from '../tools/text'
 import { en as commandErrors } from './command-errors/en'
@@ -17,7 +18,7 @@ export const appTexts = {
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */
-export const text = loadTexts(appTexts)
+export const text = Object.assign(loadTexts(appTexts), typedParameters)
 
 declare module '../text' {
   interface TextIdsByGroup {

@@ -10,6 +10,7 @@ export { english, readSentences } from '../text'
 /** The English messages that code in base/ can use. */
 export const baseTexts = {
   sentences: '{first} {second}',
+  value: '{value}',
   advice,
   diskErrors,
   addressErrors,

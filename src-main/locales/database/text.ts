@@ -10,6 +10,7 @@ import { en as dataErrors } from './data-errors/en'
 import { en as engineErrors } from './engine-errors/en'
 import { en as indexSummary } from './index-summary/en'
 import { en as nodeErrors } from './node-errors/en'
+import { typedParameters } from './parameters'
 import { en as regionErrors } from './region-errors/en'
 import { en as requestErrors } from './request-errors/en'
 import { en as rowComparison } from './row-comparison/en'
@@ -49,7 +50,7 @@ export const databaseTexts = {
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */
-export const text = loadTexts(databaseTexts)
+export const text = Object.assign(loadTexts(databaseTexts), typedParameters)
 
 declare module '../text' {
   interface TextIdsByGroup {

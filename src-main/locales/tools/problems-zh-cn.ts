@@ -20,7 +20,7 @@ export const problemsZhCN = {
     title: '{count} 个 Region 在 Store 上，但 Coordinator 中没有记录',
     effect: '客户端无法访问这些行，它们仍占用空间。',
     advice:
-      '如果 Region {region} 已被删除，其副本会在几分钟内清除，见{jobs}。否则没有命令能修复此问题。请检查 Coordinator 是否从旧备份恢复过，或 Store {store} 是否来自另一个集群。查明之前请保留其数据。要取回这些行，请停止该 Store，并用其文件夹运行“dingo-sandbox table export NAME --folder FOLDER”。',
+      '如果 Region {region} 已被删除，其副本会在几分钟内清除，见{jobs}。否则没有命令能修复此问题。请检查 Coordinator 是否从旧备份恢复过，或 {Store store} 是否来自另一个集群。查明之前请保留其数据。要取回这些行，请停止该 Store，并用其文件夹运行“dingo-sandbox table export NAME --folder FOLDER”。',
   },
   'orphan-region': {
     label: '分裂遗留',

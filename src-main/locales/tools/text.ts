@@ -1,3 +1,4 @@
+import { typedParameters } from '../database/parameters'
 import { databaseTexts } from '../database/text'
 import { loadTexts, type IdsIn } from '../text'
 import { en as folders } from './folders/en'
@@ -39,7 +40,7 @@ export const toolsTexts = {
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */
-export const text = loadTexts(toolsTexts)
+export const text = Object.assign(loadTexts(toolsTexts), typedParameters)
 
 declare module '../text' {
   interface TextIdsByGroup {

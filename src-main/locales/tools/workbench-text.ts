@@ -1,3 +1,4 @@
+import { typedParameters } from '../database/parameters'
 import { loadTexts, type IdsIn } from '../text'
 import { en as engines } from './engines/en'
 import { toolsTexts } from './text'
@@ -9,7 +10,7 @@ export { english, readSentences } from '../text'
 export const workbenchTexts = { engines, upperTests }
 
 /** Creates a translatable text from a message of the workbench or of tools/. The compiler checks its id and parameters. */
-export const text = loadTexts({ ...toolsTexts, ...workbenchTexts })
+export const text = Object.assign(loadTexts({ ...toolsTexts, ...workbenchTexts }), typedParameters)
 
 declare module '../text' {
   interface TextIdsByGroup {

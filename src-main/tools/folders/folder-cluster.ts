@@ -311,7 +311,7 @@ export class FolderCluster implements FolderSource {
     const id = folder.own?.nodeId ?? storeIdOf(records) ?? this.stores.length + 1
     const twin = this.stores.find((store) => store.id === id)?.folder
     if (twin !== undefined) {
-      const errorText = text('folders.sameStore', { one: twin.path, other: folder.path, store: String(id) })
+      const errorText = text('folders.sameStore', { one: twin.path, other: folder.path, store: text.node(id) })
       throw new SandboxError('FOLDERS_DIFFER', errorText, { advice: text('folders.openOne') })
     }
     this.stores.push({ id, folder, records })

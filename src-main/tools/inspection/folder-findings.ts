@@ -51,7 +51,7 @@ export async function checkFolderRead(source: FolderSource, ranges: readonly Key
     outcome: 'incomplete' as const,
     notes: [
       text(losses.length > 0 ? 'folders.hasMissingRows' : 'folders.mayBeOld'),
-      ...(stores.length > 0 ? [text('folders.rowsFrom', { stores: stores.join(', '), count: stores.length })] : []),
+      ...(stores.length > 0 ? [text('folders.rowsFrom', { stores: text.node(stores), count: stores.length })] : []),
       ...losses,
       ...(hasAllPartitions ? [] : [text('folders.otherPartitions')]),
       ...(behindIds.length > 0

@@ -207,13 +207,13 @@ export async function planMove(
     if (!free.includes(to)) {
       throw refusal(
         present.includes(to)
-          ? text('operations.hasReplica', { store: to, region: regionId })
-          : text('regionErrors.noStore', { store: to }),
+          ? text('operations.hasReplica', { store: text.node(to), region: regionId })
+          : text('regionErrors.noStore', { store: text.node(to) }),
         free.length === 0 ? text('operations.noFreeStore') : text('operations.freeStores', storeList(free)),
       )
     }
   } else if (present.length === 1) {
-    const message = text('operations.onlyReplica', { store: from ?? 0, region: regionId })
+    const message = text('operations.onlyReplica', { store: text.node(from ?? 0), region: regionId })
     throw refusal(message, text('operations.addReplicaFirst'))
   }
   await requireKnownOwner(cluster, [regionId], options)
@@ -267,17 +267,19 @@ async function storesForRegion(client: ClusterClient, region: RegionEntry, wante
   const actual = wantedNode === undefined ? role : roleOfStore(wantedNode)
   if (actual === role) return nodes.filter((node) => roleOfStore(node) === role).map(({ id }) => id)
   const roles = { role: text(`operations.aNode.${actual}`), wanted: text(`operations.nodes.${role}`) }
-  throw refusal(text('operations.otherRole', { node: wantedId, region: region.id, ...roles }))
+  throw refusal(text('operations.otherRole', { node: text.node(wantedId), region: region.id, ...roles }))
 }
 
 const storeList = (ids: readonly number[]) => ({
-  stores: ids.toSorted((one, other) => one - other).join(', '),
+  stores: text.node(ids.toSorted((one, other) => one - other)),
   count: ids.length,
 })
 
 const noReplicaError = (region: RegionEntry, store: number, isKnown = true): SandboxError =>
   refusal(
-    isKnown ? text('regionErrors.noReplica', { store, region: region.id }) : text('regionErrors.noStore', { store }),
+    isKnown
+      ? text('regionErrors.noReplica', { store: text.node(store), region: region.id })
+      : text('regionErrors.noStore', { store: text.node(store) }),
     text('operations.replicasAreOn', { ...storeList(storeIdsOf(region)), region: region.id }),
   )
 

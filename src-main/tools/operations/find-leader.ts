@@ -2,7 +2,6 @@ import { keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { text } from '#locales/tools/text'
 import { readStores, runningStoreIds } from '../inspection/nodes/read-stores'
@@ -43,7 +42,7 @@ export async function findLeader(client: ClusterClient, key: Uint8Array, signal?
   for (;;) {
     const [route] = await client.regions.scan({ start: key, end: keyAfter(key) }, { signal })
     if (route === undefined) {
-      const message = text('requestErrors.noRegionForKey', { key: formatStoreKey(key) })
+      const message = text('requestErrors.noRegionForKey', { key: text.key(key) })
       throw new SandboxError('CLIENT_NO_REGION', message, { details: { key: bytesToHex(key) } })
     }
     const region = await client.regions.get(route.id, { signal })

@@ -91,13 +91,20 @@ async function awaitBuild(
     if (await pollBuild()) return undefined
     const { facts } = await readRegion(reader, initialFacts.entry.id)
     if (facts.leaderStoreId !== initialFacts.leaderStoreId) {
-      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', text('operations.leaderLostInBuild', { store, regionId }))
+      throw new SandboxError(
+        'CLIENT_OUTCOME_UNKNOWN',
+        text('operations.leaderLostInBuild', { store: text.node(store), regionId }),
+      )
     }
     // DingoDB shows a failure only in the region's report, where an earlier build's failure also remains.
     if (hasFailed(facts.index) && !hasFailed(initialFacts.index)) return facts.index
     onWait?.(store)
     await clock.sleep(POLL_INTERVAL_MS, signal)
   }
-  const message = text('operations.buildTimedOut', { seconds: Math.ceil(timeoutMs / 1_000), store, regionId })
+  const message = text('operations.buildTimedOut', {
+    seconds: Math.ceil(timeoutMs / 1_000),
+    store: text.node(store),
+    regionId,
+  })
   throw new SandboxError('CLIENT_TIMED_OUT', message)
 }

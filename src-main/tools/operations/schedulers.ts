@@ -45,7 +45,7 @@ export async function awaitDrain(
       const obstacle = stuckReason(decision)
       if (obstacle !== undefined) {
         const parameters = {
-          store: storeId,
+          store: text.node(storeId),
           left: text('regionErrors.replicas', { count: replicas }),
           obstacle,
           word: shortNodeName(storeId),

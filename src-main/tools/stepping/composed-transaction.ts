@@ -5,7 +5,6 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { parseRequest } from '#database/client/composed-call'
 import type { Transaction } from '#database/client/transactions/transaction'
 import { conflictError } from '#database/client/transactions/transaction-errors'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import type { ComposedRequest } from '#database/tracing/tracing-views'
 import { text } from '#locales/tools/text'
 import {
@@ -55,7 +54,7 @@ export function parseComposedTransaction({
         return true
       }
       const isWritten = await client.transactions.run(write, { observer, mayCommitEarly: false })
-      if (!isWritten) throw conflictError(firstKey, text('requestErrors.keyChanged', { key: formatStoreKey(firstKey) }))
+      if (!isWritten) throw conflictError(firstKey, text('requestErrors.keyChanged', { key: text.key(firstKey) }))
       return create(TxnCommitResponseSchema)
     },
   }

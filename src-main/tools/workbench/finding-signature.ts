@@ -1,4 +1,4 @@
-import type { TextValue } from '#locales/text'
+import { isList, isText, type TextValue } from '#locales/text'
 import { english } from '#locales/tools/workbench-text'
 import { isWrongAnswer } from './common/finding-steps'
 import { conformanceRuleOf } from './finding-file'
@@ -26,8 +26,7 @@ export const normalizeMessage = (message: string): string =>
     .replace(/'[^']*'|"[^"]*"|[^\s“]*[/\\][^\s”]*|\b(?:0x)?[\da-f]*\d(?:[\da-f]|[,.]\d)*|\d+/g, '…')
 
 function maskOperation(message: TextValue): TextValue {
-  if (typeof message !== 'object') return message
-  if (!('id' in message)) return message.map(maskOperation)
+  if (!isText(message)) return isList(message) ? message.map(maskOperation) : message
   const parameters = Object.entries(message.parameters).map(([name, value]): readonly [string, TextValue] => [
     name,
     name === 'operation' ? '…' : maskOperation(value),

@@ -16,7 +16,7 @@ export const en = {
   requests: {
     title: 'Requests and latencies',
     off: 'The nodes of DingoDB publish how many requests they get and how long these take, as a web page on their usual port. A store of a test build crashed when its pages were opened, so try one store first. Your choice is saved with the connection.',
-    try: 'Try store {store}',
+    try: 'Try {store store}',
     readAll: 'Read from all nodes',
     stop: 'Stop reading',
     about: 'Last 10 seconds, all stores',
@@ -26,8 +26,8 @@ export const en = {
     headlineErrors: '{requests} and {errors} error per second | {requests} and {errors} errors per second',
     note: 'Errors do not include those that DingoDB itself returns',
     node: 'Node',
-    store: 'Store {nodeId}',
-    coordinator: 'Coordinator {nodeId}',
+    store: '{Store nodeId}',
+    coordinator: '{Coordinator nodeId}',
     average: 'Average',
     failure: {
       'no-answer': '{node} did not answer in time.',

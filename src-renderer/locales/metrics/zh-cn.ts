@@ -17,7 +17,7 @@ export const zhCN: Texts<typeof en> = {
   requests: {
     title: '请求与延迟',
     off: 'DingoDB 的节点在其常用端口上以网页形式公布请求数和耗时。曾有一个测试版本的 Store 在打开这些网页时崩溃，因此请先用一个 Store 试一试。您的选择会随连接一起保存。',
-    try: '试读 Store {store}',
+    try: '试读 {Store store}',
     readAll: '读取所有节点',
     stop: '停止读取',
     about: '最近 10 秒，所有 Store',
@@ -27,8 +27,8 @@ export const zhCN: Texts<typeof en> = {
     headlineErrors: '每秒 {requests}，{errors} 个错误',
     note: '错误数不包括 DingoDB 自身返回的错误',
     node: '节点',
-    store: 'Store {nodeId}',
-    coordinator: 'Coordinator {nodeId}',
+    store: '{Store nodeId}',
+    coordinator: '{Coordinator nodeId}',
     average: '平均',
     failure: {
       'no-answer': '{node} 没有及时应答。',

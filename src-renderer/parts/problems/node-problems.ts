@@ -1,4 +1,5 @@
 import type { ProblemKind } from '#locales/tools/problems'
+import { text } from '#renderer/locales/text'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
@@ -75,7 +76,7 @@ export function useNodeProblemMessages() {
     if (affectedStores.length > MAX_NAMED_NODES || (kind !== 'store-offline' && kind !== 'store-stopped')) {
       return { ...messages, effect: `${joinNames(affectedStores.map(({ name }) => name))}. ${messages.effect}` }
     }
-    const stores = joinNames(affectedStores.map(({ storeId }) => String(storeId)))
+    const stores = text.node(affectedStores.map(({ storeId }) => storeId))
     const storeSentences = affectedStores.flatMap((store) =>
       store.lastAnswer ? [`${store.name}:`, ...describeLastResponse(store)] : [],
     )

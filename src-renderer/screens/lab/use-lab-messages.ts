@@ -1,9 +1,8 @@
 import { useI18n } from 'vue-i18n'
 import { nodeOfMember } from '#database/model/member-id'
 import { ownNodeNames } from '#database/model/node-names'
-import { nameNodes } from '#locales/name-nodes'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { translateText } from '#renderer/services/messages/translate-text'
+import { namingNodes, translateText } from '#renderer/services/messages/translate-text'
 import { riskOf, verdictNameOf } from '#tools/lab/common/lab-verdicts'
 import type { LabViolation } from '#tools/lab/lab-view'
 import { describeApplyResult } from '#tools/simulation/common/rules'
@@ -199,12 +198,12 @@ export function useLabMessages() {
   /** Describes a violation, with readable node names and results. */
   function violationText({ text }: LabViolation): string {
     if (typeof text !== 'object' || !('id' in text)) return translateText(t, text)
-    const named = nameNodes(text, (member) => nameOf(nodeOfMember(member)))
+    const namingT = namingNodes(t, () => ({ short: (member) => nameOf(nodeOfMember(member)) }))
     const results = ['result', 'peerResult'].flatMap((name) => {
-      const result = named.parameters[name]
+      const result = text.parameters[name]
       return typeof result === 'string' ? [[name, `“${translateText(t, describeApplyResult(result))}”`] as const] : []
     })
-    return translateText(t, { ...named, parameters: { ...named.parameters, ...Object.fromEntries(results) } })
+    return translateText(namingT, { ...text, parameters: { ...text.parameters, ...Object.fromEntries(results) } })
   }
 
   /** Describes the harm that could follow a violation. Returns undefined if the verdict already names it. */

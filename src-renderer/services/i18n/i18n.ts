@@ -5,6 +5,7 @@ import type { LanguagePreference } from '#app/session/common/preference-choices'
 import { en } from '#renderer/locales/en'
 import type { Messages } from '#renderer/locales/messages'
 import { ReportedError } from '../connection/api-client'
+import { compileMessage } from '../messages/translate-text'
 
 export type Language = 'en' | 'zh-CN'
 
@@ -14,6 +15,7 @@ export function createTranslator() {
     legacy: false,
     locale: 'en',
     fallbackLocale: 'en',
+    messageCompiler: compileMessage,
     // Constant texts need no reactivity, which is slow.
     messages: { en: markRaw(en) } as Record<Language, Messages>,
   })

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { ref } from 'vue'
+import { text } from '#renderer/locales/text'
 import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
@@ -10,7 +11,6 @@ import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CheckField from '#renderer/ui/fields/CheckField.vue'
-import { formatList } from '#renderer/ui/format'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
 import { saveFile } from '#renderer/ui/save-file'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
@@ -57,15 +57,16 @@ async function save(): Promise<void> {
       ...(!comparesReplicas.value && { skipsComparison: true }),
     })
     saveFile(fileName, bytes)
-    const text = describeMissingParts(missing, check)
-    if (text !== '') notice.value = { kind: 'reason', isProblem: true, title: t('savedCluster.incomplete'), text }
+    const parts = describeMissingParts(missing, check)
+    if (parts !== '')
+      notice.value = { kind: 'reason', isProblem: true, title: t('savedCluster.incomplete'), text: parts }
   })
   isSaving.value = false
   if (isSaved) isOpen.value = false
 }
 
 function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts, check: ReadCheck | undefined): string {
-  const stores = formatList(storeIds.map(String), locale.value)
+  const stores = text.node(storeIds)
   return [
     ...(storeIds.length > 0 ? [t('savedCluster.missing.stores', { stores }, storeIds.length)] : []),
     ...(regionIds.length > 0 ? [t('savedCluster.missing.rows', regionIds.length)] : []),

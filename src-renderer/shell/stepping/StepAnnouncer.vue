@@ -2,10 +2,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { stageId } from '#database/tracing/common/trace-order'
-import { nameNodes } from '#locales/name-nodes'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { nodeLabel } from '#renderer/services/messages/node-label'
-import { translateText } from '#renderer/services/messages/translate-text'
+import { namingNodes, translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { usePausedOperation } from './paused-operation'
 import { provideSteppingCommands } from './stepping-commands'
@@ -18,6 +17,7 @@ const pause = usePausedOperation()
 provideSteppingCommands()
 
 const labelOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
+const namingT = namingNodes(t, () => ({ short: labelOf }))
 
 const sentence = computed(() => {
   if (pause.value === undefined) return ''
@@ -25,7 +25,7 @@ const sentence = computed(() => {
   const locationText = t('tracing.standsAt', { node: labelOf(nodeId), stage })
   const stages = traceId === undefined ? undefined : live.requests.get(traceId)?.stages
   const event = stages?.find((each) => stageId(each) === pausedId)
-  return event === undefined ? locationText : `${locationText} ${translateText(t, nameNodes(event.cause, labelOf))}`
+  return event === undefined ? locationText : `${locationText} ${translateText(namingT, event.cause)}`
 })
 </script>
 

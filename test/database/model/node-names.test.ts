@@ -23,34 +23,34 @@ describe('the names of nodes', () => {
 
   it.each([
     [
-      'Store {store} has no replica of region {region}.',
+      '{Store store} has no replica of region {region}.',
       { store: 20_002, region: 20_001 },
       'S2 has no replica of region 20001.',
     ],
-    ['Ask store {store} ({address}).', { store: 20_001, address: '127.0.0.1:20001' }, 'Ask S1 (127.0.0.1:20001).'],
-    ['Ask coordinator {leader}.', { leader: 22_003 }, 'Ask C3.'],
+    ['Ask {store store} ({address}).', { store: 20_001, address: '127.0.0.1:20001' }, 'Ask S1 (127.0.0.1:20001).'],
+    ['Ask {coordinator leader}.', { leader: 22_003 }, 'Ask C3.'],
     // The third replica that this store has had in a Raft group.
-    ['Node {node} applies index 11.', { node: 8_589_954_594 }, 'S2 applies index 11.'],
-    ['Store {stores} 没有响应', { stores: '20001、20002和20003' }, 'S1、S2和S3 没有响应'],
+    ['{Node node} applies index 11.', { node: 8_589_954_594 }, 'S2 applies index 11.'],
+    ['{Stores stores} are down', { stores: text.node([20_001, 20_002, 20_003]) }, 'S1, S2, and S3 are down'],
   ])('names our own nodes in "%s"', (message, parameters, shown) => {
-    expect(interpolate(message, parameters, ownNodeNames)).toBe(shown)
-    expect(interpolate(message, parameters, remote)).toBe(interpolate(message, parameters))
+    expect(interpolate(message, parameters, { nodes: ownNodeNames })).toBe(shown)
+    expect(interpolate(message, parameters, { nodes: remote })).toBe(interpolate(message, parameters))
   })
 
   it.each([
-    ['The cluster has no store {value}.', 7],
-    ['Coordinator {value} does not answer', '20001.example.com:22001'],
+    ['The cluster has no {store value}.', text.node(7)],
+    ['{Coordinator value} does not answer', text.node('20001.example.com:22001')],
     ['--store {value}', 20_001],
     ['restore {value}', 20_001],
     ['There is no table {value}.', 'store 20001'],
   ])('leaves "%s" with the value %s as it is', (message, value) => {
-    expect(interpolate(message, { value }, ownNodeNames)).toBe(interpolate(message, { value }))
+    expect(interpolate(message, { value }, { nodes: ownNodeNames })).toBe(interpolate(message, { value }))
   })
 
   it('names the nodes of an error, of its cause and of its advice, but not in the words that it quotes', () => {
-    const cause = text('conditions.reason', { store: 20_001, reason: 'store 20002 is a table' })
+    const cause = text('conditions.reason', { store: text.node(20_001), reason: 'store 20002 is a table' })
     const error = new SandboxError('RPC_FAILED', text('requestErrors.lastError', { reason: cause }), {
-      advice: text('advice.readStoreLog', { store: 20_003 }),
+      advice: text('advice.readStoreLog', { store: text.node(20_003) }),
     })
     expect(ownNodeNames.messageOf(error)).toBe(
       'Last error: S1 reports: “store 20002 is a table”. Look for the cause in the log file of S3 before you try again.',
@@ -58,10 +58,12 @@ describe('the names of nodes', () => {
   })
 
   it('does not call an index node a store', () => {
-    expect(interpolate('Store {store} does not answer.', { store: 21_001 }, remote)).toBe(
+    expect(interpolate('{Store store} does not answer.', { store: text.node(21_001) }, { nodes: remote })).toBe(
       'Index node 21001 does not answer.',
     )
-    expect(interpolate('Store {store} 没有响应', { store: 21_001 }, remote)).toBe('索引节点 21001 没有响应')
+    expect(
+      interpolate('{Store store} 没有响应', { store: text.node(21_001) }, { nodes: remote, language: 'zh-CN' }),
+    ).toBe('索引节点 21001 没有响应')
   })
 
   it('reads all three names of a node', () => {

@@ -4,7 +4,7 @@ import { dingoError, fromErrorMessage, toErrorMessage } from '#database/rpc/erro
 import { text } from '#locales/database/text'
 import { Errno, ErrorSchema } from '#proto/dingodb/error_pb'
 
-const refused = dingoError(Errno.ETASK_LIST_CONFLICT, text('regionErrors.noStore', { store: 7 }), {
+const refused = dingoError(Errno.ETASK_LIST_CONFLICT, text('regionErrors.noStore', { store: text.node(7) }), {
   advice: text('advice.soon'),
 })
 const received = (changes: object = {}) => {

@@ -25,7 +25,7 @@ const pushed = (storeId: number, regionId: number) =>
   passed(COORDINATOR, 'coordinator.pushRegionCmd', 2, {
     ...ofTable,
     peerId: storeId,
-    cause: text('causes.coordinator.push', { command: 'CMD_DELETE', regionId, storeId }),
+    cause: text('causes.coordinator.push', { command: 'CMD_DELETE', regionId, storeId: text.node(storeId) }),
   })
 const onStore = (storeId: number, regionId: number, atMs: number) => [
   passed(storeId, 'region.validateDestroy', atMs - 1, { operation: 'DropRegion', regionId }),

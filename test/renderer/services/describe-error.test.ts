@@ -37,7 +37,7 @@ describe('error texts', () => {
     ['en', 'S1 reports: “store 20002 {store} | x”.'],
     ['zh-CN', 'S1 报告：“store 20002 {store} | x”。'],
   ] as const)('names the nodes of an error in %s, and leaves the words that it quotes as they are', (language, why) => {
-    const cause = text('conditions.reason', { store: 20_001, reason: 'store 20002 {store} | x' })
+    const cause = text('conditions.reason', { store: text.node(20_001), reason: 'store 20002 {store} | x' })
     const translate = createTranslator(language).global.t as unknown as typeof t
     expect(describeError(translate, new SandboxError('RPC_FAILED', cause).serialize(), ownNodeNames).why).toBe(why)
   })

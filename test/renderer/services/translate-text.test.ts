@@ -8,7 +8,7 @@ const chinese = createTranslator('zh-CN').global.t
 
 describe('translateText', () => {
   it('translates a text and the texts in it', () => {
-    const reason = text('regionErrors.offline', { store: 30001 })
+    const reason = text('regionErrors.offline', { store: text.node(30001) })
     const refused = text('regionErrors.notNow', { region: 80001, reason })
     expect(translateText(english, refused)).toBe('Region 80001 cannot be changed now: store 30001 is offline.')
     expect(translateText(chinese, refused)).toBe('Region 80001 现在不能更改：Store 30001 已离线。')

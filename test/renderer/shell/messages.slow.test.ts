@@ -15,7 +15,7 @@ function texts(node: object, path = ''): Map<string, string> {
 /** vue-i18n separates singular and plural by ` | `. */
 const formsOf = (text: string) => text.split(' | ')
 const parametersOf = (text: string) =>
-  [...(formsOf(text).at(-1) ?? '').matchAll(/\{(\w+)\}/g)].map(([, name]) => name).sort()
+  [...(formsOf(text).at(-1) ?? '').matchAll(/\{(?:[^{} ]+ )?(\w+)\}/g)].map(([, name]) => name).sort()
 
 /** Not translated (docs/contributing/add-a-screen.md). */
 const names =
@@ -26,7 +26,7 @@ const classNames = /^(RaftKvEngine|RocksEngine|MemEngine|StoreService|RaftNodeMa
 
 /** Whether a text has only names, numbers, units, parameters and symbols. */
 function isMadeOfNames(text: string): boolean {
-  const words = text.replace(/\{\w+\}/g, ' ').split(/[^\p{L}\p{N}-]+/u)
+  const words = text.replace(/\{[^{}]+\}/g, ' ').split(/[^\p{L}\p{N}-]+/u)
   return words.every(
     (word) =>
       word === '' || names.test(word) || classNames.test(word) || /^p?[0-9]+$|^(ms|s|KiB|MiB|GiB|B)$/.test(word),

@@ -28,7 +28,7 @@ const replicas = [
 ]
 
 const leadsWithout = text('violations.leadsWithout', {
-  node: 20_002,
+  node: text.node(20_002),
   leads: 3,
   index: 3,
   term: 2,
@@ -74,11 +74,11 @@ it('names the read that has seen an unconfirmed write, if a later read returns t
 it('lists the results of two stores for the same entry', () => {
   const [one, other] = [false, true].map((state) => `{"kind":"applied","ts":"5","keyStates":[${state}]}`)
   const message = text('violations.otherResult', {
-    node: 20_002,
+    node: text.node(20_002),
     index: 3,
     term: 2,
     result: String(one),
-    peer: 20_001,
+    peer: text.node(20_001),
     peerResult: String(other),
   })
   expect(explained(message)).toEqual([

@@ -70,7 +70,7 @@ export const explainUnknownStore =
   (storeId: number) =>
   (thrown: unknown): never => {
     if (!SandboxError.is(thrown, 'NODE_NOT_FOUND')) throw thrown
-    throw new SandboxError('NODE_NOT_FOUND', text('commandErrors.noStore', { storeId }), {
+    throw new SandboxError('NODE_NOT_FOUND', text('commandErrors.noStore', { storeId: text.node(storeId) }), {
       details: thrown.details,
       cause: thrown,
     })

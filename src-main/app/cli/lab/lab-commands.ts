@@ -5,7 +5,7 @@ import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { ownNodeNames } from '#database/model/node-names'
 import { text } from '#locales/app/text'
-import type { Text } from '#locales/text'
+import { mapParameters, plainParameter, type Text } from '#locales/text'
 import { isLabLink, parseLinkAddress, parseLabLink, runNotInLinkError } from '#tools/lab/common/links'
 import { storyLines } from '#tools/lab/story-lines'
 import { addCoverage, formatCoverage, noCoverage, type Coverage } from '#tools/simulation/cluster/coverage'
@@ -277,5 +277,6 @@ function violationText({ violation, events }: RunResult): readonly string[] {
 }
 
 function resultJson({ events, virtualMs, traceHash, violation }: RunResult) {
-  return { events, virtualMs, traceHash, violation: violation ?? null }
+  const plainViolation = violation && { ...violation, text: mapParameters(violation.text, plainParameter) }
+  return { events, virtualMs, traceHash, violation: plainViolation ?? null }
 }

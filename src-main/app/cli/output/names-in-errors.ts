@@ -1,10 +1,9 @@
-import { SandboxError } from '#base/errors/sandbox-error'
+import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
-import { mentionsStoreKeys } from '#database/model/keys/store-key'
 import { ownNodeNames } from '#database/model/node-names'
-import { withKeyNames } from '#tools/inspection/keys/key-view'
+import { keyNameOf, NO_TABLES } from '#tools/inspection/keys/key-view'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 
 /** How long to wait for the names. The command has already failed, perhaps because the coordinators do not answer. */
@@ -30,16 +29,20 @@ export async function withReadableNames(
   // A failed lookup must not replace the original error, which is still correct with ids in place of names.
   const withinTimeout = <Value>(lookup: Promise<Value>) =>
     Promise.race([lookup, client.clock.sleep(NAME_LOOKUP_TIMEOUT_MS, lookupSignal)]).catch(() => undefined)
-  let { message } = error
-  // Only an error that names a node is worth a call to the cluster.
-  if (ownNodeNames.messageOf(error) !== message) {
-    const nodeNames = isSandboxVersion(tag)
-      ? ownNodeNames
-      : await withinTimeout(client.inspection.nodeNames({ signal: lookupSignal }))
-    if (nodeNames) message = nodeNames.messageOf(error)
-  }
-  const catalogue = tables !== undefined && mentionsStoreKeys(message) && (await withinTimeout(tables.catalogue()))
-  if (catalogue) message = withKeyNames(message, catalogue)
+  const mentioned = new Set<'nodes' | 'key'>()
+  // Only an error that names a node or a key is worth a call to the cluster.
+  errorMessage(error, {
+    nodes: { short: () => (mentioned.add('nodes'), '') },
+    key: () => (mentioned.add('key'), ''),
+  })
+  const nodes = isSandboxVersion(tag)
+    ? ownNodeNames
+    : mentioned.has('nodes') && (await withinTimeout(client.inspection.nodeNames({ signal: lookupSignal })))
+  const catalogue = tables !== undefined && mentioned.has('key') && (await withinTimeout(tables.catalogue()))
+  const message = errorMessage(error, {
+    nodes: nodes || undefined,
+    key: (key) => keyNameOf(key, catalogue || NO_TABLES),
+  })
   lookupController.abort()
   if (message === error.message) return error
   return new SandboxError(code, error.text ?? message, { details, cause: error.cause, advice: error.advice, message })

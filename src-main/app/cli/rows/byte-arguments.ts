@@ -5,7 +5,6 @@ import { truncateUtf8, textOfBytes } from '#base/strings/visible-text'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import type { ClusterClient, TableKeys } from '#database/client/cluster-client'
 import { expectNoDocuments } from '#database/client/document-indexes'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { text } from '#locales/app/text'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { findWritableTable, findVectorTable } from '#tools/operations/find-table'
@@ -137,7 +136,7 @@ export function keyCodecOf(client: ClusterClient, table: CatalogueTable | undefi
 export function explainMissingRegion(thrown: unknown, options: ParsedOptions): unknown {
   if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined) return thrown
   const { code, details } = thrown
-  const key = formatStoreKey(Buffer.from(String(details['key']), 'hex'))
+  const key = text.key(Buffer.from(String(details['key']), 'hex'))
   return new SandboxError(code, text('commandErrors.noRegionForKey', { key }), { details, cause: thrown })
 }
 

@@ -7,9 +7,7 @@ import { CUSTOM_STAGE, stageTitle } from '#database/tracing/common/stages'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent, StageDatum } from '#database/tracing/stage-event'
 import type { TraceView } from '#database/tracing/tracing-views'
-import { english } from '#locales/app/text'
-import { nameNodes } from '#locales/name-nodes'
-import type { Text } from '#locales/text'
+import { mapParameters, plainParameter, render, type Text } from '#locales/text'
 import { decodeForDisplay } from '#tools/inspection/plain-message'
 import { textTable } from '../output/format'
 import { MIN_COLUMN_WIDTH } from '../output/wrap-lines'
@@ -26,10 +24,11 @@ export interface TraceNames {
 }
 
 function causeText(cause: Text, { nameOf, byAddress }: TraceNames): string {
-  const { id, parameters } = nameNodes(cause, nameOf)
+  const { id, parameters } = cause
   const { address } = parameters
   const name = typeof address === 'string' ? byAddress.get(address) : undefined
-  return english({ id, parameters: name === undefined ? parameters : { ...parameters, address: name } })
+  const named = name === undefined ? parameters : { ...parameters, address: name }
+  return render({ id, parameters: named }, { nodes: { short: nameOf } })
 }
 
 const SUBSTAGES = /^(?:log\.record|rawEngine\.columnFamily)$/
@@ -142,8 +141,8 @@ const stageJson = (event: StageEvent, stages: readonly StageEvent[], nameOf: Nam
 
 const causeJson = (cause: Text, nameOf: NameOf) => ({
   code: cause.id.slice('causes.'.length),
-  parameters: cause.parameters,
-  sentence: english(nameNodes(cause, nameOf)),
+  parameters: mapParameters(cause, plainParameter).parameters,
+  sentence: render(cause, { nodes: { short: nameOf } }),
 })
 
 const datumJson = ({ name, type, bytes, length, json }: StageDatum) => ({

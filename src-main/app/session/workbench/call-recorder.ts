@@ -54,7 +54,7 @@ export class CallRecorder {
   start(nodeId: number): void {
     const node = this.#parts.session.view.nodes.find((each) => each.nodeId === nodeId)
     if (node === undefined) {
-      throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noNode', { node: nodeId }))
+      throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noNode', { node: text.node(nodeId) }))
     }
     this.stop()
     this.#fileName = `${node.name}.ops`

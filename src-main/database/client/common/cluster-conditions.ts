@@ -315,7 +315,7 @@ function describeReadOnly(
   const ids = listedShortages.map(({ storeId }) => String(storeId))
   const stores = shortages.length > MAX_NAMED_NODES ? `${ids.join(', ')} …` : list(ids)
   const reasons = listedShortages.flatMap((shortage) =>
-    shortage.reason ? text('conditions.reason', { store: String(shortage.storeId), reason: shortage.reason }) : [],
+    shortage.reason ? text('conditions.reason', { store: text.node(shortage.storeId), reason: shortage.reason }) : [],
   )
   // The coordinators name the store that first made the cluster read-only, which may have recovered.
   if (reason !== '' && !shortages.some(({ storeId }) => reason.includes(`[store_id: ${storeId}]`)))

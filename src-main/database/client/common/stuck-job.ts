@@ -47,17 +47,17 @@ export function describeStuckJob(condition: StuckJobCondition, cancelAdvice?: Te
     ? text('conditions.job.noCancel')
     : (cancelAdvice ?? text('conditions.job.cancel', { command: commandOf(cancel) }))
   if (failure !== undefined) {
-    const advice = [text('conditions.job.removeCause', { store: String(failure.storeId) }), lastAdvice]
+    const advice = [text('conditions.job.removeCause', { store: text.node(failure.storeId) }), lastAdvice]
     return { title: text('conditions.job.failing', jobParameters), effect, advice, steps }
   }
   const title = text('conditions.job.overdue', { ...jobParameters, minutes: Math.floor(ageMs / 60_000) })
   if (missingStoreId === undefined)
     return { title, effect, advice: [text('conditions.job.readLogs'), lastAdvice], steps }
-  const store = String(missingStoreId)
+  const store = text.node(missingStoreId)
   const advice = [text(hasStoreLeft ? 'conditions.job.leftStore' : 'conditions.job.startStore', { store }), lastAdvice]
   return { title, effect, advice, steps: hasStoreLeft ? steps : stepsFor('start-node', [missingStoreId]) }
 }
 
 /** Quotes the job's error, if it has one. A saved cluster with hidden keys has none. */
 export const stuckJobReasons = ({ failure }: StuckJob): readonly Text[] =>
-  failure?.reason ? [text('conditions.reason', { store: String(failure.storeId), reason: failure.reason })] : []
+  failure?.reason ? [text('conditions.reason', { store: text.node(failure.storeId), reason: failure.reason })] : []

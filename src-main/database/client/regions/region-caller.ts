@@ -9,7 +9,6 @@ import { bytesToHex } from '#base/bytes/hex'
 import { markCovered } from '#base/coverage-points'
 import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { wasCutShort } from '#database/rpc/attempt-time'
 import { dingoError, isNotServed } from '#database/rpc/errors/dingo-error'
 import { responseError, throwIfError, type FallibleResponse } from '#database/rpc/errors/response-error'
@@ -312,7 +311,7 @@ class RetryState {
   }
 
   get #description(): Text {
-    return text('requestErrors.forKey', { method: this.#methodName, key: formatStoreKey(this.#key) })
+    return text('requestErrors.forKey', { method: this.#methodName, key: text.key(this.#key) })
   }
 
   checkCancelled(): void {
@@ -411,7 +410,7 @@ class RetryState {
 /** Creates the CLIENT_OUTCOME_UNKNOWN error for a call that failed after an attempt that may have written. */
 export function outcomeUnknown(method: string, key: Uint8Array, failure: unknown): SandboxError {
   if (SandboxError.is(failure, 'CLIENT_OUTCOME_UNKNOWN')) return failure
-  const what = text('requestErrors.forKey', { method, key: formatStoreKey(key) })
+  const what = text('requestErrors.forKey', { method, key: text.key(key) })
   const message = text('requestErrors.mayBeWritten', { what })
   return new SandboxError('CLIENT_OUTCOME_UNKNOWN', [message, ...describeLastError(failure)], {
     advice: text('advice.readKey'),

@@ -98,7 +98,7 @@ export async function awaitTransfer(
     if ((await findMappedRegion(core, regionId, deadline))?.status.lastLeaderId === storeId) return
     await backOff.pause()
   }
-  const message = text('storeErrors.notTransferred', { store: storeId, region: regionId })
+  const message = text('storeErrors.notTransferred', { store: text.node(storeId), region: regionId })
   throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, {
     advice: text('advice.soon'),
     details: { regionId, storeId },

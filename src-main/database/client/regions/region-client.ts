@@ -3,7 +3,6 @@ import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { commandsOf, type Job } from '#database/model/job'
 import { isEmptyRange, rangeContains, type KeyRange } from '#database/model/key-range'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { isIndexSplitKey } from '#database/model/keys/vector-key'
 import { isRegionReady, type MappedRegion } from '#database/model/mapped-region'
 import { ALL_TENANTS, type Region } from '#database/model/region'
@@ -185,7 +184,7 @@ export class RegionClient {
     if (peer === undefined)
       throw dingoError(
         Errno.ERAFT_TRANSFER_LEADER,
-        text('regionErrors.noReplica', { store: storeId, region: regionId }),
+        text('regionErrors.noReplica', { store: text.node(storeId), region: regionId }),
       )
     await this.#core.caller.call(
       {
@@ -271,12 +270,12 @@ export class RegionClient {
     const [region] = (await this.#core.callCoordinator(CoordinatorService.method.scanRegions, { key }, deadline))
       .regions
     if (region === undefined) {
-      const errorText = text('requestErrors.noRegionForKey', { key: formatStoreKey(key) })
+      const errorText = text('requestErrors.noRegionForKey', { key: text.key(key) })
       throw new SandboxError('CLIENT_NO_REGION', errorText, { details: { key: bytesToHex(key) } })
     }
     const regionId = toNumber(region.regionId, 'The id of a region')
     if (compareBytes(region.range?.startKey ?? noBytes, key) === 0) {
-      const message = text('regionErrors.firstKey', { region: regionId, key: formatStoreKey(key) })
+      const message = text('regionErrors.firstKey', { region: regionId, key: text.key(key) })
       throw new SandboxError('INVALID_ARGUMENT', message, {
         advice: text('advice.laterKey'),
         details: { key: bytesToHex(key), regionId },

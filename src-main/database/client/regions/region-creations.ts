@@ -192,7 +192,7 @@ const hasEnded = ({ finishTime }: Job): boolean => finishTime !== ''
 
 function refusalError({ regionId, storeId, tries, error, isFinal }: CreationRefusal): SandboxError {
   const reason = text('regionErrors.refusedCreation', {
-    store: storeId,
+    store: text.node(storeId),
     times: text('regionErrors.times', { count: Math.max(1, tries) }),
     errno: Errno[error.errcode] ?? error.errcode,
     reason: fromErrorMessage(error).fullText,

@@ -5,7 +5,6 @@ import { lowerBound } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { Epoch } from '#database/model/epoch'
 import { isEmptyRange, rangeContains, rangesOverlap, type KeyRange, subtractRange } from '#database/model/key-range'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { roleForRegion, roleOfReplicas, type StoreRole } from '#database/model/store'
 import type { CoordinatorCallOptions, CoordinatorChannel } from '#database/rpc/coordinator-channel'
 import { lenient } from '#database/rpc/messages/lenient'
@@ -129,7 +128,7 @@ export class RegionRouter {
 }
 
 function noRegionError(key: Uint8Array): SandboxError {
-  return new SandboxError('CLIENT_NO_REGION', text('requestErrors.noRegionForKey', { key: formatStoreKey(key) }), {
+  return new SandboxError('CLIENT_NO_REGION', text('requestErrors.noRegionForKey', { key: text.key(key) }), {
     advice: text('advice.createTable'),
     details: { key: bytesToHex(key) },
   })

@@ -7,7 +7,6 @@
 
 import { bytesToHex } from '#base/bytes/hex'
 import { SerialQueue } from '#base/queues'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { text } from '#locales/database/text'
 import { Op, StoreService, WriteConflict_Reason } from '#proto/dingodb/store_pb'
 import { PollBackOff } from '../calls/back-off'
@@ -65,7 +64,7 @@ export class PessimisticLocks {
       const { startTs } = this.#owner
       const keyHex = bytesToHex(key)
       const unchangedSinceTs = this.#heldLocks.get(keyHex)?.forUpdateTs ?? (mustBeUnchanged ? startTs : undefined)
-      const backOff = new PollBackOff(deadline, text('requestErrors.locking', { key: formatStoreKey(key) }))
+      const backOff = new PollBackOff(deadline, text('requestErrors.locking', { key: text.key(key) }))
       for (;;) {
         const lock = { key, forUpdateTs: unchangedSinceTs ?? (await newTimestamp(this.#core, deadline)) }
         if (lock.forUpdateTs < (this.#requestedLocks.get(keyHex)?.forUpdateTs ?? 0n)) throw lateRequestConflict(key)

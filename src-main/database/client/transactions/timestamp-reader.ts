@@ -2,7 +2,6 @@ import { smallerKey, type KeyValue } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/database/text'
 import { StoreService, type LockInfo } from '#proto/dingodb/store_pb'
@@ -40,7 +39,7 @@ export class TimestampReader {
   /** Returns the value of a row, or undefined if there is no such row. */
   async get(key: Uint8Array, deadline = this.#startDeadline()): Promise<Uint8Array | undefined> {
     const { txnGet } = StoreService.method
-    const backOff = new PollBackOff(deadline, text('requestErrors.reading', { key: formatStoreKey(key) }))
+    const backOff = new PollBackOff(deadline, text('requestErrors.reading', { key: text.key(key) }))
     const bypassedForRow: bigint[] = []
     for (;;) {
       const bypassedTransactions = new Set([...this.#bypassedTransactions, ...bypassedForRow])

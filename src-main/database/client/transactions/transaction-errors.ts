@@ -1,6 +1,5 @@
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { WriteConflict_Reason, type TxnResultInfo } from '#proto/dingodb/store_pb'
@@ -13,7 +12,7 @@ export function conflictFromResult({ writeConflict, txnNotFound }: TxnResultInfo
   const key = writeConflict?.key ?? txnNotFound?.key ?? new Uint8Array()
   const wasRolledBack = writeConflict === undefined || writeConflict.reason === WriteConflict_Reason.SelfRolledBack
   if (wasRolledBack) return conflictError(key, text('requestErrors.rolledBack'))
-  return conflictError(key, text('requestErrors.keyChanged', { key: formatStoreKey(key) }))
+  return conflictError(key, text('requestErrors.keyChanged', { key: text.key(key) }))
 }
 
 interface ConflictDetails {
@@ -30,7 +29,7 @@ export const conflictError = (key: Uint8Array, reason: Text, details?: ConflictD
 
 /** Returns the CLIENT_KEY_EXISTS for an insertion that has found a row. */
 export function keyExistsError(key: Uint8Array): SandboxError {
-  const message = text('requestErrors.keyExists', { key: formatStoreKey(key) })
+  const message = text('requestErrors.keyExists', { key: text.key(key) })
   return new SandboxError('CLIENT_KEY_EXISTS', [message, text('requestErrors.nothingWritten')], {
     details: { key: bytesToHex(key) },
   })
@@ -38,7 +37,7 @@ export function keyExistsError(key: Uint8Array): SandboxError {
 
 /** Returns the CLIENT_CONFLICT for a transaction that gives up, because a late request could damage its commit. */
 export const lateRequestConflict = (key: Uint8Array, details?: ConflictDetails): SandboxError =>
-  conflictError(key, text('requestErrors.lateRequest', { key: formatStoreKey(key) }), details)
+  conflictError(key, text('requestErrors.lateRequest', { key: text.key(key) }), details)
 
 /** Returns the CLIENT_STILL_LOCKED for a transaction that has committed, but could not remove all its locks. */
 export const stillLockedError = (): SandboxError =>

@@ -43,7 +43,6 @@ import { markCovered } from '#base/coverage-points'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains } from '#database/model/key-range'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { text } from '#locales/database/text'
 import {
   LockInfoSchema,
@@ -202,7 +201,7 @@ export class TwoPhaseCommitter {
     deadline: Deadline,
   ): Promise<void> {
     const { startTs, keepAlive } = this.#input
-    const backOff = new PollBackOff(deadline, text('requestErrors.locking', { key: formatStoreKey(key) }))
+    const backOff = new PollBackOff(deadline, text('requestErrors.locking', { key: text.key(key) }))
     for (;;) {
       const { txnResult, keysAlreadyExist, onePcCommitTs, minCommitTs } = await this.#sendPrewrite(take, key, deadline)
       if (keysAlreadyExist[0] !== undefined) throw keyExistsError(keysAlreadyExist[0].key)
@@ -233,7 +232,7 @@ export class TwoPhaseCommitter {
     const newerLock = remainingLocks.find(({ lockTs }) => lockTs > startTs)
     if (newerLock !== undefined) {
       markCovered('a transaction gives way to a newer one')
-      throw conflictError(newerLock.key, text('requestErrors.newerLock', { key: formatStoreKey(newerLock.key) }))
+      throw conflictError(newerLock.key, text('requestErrors.newerLock', { key: text.key(newerLock.key) }))
     }
     if (remainingLocks.length > 0) await backOff.pause(rowLockedError())
   }

@@ -11,7 +11,7 @@ import type { OfferedEngine } from '#database/model/store'
 import { loadFailed } from '#database/raw-engines/module/import-engine-module'
 import type { AddedEngineSet, EngineDependencies } from '#database/store/store-node-options'
 import { english, text } from '#locales/database/text'
-import type { TextValue } from '#locales/text'
+import { isList, isText, type TextValue } from '#locales/text'
 import type { NodeConfig } from '../node/node-config'
 import { blockingModulesOf } from '../node/runnable-node'
 
@@ -173,8 +173,7 @@ export class AddedEngines implements AddedEngineSet {
 
 /** Shortens an engine's error to its class. Its message can quote rows, and faults reach assistants and saved clusters. */
 function withoutThrownMessage(content: TextValue): TextValue {
-  if (typeof content !== 'object') return content
-  if (!('id' in content)) return content.map(withoutThrownMessage)
+  if (!isText(content)) return isList(content) ? content.map(withoutThrownMessage) : content
   // It has seen no rows yet, and there may be no table whose requests would show the message.
   if (content.parameters['method'] === 'createEngine') return content
   const parameters = Object.entries(content.parameters).map(

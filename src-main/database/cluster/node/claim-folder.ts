@@ -35,7 +35,8 @@ export async function claimFolder(disk: Disk, folder: OwnedFolder): Promise<read
     ownerCluster: String(owner.clusterId),
   }
   if (details.ownerNode === details.node && details.ownerCluster === details.cluster) return steps
-  throw new SandboxError('NODE_FOLDER_MISMATCH', text('dataErrors.foreignFolder', details), {
+  const nodes = { node: text.node(nodeId), ownerNode: text.node(owner.nodeId) }
+  throw new SandboxError('NODE_FOLDER_MISMATCH', text('dataErrors.foreignFolder', { ...details, ...nodes }), {
     advice: text('advice.ownFolder'),
     details,
   })

@@ -45,7 +45,7 @@ interface OutdatedRecord {
 /** The reason why a member waits, and the ids of the nodes concerned. */
 interface Obstacle {
   readonly kind: 'asking' | 'rejoining' | 'silent' | 'minority'
-  readonly nodes: string
+  readonly nodes: readonly number[]
 }
 
 /** Records durably that a closed node's folder is older than its last run. @throws SandboxError DISK_* */
@@ -133,19 +133,19 @@ export class OutdatedFolder implements OutdatedMembers {
     const states = (await Promise.all(others.map((nodeId) => this.#ask(nodeId, regionId)))).flat()
     if (states.filter(({ hasForgotten }) => !hasForgotten).length >= quorumSize(voters.length)) {
       markCovered('a member from a restored folder rejoins its group')
-      this.#obstacles.set(regionId, { kind: 'rejoining', nodes: '' })
+      this.#obstacles.set(regionId, { kind: 'rejoining', nodes: [] })
       return 'rejoin'
     }
     const silent = others.filter((nodeId) => !states.some((state) => state.nodeId === nodeId))
     if (silent.length > 0) {
-      this.#obstacles.set(regionId, { kind: 'silent', nodes: silent.join(', ') })
+      this.#obstacles.set(regionId, { kind: 'silent', nodes: silent })
       return undefined
     }
     const newer = states.filter(
       ({ commitIndex, commitTerm }) => commitIndex > own.lastIndex || commitTerm > own.lastTerm,
     )
     if (newer.length === 0) return 'continue'
-    const obstacle = { kind: 'minority', nodes: newer.map(({ nodeId }) => nodeId).join(', ') } as const
+    const obstacle = { kind: 'minority', nodes: newer.map(({ nodeId }) => nodeId) } as const
     // At the first attempt, other restored nodes may just not have decided yet.
     if (this.#obstacles.get(regionId)?.kind === 'minority' && !this.#hasWarned) {
       this.#hasWarned = true
@@ -174,7 +174,7 @@ export class OutdatedFolder implements OutdatedMembers {
     const directory = joinDiskPath(config.directory, copy)
     // If the disk does not answer, the folder counts as still there.
     if (waiting.length === 0 && (await disk.status(directory).catch(() => directory)) === undefined) return undefined
-    const obstacleOf = (regionId = 0): Obstacle => this.#obstacles.get(regionId) ?? { kind: 'asking', nodes: '' }
+    const obstacleOf = (regionId = 0): Obstacle => this.#obstacles.get(regionId) ?? { kind: 'asking', nodes: [] }
     const sameObstacles = groupBy(waiting, (regionId) => JSON.stringify(obstacleOf(regionId)))
     const sentences = Array.from(sameObstacles.values(), (regionIds) =>
       describeObstacle(obstacleOf(regionIds[0]), regionIds),
@@ -210,4 +210,4 @@ export class OutdatedFolder implements OutdatedMembers {
 }
 
 const describeObstacle = ({ kind, nodes }: Obstacle, regionIds: readonly number[]) =>
-  text(`dataErrors.outdated.${kind}`, { groups: describeGroups(regionIds), nodes })
+  text(`dataErrors.outdated.${kind}`, { groups: describeGroups(regionIds), nodes: text.node(nodes) })

@@ -231,7 +231,7 @@ export class JobRunner {
     const failureCount = (this.#failedPushCounts.get(store.id) ?? 0) + 1
     this.#failedPushCounts.set(store.id, failureCount)
     if (failureCount !== FAILED_PUSHES_BEFORE_WARNING) return
-    const message = text('regionErrors.refuses', { store: String(store.id), count })
+    const message = text('regionErrors.refuses', { store: text.node(store.id), count })
     const lastError = text('requestErrors.lastError', { reason: cause.fullText })
     this.#options.onWarning(new SandboxError(cause.code, [message, lastError], { cause }))
   }

@@ -82,7 +82,7 @@ export class Leadership {
     }
     return dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.coordinator'), {
       advice: text('advice.askCoordinator', {
-        coordinator: String(leader.id),
+        coordinator: text.node(leader.id),
         address: formatHostPort(leader.serverLocation),
       }),
       leaderLocation: leader.serverLocation,

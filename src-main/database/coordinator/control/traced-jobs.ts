@@ -144,7 +144,11 @@ export class TracedJobs {
 export function stageOfPush(trace: RequestTrace | undefined, command: RegionCommand, storeId: number) {
   return describedStage(trace, 'coordinator.pushRegionCmd', () => ({
     before: [bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command)))],
-    cause: text('causes.coordinator.push', { command: command.type, regionId: command.regionId, storeId }),
+    cause: text('causes.coordinator.push', {
+      command: command.type,
+      regionId: command.regionId,
+      storeId: text.node(storeId),
+    }),
     peerId: storeId,
   }))
 }

@@ -100,14 +100,20 @@ function registerStore(draft: MetaDraft, wallTimeMs: number, sender: Store, mapE
   // A late heartbeat must not bring back a removed store. But a store with a greater epoch than ours may register,
   // because that means the metadata was lost.
   if (knownStore === undefined && mapEpoch > 0n && mapEpoch <= counterOf(draft, IdEpochType.EPOCH_STORE)) {
-    throw dingoError(Errno.ESTORE_NOT_FOUND, text('coordinatorRequests.storeRemoved', { storeId: sender.id }))
+    throw dingoError(
+      Errno.ESTORE_NOT_FOUND,
+      text('coordinatorRequests.storeRemoved', { storeId: text.node(sender.id) }),
+    )
   }
   if (sender.keyring !== OPEN_KEYRING && knownStore === undefined) {
-    const message = text('coordinatorRequests.noStore', { storeId: sender.id, openKeyring: OPEN_KEYRING })
+    const message = text('coordinatorRequests.noStore', { storeId: text.node(sender.id), openKeyring: OPEN_KEYRING })
     throw dingoError(Errno.ESTORE_NOT_FOUND, message)
   }
   if (sender.keyring !== OPEN_KEYRING && knownStore?.keyring !== sender.keyring) {
-    throw dingoError(Errno.EKEYRING_ILLEGAL, text('coordinatorRequests.wrongKeyring', { storeId: sender.id }))
+    throw dingoError(
+      Errno.EKEYRING_ILLEGAL,
+      text('coordinatorRequests.wrongKeyring', { storeId: text.node(sender.id) }),
+    )
   }
   const store: Store = {
     ...sender,

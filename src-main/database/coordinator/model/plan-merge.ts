@@ -120,7 +120,7 @@ export function withLateStores(job: Job, lateOperations: readonly JobOperation[]
   const region = freezeCommandOf(job)?.regionId ?? 0
   return withCurrentOperations(job, (operation) => {
     if (!lateOperations.includes(operation) || operation.check === undefined) return operation
-    const values = { store: operation.storeId, region, seconds: FREEZE_DEADLINE_MS / 1_000 }
+    const values = { store: text.node(operation.storeId), region, seconds: FREEZE_DEADLINE_MS / 1_000 }
     const error = dingoError(Errno.ERETRY_LATER, text('regionErrors.notFrozen', values))
     return { ...operation, errors: [toCommandError(error)] }
   })

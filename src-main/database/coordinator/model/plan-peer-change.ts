@@ -100,7 +100,7 @@ function deletionSteps(regionId: number, removed: readonly Peer[]): PlannedStep[
 function newPeer(draft: MetaDraft, context: ControlContext, region: RegionEntry, storeId: number): Peer {
   const store = requireStore(draft, storeId)
   const refusal = (reason: Text, advice?: Text) => {
-    const message = text('regionErrors.notTaken', { store: storeId, region: region.id, reason })
+    const message = text('regionErrors.notTaken', { store: text.node(storeId), region: region.id, reason })
     return dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, message, { advice })
   }
   if (!isOnline(draft, storeId)) throw refusal(text('regionErrors.isOffline'))
@@ -140,7 +140,7 @@ function requireCurrentSnapshots({ reports }: ControlContext, { id, epoch, peers
   for (const { storeId } of peers) {
     const snapshotVersion = reports.replicaOn(storeId, id)?.snapshotVersion
     if (snapshotVersion === undefined || snapshotVersion >= epoch.version) continue
-    const message = text('regionErrors.oldSnapshot', { region: id, store: storeId })
+    const message = text('regionErrors.oldSnapshot', { region: id, store: text.node(storeId) })
     throw dingoError(Errno.EREGION_SNAPSHOT_EPOCH_NOT_MATCH, message, { advice: text('advice.saveSnapshot') })
   }
 }
@@ -173,7 +173,7 @@ function requireWorkingMajority(
       followerStatus(leaderReport, peer)?.valid === false,
   )
   if (failing[0] === undefined || 2 * failing.length < voterCount) return
-  const message = text('regionErrors.noWorkingMajority', { region: id, store: failing[0].storeId })
+  const message = text('regionErrors.noWorkingMajority', { region: id, store: text.node(failing[0].storeId) })
   throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, message, { advice: text('advice.checkCluster') })
 }
 
@@ -236,7 +236,7 @@ export function undoLostAdditions(
     if (joiningStore(job) !== storeId || presentRegionIds.has(commandsOf(job)[0]?.regionId ?? 0)) continue
     const isCreated = activeStep(job) > 0
     if (!isCreated || findUndoObstacle(draft, job) !== undefined) continue
-    const message = text('regionErrors.newReplicaLost', { store: storeId })
+    const message = text('regionErrors.newReplicaLost', { store: text.node(storeId) })
     const reason = dingoError(Errno.ERETRY_LATER, message, { advice: text('advice.again') })
     undoPeerChange(draft, context, withReason(job, reason), 'FAILED')
   }
@@ -249,6 +249,6 @@ export function undoLostAdditions(
 export function findJoinFailure(view: MetaView, job: Job): SandboxError | undefined {
   const storeId = joiningStore(job)
   if (storeId === undefined || isOnline(view, storeId) || findUndoObstacle(view, job) !== undefined) return undefined
-  const message = text('regionErrors.offlineBeforeData', { store: storeId })
+  const message = text('regionErrors.offlineBeforeData', { store: text.node(storeId) })
   return dingoError(Errno.ERETRY_LATER, message, { advice: text('advice.chooseStoreOrWait') })
 }

@@ -1,6 +1,5 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { checkBoundary, limitsOfStores } from '#database/engine/cluster-limits'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { isIndexSplitKey } from '#database/model/keys/vector-key'
 import { usesRaft } from '#database/model/region'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -29,7 +28,7 @@ export function planSplit(draft: MetaDraft, context: ControlContext, regionId: n
   const isInside = compareBytes(range.start, key) < 0 && compareBytes(key, range.end) < 0
   if (!isInside) {
     const errno = key.length === 0 ? Errno.EILLEGAL_PARAMTETERS : Errno.EKEY_INVALID
-    throw dingoError(errno, text('regionErrors.splitKey', { region: regionId, key: formatStoreKey(key) }))
+    throw dingoError(errno, text('regionErrors.splitKey', { region: regionId, key: text.key(key) }))
   }
   checkBoundary(key, limitsOfStores(draft.list(stores)))
   // DingoDB's coordinators accept such a key, and then repeat the job for ever.

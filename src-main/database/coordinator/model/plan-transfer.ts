@@ -70,13 +70,13 @@ function requireTarget(
   leaderId: number,
 ): Peer {
   const illegalArgument = (reason: Text) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
-  const textValues = { region: id, store: storeId }
+  const textValues = { region: id, store: text.node(storeId) }
   const peer = withCurrentLocations(draft, peers).find((candidate) => candidate.storeId === storeId)
   if (peer === undefined) throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.noReplica', textValues))
   if (storeId === leaderId) throw illegalArgument(text('regionErrors.leadsAlready', textValues))
   if (peer.role !== 'voter') throw illegalArgument(text('regionErrors.learner', textValues))
   if (requireStore(draft, storeId).state !== 'STORE_NORMAL') {
-    throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.cannotLead', { store: storeId }))
+    throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.cannotLead', { store: text.node(storeId) }))
   }
   if (followerStatus(reports.replicaOn(leaderId, id), peer)?.installingSnapshot !== true) return peer
   throw dingoError(Errno.EREGION_BUSY, text('regionErrors.installing', textValues), { advice: text('advice.later') })

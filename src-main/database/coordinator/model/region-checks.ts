@@ -44,15 +44,16 @@ export function requireHealthy(view: MetaView, { reports }: ControlContext, regi
   for (const peer of region.peers) {
     const { storeId } = peer
     const replica = reports.replicaOn(storeId, region.id)
-    if (!isOnline(view, storeId)) throw notReadyError(region, errno, text('regionErrors.offline', { store: storeId }))
+    if (!isOnline(view, storeId))
+      throw notReadyError(region, errno, text('regionErrors.offline', { store: text.node(storeId) }))
     if (peer.role !== 'voter') {
-      throw notReadyError(region, errno, text('regionErrors.noVoter', { store: storeId }))
+      throw notReadyError(region, errno, text('regionErrors.noVoter', { store: text.node(storeId) }))
     }
     if (replica?.state !== 'NORMAL') {
-      throw notReadyError(region, errno, text('regionErrors.notNormal', { store: storeId }))
+      throw notReadyError(region, errno, text('regionErrors.notNormal', { store: text.node(storeId) }))
     }
     if (followerStatus(reports.replicaOn(leaderId, region.id), peer)?.installingSnapshot === true) {
-      throw notReadyError(region, errno, text('regionErrors.receiving', { store: storeId }))
+      throw notReadyError(region, errno, text('regionErrors.receiving', { store: text.node(storeId) }))
     }
   }
   return leaderId

@@ -20,7 +20,7 @@ import { regions, stores, type MetaView } from '../meta/meta-table'
 export function requireStore(view: MetaView, storeId: number): Store {
   const store = view.get(stores, storeId)
   if (store !== undefined) return store
-  throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.noStore', { store: storeId }))
+  throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.noStore', { store: text.node(storeId) }))
 }
 
 /** The constraints for placing the replicas of a new region. */

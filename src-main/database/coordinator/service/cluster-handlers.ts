@@ -134,7 +134,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
           draft.list(jobs).some((job) => joiningStore(job) === storeId) ||
           draft.list(regions).some((region) => peerOn(region, storeId) !== undefined)
         if (isUsed || (store.inState === 'STORE_IN' && store.state === 'STORE_NORMAL')) {
-          throw dingoError(Errno.ESTORE_IN_USE, text('coordinatorRequests.storeInUse', { storeId }))
+          throw dingoError(Errno.ESTORE_IN_USE, text('coordinatorRequests.storeInUse', { storeId: text.node(storeId) }))
         }
         draft.delete(stores, storeId)
         cleanStoreOperations(draft, context, storeId)
@@ -280,5 +280,5 @@ function flagsOf(draft: MetaDraft) {
 function requireStoreWithKeyring(draft: MetaDraft, storeId: number, keyring: string) {
   const store = requireStore(draft, storeId)
   if (store.keyring === keyring) return store
-  throw dingoError(Errno.EKEYRING_ILLEGAL, text('coordinatorRequests.wrongKeyring', { storeId }))
+  throw dingoError(Errno.EKEYRING_ILLEGAL, text('coordinatorRequests.wrongKeyring', { storeId: text.node(storeId) }))
 }

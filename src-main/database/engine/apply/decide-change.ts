@@ -60,7 +60,6 @@ import { assert } from '#base/errors/assert'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { Epoch } from '#database/model/epoch'
 import { PLACEHOLDER_RANGE, type KeyRange } from '#database/model/key-range'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import type { Members } from '#database/model/peer'
 import type { Replica, VersionBounds } from '#database/model/replica'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -142,7 +141,7 @@ function decideSplit(
 ): DecidedChange | SandboxError {
   const { id: regionId, range } = region
   if (compareBytes(range.start, key) >= 0 || compareBytes(key, range.end) >= 0) {
-    const message = text('regionErrors.splitKey', { region: regionId, key: formatStoreKey(key) })
+    const message = text('regionErrors.splitKey', { region: regionId, key: text.key(key) })
     return dingoError(Errno.EKEY_INVALID, message, { details: { regionId } })
   }
   const childRange = { start: range.start, end: key }

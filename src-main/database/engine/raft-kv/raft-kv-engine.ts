@@ -156,7 +156,7 @@ export class RaftKvEngine implements RegisteredEngine, Replication, EngineTransa
     if (code === 'NOT_A_MEMBER' || code === 'TRANSFER_FAILED') {
       throw dingoError(
         Errno.ERAFT_TRANSFER_LEADER,
-        text('storeErrors.notTransferred', { store: targetStoreId, region: regionId }),
+        text('storeErrors.notTransferred', { store: text.node(targetStoreId), region: regionId }),
         { advice: text('advice.soon'), details: { regionId, targetStoreId } },
       )
     }

@@ -19,7 +19,8 @@ export const isSqlCatalogueKey = (key: Uint8Array): boolean =>
 
 /** The offset of the user key in a store key, after the namespace and the partition id. */
 export const USER_KEY_OFFSET = 9
-const MAX_SHOWN_KEY_BYTES = 64
+/** Messages show only this many bytes of a key. */
+export const MAX_SHOWN_KEY_BYTES = 64
 
 /** Returns the partition id in a store key, or undefined if the key has another layout. */
 export function partitionIdOf(bytes: Uint8Array): number | undefined {
@@ -39,12 +40,3 @@ export function formatStoreKey(key: Uint8Array): string {
 
 /** Returns the row's part of a formatted key, which may contain slashes: `a/b` for `people/a/b` and for `r/60002/a/b`. */
 export const rowOfKeyText = (text: string): string => text.replace(/^(?:[rwtx]\/\d+|[^/]+)\//, '')
-
-/**
- * The pattern of a key from {@link formatStoreKey}. It captures the partition id, the hex digits of a binary user key,
- * and the ellipsis of a truncated one.
- */
-export const KEY_IN_MESSAGE = /(?<![\w/.-])[rwtx]\/(\d+)\/(?:\\x((?:[0-9a-f]{2})+)(…)?)?/g
-
-/** Returns whether a message has a key such as `r/1002/ada`. */
-export const mentionsStoreKeys = (message: string): boolean => message.search(KEY_IN_MESSAGE) >= 0

@@ -183,7 +183,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     if (reason === 'WRONG_RECEIVER' || reason === 'UNKNOWN_PEER' || this.#warnedInTerm === this.term) return
     this.#warnedInTerm = this.term
     const details = { regionId: this.regionId, reason }
-    const parameters = { region: this.regionId, type, node: from }
+    const parameters = { region: this.regionId, type, node: text.node(from) }
     this.parts.onWarning(
       new SandboxError('RAFT_INVARIANT_VIOLATED', text('dataErrors.droppedMessage', parameters), { details }),
     )

@@ -223,7 +223,9 @@ export class ReplicaProbe {
     if (index <= this.#acknowledgedIndex) return undefined
     const acknowledged = this.#entriesWithin(this.#acknowledgedIndex + 1, index)
     this.#acknowledgedIndex = index
-    return acknowledged?.enter('raft.ack', () => describeMessage(message, to, text('causes.raft.ack', { to, index })))
+    return acknowledged?.enter('raft.ack', () =>
+      describeMessage(message, to, text('causes.raft.ack', { to: text.node(to), index })),
+    )
   }
 
   /** Enters the stage `raft.announceCommit` if the message is the first that brings a follower the commit of a traced entry. */
@@ -240,7 +242,8 @@ export class ReplicaProbe {
     const entries = isRepeated ? announced : this.#traceProbe.entries(this.#regionId, announcedIndex + 1, index)
     if (entries[0] === undefined) return undefined
     this.#announcedEntries.set(to, entries)
-    const describe = () => describeMessage(message, to, text('causes.raft.announceCommit', { to, index }))
+    const describe = () =>
+      describeMessage(message, to, text('causes.raft.announceCommit', { to: text.node(to), index }))
     const stage = this.#enterForEntries(entries, 'raft.announceCommit', describe)
     if (stage.resumed !== undefined) this.#pausedAnnouncements.set(message.to, [entries[0].index - 1, stage.resumed])
     void stage.resumed?.then(({ kind }) => {
@@ -254,7 +257,7 @@ export class ReplicaProbe {
   #enterUntracedMessage(stage: 'raft.send' | 'raft.receive', message: Message, peer: NodeId): OpenStage | undefined {
     const { type } = message
     if (!this.#traceProbe.isOn || !this.#traceProbe.wantsMessage(type)) return undefined
-    const describe = () => describeMessage(message, peer, text('causes.raft.message', { type, peer }))
+    const describe = () => describeMessage(message, peer, text('causes.raft.message', { type, peer: text.node(peer) }))
     return this.#traceProbe.enterMessage(this.#regionId, stage, describe)
   }
 
@@ -413,15 +416,17 @@ function describeMessage(message: Message, peerId: NodeId, cause: StageDescripti
 }
 
 function sendCause({ type }: Message, to: NodeId) {
-  if (type === 'TimeoutNow') return text('causes.raft.askToLead', { to })
-  return type === 'InstallSnapshot' ? text('causes.raft.sendSnapshot', { to }) : text('causes.raft.send', { to })
+  if (type === 'TimeoutNow') return text('causes.raft.askToLead', { to: text.node(to) })
+  return type === 'InstallSnapshot'
+    ? text('causes.raft.sendSnapshot', { to: text.node(to) })
+    : text('causes.raft.send', { to: text.node(to) })
 }
 
 function receiveCause(message: Message, from: NodeId) {
-  if (message.type === 'TimeoutNow') return text('causes.raft.campaign', { from })
+  if (message.type === 'TimeoutNow') return text('causes.raft.campaign', { from: text.node(from) })
   return message.type === 'AppendEntries'
     ? text('causes.raft.receive', { term: message.prevLogTerm, index: message.prevLogIndex })
-    : text('causes.raft.receiveSnapshot', { from })
+    : text('causes.raft.receiveSnapshot', { from: text.node(from) })
 }
 
 function recordDatum(location: EntryLocation, bytes: Uint8Array): StageDatum {

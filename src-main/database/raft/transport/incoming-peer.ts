@@ -105,9 +105,9 @@ export class IncomingPeer {
 }
 
 function clusterRefusal(hello: PeerHello, own: IncomingPeerOptions): PeerRefusal {
-  const caller = { fromNodeId: hello.fromNodeId, fromClusterId: clusterTagOf(hello) }
+  const caller = { fromNodeId: text.node(hello.fromNodeId), fromClusterId: clusterTagOf(hello) }
   return otherClusterRefusal(
-    text('nodeErrors.helloOfOtherCluster', { ...caller, nodeId: own.nodeId, clusterId: clusterTagOf(own) }),
+    text('nodeErrors.helloOfOtherCluster', { ...caller, nodeId: text.node(own.nodeId), clusterId: clusterTagOf(own) }),
   )
 }
 
@@ -115,9 +115,9 @@ function versionRefusal({ fromNodeId, protocolVersion }: PeerHello, nodeId: numb
   const error = callRefused(
     'INVALID_ARGUMENT',
     text('clusterErrors.otherPeerVersion', {
-      peer: String(fromNodeId),
+      peer: text.node(fromNodeId),
       peerVersion: protocolVersion,
-      node: String(nodeId),
+      node: text.node(nodeId),
       version: PEER_PROTOCOL_VERSION,
     }),
   )
@@ -129,7 +129,14 @@ function checkHello(hello: PeerHello | undefined, nodeId: number): asserts hello
   const refusal = (reason: Text) => new SandboxError('INVALID_ARGUMENT', reason)
   if (hello === undefined) throw refusal(text('nodeErrors.noHello'))
   const { fromNodeId, toNodeId } = hello
-  if (toNodeId !== nodeId) throw refusal(text('nodeErrors.helloForOtherNode', { fromNodeId, toNodeId, nodeId }))
+  if (toNodeId !== nodeId)
+    throw refusal(
+      text('nodeErrors.helloForOtherNode', {
+        fromNodeId: text.node(fromNodeId),
+        toNodeId: text.node(toNodeId),
+        nodeId: text.node(nodeId),
+      }),
+    )
   if (fromNodeId === nodeId || fromNodeId <= 0)
-    throw refusal(text('nodeErrors.helloWithWrongId', { fromNodeId, nodeId }))
+    throw refusal(text('nodeErrors.helloWithWrongId', { fromNodeId, nodeId: text.node(nodeId) }))
 }

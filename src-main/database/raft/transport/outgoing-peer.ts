@@ -113,7 +113,7 @@ export class OutgoingPeer {
       const sentence = text('nodeErrors.raftMessageTooLarge', {
         bytes,
         regionId: message.regionId,
-        toNodeId: hello.toNodeId,
+        toNodeId: text.node(hello.toNodeId),
         maxMessageBytes,
       })
       onWarning(
@@ -192,7 +192,7 @@ export class OutgoingPeer {
     counters.connects += 1
     this.#stream = stream
     this.#connectTimer = clock.setTimer(CONNECT_TIMEOUT_MS, () => {
-      const node = text('nodeErrors.node', { nodeId: hello.toNodeId })
+      const node = text('nodeErrors.node', { nodeId: text.node(hello.toNodeId) })
       this.#onConnectionLost(
         new SandboxError('RPC_UNAVAILABLE', text('clusterErrors.noAnswer', { node, time: CONNECT_TIMEOUT_MS })),
       )

@@ -24,7 +24,7 @@ export async function callPeer<Input extends DescMessage, Output extends DescMes
 ): Promise<MessageShape<Output>> {
   const location = server.serverLocationOf(storeId) ?? validLocation(serverLocation)
   if (stores === undefined || location === undefined) {
-    throw new SandboxError('RPC_UNAVAILABLE', text('rowComparison.noAddress', { store: String(storeId) }))
+    throw new SandboxError('RPC_UNAVAILABLE', text('rowComparison.noAddress', { store: text.node(storeId) }))
   }
   const isOffline = server.stores.get(storeId)?.state === 'STORE_OFFLINE'
   const options = { timeoutMs: isOffline ? OFFLINE_TIMEOUT_MS : timeoutMs, signal }

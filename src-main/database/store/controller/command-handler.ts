@@ -60,7 +60,7 @@ export function requireReplica(command: RegionCommand, context: RegionCommandCon
   const region = context.meta.find(command.regionId)
   if (region !== undefined) return region
   const message = text('storeRequests.noRegionForCommand', {
-    storeId: context.storeId,
+    storeId: text.node(context.storeId),
     regionId: command.regionId,
     type: command.type,
     commandId: command.id,

@@ -44,7 +44,11 @@ function requireChangeableReplica(command: RegionCommand, context: RegionCommand
     throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId, jobId: command.jobId } })
   }
   if (leaderStoreId === context.storeId) return region
-  const message = text('storeRequests.changeNeedsLeader', { storeId: context.storeId, regionId, commandType })
+  const message = text('storeRequests.changeNeedsLeader', {
+    storeId: text.node(context.storeId),
+    regionId,
+    commandType,
+  })
   throw dingoError(Errno.ERAFT_NOTLEADER, message, {
     details: { regionId },
     ...(leaderStoreId !== 0 && { storeId: leaderStoreId }),

@@ -245,7 +245,11 @@ export class RegionController {
     const { storeId, report } = this.#context
     const { id, regionId } = command
     if (command.storeId !== 0 && command.storeId !== storeId) {
-      const reason = text('storeRequests.commandForOtherStore', { id, targetStoreId: command.storeId, storeId })
+      const reason = text('storeRequests.commandForOtherStore', {
+        id,
+        targetStoreId: text.node(command.storeId),
+        storeId: text.node(storeId),
+      })
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, reason, { details: { commandId: id } })
     }
     const finishedCommand = this.#journal.finished.get(id)

@@ -73,7 +73,7 @@ function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, stora
   }
   const ownPeer = peerOn(definition, storeId)
   if (ownPeer === undefined) {
-    throw invalidDefinitionError(regionId, text('storeRequests.notPeer', { storeId }))
+    throw invalidDefinitionError(regionId, text('storeRequests.notPeer', { storeId: text.node(storeId) }))
   }
   if (definition.addedEngine !== undefined && !isAddedEngineName(definition.addedEngine)) {
     throw invalidDefinitionError(regionId, text('addedEngines.invalidName'))
@@ -91,7 +91,11 @@ function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, stora
   const existingReplica = meta.find(regionId)
   if (existingReplica === undefined) meta.regions.checkAddable(regionId, requireValidRange(definition), incarnation)
   else if (existingReplica.state !== 'NEW') {
-    const message = text('storeRequests.existsInState', { regionId, storeId, state: existingReplica.state })
+    const message = text('storeRequests.existsInState', {
+      regionId,
+      storeId: text.node(storeId),
+      state: existingReplica.state,
+    })
     throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
   }
   return ownPeer
@@ -119,7 +123,7 @@ const deleteRegion: RegionCommandHandler = {
     if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) {
       throw dingoError(
         Errno.EREGION_DELETING,
-        text('storeRequests.beingDeleted', { regionId, storeId: context.storeId }),
+        text('storeRequests.beingDeleted', { regionId, storeId: text.node(context.storeId) }),
         { details: { regionId } },
       )
     }
@@ -211,11 +215,16 @@ const transferLeader: RegionCommandHandler<'CMD_TRANSFER_LEADER'> = {
     const regionId = region.id
     if (target === context.storeId || peerOn(region, target) === undefined) {
       const advice = region.peers.length > 1 ? text('storeRequests.chooseOtherPeer') : text('storeRequests.onlyReplica')
-      const message = text('storeRequests.cannotTransfer', { regionId, storeId: context.storeId, target, advice })
+      const message = text('storeRequests.cannotTransfer', {
+        regionId,
+        storeId: text.node(context.storeId),
+        target: text.node(target),
+        advice,
+      })
       throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, target } })
     }
     if (region.leaderStoreId === context.storeId) return
-    const message = text('storeRequests.commandNeedsLeader', { storeId: context.storeId, regionId })
+    const message = text('storeRequests.commandNeedsLeader', { storeId: text.node(context.storeId), regionId })
     throw dingoError(Errno.ERAFT_NOTLEADER, message, {
       details: { regionId },
       ...(region.leaderStoreId !== 0 && { storeId: region.leaderStoreId }),

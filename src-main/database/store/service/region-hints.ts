@@ -49,9 +49,10 @@ function notLeaderErrorWithHints(thrown: unknown, region: Replica, locations: St
   const message =
     leaderLocation === undefined
       ? text('storeErrors.unknownLeader', { region: region.id })
-      : text('storeErrors.otherLeader', {
+      : text('storeErrors.otherLeaderAt', {
           region: region.id,
-          store: `${leaderId} (${formatHostPort(leaderLocation)})`,
+          store: text.node(leaderId),
+          address: formatHostPort(leaderLocation),
         })
   return dingoError(Errno.ERAFT_NOTLEADER, message, {
     cause: thrown,

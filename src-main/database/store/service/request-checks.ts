@@ -7,7 +7,6 @@ import { maxKeyLengthOf } from '#database/engine/cluster-limits'
 import type { ReadMode } from '#database/engine/engine-context'
 import { formatEpoch } from '#database/model/epoch'
 import { isEmptyRange, prefixRange, rangeContains, type KeyRange } from '#database/model/key-range'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import type { Replica, ReplicaStateName } from '#database/model/replica'
 import { rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '#database/rpc/errors/call-errors'
@@ -221,7 +220,7 @@ export function checkKeyInRange(region: Replica, key: Uint8Array): void {
   if (rangeContains(region.range, key)) return
   throw dingoError(
     Errno.EKEY_OUT_OF_RANGE,
-    text('storeErrors.otherRange', { keys: formatStoreKey(key), region: region.id, range: keysText(region.range) }),
+    text('storeErrors.otherRange', { keys: text.key(key), region: region.id, range: keysText(region.range) }),
     { advice: text('advice.lookUp'), details: { regionId: region.id } },
   )
 }
@@ -333,7 +332,7 @@ export function expiresAtMs(clock: Clock, ttlMs: bigint): number | undefined {
 }
 
 /** Formats a range for an error message. The UI recognises keys in this form, and shows table and row names instead. */
-const keysText = ({ start, end }: KeyRange): string => `[${formatStoreKey(start)}, ${formatStoreKey(end)})`
+const keysText = ({ start, end }: KeyRange) => text('storeErrors.range', { start: text.key(start), end: text.key(end) })
 
 const MAX_SHOWN_BYTES = 64
 

@@ -19,7 +19,7 @@ export const en = {
   setNeedsEngineAdvice: 'Omit it, or name an engine such as ./my-engine.ts.',
   invalidSet: '--set is NAME=VALUE, not "{setting}".',
   inFile: '{file}: {message}',
-  noStore: 'The cluster has no store {storeId}. See "status" for its stores.',
+  noStore: 'The cluster has no {store storeId}. See "status" for its stores.',
   invalidStore: '"{given}" is not a store.',
   invalidStoreAdvice: 'Write its name or id, such as S4 or 20004; see "status".',
   noStoreAt: 'No known store announces the address {address}. See "status" for the stores.',

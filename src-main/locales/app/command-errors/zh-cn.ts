@@ -21,7 +21,7 @@ export const zhCN: Texts<typeof en> = {
   setNeedsEngineAdvice: '请省略它，或指定 ./my-engine.ts 这样的引擎。',
   invalidSet: '--set 的格式是 NAME=VALUE，而不是“{setting}”。',
   inFile: '{file}：{message}',
-  noStore: '集群没有 Store {storeId}。请用“status”查看它的 Store。',
+  noStore: '集群没有 {Store storeId}。请用“status”查看它的 Store。',
   invalidStore: '“{given}”不是 Store。',
   invalidStoreAdvice: '请写出名称或 ID，例如 S4 或 20004；参见“status”。',
   noStoreAt: '没有已知的 Store 公布地址 {address}。请用“status”查看各 Store。',

@@ -35,13 +35,13 @@ export const en = {
   forceChange: 'Force the change only if the program that owns the region can cope with it.',
   forceTransfer: 'Force the transfer: requests in flight may then fail, and clients repeat them.',
   finishMove:
-    'Once store {to} has its replica, remove the one on store {from} to finish the move. That checks the rows first.',
+    'Once {store to} has its replica, remove the one on {store from} to finish the move. That checks the rows first.',
   moveAfterSnapshot:
     'The store was asked for a snapshot, which compacts the log. Look for errors in its log file, and try again.',
   writeBeforeMove:
     'Write one row of this region, and try again. If no other client is changing a row, you can put it with the value that it has.',
-  readStoreLog: 'Look for the cause in the log file of store {store} before you try again.',
-  removeLacking: 'Remove the replica on store {store} first: while it leads, reads miss rows.',
+  readStoreLog: 'Look for the cause in the log file of {store store} before you try again.',
+  removeLacking: 'Remove the replica on {store store} first: while it leads, reads miss rows.',
   forceUnchecked: 'Try again when its stores answer and writes pause, or force the change without the check.',
   compareRows: 'Check it with "dingo-sandbox region compare {region} --rows".',
   startOrOtherStore: 'Start it, or choose another store.',
@@ -127,7 +127,7 @@ export const en = {
   soonOrOther: 'Try again soon, or ask another replica.',
   lookUp: 'Look up the region again.',
   laterTimestamp: 'Read at a later timestamp.',
-  askCoordinator: 'Ask coordinator {coordinator} at {address}.',
+  askCoordinator: 'Ask {coordinator coordinator} at {address}.',
   closePrograms: 'Close other programs, or raise the limit of open files (ulimit -n).',
   trySshInTerminal: 'Try the same host with ssh in a terminal. It must connect without asking for a password.',
   raiseFileLimit: 'Raise the limit for open files (ulimit -n), then restart the program.',

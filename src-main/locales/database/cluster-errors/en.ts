@@ -9,7 +9,7 @@ export const en = {
   wasStopped: 'it was stopped',
   closed: 'The cluster is closed.',
 
-  noNode: 'The cluster has no node {node}. Its nodes are {nodes}.',
+  noNode: 'The cluster has no {node node}. Its nodes are {nodes}.',
   notResumed: '{node} cannot be resumed while it is {state}.',
   notAsked: '{node} cannot answer while it is {state}.',
   notStarted: '{node} cannot be started while it is {state}.',
@@ -34,11 +34,11 @@ export const en = {
   storeInUse: '{store} has replicas of {regions}.',
   regions: '{count} region | {count} regions',
   otherPeerVersion:
-    'Node {peer} speaks version {peerVersion} of the protocol between nodes, but node {node} speaks version {version}: run the same version of the program on all nodes.',
+    '{Node peer} speaks version {peerVersion} of the protocol between nodes, but {node node} speaks version {version}: run the same version of the program on all nodes.',
   linkToItself: 'A node has no link to itself.',
 
-  portTaken: 'Port {wanted} is taken. Node {node} uses {chosen} as its server port instead.',
-  raftPortTaken: 'Port {wanted} is taken. Node {node} uses {chosen} as its Raft port instead.',
+  portTaken: 'Port {wanted} is taken. {Node node} uses {chosen} as its server port instead.',
+  raftPortTaken: 'Port {wanted} is taken. {Node node} uses {chosen} as its Raft port instead.',
   localOnly:
     'Other machines can no longer connect to the cluster: it listens on 127.0.0.1, because no other address was given.',
   wrongPort: 'The base port cannot be {port}.',

@@ -11,7 +11,7 @@ export const zhCN: Texts<typeof en> = {
   wasStopped: '已被停止',
   closed: '集群已关闭。',
 
-  noNode: '集群中没有节点 {node}。现有节点：{nodes}。',
+  noNode: '集群中没有{节点 node}。现有节点：{nodes}。',
   notResumed: '{node} 处于 {state} 状态，不能恢复运行。',
   notAsked: '{node} 处于 {state} 状态，不能应答。',
   notStarted: '{node} 处于 {state} 状态，不能启动。',
@@ -36,11 +36,11 @@ export const zhCN: Texts<typeof en> = {
   storeInUse: '{store} 上还有 {regions} 的副本。',
   regions: '{count} 个 Region',
   otherPeerVersion:
-    '节点 {peer} 使用的节点间协议版本是 {peerVersion}，而节点 {node} 是 {version}：请在所有节点上运行相同版本的程序。',
+    '{节点 peer} 使用的节点间协议版本是 {peerVersion}，而{节点 node} 是 {version}：请在所有节点上运行相同版本的程序。',
   linkToItself: '节点与自身之间没有链路。',
 
-  portTaken: '端口 {wanted} 已被占用。节点 {node} 改用 {chosen} 作为服务端口。',
-  raftPortTaken: '端口 {wanted} 已被占用。节点 {node} 改用 {chosen} 作为 Raft 端口。',
+  portTaken: '端口 {wanted} 已被占用。{节点 node} 改用 {chosen} 作为服务端口。',
+  raftPortTaken: '端口 {wanted} 已被占用。{节点 node} 改用 {chosen} 作为 Raft 端口。',
   localOnly: '其他机器不能再连接此集群：没有指定其他地址，因此它只在 127.0.0.1 上监听。',
   wrongPort: '起始端口不能是 {port}。',
   wrongHost: '无法通过地址 "{host}" 访问节点。',

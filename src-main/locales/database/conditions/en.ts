@@ -2,7 +2,7 @@
 export const en = {
   seenSince: 'Seen since {time}.',
   seenAt: 'Seen at {time}; the cluster does not report when it began.',
-  reason: 'Store {store} reports: “{reason}”.',
+  reason: '{Store store} reports: “{reason}”.',
   nodeReason: '{node} reports: “{reason}”',
   'node-damaged': {
     title: '{nodes} has damaged files | {nodes} have damaged files',
@@ -108,11 +108,11 @@ export const en = {
     advice: 'Check the disk. Then delete the folder with the old files to clear this warning.',
   },
   readOnly: {
-    disk: 'The whole cluster refuses writes, because store {stores} is short of disk space | The whole cluster refuses writes, because stores {stores} are short of disk space',
+    disk: 'The whole cluster refuses writes, because {store stores} is short of disk space | The whole cluster refuses writes, because {stores stores} are short of disk space',
     memory:
-      'The whole cluster refuses writes, because store {stores} is short of memory | The whole cluster refuses writes, because stores {stores} are short of memory',
+      'The whole cluster refuses writes, because {store stores} is short of memory | The whole cluster refuses writes, because {stores stores} are short of memory',
     other:
-      'The whole cluster refuses writes because of store {stores} | The whole cluster refuses writes because of stores {stores}',
+      'The whole cluster refuses writes because of {store stores} | The whole cluster refuses writes because of {stores stores}',
     unknown: 'The whole cluster refuses writes',
     effect: 'Reads still work.',
     reason: 'The coordinators report: “{reason}”.',
@@ -177,9 +177,9 @@ export const en = {
     overdue: 'Job {job} ({name}) of region {region} has not ended after {minutes} minutes',
     effect: 'Until it ends, it can block splits, merges and moves of the region.',
     others: '{count} more job is stuck. | {count} more jobs are stuck.',
-    removeCause: 'Look for the cause in the log of store {store}.',
-    startStore: 'Start store {store}, which the job waits for.',
-    leftStore: 'The job waits for store {store}, which was drained or removed.',
+    removeCause: 'Look for the cause in the log of {store store}.',
+    startStore: 'Start {store store}, which the job waits for.',
+    leftStore: 'The job waits for {store store}, which was drained or removed.',
     noCancel: 'No command can cancel this job. It continues when the cause is removed.',
     readLogs: "Check in the logs of the region's stores whether the job is making progress.",
     cancel: 'If the job cannot succeed, run "{command}".',

@@ -4,9 +4,9 @@ export const en = {
   startedTwice: 'A CoordinatorNode can start only once. Create a new one.',
   invalidHeartbeat:
     'A heartbeat needs the id of the store, below 2^32, and host and port of its server and Raft addresses.',
-  storeRemoved: 'Store {storeId} was removed. Restart it to add it again.',
-  noStore: 'The cluster has no store {storeId}. Create it, or register it with the keyring {openKeyring}.',
-  wrongKeyring: 'Wrong keyring for store {storeId}.',
+  storeRemoved: '{Store storeId} was removed. Restart it to add it again.',
+  noStore: 'The cluster has no {store storeId}. Create it, or register it with the keyring {openKeyring}.',
+  wrongKeyring: 'Wrong keyring for {store storeId}.',
   valueDecreases:
     'The next value of table {tableId} is {currentValue}. Set it to a greater value, or force the change to {nextValue}.',
   invalidStep: 'The {field} is {value}. Use 1 to {max}.',
@@ -39,7 +39,7 @@ export const en = {
   noPartitionId: 'A partition needs a positive id.',
   noPartitionRange: 'A partition needs a start key and an end key.',
   tablePartitionIds: 'The ids of the partitions must be consecutive, as GenerateTableIds returns them.',
-  storeInUse: 'Store {storeId} is in use. Set it to STORE_OUT with UpdateStore and remove its regions first.',
+  storeInUse: '{Store storeId} is in use. Set it to STORE_OUT with UpdateStore and remove its regions first.',
   metricsNeedStore: 'A request for the metrics of a region on a store also needs the id of the store.',
   noIndexNamed: 'The request names no index.',
   otherSchema: 'The index {id} is not in the schema {schemaId}, but in {actualSchemaId}.',

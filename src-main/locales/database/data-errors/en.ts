@@ -13,9 +13,9 @@ export const en = {
   regionList: 'region {ids} | regions {ids}',
   outdated: {
     asking: 'It has not compared {groups} with the other nodes yet.',
-    silent: 'For {groups}, it needs an answer from node {nodes}.',
+    silent: 'For {groups}, it needs an answer from {node nodes}.',
     rejoining: 'For {groups}, it must reach the other nodes, so that they elect a leader without it.',
-    minority: 'For {groups}, later writes are on node {nodes}, but the nodes with current data are no majority.',
+    minority: 'For {groups}, later writes are on {node nodes}, but the nodes with current data are no majority.',
     kept: 'No node had newer data for {groups}. If there were writes after this copy was made, they are lost.',
   },
   diverged:
@@ -49,7 +49,7 @@ export const en = {
     'The Raft node of region {region} has not applied any entry yet. Open it with its initial members again.',
   coreStopped: 'The Raft core of region {region} has stopped: {reason}',
   droppedMessage:
-    'Region {region} has dropped a message of type {type} from node {node}, because it breaks the rules of Raft. Check that the sender belongs to the cluster and has its own folder.',
+    'Region {region} has dropped a message of type {type} from {node node}, because it breaks the rules of Raft. Check that the sender belongs to the cluster and has its own folder.',
   longCommand: 'The write has {bytes} bytes, but a log entry can have at most {most}. Split it.',
   stopped: 'The replica is stopped.',
   noReplica: 'This store has no replica of region {region}.',
@@ -62,7 +62,7 @@ export const en = {
   usedIdsFailed: 'The coordinator cannot use {file}, which keeps it from reusing ids after a restore: {reason}',
   startRecordFailed: 'The node cannot use {file}, without which it does not notice a restore of its folder: {reason}',
   foreignFolder:
-    '{directory} belongs to node {ownerNode} of cluster {ownerCluster}, but this is node {node} of cluster {cluster}.',
+    '{directory} belongs to {node ownerNode} of cluster {ownerCluster}, but this is {node node} of cluster {cluster}.',
   coordinatorLost:
     'The data of this coordinator is lost. The other coordinators are not a majority, so they cannot restore it.',
   replicaLost:

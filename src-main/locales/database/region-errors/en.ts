@@ -1,7 +1,7 @@
 /** Errors about regions, their replicas, and the jobs that change them. */
 export const en = {
   noRegion: 'The cluster has no region {region}.',
-  noStore: 'The cluster has no store {store}.',
+  noStore: 'The cluster has no {store store}.',
   readOnly: 'The cluster is read-only ({reason}).',
   noReason: 'no reason given',
   tooManyRecords: 'The transaction records in this range exceed {size} MiB. Ask for a smaller range.',
@@ -12,10 +12,10 @@ export const en = {
   beingMerged: 'Regions {first} and {second} are being merged by job {job}.',
   notNow: 'Region {region} cannot be changed now: {reason}.',
   state: 'it is {state}',
-  offline: 'store {store} is offline',
-  noVoter: 'its replica on store {store} is not a voter',
-  notNormal: 'store {store} has not reported its replica as NORMAL',
-  receiving: 'store {store} is still receiving a snapshot',
+  offline: '{store store} is offline',
+  noVoter: 'its replica on {store store} is not a voter',
+  notNormal: '{store store} has not reported its replica as NORMAL',
+  receiving: '{store store} is still receiving a snapshot',
   noLeader: 'no running store has reported that it leads it',
 
   owner: {
@@ -39,62 +39,62 @@ export const en = {
   otherPartition: 'they belong to different partitions',
   otherStores: 'their replicas are on different stores',
   notNeighbours: 'they are not neighbours',
-  notFrozen: 'Store {store} did not freeze region {region} within {seconds} s.',
+  notFrozen: '{Store store} did not freeze region {region} within {seconds} s.',
 
-  notTaken: 'Store {store} cannot take a replica of region {region}: {reason}.',
+  notTaken: '{Store store} cannot take a replica of region {region}: {reason}.',
   isOffline: 'it is offline',
   isLeaving: 'it is leaving the cluster',
   stillDeleting: 'it is still deleting an earlier one',
   oneReplicaAtATime:
     'A job can add one replica, remove one, or both. This one would add {added} and remove {removed} of region {region}.',
   notReplicated: 'Region {region} uses the engine {engine}, which does not replicate.',
-  oldSnapshot: "The snapshot of region {region} on store {store} is older than the region's last split or merge.",
+  oldSnapshot: "The snapshot of region {region} on {store store} is older than the region's last split or merge.",
   noMajority: 'Region {region} would have {replicas}, but only {online} on running stores.',
   incompleteCopy:
-    'A new replica of region {region} could lack rows, so nothing was changed. The region was split or merged, but its log on store {store} still begins at index 1. As the leader, that store would send only that log, without the rows that the region inherited.',
+    'A new replica of region {region} could lack rows, so nothing was changed. The region was split or merged, but its log on {store store} still begins at index 1. As the leader, that store would send only that log, without the rows that the region inherited.',
   copyNotChecked: 'Cannot check that a new replica of region {region} would get all rows, so nothing was changed.',
   neverWritten:
     'A new replica of region {region} would lack rows, so nothing was changed. DingoDB copies no rows of a region that has had no write since a split created it.',
   couldLoseRows: 'Region {region} was not changed, because it could lose rows.',
   refusedUnchecked: 'Region {region} was not changed, because the rows of its replicas could not be checked.',
   noWorkingMajority:
-    'Region {region} would lose its majority, because its replica on store {store} is missing or does not answer its leader.',
-  replicaMissing: 'Store {store} has no replica of region {region}, although it is a member.',
+    'Region {region} would lose its majority, because its replica on {store store} is missing or does not answer its leader.',
+  replicaMissing: '{Store store} has no replica of region {region}, although it is a member.',
   removalExpires: 'Once the store has any replica again, DingoDB can no longer change the members of that region.',
   removeMissing: 'Remove it from the region first.',
-  deletionWaits: 'Store {store} is down, so job {job} deletes its old replica when it returns.',
+  deletionWaits: '{Store store} is down, so job {job} deletes its old replica when it returns.',
   deletionBlocks:
     'Until then, DingoDB refuses other changes of the region. If the store is lost for good, run "dingo-sandbox jobs cancel {job} --force".',
   rowsNotChecked: 'The rows of region {region} were not checked.',
   newReplicaNotChecked:
-    'The new replica of region {region} on store {to} was not checked, and could lack rows. All old replicas stay.',
+    'The new replica of region {region} on {store to} was not checked, and could lack rows. All old replicas stay.',
   badCopy: {
     beingRemoved: 'The change cannot be cancelled now: its new replica differs from the others, and is being removed.',
     removed:
-      'The new replica of region {region} on store {to} did not get the same rows as the others, so it was removed again. All old replicas stay.',
+      'The new replica of region {region} on {store to} did not get the same rows as the others, so it was removed again. All old replicas stay.',
     stays:
-      'The new replica of region {region} on store {to} did not get the same rows as the others, and its removal has not finished.',
+      'The new replica of region {region} on {store to} did not get the same rows as the others, and its removal has not finished.',
   },
   noEffect:
     'Job {job} has ended, but the coordinators do not show its change of region {region}. Check the region before you try again.',
-  newLeaderHangs: 'Store {store} cannot lead region {region}, because its disk hangs. Choose another store.',
+  newLeaderHangs: '{Store store} cannot lead region {region}, because its disk hangs. Choose another store.',
   oldLeaderDown:
-    'The transfer of region {region} was cancelled, because store {store}, which led it, no longer answers. The other stores elect a leader; look at the region again.',
-  newLeaderDown: 'Store {store} cannot lead region {region}, because it does not answer.',
+    'The transfer of region {region} was cancelled, because {store store}, which led it, no longer answers. The other stores elect a leader; look at the region again.',
+  newLeaderDown: '{Store store} cannot lead region {region}, because it does not answer.',
   replicas: '{count} replica | {count} replicas',
-  newReplicaLost: 'Store {store} has lost the new replica.',
-  offlineBeforeData: 'Store {store} went offline before the new replica had its data.',
+  newReplicaLost: '{Store store} has lost the new replica.',
+  offlineBeforeData: '{Store store} went offline before the new replica had its data.',
   tooFewStores:
     'The region needs {stores}, but only {candidates} can take a replica (NORMAL, IN, with the right type and tag).',
   stores: '{count} store | {count} stores',
   stillDeleted: 'Region {region} still has a replica on a store.',
 
   notTransferred: 'Cannot transfer the leadership of region {region}: it is {state}, not REGION_NORMAL.',
-  noReplica: 'Store {store} has no replica of region {region}.',
-  leadsAlready: 'Store {store} already leads region {region}.',
-  learner: 'The replica of region {region} on store {store} is a learner, which cannot lead.',
-  cannotLead: 'Store {store} is not NORMAL, so it cannot lead.',
-  installing: 'Store {store} is still receiving a snapshot of region {region}.',
+  noReplica: '{Store store} has no replica of region {region}.',
+  leadsAlready: '{Store store} already leads region {region}.',
+  learner: 'The replica of region {region} on {store store} is a learner, which cannot lead.',
+  cannotLead: '{Store store} is not NORMAL, so it cannot lead.',
+  installing: '{Store store} is still receiving a snapshot of region {region}.',
   unknownLeader: 'Region {region} has no known leader yet.',
 
   notCancelled: 'Job {job} ({name}) cannot be cancelled: {reason}.',
@@ -154,11 +154,11 @@ export const en = {
   },
   halfMoved: {
     mayAdd:
-      'The move has stopped: region {region} keeps its replica on store {from}, and may still get one on store {to}. A new replica could lack rows.',
+      'The move has stopped: region {region} keeps its replica on {store from}, and may still get one on {store to}. A new replica could lack rows.',
     adding:
-      'The move has stopped halfway: job {job} is still adding a replica of region {region} on store {to}, but the one on store {from} stays. The new replica could lack rows.',
+      'The move has stopped halfway: job {job} is still adding a replica of region {region} on {store to}, but the one on {store from} stays. The new replica could lack rows.',
     added:
-      'The move has stopped halfway: region {region} has its new replica on store {to}, but the one on store {from} has not been removed.',
+      'The move has stopped halfway: region {region} has its new replica on {store to}, but the one on {store from} has not been removed.',
   },
   changeFailed: 'Region {region} was not changed: job {job} failed.',
   changeCancelled: 'Region {region} was not changed: job {job} was cancelled.',
@@ -175,20 +175,20 @@ export const en = {
   unfinishedAfter: '{progress} after {time} ms.',
   notCreated: 'Region {region} cannot be created: {reason}',
   notReady: 'Region {region} is not ready yet: {reason}',
-  refusedCreation: 'store {store} refused to create it {times} ({errno}): {reason}',
+  refusedCreation: '{store store} refused to create it {times} ({errno}): {reason}',
   times: 'once | {count} times',
   settingRefused: 'The coordinators do not accept {name}={value}.',
   noMiddle: 'Region {region} has no middle, because it has fewer than two keys.',
 
   noSuchJob: 'The coordinators have no job {job}. It never existed, or ended long ago.',
-  noNode: 'The cluster has no node {node}, or does not know its address.',
+  noNode: 'The cluster has no {node node}, or does not know its address.',
   otherKey: 'Region {region} does not contain this key.',
   noEntry: 'The log of region {region} has no such entry.',
   refuses:
-    'Store {store} does not accept a command. The coordinator keeps trying. | Store {store} does not accept {count} commands. The coordinator keeps trying.',
+    '{Store store} does not accept a command. The coordinator keeps trying. | {Store store} does not accept {count} commands. The coordinator keeps trying.',
   jobEnded: 'Job {job} has ended with the status {status}.',
-  neverStarted: 'Store {store} has no address: it has never started.',
+  neverStarted: '{Store store} has no address: it has never started.',
   tooManyFiles:
     'No more regions can be created: this process has {count} of at most {limit} files and sockets open. Raise the limit (ulimit -n) and restart it.',
-  storeSilent: 'Store {store} does not answer.',
+  storeSilent: '{Store store} does not answer.',
 } as const

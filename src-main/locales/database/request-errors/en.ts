@@ -38,7 +38,7 @@ export const en = {
   lastAnswer: 'The last answer was: {reason}',
   leaderNotReached:
     'The coordinators name {address} as their leader, but it does not answer. It may have just stopped, or be out of reach from here.',
-  otherAddress: '{address} leads to the node {node}.',
+  otherAddress: '{address} leads to the {node node}.',
 
   timedOut: '{what} timed out after {time} ms.',
   wasCancelled: '{what} was cancelled.',
@@ -101,7 +101,7 @@ export const en = {
   nothingWritten: 'Nothing was written.',
   transactionEnded: 'The transaction is {state} already.',
 
-  linkToNodeDisconnected: 'the link to node {node} is disconnected',
+  linkToNodeDisconnected: 'the link to {node node} is disconnected',
   clusterLost: 'the connection to {name} is lost',
   noRegionLeader: 'Region {region} has no leader that can be reached.',
   findingRegion: 'Finding the region of key {key}',

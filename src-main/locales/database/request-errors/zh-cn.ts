@@ -38,7 +38,7 @@ export const zhCN: Texts<typeof en> = {
   noCoordinatorLeader: 'Coordinator 没有 leader。',
   lastAnswer: '最后的应答是：{reason}',
   leaderNotReached: 'Coordinator 称 {address} 是它们的 leader，但它没有响应。它可能刚刚停止，也可能从本机无法访问。',
-  otherAddress: '{address} 指向节点 {node}。',
+  otherAddress: '{address} 指向{节点 node}。',
 
   timedOut: '超时（{time} ms）：{what}。',
   wasCancelled: '已取消：{what}。',
@@ -89,7 +89,7 @@ export const zhCN: Texts<typeof en> = {
   nothingWritten: '没有写入任何数据。',
   transactionEnded: '该事务已经是 {state} 状态。',
 
-  linkToNodeDisconnected: '到节点 {node} 的链路已断开',
+  linkToNodeDisconnected: '到{节点 node} 的链路已断开',
   clusterLost: '与 {name} 的连接已断开',
   noRegionLeader: 'Region {region} 没有可连接的 Leader。',
   findingRegion: '查找 key {key} 所属的 Region',

@@ -2,7 +2,7 @@
 export const en = {
   outOfOrder:
     'The raw engine has returned the keys of the column family {family} out of order. Test it with “engine test”.',
-  noAddress: 'The address of store {store} is not known yet.',
+  noAddress: 'The address of {store store} is not known yet.',
   keyMoved: 'Region {region} no longer has this key.',
   noSnapshot: 'This replica of region {region} has no snapshot at log entry {index}.',
   noResult:
@@ -55,13 +55,13 @@ export const en = {
     equal:
       '{stores} each had {count} stored version at log entry {index}. | {stores} each had {count} stored versions at log entry {index}.',
     differ: 'The replicas of region {region} have different rows.',
-    lacks: 'Store {store} lacks rows: the count found {size} there, and {otherSize} on store {other}.',
+    lacks: '{Store store} lacks rows: the count found {size} there, and {otherSize} on {store other}.',
     size: '{count} stored version ({bytes} bytes) | {count} stored versions ({bytes} bytes)',
     notChecked: 'Not checked. {reason}',
     unsettled: 'The numbers did not settle, because writes keep arriving or a replica is catching up.',
     noLeader: 'None of the counted replicas leads the region.',
-    down: 'Store {store} was not counted, because it is down.',
-    failed: 'Store {store} was not counted: {reason}',
+    down: '{Store store} was not counted, because it is down.',
+    failed: '{Store store} was not counted: {reason}',
     noNumbers: 'Its answer has no numbers.',
   },
   read: {

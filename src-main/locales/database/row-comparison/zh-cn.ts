@@ -3,7 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   outOfOrder: '底层引擎返回的列族 {family} 的 key 顺序有误。请用“engine test”测试它。',
-  noAddress: '尚不知道 Store {store} 的地址。',
+  noAddress: '尚不知道 {Store store} 的地址。',
   keyMoved: '此 key 已不属于 Region {region}。',
   noSnapshot: 'Region {region} 的这个副本没有日志条目 {index} 处的快照。',
   noResult: 'Store 对一致性检查的应答中没有该 key 的结果。请在所有节点上运行本程序的同一版本。',
@@ -47,13 +47,13 @@ export const zhCN: Texts<typeof en> = {
     onlyNumbers: '只对比了已存储的版本数和字节数，因为 DingoDB 不能对比行的内容。',
     equal: '在日志条目 {index} 处，{stores} 各有 {count} 个已存储的版本。',
     differ: 'Region {region} 的各副本的行不一致。',
-    lacks: 'Store {store} 缺少行：在它上面统计到 {size}，而 Store {other} 上有 {otherSize}。',
+    lacks: '{Store store} 缺少行：在它上面统计到 {size}，而 {Store other} 上有 {otherSize}。',
     size: '{count} 个已存储的版本（{bytes} 字节）',
     notChecked: '未检查。{reason}',
     unsettled: '写入持续不断，或有副本正在追赶日志，因此数量没有稳定下来。',
     noLeader: '已统计的副本都不是该 Region 的 leader。',
-    down: 'Store {store} 已停机，因此未统计。',
-    failed: 'Store {store} 未统计：{reason}',
+    down: '{Store store} 已停机，因此未统计。',
+    failed: '{Store store} 未统计：{reason}',
     noNumbers: '它的应答中没有数量。',
   },
   read: {

@@ -1,6 +1,7 @@
 /** Why a store or a coordinator refuses a request. */
 export const en = {
-  otherLeader: 'This store does not lead region {region}. Ask store {store}.',
+  otherLeader: 'This store does not lead region {region}. Ask {store store}.',
+  otherLeaderAt: 'This store does not lead region {region}. Ask {store store} ({address}).',
   unknownLeader: 'This store does not lead region {region}, and does not know its leader yet.',
   exists: 'This store already has a replica of region {region}, or one is being added or removed.',
   versionsRemoved: 'Reads at timestamp {timestamp} are not possible: old versions are removed up to {safePoint}.',
@@ -23,6 +24,7 @@ export const en = {
   longAnswer: 'The answer would have {bytes} bytes of values, but the limit is {most}. Ask for fewer keys.',
   longWrite: 'The write has {bytes} bytes of keys and values, but this store accepts at most {most}. Split it.',
   state: 'Region {region} is {state} on this store and accepts no requests.',
+  range: '[{start}, {end})',
   otherRange: '{keys} is not in region {region}, which has {range}.',
   otherEpoch: 'Region {region} has the epoch {epoch}, but the request has {given}.',
   readOnly: 'The cluster is read-only. Free disk space or end the read-only state, then try again.',
@@ -44,7 +46,7 @@ export const en = {
   noTransactions:
     'Region {region} has raw pairs, which transactions would not see. Use the Kv methods, or keys that begin with t or x.',
   coordinator: 'This coordinator is not the leader.',
-  notTransferred: 'Store {store} has not taken over the leadership of region {region}.',
+  notTransferred: '{Store store} has not taken over the leadership of region {region}.',
   noTimestamp: 'The coordinators returned no usable timestamp within {time} ms: {reason}.',
   missingKey: 'A key does not exist, but a value was expected. Nothing was set.',
   stopping: 'the store is stopping',

@@ -2,7 +2,8 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  otherLeader: '此 Store 不是 Region {region} 的 leader。请向 Store {store} 发送请求。',
+  otherLeader: '此 Store 不是 Region {region} 的 leader。请向 {Store store} 发送请求。',
+  otherLeaderAt: '此 Store 不是 Region {region} 的 leader。请向 {Store store} ({address}) 发送请求。',
   unknownLeader: '此 Store 不是 Region {region} 的 leader，并且还不知道谁是 leader。',
   exists: '此 Store 上已有 Region {region} 的副本，或正在添加或移除副本。',
   versionsRemoved: '不能在时间戳 {timestamp} 处读取：截至 {safePoint} 的旧版本已被清除。',
@@ -21,6 +22,7 @@ export const zhCN: Texts<typeof en> = {
   longAnswer: '应答中的值将有 {bytes} 字节，而上限是 {most} 字节。请减少请求的 key。',
   longWrite: '此写入的 key 和值共 {bytes} 字节，而此 Store 最多接受 {most} 字节。请拆分它。',
   state: 'Region {region} 在此 Store 上的状态是 {state}，不接受请求。',
+  range: '[{start}, {end})',
   otherRange: '{keys} 不在 Region {region} 中，它的范围是 {range}。',
   otherEpoch: 'Region {region} 的 epoch 是 {epoch}，而请求中是 {given}。',
   readOnly: '集群处于只读状态。请腾出磁盘空间或结束只读状态，然后重试。',
@@ -40,7 +42,7 @@ export const zhCN: Texts<typeof en> = {
   onlyTransactions: 'Region {region} 中是事务的行，它们看不到 {method} 写入的内容。请使用 Txn 方法。',
   noTransactions: 'Region {region} 中是普通键值对，事务看不到它们。请使用 Kv 方法，或以 t 或 x 开头的 key。',
   coordinator: '此 Coordinator 不是 leader。',
-  notTransferred: 'Store {store} 没有接管 Region {region} 的 leader 身份。',
+  notTransferred: '{Store store} 没有接管 Region {region} 的 leader 身份。',
   noTimestamp: 'Coordinator 在 {time} ms 内没有返回可用的时间戳：{reason}。',
   missingKey: '有一个 key 不存在，但预期它有值。没有写入任何数据。',
   stopping: 'Store 正在停止',

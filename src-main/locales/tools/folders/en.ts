@@ -11,7 +11,7 @@ export const en = {
   changed: 'The file {path} has changed since its folder was opened, so the node may be running.',
   connect: 'Connect to the node instead, or stop it and open its folder again.',
   otherCluster: '{one} and {other} belong to different clusters.',
-  sameStore: '{one} and {other} are both folders of store {store}.',
+  sameStore: '{one} and {other} are both folders of {store store}.',
   openOne: 'Open them one at a time.',
   notAbsolute: '{path} is not a full path.',
   notInBrowser: 'A web page cannot read the folders of nodes.',
@@ -51,7 +51,7 @@ export const en = {
   metLock: 'The row {key} has its value from before a transaction that may have committed.',
   mayBeOld: 'All rows in the folders were read, but other replicas may have newer ones.',
   hasMissingRows: 'Rows are missing, and other replicas may have newer ones than those that were read.',
-  rowsFrom: 'The rows come from the folder of store {stores}. | The rows come from the folders of stores {stores}.',
+  rowsFrom: 'The rows come from the folder of {store stores}. | The rows come from the folders of {stores stores}.',
   behindLog:
     'The log of region {ids} has entries that its store had not applied. Their writes are not in these rows. | The logs of regions {ids} have entries that their stores had not applied. Their writes are not in these rows.',
   undecided:

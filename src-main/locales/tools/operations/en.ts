@@ -20,17 +20,17 @@ export const en = {
   mergeAfterSplit: 'Only parts of a region that was split can be merged.',
   fromOrTo: 'A move needs the store that gives up its replica, the one that gets one, or both.',
   replicasAreOn:
-    'The replica of region {region} is on store {stores}. | The replicas of region {region} are on stores {stores}.',
-  onlyReplica: 'Store {store} has the only replica of region {region}.',
+    'The replica of region {region} is on {store stores}. | The replicas of region {region} are on {stores stores}.',
+  onlyReplica: '{Store store} has the only replica of region {region}.',
   addReplicaFirst: 'Add another one first.',
-  hasReplica: 'Store {store} already has a replica of region {region}.',
+  hasReplica: '{Store store} already has a replica of region {region}.',
   noFreeStore: 'No other store is free. Add one first.',
-  freeStores: 'Store {stores} has no replica of it yet. | Stores {stores} have no replica of it yet.',
-  otherRole: 'Node {node} is {role}, but region {region} can only be on {wanted}.',
+  freeStores: '{Store stores} has no replica of it yet. | {Stores stores} have no replica of it yet.',
+  otherRole: '{Node node} is {role}, but region {region} can only be on {wanted}.',
   aNode: { store: 'a store', index: 'an index node', document: 'a document node' },
   nodes: { store: 'stores', index: 'index nodes', document: 'document nodes' },
   leaderNotConfirmed:
-    'The coordinators name store {store} as the leader of region {region}, but the stores do not confirm it.',
+    'The coordinators name {store store} as the leader of region {region}, but the stores do not confirm it.',
   noLeader:
     'Region {region} has had no leader for {time} ms. Check that a majority of its stores run and reach each other.',
   noLocalCluster:
@@ -50,10 +50,10 @@ export const en = {
   noVectorIndex: 'Region {regionId} has no vector index. Only the vector tables of DingoDB have one.',
   noIndexLeader: 'No store leads region {regionId}, and only a leader has an index. Run "doctor".',
   leaderLostInBuild:
-    'During the build, store {store} stopped leading region {regionId}. Check the index with "region show {regionId}".',
+    'During the build, {store store} stopped leading region {regionId}. Check the index with "region show {regionId}".',
   buildTimedOut:
-    'After {seconds} seconds, store {store} has no new index for region {regionId}. It may still be building: see its log, and "region show {regionId}".',
-  drainStuck: 'Store {store} still has {left}, because {obstacle}. To stop: dingo-sandbox drain {word} --undo',
+    'After {seconds} seconds, {store store} has no new index for region {regionId}. It may still be building: see its log, and "region show {regionId}".',
+  drainStuck: '{Store store} still has {left}, because {obstacle}. To stop: dingo-sandbox drain {word} --undo',
   noStoreForReplica:
     'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add',
   unmovableRegions:

@@ -1,15 +1,15 @@
 /** Advice that depends on the state of the cluster. It replaces the standard advice of problems.ts. */
 export const en = {
-  stores: 'store {ids} | stores {ids}',
+  stores: '{store ids} | {stores ids}',
   start: 'Start or resume {stores}, or repair the network.',
-  storeFirst: 'Repair store {store} first, as described above.',
+  storeFirst: 'Repair {store store} first, as described above.',
   coordinatorFirst: 'Repair the disk of the coordinator first, and then check again.',
   mayBeReplaced:
     'No store has region {region}, but the restored coordinators may have missed that another region has its rows. Run "dingo-sandbox doctor" to find out.',
   exportReplaced:
     'If you have the newest folders of the coordinators, put them back. Otherwise save the rows of {table}:\n  1. Copy the folders, while their nodes are stopped.{copy}\n  2. Export from the copies.{export}',
   returned:
-    'Store {store} answers, but the coordinators still call it offline. It may just have returned, so check again. If this stays, check its network.',
+    '{Store store} answers, but the coordinators still call it offline. It may just have returned, so check again. If this stays, check its network.',
   missingFirst: 'A store lacks its replica. Follow the advice for the missing replica first.',
   leaderFirst: 'No replica can be copied or changed while region {region} has no leader. See the advice for that.',
   notReached: 'The replica cannot catch up while its leader does not reach it. Check the network between their stores.',
@@ -18,7 +18,7 @@ export const en = {
   merging:
     'Region {region} is being merged, and a store that has finished the merge has its rows in the neighbouring region. The coordinators have not recorded the end of the merge. Repair their problems first, and look at its job.',
   copies:
-    'No command is needed: store {store} copies the replica by itself, if the stores of the region reach each other. Check their network, and its log.',
+    'No command is needed: {store store} copies the replica by itself, if the stores of the region reach each other. Check their network, and its log.',
   checksRows:
     "After a split, the command may ask you to write one row first. DingoDB's own tool can leave the new replica empty.",
   removeMissing:
@@ -32,12 +32,12 @@ export const en = {
   mayBeDown: 'It may have just stopped, or be out of reach from here. To find out, run: dingo-sandbox doctor',
   moreCommands: 'That is for the first region. "doctor --json" lists the commands for the others, too.',
   left: {
-    empty: 'Store {store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',
-    moving: 'Store {store} was drained or removed. No command is needed: its replicas are replaced on other stores.',
+    empty: '{Store store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',
+    moving: '{Store store} was drained or removed. No command is needed: its replicas are replaced on other stores.',
     noRoom:
-      'Store {store} was drained or removed, and no other store can take its replicas. Add a store with "{command}".',
+      '{Store store} was drained or removed, and no other store can take its replicas. Add a store with "{command}".',
     noLeader:
-      'Store {store} was drained or removed. Its replicas cannot be replaced in regions without a leader: see the advice for these.',
+      '{Store store} was drained or removed. Its replicas cannot be replaced in regions without a leader: see the advice for these.',
   },
   election: {
     connect:

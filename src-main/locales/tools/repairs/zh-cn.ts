@@ -2,16 +2,16 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  stores: 'Store {ids}',
+  stores: '{Store ids}',
   start: '请启动或唤醒 {stores}，或恢复网络。',
-  storeFirst: '请先按上述建议修复 Store {store}。',
+  storeFirst: '请先按上述建议修复 {Store store}。',
   coordinatorFirst: '请先修复 Coordinator 的磁盘，然后再次检查。',
   mayBeReplaced:
     '没有 Store 持有 Region {region}，但恢复后的 Coordinator 可能不知道它的行已在另一个 Region 中。请运行“dingo-sandbox doctor”查明。',
   exportReplaced:
     '如果还有 Coordinator 最新的文件夹，请放回原处。否则请保存 {table} 的行：\n  1. 停止节点，复制文件夹。{copy}\n  2. 从复制出的文件夹导出。{export}',
   returned:
-    'Store {store} 有应答，但 Coordinator 仍认为它离线。它可能刚刚恢复，请再次检查。如果问题依旧，请检查它的网络。',
+    '{Store store} 有应答，但 Coordinator 仍认为它离线。它可能刚刚恢复，请再次检查。如果问题依旧，请检查它的网络。',
   missingFirst: '有 Store 缺少副本。请先按“缺少副本”的建议处理。',
   leaderFirst: 'Region {region} 没有 leader 时，无法复制或变更副本。请参见该问题的建议。',
   notReached: 'leader 联系不上该副本时，它无法追上。请检查两者所在 Store 之间的网络。',
@@ -19,7 +19,7 @@ export const zhCN: Texts<typeof en> = {
   merging:
     'Region {region} 正在合并，已完成合并的 Store 把它的行保存在相邻的 Region 中。Coordinator 尚未记录合并结束。请先解决 Coordinator 的问题，并查看该合并任务。',
   copies:
-    '无需执行命令：只要该 Region 的各 Store 能互相访问，Store {store} 就会自行复制副本。请检查它们的网络和它的日志。',
+    '无需执行命令：只要该 Region 的各 Store 能互相访问，{Store store} 就会自行复制副本。请检查它们的网络和它的日志。',
   checksRows: '分裂之后，该命令可能要求先写入一行。DingoDB 自带的工具可能留下空副本。',
   removeMissing:
     '请立即移除所有缺失的副本，然后重新检查，了解如何添加新副本。该 Store 一旦重新有了任何副本，DingoDB 就可能拒绝移除。请运行“{command}”。',
@@ -32,10 +32,10 @@ export const zhCN: Texts<typeof en> = {
   mayBeDown: '它可能刚刚停止，也可能只是从本机无法访问。要查明原因，请运行：dingo-sandbox doctor',
   moreCommands: '以上针对第一个 Region。“doctor --json”还会列出其余 Region 的命令。',
   left: {
-    empty: 'Store {store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',
-    moving: 'Store {store} 已被排空或移除。无需执行命令：它的副本会在其他 Store 上重建。',
-    noRoom: 'Store {store} 已被排空或移除，且没有其他 Store 能接收它的副本。请用“{command}”添加一个 Store。',
-    noLeader: 'Store {store} 已被排空或移除。没有 leader 的 Region 无法替换它的副本，请参见这些 Region 的建议。',
+    empty: '{Store store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',
+    moving: '{Store store} 已被排空或移除。无需执行命令：它的副本会在其他 Store 上重建。',
+    noRoom: '{Store store} 已被排空或移除，且没有其他 Store 能接收它的副本。请用“{command}”添加一个 Store。',
+    noLeader: '{Store store} 已被排空或移除。没有 leader 的 Region 无法替换它的副本，请参见这些 Region 的建议。',
   },
   election: {
     connect:

@@ -1,6 +1,6 @@
 /** The words of the Stores screen that `store show` prints, too. */
 export const en = {
-  notFound: 'Store {store} is not among the stores that are known without the coordinators.',
+  notFound: '{Store store} is not among the stores that are known without the coordinators.',
   field: {
     id: 'Id',
     address: 'Address for clients',

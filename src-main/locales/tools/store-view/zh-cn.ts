@@ -2,7 +2,7 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  notFound: '没有 Coordinator 时，已知的 Store 中没有 Store {store}。',
+  notFound: '没有 Coordinator 时，已知的 Store 中没有 {Store store}。',
   field: {
     id: 'ID',
     address: '客户端地址',

@@ -1,62 +1,62 @@
 /** Broken rules of a simulated run (docs/reference/simulation.md). */
 export const en = {
   // Of a Raft group. `node` and `peer` are nodes.
-  secondLeader: 'Node {node} leads term {term}, which node {peer} already led.',
-  replacesCommitted: 'Node {node} replaces its log from index {index}, but knows that {committed} is committed.',
+  secondLeader: '{Node node} leads term {term}, which {node peer} already led.',
+  replacesCommitted: '{Node node} replaces its log from index {index}, but knows that {committed} is committed.',
   otherTermCommitted:
-    'Node {node} considers an entry of term {term} committed at index {index}, but term {committed} was committed there.',
+    '{Node node} considers an entry of term {term} committed at index {index}, but term {committed} was committed there.',
   restartsWith:
-    'Node {node} restarts with (term {term}, vote {vote}, commit index {commit}), but (term {durableTerm}, vote {durableVote}, commit index {durableCommit}) was durable.',
-  restartsWithout: 'Node {node} restarts without the durable entry (index {index}, term {term}).',
+    '{Node node} restarts with (term {term}, vote {vote}, commit index {commit}), but (term {durableTerm}, vote {durableVote}, commit index {durableCommit}) was durable.',
+  restartsWithout: '{Node node} restarts without the durable entry (index {index}, term {term}).',
   leaderReplaces:
-    'Node {node} replaces its log from index {index} in term {term}, which it leads; the log ends at {last}.',
-  oldTerm: 'Node {node} enters term {term}, but {durable} is durable.',
-  commitBack: 'Node {node} moves its commit index back from {before} to {index}.',
-  commitsTooMuch: 'Node {node} commits {index}, but its log ends at {last}.',
-  appliesTooMuch: 'Node {node} applies index {index}, but only {committed} is committed.',
+    '{Node node} replaces its log from index {index} in term {term}, which it leads; the log ends at {last}.',
+  oldTerm: '{Node node} enters term {term}, but {durable} is durable.',
+  commitBack: '{Node node} moves its commit index back from {before} to {index}.',
+  commitsTooMuch: '{Node node} commits {index}, but its log ends at {last}.',
+  appliesTooMuch: '{Node node} applies index {index}, but only {committed} is committed.',
   differentEntry:
-    'The entry (index {index}, term {term}) of node {node} differs from the entry of the same index and term in another log.',
+    'The entry (index {index}, term {term}) of {node node} differs from the entry of the same index and term in another log.',
   differentPrevious:
-    'The entry (index {index}, term {term}) of node {node} follows an entry of term {previous}, but in another log one of term {known}.',
-  snapshotNotCommitted: 'Node {node} installed a snapshot up to (index {index}, term {term}), which is not committed.',
-  commitsOtherTerm: 'Node {node} commits the entry (index {index}, term {term}) first, but did not lead that term.',
+    'The entry (index {index}, term {term}) of {node node} follows an entry of term {previous}, but in another log one of term {known}.',
+  snapshotNotCommitted: '{Node node} installed a snapshot up to (index {index}, term {term}), which is not committed.',
+  commitsOtherTerm: '{Node node} commits the entry (index {index}, term {term}) first, but did not lead that term.',
   notOnQuorum:
-    'Node {node} commits the entry (index {index}, term {term}), which is not durable on a quorum. The voters are nodes {voters}.',
-  commitsWithGap: 'Node {node} commits the entry (index {index}, term {term}), but lacks entries before it.',
-  appliesOutOfOrder: 'Node {node} applies (index {index}, term {term}), but the next index is {next}.',
-  appliesOther: 'Node {node} applies (index {index}, term {term}), which is not the committed entry.',
+    '{Node node} commits the entry (index {index}, term {term}), which is not durable on a quorum. The voters are {nodes voters}.',
+  commitsWithGap: '{Node node} commits the entry (index {index}, term {term}), but lacks entries before it.',
+  appliesOutOfOrder: '{Node node} applies (index {index}, term {term}), but the next index is {next}.',
+  appliesOther: '{Node node} applies (index {index}, term {term}), which is not the committed entry.',
   otherResult:
-    'Node {node} applies (index {index}, term {term}) with the result {result}; node {peer} got {peerResult}.',
+    '{Node node} applies (index {index}, term {term}) with the result {result}; {node peer} got {peerResult}.',
   leadsWithout:
-    'Node {node} leads term {leads} without the committed entry (index {index}, term {term}): it holds {held} there.',
+    '{Node node} leads term {leads} without the committed entry (index {index}, term {term}): it holds {held} there.',
   nothing: 'nothing',
   ofTerm: 'term {term}',
-  votesTwice: 'Node {node} votes for {peer} in term {term}, in which it voted for {earlier}.',
+  votesTwice: '{Node node} votes for {peer} in term {term}, in which it voted for {earlier}.',
   voteNotDurable:
-    'Node {node} votes for {peer} in term {term}, but only term {durable} and a vote for {vote} are durable.',
-  termNotDurable: 'Node {node} acknowledges in term {term}, but only term {durable} is durable.',
-  indexNotDurable: 'Node {node} acknowledges index {index}, but only {durable} is durable.',
-  answersUncommitted: 'Node {node} acknowledges (index {index}, term {term}), but it is not committed.',
-  answersOther: 'Node {node} acknowledges (index {index}, term {term}), but another command is committed there.',
-  answersUnapplied: 'Node {node} acknowledges (index {index}, term {term}), but has applied only {applied}.',
+    '{Node node} votes for {peer} in term {term}, but only term {durable} and a vote for {vote} are durable.',
+  termNotDurable: '{Node node} acknowledges in term {term}, but only term {durable} is durable.',
+  indexNotDurable: '{Node node} acknowledges index {index}, but only {durable} is durable.',
+  answersUncommitted: '{Node node} acknowledges (index {index}, term {term}), but it is not committed.',
+  answersOther: '{Node node} acknowledges (index {index}, term {term}), but another command is committed there.',
+  answersUnapplied: '{Node node} acknowledges (index {index}, term {term}), but has applied only {applied}.',
   answersTwice:
-    'Node {node} acknowledges (index {index}, term {term}), which it already acknowledged to another client.',
+    '{Node node} acknowledges (index {index}, term {term}), which it already acknowledged to another client.',
   lateVoter:
-    'Node {node} became a voter when it had only the entries up to index {index}, but {committed} were committed.',
+    '{Node node} became a voter when it had only the entries up to index {index}, but {committed} were committed.',
   // Promises of stores and coordinators.
   earlyCut:
-    'Node {node} cuts the log of region {region} up to index {index}, but its data is durable only up to {durable}.',
+    '{Node node} cuts the log of region {region} up to index {index}, but its data is durable only up to {durable}.',
   twoLeases:
-    'Node {node} holds a lease for region {region} in term {term} for another {ms} ms, but node {other} was elected in term {later}.',
+    '{Node node} holds a lease for region {region} in term {term} for another {ms} ms, but {node other} was elected in term {later}.',
   outsideRange:
-    'Node {node} applies a write of region {region} to the stored key {key}, which is outside the range of this region.',
-  frozenWrite: 'Node {node} applies a write to region {region}, which is frozen for a merge.',
-  frozenRead: 'Node {node} serves a read of region {region}, which is frozen for a merge.',
+    '{Node node} applies a write of region {region} to the stored key {key}, which is outside the range of this region.',
+  frozenWrite: '{Node node} applies a write to region {region}, which is frozen for a merge.',
+  frozenRead: '{Node node} serves a read of region {region}, which is frozen for a merge.',
   oldRead:
-    'Node {node} serves a read of region {region} at index {index}, but {committed} was committed before the read began.',
-  readAfterSplit: 'Node {node} serves a read of region {region} with the range that it had before a split or merge.',
+    '{Node node} serves a read of region {region} at index {index}, but {committed} was committed before the read began.',
+  readAfterSplit: '{Node node} serves a read of region {region} with the range that it had before a split or merge.',
   pastSafePoint:
-    'Node {node} removes versions of region {region} up to timestamp {timestamp}, but the coordinators allow that only up to {allowed}.',
+    '{Node node} removes versions of region {region} up to timestamp {timestamp}, but the coordinators allow that only up to {allowed}.',
   lockPassed:
     'The coordinators let stores remove records up to timestamp {timestamp}, but the lock of transaction {transaction} on key {key} is neither committed nor rolled back.',
   limitFell: 'The coordinators lower {limit} from {before} to {now}.',
@@ -123,33 +123,33 @@ export const en = {
   needlessConflict:
     'The transaction of {start} failed because of a conflict, but no other transaction has written {keys} at that time.',
   failsAlone: 'A transaction that wrote {keys} failed, although there were no faults and no others: {reason}',
-  usedTimestamp: 'The coordinator {address} answers the timestamp {timestamp}, but {used} was already used.',
+  usedTimestamp: 'The {coordinator address} answers the timestamp {timestamp}, but {used} was already used.',
   writesBack: 'A write of {key} got the timestamp {timestamp}, although an earlier write had {before}.',
   unknownVersion:
-    'Store {node} takes {known} for the greatest timestamp in region {region}, but the key {key} has a version of {timestamp}.',
-  served: 'Store {node} must refuse a {what} region {region}, but serves it.',
-  otherRefusal: 'Store {node} must refuse a {what} region {region}, but answers {code}.',
+    '{Store node} takes {known} for the greatest timestamp in region {region}, but the key {key} has a version of {timestamp}.',
+  served: '{Store node} must refuse a {what} region {region}, but serves it.',
+  otherRefusal: '{Store node} must refuse a {what} region {region}, but answers {code}.',
   // Of nodes, data and metadata.
   nodeFailed: '{name} failed: {reason}',
   noReason: 'it gave no reason',
   callFailed: '{method} failed on {address}: {reason}',
   otherMetadata:
-    'Nodes {peer} and {node} have applied the same entries of the metadata, but only one has {difference}.',
+    '{Nodes peer} and {node} have applied the same entries of the metadata, but only one has {difference}.',
   rowsDiffer:
     'A consistency check has found that the replicas of region {region} differ at entry {index}, first at the key {key}.',
-  otherData: 'Nodes {peer} and {node} have applied the same entries of region {region}, but only one has {difference}.',
-  leftover: 'Store {node} still has {what}, which does not belong to any of its regions.',
+  otherData: '{Nodes peer} and {node} have applied the same entries of region {region}, but only one has {difference}.',
+  leftover: '{Store node} still has {what}, which does not belong to any of its regions.',
   garbage:
-    'Store {node} still has an old version of {key} in region {region}, although it has removed all that it could.',
-  partialSnapshot: 'Node {node} keeps {path}, a part of a snapshot that no replica needs.',
+    '{Store node} still has an old version of {key} in region {region}, although it has removed all that it could.',
+  partialSnapshot: '{Node node} keeps {path}, a part of a snapshot that no replica needs.',
   notCollected:
-    'Store {node} has not removed the old versions of region {region} within {seconds} s, although there were no faults.',
+    '{Store node} has not removed the old versions of region {region} within {seconds} s, although there were no faults.',
   lastingLocks: 'The lock of a transaction has not ended within {seconds} s, although there were no faults.',
   overlap: 'Regions {region} and {other} overlap from {key} on.',
   gap: 'No region of table {table} has the keys from {key} on.',
   epochFell: 'The epoch of region {region} fell from {before} to {epoch} on {place}.',
   sameEpoch:
-    'Replicas of region {region} differ in the same epoch: one is {known}, the one on store {node} is {content}.',
+    'Replicas of region {region} differ in the same epoch: one is {known}, the one on {store node} is {content}.',
   // Why a cluster has not recovered.
   notRecovered: 'The cluster did not recover within {seconds} s {when}: since event {since}, {reason}.',
   repaired: 'after all faults were repaired',
@@ -159,15 +159,15 @@ export const en = {
   unfinished: 'the action “{action}” has not ended',
   noCoordinator: 'no coordinator runs',
   openJob: 'the job {job} is open',
-  missing: 'region {region} of store {node} is missing',
-  surplus: 'region {region} of store {node} is left over',
+  missing: 'region {region} of {store node} is missing',
+  surplus: 'region {region} of {store node} is left over',
   notNormal: 'region {region} is not normal',
-  inState: 'region {region} of store {node} is in state {state}',
-  otherDefinition: 'region {region} of store {node} is {definition}, but the coordinators have {known}',
-  dropped: 'region {region} of store {node} was dropped',
+  inState: 'region {region} of {store node} is in state {state}',
+  otherDefinition: 'region {region} of {store node} is {definition}, but the coordinators have {known}',
+  dropped: 'region {region} of {store node} was dropped',
   metadata: 'the metadata',
   region: 'region {region}',
-  notRunning: 'the replica of {name} on node {node} does not run',
+  notRunning: 'the replica of {name} on {node node} does not run',
   noLeader: '{name} has no leader',
-  lagging: 'node {node} has applied {name} only up to index {index}, and others up to {last}',
+  lagging: '{node node} has applied {name} only up to index {index}, and others up to {last}',
 } as const

@@ -67,10 +67,14 @@ async function prepareReplica(client: ClusterClient, store: Store, region: numbe
   const isCompacted = async () => ((await node.raftStatus([region], { signal }))[0]?.raftStatus?.firstIndex ?? 0n) > 1n
   for (let snapshots = 0; !(await isCompacted()); snapshots++) {
     if (snapshots === MAX_SNAPSHOTS) {
-      throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.incompleteCopy', { region, store: store.id }), {
-        advice: text('advice.moveAfterSnapshot'),
-        details,
-      })
+      throw new SandboxError(
+        'CLIENT_UNSAFE_MOVE',
+        text('regionErrors.incompleteCopy', { region, store: text.node(store.id) }),
+        {
+          advice: text('advice.moveAfterSnapshot'),
+          details,
+        },
+      )
     }
     await node.saveSnapshot(region, { signal })
     await client.clock.sleep(SNAPSHOT_PAUSE_MS, signal)

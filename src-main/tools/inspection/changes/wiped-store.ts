@@ -52,7 +52,7 @@ export async function requireNoLostMembership(
   if (region === undefined) return
   throw new SandboxError(
     'CLIENT_UNSAFE_MOVE',
-    [text('regionErrors.replicaMissing', { region, store: store.id }), text('regionErrors.removalExpires')],
+    [text('regionErrors.replicaMissing', { region, store: text.node(store.id) }), text('regionErrors.removalExpires')],
     { advice: text('regionErrors.removeMissing'), details: { regionId: region, storeToRemove: store.id } },
   )
 }

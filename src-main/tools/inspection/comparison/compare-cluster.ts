@@ -373,7 +373,7 @@ async function runPass(
             .flatMap((id) => regions.get(id)?.entry ?? [])
             .find((entry) => !isIncomplete(entry))
           if (unseen !== undefined)
-            gaps.push(text('overview.checks.noReplicaState', { store: String(storeId), region: String(unseen.id) }))
+            gaps.push(text('overview.checks.noReplicaState', { store: text.node(storeId), region: String(unseen.id) }))
           const node = client.inspection.node(formatLocation(store.serverLocation))
           const options = { withCounts, timeoutMs: CALL_TIMEOUT_MS, signal }
           const indexes = await compareIndexes(node, ledBy.get(storeId) ?? [], maps, options)

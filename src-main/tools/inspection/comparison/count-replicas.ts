@@ -87,7 +87,7 @@ export async function countReplicas(
       samplesByStore.delete(store)
       if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) missingStoreIds.push(store.id)
       notChecked.push(
-        text('rowComparison.count.failed', { store: store.id, reason: SandboxError.from(thrown).fullText }),
+        text('rowComparison.count.failed', { store: text.node(store.id), reason: SandboxError.from(thrown).fullText }),
       )
     }
   }
@@ -112,15 +112,17 @@ export function describeLacking({ counts, lackingStoreIds }: ReplicaCounts): rea
   const fullest = counts.toSorted(bySize).at(-1)
   if (fullest === undefined) return []
   const sizeOf = ({ versions, bytes }: ReplicaCount) => text('rowComparison.count.size', { count: versions, bytes })
-  const other = { other: fullest.storeId, otherSize: sizeOf(fullest) }
+  const other = { other: text.node(fullest.storeId), otherSize: sizeOf(fullest) }
   return counts
     .filter(({ storeId }) => lackingStoreIds.includes(storeId))
-    .map((count) => text('rowComparison.count.lacks', { store: count.storeId, size: sizeOf(count), ...other }))
+    .map((count) =>
+      text('rowComparison.count.lacks', { store: text.node(count.storeId), size: sizeOf(count), ...other }),
+    )
 }
 
 /** Returns all reasons why replicas were not compared, including stores that are down. */
 export const describeUncounted = ({ downStoreIds, notChecked }: ReplicaCounts): readonly Text[] => [
-  ...downStoreIds.map((store) => text('rowComparison.count.down', { store })),
+  ...downStoreIds.map((store) => text('rowComparison.count.down', { store: text.node(store) })),
   ...notChecked,
 ]
 

@@ -69,7 +69,9 @@ export function createFinding(
     if (each.sentences !== undefined) return context.names.english(each.sentences)
     const command = firstCommandOf(each) ?? ''
     const commands = { command, locks: `"${command}"`, drop: `"${command}"` }
-    return usualAdvice ?? interpolate(advice, { ...adviceParameters, ...commands, region, store }, context.names)
+    return (
+      usualAdvice ?? interpolate(advice, { ...adviceParameters, ...commands, region, store }, { nodes: context.names })
+    )
   })
   const steps = listSteps(allAdvice)
   const countCommands = (listed: typeof steps) => listed.filter(({ command }) => command !== undefined).length

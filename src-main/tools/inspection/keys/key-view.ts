@@ -1,12 +1,18 @@
 import { noBytes } from '#base/bytes/bytes'
 import { hexToBytes } from '#base/bytes/hex'
-import { textOfBytes } from '#base/strings/visible-text'
+import { textOfBytes, truncateUtf8 } from '#base/strings/visible-text'
 import { TIMESTAMP_BYTES, versionTimestamp } from '#database/engine/mvcc/version-codec'
 import { decodeMemcomparable, GROUP_BYTES, ENCODED_GROUP_BYTES } from '#database/model/keys/memcomparable'
-import { KEY_IN_MESSAGE, PARTITION_ID_OFFSET, partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import {
+  MAX_SHOWN_KEY_BYTES,
+  PARTITION_ID_OFFSET,
+  partitionIdOf,
+  USER_KEY_OFFSET,
+} from '#database/model/keys/store-key'
 import { VECTOR_KEY_BYTES, vectorIdOf } from '#database/model/keys/vector-key'
 import type { RowFormat } from '#database/model/rows/row-columns'
 import type { VectorIndexDefinition } from '#database/model/vector-index'
+import type { KeyParameter } from '#locales/text'
 import { tableLabel } from '../common/table-label'
 import { formatUserKey } from './row-names'
 
@@ -117,20 +123,22 @@ export const plainFormOf = (key: Uint8Array): Uint8Array =>
   decodeMemcomparable(key.subarray(0, encodedLengthOf(key))) ?? key
 
 /**
- * Makes the keys in a message readable: `r/1002/ada` becomes `people/ada`, and hex becomes column values. The client
- * and the stores cannot do this, because they do not know tables.
+ * Returns the words for a key in a message: `people/ada` for `r/1002/ada`, and column values for hex. The client and the
+ * stores cannot do this, because they do not know tables.
  */
-export const withKeyNames = (words: string, tables: TableNames): string =>
-  words.replace(KEY_IN_MESSAGE, (match, partitionId: string, hex: string | undefined, ellipsis: string | undefined) => {
-    const table = tables.tableOfPartition(Number(partitionId))
-    if (table === undefined) return match
-    const userKey = hexToBytes(hex ?? '') ?? noBytes
-    const key = Uint8Array.from([...new Uint8Array(USER_KEY_OFFSET), ...userKey])
-    const isVector =
-      key.length >= VECTOR_KEY_BYTES && tables.vectorTableOfPartition?.(Number(partitionId)) !== undefined
-    const keyText = isVector ? vectorKeyText(key) : formatUserKey(userKey, table.rows, ellipsis !== undefined)
-    return `${tableLabel(table)}/${keyText}${keyText.endsWith('…') ? '' : (ellipsis ?? '')}`
-  })
+export function keyNameOf({ key, hex }: KeyParameter, tables: TableNames): string {
+  const bytes = hexToBytes(hex ?? '') ?? noBytes
+  const shownBytes = truncateUtf8(bytes, MAX_SHOWN_KEY_BYTES)
+  const partitionId = bytes.length > USER_KEY_OFFSET ? partitionIdOf(bytes) : undefined
+  const table = partitionId === undefined ? undefined : tables.tableOfPartition(partitionId)
+  if (partitionId === undefined || table === undefined) return key
+  const isTruncated = shownBytes.length < bytes.length
+  const keyText =
+    bytes.length >= VECTOR_KEY_BYTES && tables.vectorTableOfPartition?.(partitionId) !== undefined
+      ? vectorKeyText(shownBytes)
+      : formatUserKey(shownBytes.subarray(USER_KEY_OFFSET), table.rows, isTruncated)
+  return `${tableLabel(table)}/${keyText}${isTruncated && !keyText.endsWith('…') ? '…' : ''}`
+}
 
 /** Returns the length of a stored key without its timestamp. */
 const encodedLengthOf = ({ length }: Uint8Array): number =>

@@ -18,5 +18,7 @@ export async function inspectNode(
   const coordinator = maps.coordinators.nodes.find(({ id }) => id === nodeId)
   const address = formatLocation(store?.serverLocation) || (coordinator?.address ?? '')
   if (address !== '') return { node: client.inspection.node(address), maps }
-  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noNode', { node: nodeId }), { details: { nodeId } })
+  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noNode', { node: text.node(nodeId) }), {
+    details: { nodeId },
+  })
 }

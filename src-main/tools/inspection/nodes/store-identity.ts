@@ -27,7 +27,7 @@ export async function identifyStore(
 ): Promise<NodeIdentity | undefined> {
   const address = formatLocation(store.serverLocation)
   if (address === '') {
-    throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.neverStarted', { store: String(store.id) }))
+    throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.neverStarted', { store: text.node(store.id) }))
   }
   const identity = await inspection.node(address).nodeInfo(options)
   if (isSameStore(store, identity)) return identity

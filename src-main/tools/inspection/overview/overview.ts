@@ -283,7 +283,7 @@ function diskCoverage({ known: { maps }, isRemote, hasOwnNodes }: OverviewSource
   if (unreported === undefined) return unmeasured.length === 0 ? 'complete' : 'unsupported'
   // A local cluster would show a warning whenever a store is added. The reports of a large one are read later.
   if (!isRemote || reports.isPending === true) return 'skipped'
-  return text('overview.checks.noDiskReport', { store: String(unreported.id) })
+  return text('overview.checks.noDiskReport', { store: text.node(unreported.id) })
 }
 
 function tableCoverage({ names: { sqlError, indexError, unreadableEntries } }: ClusterMaps): Coverage {

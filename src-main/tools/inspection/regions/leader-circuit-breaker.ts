@@ -56,6 +56,6 @@ function skippedRegionError(regionId: number, leader: Leader): SandboxError {
   const reason =
     leader === undefined
       ? text('regionErrors.unfinished', { progress: text('regionErrors.withoutLeader', { region: regionId }) })
-      : text('regionErrors.storeSilent', { store: leader })
+      : text('regionErrors.storeSilent', { store: text.node(leader) })
   return new SandboxError('CLIENT_TIMED_OUT', reason)
 }

@@ -35,7 +35,7 @@ export function storeSource(
   const store = maps.stores.find(({ id }) => id === storeId)
   if (store !== undefined) return { reader, store, maps, hasCoordinators, options: { signal, timeoutMs } }
   const textId = hasCoordinators ? 'regionErrors.noStore' : 'storeView.notFound'
-  throw new SandboxError('CLIENT_NOT_FOUND', text(textId, { store: storeId }), { details: { storeId } })
+  throw new SandboxError('CLIENT_NOT_FOUND', text(textId, { store: text.node(storeId) }), { details: { storeId } })
 }
 
 /** Returns a client for the store, and fails soon if the store is silent. @throws as {@link contactStore} */

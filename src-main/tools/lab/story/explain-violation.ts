@@ -1,7 +1,7 @@
 import { groupBy } from '#base/collections'
 import { nodeOfMember } from '#database/model/member-id'
 import { shortNodeName } from '#database/model/node-number'
-import type { Text, TextId, TextValue } from '#locales/text'
+import { isText, mapParameters, plainParameter, type Text, type TextId, type TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
 import { describeApplyResult } from '#tools/simulation/common/rules'
@@ -180,4 +180,4 @@ function nameOfEntry(entry: LogEntrySummary | undefined): TextValue {
 
 /** Returns the parameters of a violation's text, or undefined if the text does not have this id. */
 const parametersOf = ({ text: description }: LabViolation, id: TextId): Text['parameters'] | undefined =>
-  typeof description === 'object' && 'id' in description && description.id === id ? description.parameters : undefined
+  isText(description) && description.id === id ? mapParameters(description, plainParameter).parameters : undefined

@@ -124,7 +124,10 @@ function requireRunningStores(
 ): void {
   if (newStoreId !== undefined && !onlineStoreIds.has(newStoreId)) {
     const reason = text('regionErrors.isOffline')
-    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.notTaken', { store: newStoreId, region, reason }))
+    throw new SandboxError(
+      'INVALID_ARGUMENT',
+      text('regionErrors.notTaken', { store: text.node(newStoreId), region, reason }),
+    )
   }
   const online = storeIds.filter((storeId) => onlineStoreIds.has(storeId)).length
   if (online > storeIds.length / 2) return
@@ -193,8 +196,10 @@ async function addReplica(
     if (errnoOf(thrown) !== undefined) throw thrown
     if (from === undefined) throw additionJob === undefined ? thrown : uncheckedError(addition, thrown)
     const move = { region, from, to }
-    if (additionJob === undefined) throw unfinishedError(move, thrown, text('regionErrors.halfMoved.mayAdd', move))
-    throw unfinishedError(move, thrown, text('regionErrors.halfMoved.adding', { ...move, job: additionJob.id }))
+    const parameters = { region, from: text.node(from), to: text.node(to) }
+    if (additionJob === undefined)
+      throw unfinishedError(move, thrown, text('regionErrors.halfMoved.mayAdd', parameters))
+    throw unfinishedError(move, thrown, text('regionErrors.halfMoved.adding', { ...parameters, job: additionJob.id }))
   }
 
   onChange({
@@ -221,7 +226,11 @@ async function addReplica(
   } catch (thrown) {
     // Only the waiting failed: the removal job exists, so the cluster finishes the move by itself.
     if (removalJob !== undefined && errnoOf(thrown) === undefined) throw thrown
-    throw unfinishedError(addition, thrown, text('regionErrors.halfMoved.added', { region, from, to }))
+    throw unfinishedError(
+      addition,
+      thrown,
+      text('regionErrors.halfMoved.added', { region, from: text.node(from), to: text.node(to) }),
+    )
   }
 }
 
@@ -240,30 +249,37 @@ async function undoAddition(
   } catch (thrown) {
     throw new SandboxError(
       'CLIENT_UNSAFE_MOVE',
-      [text('regionErrors.badCopy.stays', { region, to }), ...findings, ...reasonOf(thrown)],
+      [text('regionErrors.badCopy.stays', { region, to: text.node(to) }), ...findings, ...reasonOf(thrown)],
       {
-        advice: text('advice.removeLacking', { store: to }),
+        advice: text('advice.removeLacking', { store: text.node(to) }),
         details: { regionId: region, storeToRemove: to },
         cause: thrown,
       },
     )
   }
-  throw new SandboxError('CLIENT_UNSAFE_MOVE', [text('regionErrors.badCopy.removed', { region, to }), ...findings], {
-    advice: text('advice.readStoreLog', { store: to }),
-    details: { regionId: region, storeId: to },
-  })
+  throw new SandboxError(
+    'CLIENT_UNSAFE_MOVE',
+    [text('regionErrors.badCopy.removed', { region, to: text.node(to) }), ...findings],
+    {
+      advice: text('advice.readStoreLog', { store: text.node(to) }),
+      details: { regionId: region, storeId: to },
+    },
+  )
 }
 
 const uncheckedError = (addition: Addition, thrown: unknown): SandboxError =>
   unfinishedError(
     addition,
     thrown,
-    text('regionErrors.newReplicaNotChecked', { region: addition.region, to: addition.to }),
+    text('regionErrors.newReplicaNotChecked', { region: addition.region, to: text.node(addition.to) }),
   )
 
 function unfinishedError({ region, from, to }: Addition, thrown: unknown, progressText: Text): SandboxError {
   return new SandboxError(SandboxError.from(thrown).code, [progressText, ...reasonOf(thrown)], {
-    advice: from === undefined ? text('advice.compareRows', { region }) : text('advice.finishMove', { from, to }),
+    advice:
+      from === undefined
+        ? text('advice.compareRows', { region })
+        : text('advice.finishMove', { from: text.node(from), to: text.node(to) }),
     details: { regionId: region, ...(from !== undefined && { storeToRemove: from }) },
     cause: thrown,
   })

@@ -94,7 +94,7 @@ export async function endedWithoutDeletion(
   if (store === undefined || peerChange === undefined || change.hasFailed) return undefined
   const runningIds = runningStoreIds(await readStores(client, client.clock.wallTimeMs(), { signal }))
   if (runningIds.has(store) || !(await hasTakenEffect(client, peerChange, signal))) return undefined
-  const warnings = [text('regionErrors.deletionWaits', { store, job: job.id })]
+  const warnings = [text('regionErrors.deletionWaits', { store: text.node(store), job: job.id })]
   if (!isSandboxVersion(await client.inspection.versionTag({ signal })))
     warnings.push(text('regionErrors.deletionBlocks', { job: job.id }))
   const steps = change.steps.map((step) => (step.state === 'running' ? { ...step, state: 'waiting' as const } : step))
@@ -147,10 +147,14 @@ export interface RowCheckOptions extends CallerOptions {
 export function requireEqualCounts(region: number, result: ReplicaCounts, options: RowCheckOptions): void {
   const [missingId] = result.missingStoreIds
   if (missingId !== undefined) {
-    throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.replicaMissing', { region, store: missingId }), {
-      advice: text('regionErrors.removeMissing'),
-      details: { regionId: region, storeToRemove: missingId },
-    })
+    throw new SandboxError(
+      'CLIENT_UNSAFE_MOVE',
+      text('regionErrors.replicaMissing', { region, store: text.node(missingId) }),
+      {
+        advice: text('regionErrors.removeMissing'),
+        details: { regionId: region, storeToRemove: missingId },
+      },
+    )
   }
   const [store] = result.lackingStoreIds
   if (store !== undefined) {
@@ -158,7 +162,7 @@ export function requireEqualCounts(region: number, result: ReplicaCounts, option
       'CLIENT_UNSAFE_MOVE',
       [text('regionErrors.couldLoseRows', { region }), ...describeLacking(result)],
       {
-        advice: text('advice.removeLacking', { store }),
+        advice: text('advice.removeLacking', { store: text.node(store) }),
         details: { regionId: region, storeToRemove: store },
       },
     )

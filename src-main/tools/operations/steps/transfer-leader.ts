@@ -35,11 +35,15 @@ export async function transferLeader(
   const { force = false, signal } = options
   const store = (await readStores(client, client.clock.wallTimeMs(), { signal })).find(({ id }) => id === storeId)
   const storeDownError = (cause?: unknown) =>
-    new SandboxError('RPC_UNAVAILABLE', text('regionErrors.newLeaderDown', { store: storeId, region: regionId }), {
-      advice: text('advice.startOrOtherStore'),
-      details: { regionId, storeId },
-      cause,
-    })
+    new SandboxError(
+      'RPC_UNAVAILABLE',
+      text('regionErrors.newLeaderDown', { store: text.node(storeId), region: regionId }),
+      {
+        advice: text('advice.startOrOtherStore'),
+        details: { regionId, storeId },
+        cause,
+      },
+    )
   if (store !== undefined && store.state !== 'STORE_NORMAL') throw storeDownError()
   try {
     const isDingoDb = !isSandboxVersion(await client.inspection.versionTag({ signal }))
@@ -94,9 +98,13 @@ async function hasLostItsStore(
   if (old.state === 'STORE_NORMAL' && !(await isRefusing())) return false
   await writerOf(cluster).regions.cancelJob(job.id, { signal })
   if ((await client.regions.get(regionId, { signal })).status.lastLeaderId === storeId) return true
-  throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.oldLeaderDown', { store: old.id, region: regionId }), {
-    details: { regionId, storeId: old.id },
-  })
+  throw new SandboxError(
+    'RPC_UNAVAILABLE',
+    text('regionErrors.oldLeaderDown', { store: text.node(old.id), region: regionId }),
+    {
+      details: { regionId, storeId: old.id },
+    },
+  )
 }
 
 /**
@@ -111,7 +119,7 @@ export async function confirmLeader(
 ) {
   const regionId = region.entry.id
   if ((await confirmLeaders(client, [region], signal))(region) === storeId) return
-  const message = text('operations.leaderNotConfirmed', { store: storeId, region: regionId })
+  const message = text('operations.leaderNotConfirmed', { store: text.node(storeId), region: regionId })
   throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, storeId } })
 }
 
@@ -125,5 +133,8 @@ async function requireWorkingDisk(
   // The transfer itself reports a store that does not answer.
   const identity = await identifyStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(ignoreCallFailure)
   if (identity?.faults?.some(({ kind }) => kind === 'node-disk-hangs') !== true) return
-  throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.newLeaderHangs', { store: store.id, region: regionId }))
+  throw new SandboxError(
+    'RPC_UNAVAILABLE',
+    text('regionErrors.newLeaderHangs', { store: text.node(store.id), region: regionId }),
+  )
 }

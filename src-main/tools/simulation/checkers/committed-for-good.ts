@@ -27,7 +27,7 @@ export class CommittedForGood implements GroupChecker {
     this.#group.report(
       this.name,
       node.id,
-      text('violations.replacesCommitted', { node: node.id, index: fromIndex, committed: node.commit }),
+      text('violations.replacesCommitted', { node: text.node(node.id), index: fromIndex, committed: node.commit }),
     )
   }
 
@@ -41,7 +41,12 @@ export class CommittedForGood implements GroupChecker {
       this.#group.report(
         this.name,
         node.id,
-        text('violations.otherTermCommitted', { node: node.id, term, index, committed: history.term(index) }),
+        text('violations.otherTermCommitted', {
+          node: text.node(node.id),
+          term,
+          index,
+          committed: history.term(index),
+        }),
       )
       return
     }

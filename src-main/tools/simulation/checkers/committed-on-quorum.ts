@@ -29,13 +29,17 @@ export class CommittedOnQuorum implements GroupChecker {
   readonly snapshotInstalled = (node: NodeRecord, index: number, term: number): void => {
     const { history } = this.#group
     if (index <= history.lastIndex && history.term(index) === term) return
-    this.#group.report(this.name, node.id, text('violations.snapshotNotCommitted', { node: node.id, index, term }))
+    this.#group.report(
+      this.name,
+      node.id,
+      text('violations.snapshotNotCommitted', { node: text.node(node.id), index, term }),
+    )
   }
 
   #extendHistory(leader: NodeRecord, index: number): void {
     const { history } = this.#group
     const term = leader.termAt(index)
-    const place = { node: leader.id, index, term: term ?? 0 }
+    const place = { node: text.node(leader.id), index, term: term ?? 0 }
     if (term === undefined || ((term === 0 || term !== leader.lastLedTerm) && this.#needsOwnTerm())) {
       this.#group.report(this.name, leader.id, text('violations.commitsOtherTerm', place))
       return
@@ -45,7 +49,11 @@ export class CommittedOnQuorum implements GroupChecker {
       !isQuorum(leader.membership, (id) => this.#group.node(id).holdsDurably(index, term))
     ) {
       const voters = [...new Set([...leader.membership.voters, ...leader.membership.oldVoters])].join(', ')
-      const isReported = this.#group.report(this.name, leader.id, text('violations.notOnQuorum', { ...place, voters }))
+      const isReported = this.#group.report(
+        this.name,
+        leader.id,
+        text('violations.notOnQuorum', { ...place, voters: text.node(voters) }),
+      )
       if (isReported) return
     }
     const entries = leader.log?.cachedEntries(history.lastIndex + 1, index + 1, Number.POSITIVE_INFINITY)

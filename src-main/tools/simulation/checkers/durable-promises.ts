@@ -31,14 +31,23 @@ export class DurablePromises implements GroupChecker {
     if (voteByTerm === undefined) this.#votesByNode.set(node.id, (voteByTerm = new Map<number, NodeId>()))
     const earlier = voteByTerm.get(term)
     if (earlier !== undefined && earlier !== candidate) {
-      this.#report(node, text('violations.votesTwice', { node: node.id, peer: candidate, term, earlier }))
+      this.#report(
+        node,
+        text('violations.votesTwice', { node: text.node(node.id), peer: text.node(candidate), term, earlier }),
+      )
     }
     voteByTerm.set(term, candidate)
     const { term: durableTerm, vote } = node.durableHardState
     if (durableTerm > term || (durableTerm === term && vote === candidate)) return
     this.#report(
       node,
-      text('violations.voteNotDurable', { node: node.id, peer: candidate, term, durable: durableTerm, vote }),
+      text('violations.voteNotDurable', {
+        node: text.node(node.id),
+        peer: text.node(candidate),
+        term,
+        durable: durableTerm,
+        vote,
+      }),
     )
   }
 
@@ -47,9 +56,15 @@ export class DurablePromises implements GroupChecker {
     // A later term may have replaced the entries.
     if (log === undefined || log.hardState.term > term) return
     if (durableHardState.term < term) {
-      this.#report(node, text('violations.termNotDurable', { node: node.id, term, durable: durableHardState.term }))
+      this.#report(
+        node,
+        text('violations.termNotDurable', { node: text.node(node.id), term, durable: durableHardState.term }),
+      )
     } else if (log.savedIndex < index) {
-      this.#report(node, text('violations.indexNotDurable', { node: node.id, index, durable: log.savedIndex }))
+      this.#report(
+        node,
+        text('violations.indexNotDurable', { node: text.node(node.id), index, durable: log.savedIndex }),
+      )
     }
   }
 

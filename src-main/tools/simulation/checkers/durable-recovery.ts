@@ -42,7 +42,7 @@ export class DurableRecovery implements GroupChecker {
       this.name,
       node.id,
       text('violations.restartsWith', {
-        node: node.id,
+        node: text.node(node.id),
         term: recoveredState.term,
         vote: recoveredState.vote,
         commit: recoveredState.commit,
@@ -60,7 +60,7 @@ export class DurableRecovery implements GroupChecker {
       this.#group.report(
         this.name,
         node.id,
-        text('violations.restartsWithout', { node: node.id, index, term: previousLog.term(index) }),
+        text('violations.restartsWithout', { node: text.node(node.id), index, term: previousLog.term(index) }),
       )
       return
     }

@@ -32,6 +32,10 @@ export class ElectionSafety implements GroupChecker {
       this.#leaderByTerm.set(term, node.id)
       return
     }
-    this.#group.report(this.name, node.id, text('violations.secondLeader', { node: node.id, term, peer: leader }))
+    this.#group.report(
+      this.name,
+      node.id,
+      text('violations.secondLeader', { node: text.node(node.id), term, peer: text.node(leader) }),
+    )
   }
 }

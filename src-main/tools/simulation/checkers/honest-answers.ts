@@ -16,7 +16,7 @@ export class HonestAnswers implements GroupChecker {
 
   readonly answered = (node: NodeRecord, { index, term, command }: AcknowledgedCommand): void => {
     const { history } = this.#group
-    const place = { node: node.id, index, term }
+    const place = { node: text.node(node.id), index, term }
     if (index > history.lastIndex || history.term(index) !== term) {
       this.#group.report(this.name, node.id, text('violations.answersUncommitted', place))
     } else if (!areSameBytes(history.entry(index).data, command)) {

@@ -25,7 +25,12 @@ export class LeaderAppendOnly implements GroupChecker {
     this.#group.report(
       this.name,
       node.id,
-      text('violations.leaderReplaces', { node: node.id, index: firstReplacedIndex, term, last: log.lastIndex }),
+      text('violations.leaderReplaces', {
+        node: text.node(node.id),
+        index: firstReplacedIndex,
+        term,
+        last: log.lastIndex,
+      }),
     )
   }
 }

@@ -42,7 +42,7 @@ export class LeaderCompleteness implements GroupChecker {
       this.name,
       leader.id,
       text('violations.leadsWithout', {
-        node: leader.id,
+        node: text.node(leader.id),
         leads: leaderTerm,
         index,
         term: committedTerm,

@@ -53,7 +53,7 @@ export class LogMatching implements GroupChecker {
       entriesAtIndex.push({ entry, previousTerm })
       return
     }
-    const place = { node: node.id, index: entry.index, term: entry.term }
+    const place = { node: text.node(node.id), index: entry.index, term: entry.term }
     if (!isSameEntry(knownEntry.entry, entry)) {
       this.#group.report(this.name, node.id, text('violations.differentEntry', place))
     } else if (knownEntry.previousTerm !== previousTerm) {

@@ -16,22 +16,28 @@ export class MonotonePositions implements GroupChecker {
 
   readonly roleChanges = (node: NodeRecord, _role: NodeRecord['role'], term: number): void => {
     if (term < node.durableHardState.term) {
-      this.#report(node, text('violations.oldTerm', { node: node.id, term, durable: node.durableHardState.term }))
+      this.#report(
+        node,
+        text('violations.oldTerm', { node: text.node(node.id), term, durable: node.durableHardState.term }),
+      )
     }
   }
 
   readonly commits = (node: NodeRecord, index: number): void => {
     if (index < node.commit)
-      this.#report(node, text('violations.commitBack', { node: node.id, before: node.commit, index }))
+      this.#report(node, text('violations.commitBack', { node: text.node(node.id), before: node.commit, index }))
     const lastIndex = node.log?.lastIndex ?? 0
     if (index > lastIndex)
-      this.#report(node, text('violations.commitsTooMuch', { node: node.id, index, last: lastIndex }))
+      this.#report(node, text('violations.commitsTooMuch', { node: text.node(node.id), index, last: lastIndex }))
   }
 
   readonly applies = (node: NodeRecord, entries: readonly Entry[]): void => {
     const last = entries.at(-1)?.index ?? node.applied
     if (last > node.commit)
-      this.#report(node, text('violations.appliesTooMuch', { node: node.id, index: last, committed: node.commit }))
+      this.#report(
+        node,
+        text('violations.appliesTooMuch', { node: text.node(node.id), index: last, committed: node.commit }),
+      )
   }
 
   #report(node: NodeRecord, message: Text): void {

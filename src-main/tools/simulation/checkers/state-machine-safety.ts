@@ -28,7 +28,7 @@ export class StateMachineSafety implements GroupChecker {
 
   #checkAppliedEntry(node: NodeRecord, entry: Entry, expectedIndex: number, result: unknown): void {
     const { history } = this.#group
-    const place = { node: node.id, index: entry.index, term: entry.term }
+    const place = { node: text.node(node.id), index: entry.index, term: entry.term }
     if (entry.index !== expectedIndex) {
       this.#group.report(this.name, node.id, text('violations.appliesOutOfOrder', { ...place, next: expectedIndex }))
       return
@@ -40,7 +40,7 @@ export class StateMachineSafety implements GroupChecker {
     const resultText = this.#describeResult(result)
     const firstResult = (this.#resultByIndex[entry.index] ??= { result: resultText, nodeId: node.id })
     if (firstResult.result !== resultText) {
-      const results = { result: resultText, peer: firstResult.nodeId, peerResult: firstResult.result }
+      const results = { result: resultText, peer: text.node(firstResult.nodeId), peerResult: firstResult.result }
       this.#group.report(this.name, node.id, text('violations.otherResult', { ...place, ...results }))
     }
   }

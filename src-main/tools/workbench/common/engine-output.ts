@@ -1,5 +1,5 @@
 import { outputExcerpt } from '#base/strings/output-excerpt'
-import type { TextValue } from '#locales/text'
+import { isList, isText, type TextValue } from '#locales/text'
 import { english } from '#locales/tools/workbench-text'
 
 /** Text that an engine has printed. */
@@ -114,8 +114,7 @@ interface FindingWithOutput {
 
 /** Removes the engine's last messages from an error. */
 export function withoutLastMessages(message: TextValue): TextValue {
-  if (typeof message !== 'object') return message
-  if (!('id' in message)) return message.map(withoutLastMessages)
+  if (!isText(message)) return isList(message) ? message.map(withoutLastMessages) : message
   if (message.id === 'engineErrors.lastMessages') return message.parameters['what'] ?? message
   const parameters = Object.entries(message.parameters).map(
     ([name, value]) => [name, withoutLastMessages(value)] as const,

@@ -4,13 +4,12 @@ import { useI18n } from 'vue-i18n'
 import { stageTitle } from '#database/tracing/common/stages'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
-import { nameNodes } from '#locales/name-nodes'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import type { Entity } from '#renderer/services/entity'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { nodeLabel } from '#renderer/services/messages/node-label'
-import { translateText } from '#renderer/services/messages/translate-text'
+import { namingNodes, translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -35,6 +34,7 @@ const span = computed(() => stageSpans(request, tracing.state?.frozenTimes ?? []
 const isPaused = computed(() => request.pausedIds.includes(stageId(stage)))
 const isFromPeer = computed(() => stage.stage === 'raft.receive' || stage.stage === 'coordinator.applyReport')
 const nodeNameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
+const namingT = namingNodes(t, () => ({ short: nodeNameOf }))
 
 function entityOf(nodeId: number): Entity {
   const isCoordinator = overview.overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true
@@ -54,7 +54,7 @@ const logEntryLink = computed(() => {
   <section class="stage-facts stack">
     <h2 class="subheading">{{ title }}</h2>
     <slot>
-      <p class="copyable breaks prose">{{ translateText(t, nameNodes(stage.cause, nodeNameOf)) }}</p>
+      <p class="copyable breaks prose">{{ translateText(namingT, stage.cause) }}</p>
     </slot>
     <TraceError v-if="stage.error" :error="stage.error" />
     <dl v-if="!isBrief" class="stack">

@@ -48,7 +48,7 @@ const main: LabBranch = {
     regionId: 1001,
     isWriteLost: true,
     message: '',
-    text: text('violations.secondLeader', { node: 20_002, term: 3, peer: 20_001 }),
+    text: text('violations.secondLeader', { node: text.node(20_002), term: 3, peer: text.node(20_001) }),
   },
   cause: { event: 30, curve: [] },
 }

@@ -323,7 +323,9 @@ describe('comparing the rows of a region', () => {
       return section(screen).text()
     }
     expect(await compare({ outcome: 'equal', versionCount: 4 })).toMatch(/each had 4 stored versions.*Only the numbers/)
-    const description = [text('rowComparison.count.lacks', { store: 20_002, size: 0, other: 20_001, otherSize: 4 })]
+    const description = [
+      text('rowComparison.count.lacks', { store: text.node(20_002), size: 0, other: text.node(20_001), otherSize: 4 }),
+    ]
     expect(await compare({ outcome: 'different', lacking: { description } })).toMatch(/different rows.*lacks rows/s)
   })
 })

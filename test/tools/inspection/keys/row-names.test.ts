@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { formatStoreKey } from '#database/model/keys/store-key'
 import { encodeKeyPrefix, encodeRow } from '#database/model/rows/encode-row'
 import type { RowFormat } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
-import { withKeyNames } from '#tools/inspection/keys/key-view'
+import { text } from '#locales/database/text'
+import { keyNameOf } from '#tools/inspection/keys/key-view'
 import { formatRowValue, formatUserKey } from '#tools/inspection/keys/row-names'
 
 const columns = Object.entries({ id: 'BIGINT', city: 'VARCHAR', age: 'INTEGER', notes: 'VARCHAR' }).map(
@@ -38,10 +38,10 @@ describe.each([1, 2] as const)('the names of rows in codec %i', (codecVersion) =
     const tables = { tableOfPartition: () => ({ tableId: 1, name: 'people', rows: byBoth }) }
     const said = (city: string) => {
       const key = Uint8Array.of(0x72, 0, 0, 0, 0, 0, 0, 0, 9, ...rowOf(byBoth, '7', city, '0', '').key)
-      return withKeyNames(`${formatStoreKey(key)} is locked.`, tables)
+      return keyNameOf(text.key(key), tables)
     }
-    expect(said('北京')).toBe('people/7, "北京" is locked.')
-    expect(said('北京'.repeat(20))).toMatch(/^people\/7, "[北京]{13,14}"… is locked\.$/)
+    expect(said('北京')).toBe('people/7, "北京"')
+    expect(said('北京'.repeat(20))).toMatch(/^people\/7, "[北京]{13,14}"…$/)
   })
 })
 
@@ -58,5 +58,5 @@ it('names the key of a vector in an error message by its id', () => {
   } as const
   const tables = { tableOfPartition: () => table, vectorTableOfPartition: () => table }
   const key = Uint8Array.of(0x72, 0, 0, 0, 0, 0, 0, 0, 9, 0x80, 0, 0, 0, 0, 0, 0, 7)
-  expect(withKeyNames(`${formatStoreKey(key)} is outside.`, tables)).toBe('colours/7 is outside.')
+  expect(keyNameOf(text.key(key), tables)).toBe('colours/7')
 })

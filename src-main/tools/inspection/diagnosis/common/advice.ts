@@ -103,8 +103,8 @@ const resolveLock: Rule = ({ keyHex }) => ({ steps: keyHex === undefined ? [] : 
 const storeOf = (id: number | undefined, { stores }: AdviceContext) => stores.find(({ storeId }) => storeId === id)
 const regionOf = ({ regionId = 0 }: ProblemPlace, { regions }: AdviceContext) => regions.get(regionId)
 
-const storeList = (storeIds: readonly number[], { list }: AdviceContext): Text =>
-  text('repairs.stores', { ids: list(storeIds.map(String)), count: storeIds.length })
+const storeList = (storeIds: readonly number[]): Text =>
+  text('repairs.stores', { ids: text.node(storeIds), count: storeIds.length })
 
 /** Whether a store was drained or removed. The coordinators do not know which, and a removed store can never start again. */
 const hasLeft = (storeId: number | undefined, context: AdviceContext): boolean =>
@@ -131,21 +131,21 @@ const reviveStore: Rule = (place, context) => {
   const store = String(storeId)
   if (storeOf(storeId, context)?.regionCount === 0) {
     const step: CommandStep = { action: 'remove-store', storeId }
-    return say(text('repairs.left.empty', { store, command: commandOf(step, context.names) }), [step])
+    return say(text('repairs.left.empty', { store: text.node(store), command: commandOf(step, context.names) }), [step])
   }
   const regions = [...context.regions.values()].filter(({ storeIds }) => storeIds.includes(storeId))
   const movable = regions.filter(({ concerns }) => !concerns.includes('no-leader'))
   if (movable.some((region) => findFreeStore(region, context) === undefined))
-    return say(text('repairs.left.noRoom', { store, command: commandOf(ADD_STORE) }), [ADD_STORE])
-  if (movable.length < regions.length) return say(text('repairs.left.noLeader', { store }))
-  return say(text('repairs.left.moving', { store }), stepsFor('wait', [storeId]))
+    return say(text('repairs.left.noRoom', { store: text.node(store), command: commandOf(ADD_STORE) }), [ADD_STORE])
+  if (movable.length < regions.length) return say(text('repairs.left.noLeader', { store: text.node(store) }))
+  return say(text('repairs.left.moving', { store: text.node(store) }), stepsFor('wait', [storeId]))
 }
 
 /** Points to the problem of a store whose own fault explains that of its replicas. */
 function brokenStoreFirst(storeIds: readonly number[], { conditions }: AdviceContext): Advice | undefined {
   const brokenIds = storesWithFault(conditions, 'node-disk-hangs', 'node-damaged', 'node-failed', 'node-diverged')
   const store = brokenIds.find((id) => storeIds.includes(id))
-  return store === undefined ? undefined : say(text('repairs.storeFirst', { store: String(store) }))
+  return store === undefined ? undefined : say(text('repairs.storeFirst', { store: text.node(store) }))
 }
 
 /** Without its disk, a leading coordinator can neither have replicas created nor record that they were removed. */
@@ -164,14 +164,14 @@ const hasRestoredCoordinator = ({ conditions }: AdviceContext): boolean =>
 /** Returns the advice for stores that may lack a replica without a loss: they could not create it yet, or have merged it. */
 function explainAbsence(storeIds: readonly number[], place: ProblemPlace, context: AdviceContext): Advice | undefined {
   const cutOffId = storesWithFault(context.conditions, 'node-cut-off').find((id) => storeIds.includes(id))
-  if (cutOffId !== undefined) return say(text('repairs.storeFirst', { store: String(cutOffId) }))
+  if (cutOffId !== undefined) return say(text('repairs.storeFirst', { store: text.node(cutOffId) }))
   const state = storeIds.length > 0 ? regionOf(place, context)?.state : undefined
   const brokenAdvice = brokenStoreFirst(storeIds, context)
   if (brokenAdvice !== undefined) return brokenAdvice
   if (storeIds.length > 0 && hasStalledCoordinator(context)) return say(text('repairs.coordinatorFirst'))
   if (state === 'REGION_MERGING' && showsUnrecordedChange(context.differences, storeIds))
     return say(text('repairs.merging', { region: String(place.regionId) }))
-  const sentence = text('repairs.notCreated', { stores: storeList(storeIds, context) })
+  const sentence = text('repairs.notCreated', { stores: storeList(storeIds) })
   return state === 'REGION_NEW' ? say(sentence, stepsFor('repair-network', storeIds)) : undefined
 }
 
@@ -191,10 +191,10 @@ function storesFirst(place: ProblemPlace, context: AdviceContext): Advice | unde
   const leftId = silentIds.find((id) => hasLeft(id, context))
   if (leftId !== undefined) return reviveStore({ storeId: leftId }, context)
   if (silentIds.length > 0)
-    return say(text('repairs.start', { stores: storeList(silentIds, context) }), stepsFor('start-node', silentIds))
+    return say(text('repairs.start', { stores: storeList(silentIds) }), stepsFor('start-node', silentIds))
   const cutOffIds = storesWithFault(context.conditions, 'node-cut-off')
   const returnedId = storeIds.find((id) => storeOf(id, context)?.isUnheard === true && !cutOffIds.includes(id))
-  return returnedId === undefined ? undefined : say(text('repairs.returned', { store: String(returnedId) }))
+  return returnedId === undefined ? undefined : say(text('repairs.returned', { store: text.node(returnedId) }))
 }
 
 /** Applies a rule only if no store of the region is broken or down, or lacks its replica. */
@@ -246,7 +246,7 @@ const removeMissing: Rule = ({ regionId, storeId }, { differences }) => {
 const restoreReplica: Rule = (place, context) => {
   const { storeId } = place
   if (!context.hasOwnNodes || storeId === undefined) return removeMissing(place, context)
-  const copy = say(text('repairs.copies', { store: String(storeId) }), reconnect(place, context).steps)
+  const copy = say(text('repairs.copies', { store: text.node(storeId) }), reconnect(place, context).steps)
   return explainAbsence([storeId], place, context) ?? storesFirst({ regionId: place.regionId }, context) ?? copy
 }
 
@@ -287,7 +287,7 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   const idsOf = (...states: readonly VoterState[]) =>
     voters.flatMap(({ storeId, state }) => (states.includes(state) ? storeId : [])).sort((left, right) => left - right)
   const isMajority = (count: number) => 2 * count > voters.length
-  const about = (storeIds: readonly number[]) => ({ stores: storeList(storeIds, context), count: storeIds.length })
+  const about = (storeIds: readonly number[]) => ({ stores: storeList(storeIds), count: storeIds.length })
   const voterIds = voters.map(({ storeId }) => storeId)
   const brokenAdvice = brokenStoreFirst(voterIds, context)
   if (brokenAdvice !== undefined) return brokenAdvice
@@ -312,7 +312,8 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   if (emptyIds.length > 0) sentences.push(text('repairs.election.empty', about(emptyIds)))
   if (leftIds.length > 0) sentences.push(text('repairs.election.left', about(leftIds)))
   const canRecover = isMajority(voters.length - lostIds.length)
-  if (!canRecover && outdatedIds.length > 0) return say(text('repairs.storeFirst', { store: String(outdatedIds[0]) }))
+  if (!canRecover && outdatedIds.length > 0)
+    return say(text('repairs.storeFirst', { store: text.node(outdatedIds.slice(0, 1)) }))
   if (!canRecover)
     return (
       explainAbsence(emptyIds, { regionId }, context) ?? {

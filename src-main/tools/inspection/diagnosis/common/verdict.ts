@@ -217,7 +217,7 @@ const coverageOf = ({ overview, comparison, comparisonError, versions }: Evidenc
 function nodeCoverage({ stores, conditions }: OverviewEvidence): Coverage {
   const explainedIds = storesWithFault(conditions, 'node-cut-off', 'node-disk-hangs')
   const unheard = stores.find(({ isUnheard, storeId }) => isUnheard === true && !explainedIds.includes(storeId))
-  return unheard === undefined ? 'complete' : text('overview.checks.unheard', { store: String(unheard.storeId) })
+  return unheard === undefined ? 'complete' : text('overview.checks.unheard', { store: text.node(unheard.storeId) })
 }
 
 /** Returns the ids of the stores that have one of these kinds of faults. */

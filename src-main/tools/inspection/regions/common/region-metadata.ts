@@ -217,7 +217,7 @@ function formatEngines(
 function formatPeers({ peers }: ReplicaFields, formatters: MetadataFormatters): TextValue {
   return Array.from(peers.matchAll(/(\d+)( \(learner\))?/g), ([, id, learner]) => {
     const store = formatters.store(Number(id))
-    return learner === undefined ? store : text('regionMetadata.learner', { store })
+    return learner === undefined ? store : text('regionMetadata.learner', { store: text.node(store) })
   })
 }
 

@@ -33,7 +33,7 @@ export class CaughtUpVoters implements GroupChecker {
       this.#group.report(
         this.name,
         id,
-        text('violations.lateVoter', { node: id, index: durableIndex, committed: node.commit }),
+        text('violations.lateVoter', { node: text.node(id), index: durableIndex, committed: node.commit }),
       )
     }
   }

@@ -33,7 +33,7 @@ export async function checkData(monitor: ClusterMonitor, cluster: SimulatedClust
     const found = new Set(content)
     const difference = content.find((line) => !expected.has(line)) ?? firstDump.content.find((line) => !found.has(line))
     if (difference === undefined) return
-    const textParameters = { node: nodeId, peer: firstDump.nodeId, difference }
+    const textParameters = { node: text.node(nodeId), peer: text.node(firstDump.nodeId), difference }
     const details =
       regionId === META_REGION_ID
         ? text('violations.otherMetadata', textParameters)
@@ -47,7 +47,7 @@ export async function checkData(monitor: ClusterMonitor, cluster: SimulatedClust
     }
     const regions = role.regions.list()
     const leftover = (what: string): void => {
-      monitor.report('no-leftovers', text('violations.leftover', { node: nodeId, what }), nodeId)
+      monitor.report('no-leftovers', text('violations.leftover', { node: text.node(nodeId), what }), nodeId)
     }
     const rawEngines = role.storage.rawEngines()
     const records = await Promise.all(rawEngines.map((engine) => dumpColumnFamily(engine, META_FAMILY)))
@@ -63,7 +63,7 @@ export async function checkData(monitor: ClusterMonitor, cluster: SimulatedClust
     for (const { regionId } of loggedReplicas)
       if (!regions.some((region) => region.id === regionId)) leftover(`the log of region ${regionId}`)
     const newerVersion = (region: number, key: Uint8Array, knownTs: bigint): void => {
-      const details = { node: nodeId, region, known: String(knownTs), key: bytesToHex(key) }
+      const details = { node: text.node(nodeId), region, known: String(knownTs), key: bytesToHex(key) }
       const timestamp = String(versionTimestamp(key))
       monitor.report('timestamps-grow', text('violations.unknownVersion', { ...details, timestamp }), nodeId, region)
     }

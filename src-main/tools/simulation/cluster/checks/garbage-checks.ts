@@ -62,7 +62,7 @@ export async function checkGarbage(monitor: ClusterMonitor): Promise<void> {
       const rawEngine = role.storage.rawEngineOf(region)
       const garbageKey = await findGarbage(rawEngine, range)
       if (garbageKey === undefined) continue
-      const message = text('violations.garbage', { node: nodeId, region: id, key: bytesToHex(garbageKey) })
+      const message = text('violations.garbage', { node: text.node(nodeId), region: id, key: bytesToHex(garbageKey) })
       monitor.report('no-leftovers', message, nodeId, id)
     }
   }
@@ -98,12 +98,12 @@ export function reportUncollected(monitor: ClusterMonitor, cluster: SimulatedClu
   const partialSnapshot = findPartialSnapshot(cluster)
   if (partialSnapshot !== undefined) {
     const { nodeId, path } = partialSnapshot
-    monitor.report('no-leftovers', text('violations.partialSnapshot', { node: nodeId, path }), nodeId)
+    monitor.report('no-leftovers', text('violations.partialSnapshot', { node: text.node(nodeId), path }), nodeId)
   }
   const { nodeId, regionId } = findUncollectedRegion(monitor) ?? { nodeId: 0, regionId: 0 }
   const message = text('violations.notCollected', {
     seconds: limitMs / 1000,
-    node: nodeId,
+    node: text.node(nodeId),
     region: regionId,
   })
   monitor.report('no-leftovers', message, nodeId, regionId)

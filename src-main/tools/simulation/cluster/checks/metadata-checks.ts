@@ -105,7 +105,7 @@ export class MetadataChecks {
       for (const [regionId, region] of expectedRegions) {
         const shouldHaveReplica = peerOn(region, nodeId) !== undefined
         const replica = storeReplicas.get(regionId)
-        const textParameters = { region: regionId, node: nodeId }
+        const textParameters = { region: regionId, node: text.node(nodeId) }
         if (shouldHaveReplica !== (replica !== undefined))
           return text(shouldHaveReplica ? 'violations.missing' : 'violations.surplus', textParameters)
         if (replica === undefined) continue
@@ -120,7 +120,8 @@ export class MetadataChecks {
         }
       }
       for (const regionId of storeReplicas.keys())
-        if (!expectedRegions.has(regionId)) return text('violations.dropped', { region: regionId, node: nodeId })
+        if (!expectedRegions.has(regionId))
+          return text('violations.dropped', { region: regionId, node: text.node(nodeId) })
     }
     const coordinators = [...this.#monitor.nodes].flatMap(([nodeId, { role }]) =>
       role instanceof StoreNode ? [] : [nodeId],
@@ -139,7 +140,8 @@ export class MetadataChecks {
     }
     const group = this.#monitor.groups.get(regionId)?.group
     const missing = nodeIds.find((id) => group?.has(id) !== true || !group.node(id).isRunning)
-    if (missing !== undefined) return text('violations.notRunning', { ...textParameters, node: nodeOfMember(missing) })
+    if (missing !== undefined)
+      return text('violations.notRunning', { ...textParameters, node: text.node(nodeOfMember(missing)) })
     if (this.#monitor.leaderOf(regionId) === undefined) return text('violations.noLeader', textParameters)
     const members = nodeIds.flatMap((id) => group?.node(id) ?? [])
     const last = maxOf(
@@ -148,7 +150,12 @@ export class MetadataChecks {
     )
     const late = members.find(({ applied }) => applied < last)
     if (late === undefined) return undefined
-    return text('violations.lagging', { ...textParameters, node: nodeOfMember(late.id), index: late.applied, last })
+    return text('violations.lagging', {
+      ...textParameters,
+      node: text.node(nodeOfMember(late.id)),
+      index: late.applied,
+      last,
+    })
   }
 
   /** Checks that each table's regions cover the ranges of its partitions, without a gap or an overlap. */
@@ -202,7 +209,7 @@ export class MetadataChecks {
     const key = `${id} ${formatEpoch(epoch)}`
     const known = getOrInsert(this.#definitionByEpoch, key, () => content)
     if (known === content) return
-    const message = text('violations.sameEpoch', { region: id, known, node: nodeId, content })
+    const message = text('violations.sameEpoch', { region: id, known, node: text.node(nodeId), content })
     this.#monitor.report('same-epoch', message, nodeId, id)
   }
 }

@@ -33,7 +33,7 @@ export async function checkRequests(monitor: ClusterMonitor, cluster: SimulatedC
         }
         const expect = (what: string, errno: Errno, { error }: FallibleResponse): void => {
           if (error?.errcode === errno) return
-          const request = { node: nodeId, what, region: id }
+          const request = { node: text.node(nodeId), what, region: id }
           messages.push(
             error === undefined
               ? text('violations.served', request)

@@ -48,7 +48,7 @@ export class TimestampCheck {
       const used = String(isDuplicate ? first : newestTsAtRequest)
       this.#report(
         'timestamps-grow',
-        text('violations.usedTimestamp', { address: from, timestamp: String(first), used }),
+        text('violations.usedTimestamp', { address: text.node(from), timestamp: String(first), used }),
       )
     }
     this.#returnedRanges.splice(precedingIndex + 1, 0, { first, last })

@@ -85,8 +85,14 @@ export class LeaseChecker {
     const remainingMs = Math.floor(leaseEndMs - leaseTimeMs - ((this.#clock?.monotonicMs() ?? 0) - timeSetAtMs))
     if (term >= this.#newestLeader.term || remainingMs <= 0) return
     const node = nodeOfMember(core.id)
-    const later = { other: nodeOfMember(this.#newestLeader.id), later: this.#newestLeader.term }
-    const message = text('violations.twoLeases', { node, region: this.#regionId, term, ms: remainingMs, ...later })
+    const later = { other: text.node(nodeOfMember(this.#newestLeader.id)), later: this.#newestLeader.term }
+    const message = text('violations.twoLeases', {
+      node: text.node(node),
+      region: this.#regionId,
+      term,
+      ms: remainingMs,
+      ...later,
+    })
     this.#report('one-lease', message, node, this.#regionId)
   }
 }

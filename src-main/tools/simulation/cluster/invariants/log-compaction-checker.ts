@@ -50,7 +50,7 @@ export class LogCompactionChecker {
       const durable =
         stateMachine.persist === undefined ? this.#newestSnapshotIndex(snapshotDirectory) : replica.flushed
       if (index > durable) {
-        const message = text('violations.earlyCut', { node: this.#nodeId, region: regionId, index, durable })
+        const message = text('violations.earlyCut', { node: text.node(this.#nodeId), region: regionId, index, durable })
         this.#report('durable-cuts', message, this.#nodeId, regionId)
       }
       return compact(index)

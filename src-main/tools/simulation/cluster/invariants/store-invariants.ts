@@ -51,7 +51,7 @@ function checkBatch(operations: readonly RawWriteOperation[], parts: StoreInvari
   if (data.length !== operations.length - 1 || record?.kind !== 'put' || record.columnFamily !== META_FAMILY) return
   const region = store.regions.find(Number(RECORD_KEY.exec(decoder.decode(record.key))?.[1]))
   if (region === undefined || data.length === 0) return
-  const textParameters = { node: nodeId, region: region.id }
+  const textParameters = { node: text.node(nodeId), region: region.id }
   const report = (check: Parameters<ReportInvariantViolation>[0], message: Text) => {
     parts.report(check, message, nodeId, region.id)
   }
@@ -87,7 +87,7 @@ export function watchReads({ nodeId, store, machineOf, committedIndex, report }:
     return (): void => {
       const index = machineOf(regionId)?.applied.last.index ?? committed
       if (index >= committed) return
-      const message = text('violations.oldRead', { node: nodeId, region: regionId, index, committed })
+      const message = text('violations.oldRead', { node: text.node(nodeId), region: regionId, index, committed })
       report('current-reads', message, nodeId, regionId)
     }
   }
@@ -113,7 +113,7 @@ export function watchReads({ nodeId, store, machineOf, committedIndex, report }:
     return whenDone(newRegionReader(context), () => {
       // A change that is committed during the read may count as happening after the read.
       if (allowsStaleReads(readMode) || (machineOf(region.id)?.snapshotsFrom ?? Infinity) > commitIndexAtStart) return
-      const place = { node: nodeId, region: region.id }
+      const place = { node: text.node(nodeId), region: region.id }
       if (region.frozen !== undefined) report('frozen-regions', text('violations.frozenRead', place), nodeId, region.id)
       else if (region.epoch.version !== epoch.version)
         report('current-reads', text('violations.readAfterSplit', place), nodeId, region.id)
