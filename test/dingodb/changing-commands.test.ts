@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { commands } from '#app/cli/command-list'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
-import { ClusterScheduling } from '#app/session/screens/cluster-scheduling'
+import { RegionChanges } from '#app/session/region-changes'
 import { bytesToHex } from '#base/bytes/hex'
+import { openCluster, procedures } from '#test/support/screen-calls'
 import type { RegionJob } from '#tools/inspection/changes/region-change'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
@@ -130,7 +130,7 @@ describe('the actions of the window, in DingoDB', () => {
     await run('table import pairs -', { input: 'key,value\na,1\nz,2\n' })
     const client = cluster.client()
     const reader = new ClusterReader({ kind: 'local', client }, clock)
-    const changes = new ClusterRegionChanges(reader)
+    const changes = new RegionChanges(reader)
     async function expectDone(begun: Promise<RegionJob>): Promise<void> {
       const { jobId } = await clock.finish(begun)
       await clock.advance(30_000)
@@ -146,8 +146,10 @@ describe('the actions of the window, in DingoDB', () => {
       leaderStoreId: 20_002,
       storeIds: [20_002, 20_003, 20_004],
     })
-    await expect(clock.finish(new ClusterScheduling(reader).setLeaving(20_001, true))).rejects.toThrow('cannot drain')
-    const configured = new ClusterScheduling(reader).configure({ mode: 'off' })
+    await expect(
+      clock.finish(procedures(openCluster(reader)).scheduling.setLeaving({ storeId: 20_001, isLeaving: true })),
+    ).rejects.toThrow('cannot drain')
+    const configured = procedures(openCluster(reader)).scheduling.configure({ mode: 'off' })
     await expect(clock.finish(configured)).rejects.toThrow('nothing was changed')
     expect(cluster.nodes.flatMap(({ calls }) => calls).filter((call) => call.endsWith('/ControlConfig'))).toEqual([])
   })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { RegionChanges } from '#app/session/region-changes'
 import { english } from '#locales/app/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { findingsOf, followAdvice } from '../app/cli/doctor/follow-advice'
@@ -137,7 +137,7 @@ it('ends a move away from a dead store of DingoDB in the window, too', async () 
   await cluster.stop(cluster.store(20_003))
   await clock.advance(15_000)
   const client = cluster.client()
-  const changes = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock))
+  const changes = new RegionChanges(new ClusterReader({ kind: 'local', client }, clock))
   const { jobId } = await clock.finish(changes.start({ kind: 'move', regionId: 1_055, from: 20_003, to: 20_004 }))
   await clock.advance(60_000)
   const change = await clock.finish(changes.get(jobId))

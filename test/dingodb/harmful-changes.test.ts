@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { openLibraryClient } from '#app/library/library-client'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { RegionChanges } from '#app/session/region-changes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SeededRandom } from '#base/env/seeded-random'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -16,7 +16,7 @@ async function open() {
   const client = cluster.client()
   return {
     ...opened,
-    changes: new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock)),
+    changes: new RegionChanges(new ClusterReader({ kind: 'local', client }, clock)),
     endedNodes: () => cluster.nodes.filter(({ stoppedAtMs }) => stoppedAtMs !== undefined).map(({ id }) => id),
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { RegionChanges } from '#app/session/region-changes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
@@ -24,9 +24,9 @@ async function splitTable(namespace = 'r') {
   return opened
 }
 
-function windowChanges(cluster: FakeDingoDB): ClusterRegionChanges {
+function windowChanges(cluster: FakeDingoDB): RegionChanges {
   const client = cluster.client()
-  return new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, cluster.clock))
+  return new RegionChanges(new ClusterReader({ kind: 'local', client }, cluster.clock))
 }
 
 /** Adds a row and a log entry at each interval. Followers are one entry behind, and each count takes 10 ms. */

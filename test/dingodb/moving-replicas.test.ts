@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { RegionChanges } from '#app/session/region-changes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -116,7 +116,7 @@ describe('moving a replica of DingoDB in the window', () => {
   async function begun() {
     const { clock, cluster, region } = await clusterToChange()
     const client = cluster.client()
-    const changes = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock))
+    const changes = new RegionChanges(new ClusterReader({ kind: 'local', client }, clock))
     const first = await clock.finish(
       changes.start({ kind: 'move', regionId: CHANGED_REGION_ID, from: 20_003, to: 20_004 }),
     )

@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterVectors } from '#app/session/screens/cluster-vectors'
+import { VectorTables } from '#app/session/vector-tables'
 import { noBytes } from '#base/bytes/bytes'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { CommandLine } from '../app/cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
@@ -34,7 +34,7 @@ async function setUp(namespace = 'r') {
   }
   const client = cluster.client({ readOnly: true })
   const reader = new ClusterReader({ kind: 'local', client }, clock)
-  const keyspace = new ClusterKeyspaceViews(reader)
+  const keyspace = keyspaceCalls(reader)
   return {
     clock,
     cluster,
@@ -260,7 +260,7 @@ describe('the comparison of replicas after a read from DingoDB', () => {
     for (const command of ['table export V --scalars', 'scan --table V --count'])
       expect((await run(command)).stderr).toContain('lacks rows')
     const { indexId } = await clock.finish(reader.client.vectors.table('V'))
-    const lastPage = new ClusterVectors(reader).page(indexId, 1n, 10)
+    const lastPage = new VectorTables(reader).page(indexId, 1n, 10)
     await expect(clock.finish(lastPage)).rejects.toThrow(/lacks rows/)
   })
 

@@ -2,30 +2,21 @@ import { onTestFinished } from 'vitest'
 import type { RouteParts } from '#app/session/connections/cluster-route'
 import { RemoteCluster } from '#app/session/connections/remote-cluster'
 import { OverviewPoller } from '#app/session/overview-poller'
-import type { RunningCluster } from '#app/session/session'
-import type { SessionView } from '#app/session/session-view'
 import type { Clock } from '#base/env'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { HealthMonitor, type JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
-import { closedSession } from './closed-session'
 
 /** Polls a cluster as the program does while a page is open. It is local unless `remote` is given. */
 export function pollOverview(clock: Clock, client: ClusterClient, remote?: RemoteCluster) {
   const reader = new ClusterReader(remote ?? { kind: 'local', client }, clock)
   const monitor = new HealthMonitor(reader)
-  const view = (): SessionView => ({ ...closedSession, phase: 'running', remote: remote?.view })
   let pollCount = 0
   const poller = new OverviewPoller({
-    clock,
+    reader,
     monitor,
-    session: {
-      get view() {
-        return view()
-      },
-      onChange: (listener) => remote?.onChange(() => listener(view())) ?? (() => undefined),
-      running: () => ({ client }) as RunningCluster,
-    },
+    connection: remote,
+    onActivity: () => () => undefined,
     connect: async () => {
       const isConnected = (await remote?.check()) ?? true
       pollCount += 1

@@ -1,9 +1,7 @@
-import type { ClusterMetricsRecorder } from '#app/session/cluster-metrics-recorder'
 import type { FileOpener } from '#app/session/file-opener'
 import type { Sandbox } from '#app/session/open-sandbox'
 import { openPreferences } from '#app/session/preferences'
 import type { Session } from '#app/session/session'
-import type { SessionStepping } from '#app/session/session-stepping'
 import type { Env } from '#base/env'
 import { simulatedEnv, type Simulation } from '#base/env/simulated'
 import { createRawEngineRegistry, type RawEngineEntry } from '#database/cluster/engines/raw-engine-registry'
@@ -40,32 +38,15 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     log: { directory: '/home/settings/logs', write: () => undefined, close: () => Promise.resolve() },
     session: absentPart<Session>({
       view: { ...closedSession, workspace: { directory: '/home/workspace', name: 'workspace' } },
+      shown: undefined,
+      follow: () => () => undefined,
     }),
     connections: absentPart(),
     savedClusters: absentPart(),
     files: absentPart<FileOpener>({ last: undefined }),
-    reader: absentPart(),
-    overviews: absentPart(),
-    regionRows: absentPart(),
-    lastHour: absentPart(),
-    events: absentPart(),
-    regionChanges: absentPart(),
-    scheduling: absentPart(),
-    tables: absentPart(),
-    vectors: absentPart(),
-    keyspace: absentPart(),
-    metrics: absentPart<ClusterMetricsRecorder>({ watch: () => () => undefined }),
-    heat: absentPart(),
-    history: absentPart(),
-    liveLog: absentPart(),
-    keepLeaders: () => () => undefined,
-    overviewWatch: absentPart(),
-    stepping: absentPart<SessionStepping>({ watch: () => () => undefined }),
-    writeLoad: absentPart(),
     ownEngines: absentPart(),
     workbench: absentPart(),
     lab: absentPart(),
-    engineCalls: absentPart(),
     callRecorder: absentPart(),
     lessons: absentPart<LessonRunner>({ progress: undefined, clusterChangedByUser: () => undefined }),
     close: () => Promise.resolve(),

@@ -30,41 +30,55 @@ export interface ApiContext extends Sandbox {
   readonly checkout?: string | undefined
 }
 
-const trpc = initTRPC.context<ApiContext>().create({
-  transformer,
-  isDev: false,
-  errorFormatter: ({ shape, error, path, ctx }) => {
-    const forPage = errorForPage(error, path, ctx?.reader.lastNames)
-    return { code: shape.code, message: forPage.message, data: { httpStatus: shape.data.httpStatus, error: forPage } }
-  },
-  sse: {
-    ping: { enabled: true, intervalMs: 10_000 },
-    client: { reconnectAfterInactivityMs: 25_000 },
-  },
-})
+interface ProcedureMeta {
+  /** Whether a mutation leaves the nodes, the rows and the paused requests as they are, so that a lesson can go on. */
+  readonly isHarmless?: true
+}
+
+const trpc = initTRPC
+  .context<ApiContext>()
+  .meta<ProcedureMeta>()
+  .create({
+    transformer,
+    isDev: false,
+    errorFormatter: ({ shape, error, path, ctx }) => {
+      const forPage = errorForPage(error, path, ctx?.session.shown?.reader.lastNames)
+      return { code: shape.code, message: forPage.message, data: { httpStatus: shape.data.httpStatus, error: forPage } }
+    },
+    sse: {
+      ping: { enabled: true, intervalMs: 10_000 },
+      client: { reconnectAfterInactivityMs: 25_000 },
+    },
+  })
 
 export const router = trpc.router
 
 /**
  * The base of all procedures. It rejects a mutation with a string that UTF-8 cannot represent, because the name or
- * value would be altered when it is stored. It also rejects a change that was meant for another cluster than the open one,
- * because clusters have the same ids.
+ * value would be altered when it is stored.
  */
 export const procedure = trpc.procedure.use(async (call) => {
   if (call.type === 'mutation' && call.path !== REPORT_FAILURE_PATH) expectWellFormedTexts(await call.getRawInput())
-  const { ctx, type, path } = call
-  const isChange = type === 'mutation' && CLUSTER_PATHS.test(path)
-  if (isChange && ctx.shownCluster !== undefined && ctx.shownCluster !== clusterKeyOf(ctx.session.view))
-    throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
-  if (isChange && !LOOKING_PATHS.test(path)) ctx.lessons.clusterChangedByUser()
   return call.next()
 })
 
-/** Matches the procedures whose mutations change the shown cluster. */
-const CLUSTER_PATHS = /^(nodes|regions|scheduling|tables|keyspace|vectors|tracing|writeLoad|inspection)\./
+/**
+ * The base of the procedures that work on the shown cluster, which they get as `ctx.cluster`. It rejects a change that was
+ * meant for another cluster, because clusters have the same ids.
+ * @throws SandboxError CLUSTER_NOT_RUNNING
+ */
+export const clusterProcedure = procedure.use(({ ctx, type, meta, next }) => {
+  if (type === 'mutation' && ctx.shownCluster !== undefined && ctx.shownCluster !== clusterKeyOf(ctx.session.view))
+    throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
+  if (type === 'mutation' && meta?.isHarmless !== true) ctx.lessons.clusterChangedByUser()
+  const cluster = ctx.session.requireShown()
+  return next({ ctx: { cluster, reader: cluster.reader } })
+})
 
-/** Matches those of them that leave the nodes, the rows and the paused requests as they are. */
-const LOOKING_PATHS = /\.(allowScalars|compareRows|setMode|setRule|(add|change|remove)Breakpoint)$|^writeLoad\.stop$/
+/** The base of the procedures that need the nodes of a local cluster, as `ctx.local`. @throws SandboxError CLUSTER_IS_REMOTE */
+export const localProcedure = clusterProcedure.use(({ ctx, next }) =>
+  next({ ctx: { local: ctx.cluster.requireLocal() } }),
+)
 
 /** The one mutation that accepts lone surrogates: the page truncates its texts anywhere, and the log escapes them. */
 const REPORT_FAILURE_PATH = 'system.reportFailure'

@@ -1,10 +1,9 @@
-import type { ClusterClient } from '#database/client/cluster-client'
 import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '#database/model/heat-map'
 import { MAX_REGIONS_PER_RESPONSE, type ClusterReader } from '#tools/inspection/cluster-reader'
 import { HeatView, type HeatRecording } from '#tools/inspection/heat-map/heat-view'
 import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
-import type { ClusterMetricsRecorder } from './cluster-metrics-recorder'
+import type { MetricsRecorder } from './metrics-recorder'
 import { RegionChangeLog } from './region-change-log'
 
 const LOCAL_INTERVAL_MS = 1_000
@@ -14,23 +13,24 @@ const LARGE_CLUSTER_INTERVAL_MS = 300_000
 
 export interface ClusterHeatParts {
   readonly reader: ClusterReader
-  readonly metrics: Pick<ClusterMetricsRecorder, 'heatColumns'>
+  readonly metrics: Pick<MetricsRecorder, 'heatColumns'> | undefined
   readonly lastHour: Pick<HourRecorder, 'logGrowth'>
 }
 
 /**
  * The heat map of the open cluster. It makes no extra calls to a remote cluster.
  *
- * `map` and `spot` throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
+ * `map` and `spot` throw the client's errors if its regions were never read.
  */
 export class ClusterHeat {
   /** The log of region changes, which both the heat map's marks and the event list show. */
   readonly changes: RegionChangeLog
   readonly #parts: ClusterHeatParts
-  readonly #viewsByClient = new WeakMap<ClusterClient, HeatView>()
+  readonly #view: HeatView
 
   constructor(parts: ClusterHeatParts) {
     this.#parts = parts
+    this.#view = new HeatView(parts.reader.clock)
     this.changes = new RegionChangeLog(parts.reader)
   }
 
@@ -39,26 +39,18 @@ export class ClusterHeat {
     const recording = await this.#readRecording()
     if (recording === undefined) return this.#emptyMap(window)
     const changes = recording.source === 'own' ? await this.changes.recent() : recording.changes
-    return this.#currentView().map({ ...recording, changes }, window)
+    return this.#view.map({ ...recording, changes }, window)
   }
 
   /** Returns the metrics of a cell of the heat map, or undefined if there is no map. */
   async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
     const recording = await this.#readRecording()
-    return recording && this.#currentView().spot(recording, query)
-  }
-
-  #currentView(): HeatView {
-    const { reader } = this.#parts
-    const client = reader.client
-    const view = this.#viewsByClient.get(client) ?? new HeatView(reader.clock)
-    this.#viewsByClient.set(client, view)
-    return view
+    return recording && this.#view.spot(recording, query)
   }
 
   async #readRecording(): Promise<HeatRecording | undefined> {
     const { reader, metrics, lastHour } = this.#parts
-    const columns = metrics.heatColumns()
+    const columns = metrics?.heatColumns
     if (columns !== undefined) {
       const clusterFacts = await readRegionFacts(reader)
       const measures = ['writes', 'reads'] as const

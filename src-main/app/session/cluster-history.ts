@@ -10,7 +10,6 @@ import type {
 } from '#database/cluster/cluster-events'
 import type { LeaderChange } from '#database/cluster/node/leader-changes'
 import type { CausedEvent } from '#database/tracing/events/event-source'
-import type { Session } from './session'
 
 const MAX_EVENTS = 500
 /** The time within which similar events are merged. When a store is lost, the elections of its regions take a few seconds. */
@@ -78,13 +77,13 @@ export class ClusterHistory {
   /** Whether the cluster has finished starting. Until then, the program starts the nodes, not the user. */
   #isReady = false
 
-  constructor(session: Pick<Session, 'onChange' | 'onClusterEvent'>) {
-    session.onClusterEvent((event) => {
-      this.#onClusterEvent(event)
-    })
-    session.onChange(({ phase }) => {
-      if (phase === 'closed') this.#clear()
-    })
+  #added: HistoryEvent[] = []
+
+  /** Records an event of the cluster's log, and returns the events that it has added or joined. */
+  record(event: CausedEvent<LoggedEvent>): readonly HistoryEvent[] {
+    this.#added = []
+    this.#onClusterEvent(event)
+    return this.#added
   }
 
   /**
@@ -100,14 +99,6 @@ export class ClusterHistory {
       const regions = event.regions.filter((region) => region.regionId === regionId)
       return regions.length === 0 ? [] : { ...event, regions }
     })
-  }
-
-  #clear(): void {
-    this.#events.length = 0
-    this.#leaders.clear()
-    this.#nodeStates.clear()
-    this.#slowDisks = []
-    this.#isReady = false
   }
 
   #onClusterEvent({ id, atMs, body: event }: CausedEvent<LoggedEvent>): void {
@@ -216,6 +207,7 @@ export class ClusterHistory {
     if (mergeIndex === undefined) this.#events.push(event)
     else this.#events[mergeIndex] = event
     if (this.#events.length > MAX_EVENTS) this.#events.shift()
+    this.#added.push(event)
     this.#eventEmitter.fire(event)
   }
 

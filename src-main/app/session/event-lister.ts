@@ -1,5 +1,4 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
 import { changeWithoutJob } from '#tools/inspection/regions/region-history'
@@ -14,10 +13,8 @@ import {
   type ListedEvent,
 } from './list-events'
 import type { RegionChangeLog } from './region-change-log'
-import type { Session } from './session'
 
 export interface EventListerParts {
-  readonly session: { readonly view: Pick<Session['view'], 'remote'> }
   readonly reader: ClusterReader
   readonly history: Pick<ClusterHistory, 'list'>
   readonly lastHour: Pick<HourRecorder, 'view' | 'eventsByRegion'>
@@ -40,22 +37,21 @@ export interface EventList {
 export class EventLister {
   readonly #parts: EventListerParts
   /** The ids of the events that have been listed, oldest first. They keep their order even if the clock is set back. */
-  readonly #listedIds = new WeakMap<ClusterClient, ReadonlySet<string>>()
+  #listedIds: ReadonlySet<string> = new Set()
 
   constructor(parts: EventListerParts) {
     this.#parts = parts
   }
 
-  /** Returns the events that a filter selects. @throws SandboxError CLUSTER_NOT_RUNNING */
+  /** Returns the events that a filter selects. */
   async list(filter: EventFilter): Promise<EventList> {
-    const { session, reader, history, lastHour } = this.#parts
-    const client = reader.client
+    const { reader, history, lastHour } = this.#parts
     const { changes, error, isCurrent } = await this.#parts.changes.list(filter.regionId)
-    const isOwnCluster = session.view.remote === undefined
+    const isOwnCluster = reader.source.kind === 'local'
     const record = isOwnCluster ? history.list({}).map(fromHistory) : this.#polledEvents(changes.length > 0)
     const jobEvents = changes.map((change) => fromChange(change, isOwnCluster))
 
-    const listedIds = this.#listedIds.get(client) ?? new Set()
+    const listedIds = this.#listedIds
     const eventsById = new Map([...record, ...jobEvents].map((event) => [event.id, event]))
     const isNew = ({ id }: ListedEvent) => !listedIds.has(id)
     const events = [
@@ -64,7 +60,7 @@ export class EventLister {
     ]
     // Only in its own cluster does the program read all jobs, so that a job which it has not listed must be a new one.
     if (isOwnCluster && isCurrent) {
-      this.#listedIds.set(client, new Set(events.filter((event) => !isRunning(event)).map(({ id }) => id)))
+      this.#listedIds = new Set(events.filter((event) => !isRunning(event)).map(({ id }) => id))
     }
 
     const watchedSinceMs = (isOwnCluster ? record[0]?.atMs : lastHour.view()?.sinceMs) ?? Infinity

@@ -1,5 +1,5 @@
 import { Emitter } from '#base/emitter'
-import type { Clock, Random, Timer } from '#base/env'
+import type { Clock, Timer } from '#base/env'
 import type { ClusterEvent, LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { TraceController } from '#database/tracing/controller/trace-controller'
@@ -10,9 +10,8 @@ import type { TableNames } from '#tools/inspection/keys/key-view'
 import { replicaMoment, rowMoment, type ReplicaMoment, type RowMoment } from '#tools/inspection/regions/live-region'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { BoundedLog } from './bounded-log'
-import type { ClusterHistory, HistoryEvent } from './cluster-history'
+import type { HistoryEvent } from './cluster-history'
 import type { ClusterScene, LiveChange, LiveEntries } from './live-entry'
-import type { Session } from './session'
 
 /** How long changes that have no moment of their own are collected. This limits the page's work, and orders nothing. */
 const COLLECT_MS = 25
@@ -22,24 +21,19 @@ const LINGER_MS = 10_000
 const NEWS_MS = { cluster: 8_000, raft: 11_000 }
 const NO_CLUSTER: ClusterScene = { nodes: [], cutLinks: [], delayedLinks: [], slowDisks: [] }
 
-export interface LiveLogParts {
+export interface LiveLogOptions {
   readonly clock: Clock
-  readonly random: Random
-  readonly session: Pick<Session, 'onChange' | 'onClusterEvent'>
-  /** The history, which must have subscribed to the session's events first. */
-  readonly history: Pick<ClusterHistory, 'onEvent'>
+  /** The id by which a page tells this log from that of another cluster. */
+  readonly logId: string
+  readonly host: Pick<ClusterHost, 'log' | 'watchRegions'>
+  readonly controller: Pick<TraceController, 'onProgress' | 'progressOf'>
   /** The tables that name the rows in the logs. */
   readonly tables: TableNames
 }
 
-interface FollowedCluster {
-  readonly host: Pick<ClusterHost, 'log' | 'watchRegions'>
-  readonly controller: Pick<TraceController, 'onProgress' | 'progressOf'>
-}
-
 /** Keeps the part of a cluster's log that pages draw, in the log's order; see docs/contributing/event-log.md. */
 export class LiveLog {
-  readonly #parts: LiveLogParts
+  readonly #options: LiveLogOptions
   readonly #newEntries = new Emitter<LiveEntries>()
   /** Fires for each new entry. */
   readonly onEntries = this.#newEntries.event
@@ -53,10 +47,7 @@ export class LiveLog {
   readonly #changedRows = new Map<string, () => RowMoment>()
   readonly #changedTraceIds = new Set<string>()
   readonly #loggedStages = new WeakSet<StageEvent>()
-  /** The faults that the history has just made of the current event. */
-  readonly #faults: HistoryEvent[] = []
-  #log: BoundedLog
-  #followed: FollowedCluster | undefined
+  readonly #log: BoundedLog
   #cluster = NO_CLUSTER
   /** Whether a lesson is still creating its table. The first election of that table is not part of the lesson. */
   #isPreparingLesson = false
@@ -64,23 +55,10 @@ export class LiveLog {
   #atMs = 0
   #timer: Timer | undefined
 
-  constructor(parts: LiveLogParts) {
-    this.#parts = parts
-    this.#log = this.#newLog()
-    parts.history.onEvent((event) => {
-      if (event.regions.length === 0 && event.kind !== 'warning') this.#faults.push(event)
-    })
-    parts.session.onClusterEvent((event) => this.#onEvent(event))
-    parts.session.onChange(({ phase }) => {
-      if (phase === 'closed') this.#clear()
-    })
-  }
-
-  /** Follows the cluster that the session has opened, until it closes. */
-  follow(cluster: FollowedCluster): void {
-    this.#followed = cluster
-    this.#updateWatch()
-    cluster.controller.onProgress(({ traceId, isMove }) => {
+  constructor(options: LiveLogOptions) {
+    this.#options = options
+    this.#log = new BoundedLog(options.logId)
+    options.controller.onProgress(({ traceId, isMove }) => {
       if (isMove) this.#appendRequest(traceId)
       else if (this.#log.hasRequest(traceId)) this.#collect(() => this.#changedTraceIds.add(traceId))
     })
@@ -89,7 +67,7 @@ export class LiveLog {
   /** Watches a region for one page. Returns a function that unsubscribes, which must be called only once. */
   subscribe(regionId: number): () => void {
     this.#countSubscriber(regionId, 1)
-    return () => void this.#parts.clock.setTimer(LINGER_MS, () => this.#countSubscriber(regionId, -1))
+    return () => void this.#options.clock.setTimer(LINGER_MS, () => this.#countSubscriber(regionId, -1))
   }
 
   /** Returns the entries that a page lacks. If it knows another log, or too old a part, it gets all. */
@@ -106,26 +84,27 @@ export class LiveLog {
   addLesson(lesson: LessonProgress | undefined): void {
     // The lesson may kill a store before a page has subscribed. The watch lingers until then.
     if (lesson?.regionId !== undefined) this.subscribe(lesson.regionId)()
-    this.#followed?.host.log.announce({ kind: 'mark' }, () => {
+    this.#options.host.log.announce({ kind: 'mark' }, () => {
       this.#isPreparingLesson = lesson !== undefined && (lesson.regionId ?? lesson.traceId) === undefined
       if (lesson?.traceId !== undefined) this.openRequest(lesson.traceId, false)
       this.#append({ kind: 'lesson', lesson })
     })
   }
 
-  #onEvent({ id: { nodeId }, atMs, body }: CausedEvent<LoggedEvent>): void {
+  /** Logs an event of the cluster. `news` is what the history has made of it. */
+  record({ id: { nodeId }, atMs, body }: CausedEvent<LoggedEvent>, news: readonly HistoryEvent[]): void {
     this.#atMs = Math.max(this.#atMs, atMs)
     switch (body.kind) {
       case 'replica': {
         if (!this.#subscriberCounts.has(body.regionId)) return
-        const convert = () => replicaMoment(nodeId, atMs, body, this.#parts.tables)
+        const convert = () => replicaMoment(nodeId, atMs, body, this.#options.tables)
         if (body.event !== undefined && !this.#isPreparingLesson)
           return this.#appendNews({ kind: 'raft', replica: convert() })
         return this.#collect(() => this.#changedReplicas.set(`${body.regionId} ${nodeId}`, convert))
       }
       case 'row':
         return this.#collect(() =>
-          this.#changedRows.set(`${body.regionId} ${nodeId}`, () => rowMoment(nodeId, body, this.#parts.tables)),
+          this.#changedRows.set(`${body.regionId} ${nodeId}`, () => rowMoment(nodeId, body, this.#options.tables)),
         )
       case 'missing':
         return this.#append({ kind: 'unknown', storeId: nodeId })
@@ -137,8 +116,9 @@ export class LiveLog {
         if (body.kind === 'node' && body.node.state === 'starting')
           this.#append({ kind: 'unknown', storeId: body.node.nodeId })
         const cluster = (this.#cluster = clusterAfter(this.#cluster, body))
-        if (this.#faults.length === 0) this.#append({ kind: 'cluster', cluster })
-        for (const fault of this.#faults.splice(0))
+        const faults = news.filter(({ regions }) => regions.length === 0)
+        if (faults.length === 0) this.#append({ kind: 'cluster', cluster })
+        for (const fault of faults)
           this.#appendNews({ kind: 'cluster', cluster, fault, regionIds: [...this.#subscriberCounts.keys()] })
         return
       }
@@ -148,7 +128,7 @@ export class LiveLog {
 
   #collect(addChange: () => void): void {
     addChange()
-    this.#timer ??= this.#parts.clock.setTimer(COLLECT_MS, () => this.#appendCollected())
+    this.#timer ??= this.#options.clock.setTimer(COLLECT_MS, () => this.#appendCollected())
   }
 
   #appendCollected(): void {
@@ -164,7 +144,7 @@ export class LiveLog {
     for (const row of rows) this.#append({ kind: 'row', row })
     for (const traceId of traceIds) {
       // A request that moves is not drawn until it has come to rest.
-      if (this.#followed?.controller.progressOf(traceId)?.isMoving === false) this.#appendRequest(traceId)
+      if (this.#options.controller.progressOf(traceId)?.isMoving === false) this.#appendRequest(traceId)
     }
   }
 
@@ -175,15 +155,12 @@ export class LiveLog {
 
   #appendNews(change: Extract<LiveChange, { kind: 'raft' | 'cluster' }>): void {
     this.#append(change)
-    const log = this.#log
-    const upTo = log.lastPosition
-    this.#parts.clock.setTimer(NEWS_MS[change.kind], () => {
-      if (log === this.#log) this.#append({ kind: 'quiet', upTo })
-    })
+    const upTo = this.#log.lastPosition
+    this.#options.clock.setTimer(NEWS_MS[change.kind], () => this.#append({ kind: 'quiet', upTo }))
   }
 
   #appendRequest(traceId: string, isReopened = false): void {
-    const request = this.#followed?.controller.progressOf(traceId)
+    const request = this.#options.controller.progressOf(traceId)
     this.#changedTraceIds.delete(traceId)
     this.#appendCollected()
     if (request !== undefined) {
@@ -226,21 +203,7 @@ export class LiveLog {
     const rows = [...this.#rowKeys].flatMap(([regionId, key]) =>
       this.#subscriberCounts.has(regionId) ? { regionId, key } : [],
     )
-    this.#followed?.host.watchRegions([...this.#subscriberCounts.keys()], rows)
-  }
-
-  #clear(): void {
-    this.#followed = undefined
-    for (const traceId of this.#requestWatches.keys()) this.#watchWhilePaused(traceId, undefined)
-    this.#changedReplicas.clear()
-    this.#changedRows.clear()
-    this.#rowKeys.clear()
-    this.#cluster = NO_CLUSTER
-    this.#log = this.#newLog()
-  }
-
-  #newLog(): BoundedLog {
-    return new BoundedLog(this.#parts.random.uint32().toString(36))
+    this.#options.host.watchRegions([...this.#subscriberCounts.keys()], rows)
   }
 }
 

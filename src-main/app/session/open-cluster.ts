@@ -1,95 +1,138 @@
-import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { Emitter } from '#base/emitter'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { ClusterProgress } from '#database/cluster/cluster-events'
-import type { ClusterHost } from '#database/cluster/cluster-host'
-import { rawEngineTitle } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/app/text'
-import type { TextId } from '#locales/text'
-import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
-import type { ExternalCluster } from './connections/connection'
-import type { SessionView, SessionWarning, WorkspaceReference, WriteLoadView } from './session-view'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
+import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
+import { ImportRecovery } from '#tools/operations/import-recovery'
+import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { ClusterHeat } from './cluster-heat'
+import { ClusterHistory } from './cluster-history'
+import type { ExternalCluster } from './connections/past-cluster'
+import type { RemoteCluster } from './connections/remote-cluster'
+import { EventLister } from './event-lister'
+import type { LocalNodes } from './local-nodes'
+import { OverviewPoller } from './overview-poller'
+import { RegionChanges } from './region-changes'
+import { TableJobs } from './table-jobs'
+import { VectorTables } from './vector-tables'
 
-/** The session's record of a cluster, from the moment it is opened until it has closed. */
-export interface OpenCluster {
-  phase: Exclude<SessionView['phase'], 'closed'>
-  /** The cluster, if this program does not run it. `host` and `client` are then missing. */
-  readonly remote?: ExternalCluster
-  workspace?: WorkspaceReference
-  host?: ClusterHost
-  client?: ClusterClient
-  progress?: ClusterProgress
-  readyMs?: number
-  writeLoad?: WriteLoadView | undefined
-  warnings: readonly SessionWarning[]
-  engineOutput?: SessionView['engineOutput']
-  /** A promise that resolves when opening has succeeded or failed. It never rejects. */
-  readonly opened: Promise<void>
-  /** A promise that resolves when the nodes have started, or have failed to. It never rejects. */
-  started?: Promise<void>
-  /** A promise that resolves when the cluster has closed. It is set when closing begins. */
-  ending?: Promise<void>
-  needsExampleTable?: boolean
-  /** Stops watching the workspace folder. */
-  stopWatching?: () => void
+const MAX_IMPORTS = 16
+
+/** Where an {@link OpenCluster} comes from. It owns these, and closes them. */
+export interface ClusterOrigin {
+  /** The nodes, if this program runs them. */
+  readonly local?: LocalNodes | undefined
+  /** The connection, file, folders or moment of the Lab, if it does not. */
+  readonly external?: ExternalCluster | undefined
 }
 
-/** Builds the view that pages get. `error` is the reason why the last cluster closed, unless the user closed it. */
-export function sessionViewOf(
-  cluster: OpenCluster | undefined,
-  error: SerializedSandboxError | undefined,
-): SessionView {
-  const isRunning = cluster?.phase === 'running'
-  const isHosted = isRunning && cluster.remote === undefined
-  const remote = cluster?.remote?.view
-  return {
-    phase: cluster?.phase ?? 'closed',
-    remote,
-    workspace: cluster?.workspace,
-    topology: cluster?.host?.topology,
-    engine: cluster?.host && rawEngineTitle(cluster.host.engine),
-    isolation: cluster?.host?.nodes()[0]?.isolation,
-    clusterId: cluster?.host?.clusterId,
-    progress: cluster?.progress,
-    readyMs: cluster?.readyMs,
-    nodes: cluster?.host?.nodes() ?? [],
-    cutLinks: cluster?.host?.faults.cutLinks ?? [],
-    delayedLinks: cluster?.host?.faults.delayedLinks ?? [],
-    slowDisks: cluster?.host?.faults.slowDisks ?? [],
-    needsRepair: isRunning && cluster.host?.needsRepair === true,
-    ...(cluster?.host?.userCode.exists && {
-      engineEdit: cluster.host.userCode.edit,
-      engineOutput: cluster.engineOutput ?? [],
-    }),
-    writeLoad: isRunning ? cluster.writeLoad : undefined,
-    warnings: cluster?.warnings ?? [],
-    capabilities: {
-      ...capabilitiesOf(remote ?? { kind: 'local' }),
-      control: isHosted,
-      write: isHosted || (isRunning && remote?.isReadOnly === false && remote.state !== 'stores-alone'),
-      inspect: isHosted || (isRunning && cluster.remote?.answersInspection === true),
-    },
-    error,
+/**
+ * One cluster of any kind, from the moment it serves clients until it closes, with all that the program knows about it. The
+ * next cluster is another object, so code that holds this one never meets another cluster with the same ids after an `await`.
+ */
+export class OpenCluster implements OperatedCluster, ClusterOrigin {
+  readonly reader: ClusterReader
+  readonly local: LocalNodes | undefined
+  readonly external: ExternalCluster | undefined
+  readonly monitor: HealthMonitor
+  readonly poller: OverviewPoller
+  readonly history = new ClusterHistory()
+  readonly events: EventLister
+  readonly heat: ClusterHeat
+  readonly regionRows: RegionRowsReader
+  readonly tableJobs: TableJobs
+  readonly regionChanges: RegionChanges
+  readonly vectors: VectorTables
+  /** The states of recent imports, the last used one last. A closed window never ends its import. */
+  readonly #imports = new Map<string, ImportRecovery>()
+  readonly #closing = new AbortController()
+  /** Aborts when the cluster begins to close. */
+  readonly signal = this.#closing.signal
+
+  constructor(reader: ClusterReader, { local, external }: ClusterOrigin = {}) {
+    const { clock } = reader
+    const connection = external?.kind === 'remote' ? external : undefined
+    this.reader = reader
+    this.local = local
+    this.external = external
+    this.monitor = new HealthMonitor(reader, () => local?.stepping.controller.state.isFrozen === true)
+    const { lastHour } = this.monitor
+    if (external?.kind === 'saved' && external.lastHour) lastHour.restore(reader.client, external.lastHour)
+    // The outage is recorded here, because the check that noticed it may reconnect at once.
+    connection?.onChange(() => connection.connectionError && lastHour.recordNoResponse())
+    this.heat = new ClusterHeat({ reader, metrics: local?.metrics, lastHour })
+    this.events = new EventLister({ reader, history: this.history, lastHour, changes: this.heat.changes })
+    this.regionRows = new RegionRowsReader(clock)
+    this.tableJobs = new TableJobs(clock)
+    this.regionChanges = new RegionChanges(reader)
+    this.vectors = new VectorTables(reader, this.writer)
+    const activity = new Emitter<void>()
+    this.tableJobs.onJob(() => activity.fire())
+    local?.onActivity(() => activity.fire())
+    this.poller = new OverviewPoller({
+      reader,
+      connection,
+      connect: async () => connection === undefined || lastHour.recordCheck(() => connection.check()),
+      monitor: this.monitor,
+      onActivity: activity.event,
+    })
+    local?.record(this.history)
+  }
+
+  get client(): ClusterClient {
+    return this.reader.client
+  }
+
+  /** The client for the user's own requests. In a local cluster, its clock stops while a request is paused. */
+  get writer(): ClusterClient {
+    return this.local?.stepping.client ?? this.client
+  }
+
+  readonly catalogue: ClusterReader['catalogue'] = (maxAgeMs) => this.reader.catalogue(maxAgeMs)
+  readonly invalidateTables = (): void => this.reader.invalidateTables()
+
+  /** Returns the state that all batches of one import share. */
+  recoveryOf(importId: string): ImportRecovery {
+    const recovery = this.#imports.get(importId) ?? new ImportRecovery()
+    this.#imports.delete(importId)
+    this.#imports.set(importId, recovery)
+    for (const old of [...this.#imports.keys()].slice(0, -MAX_IMPORTS)) this.#imports.delete(old)
+    return recovery
+  }
+
+  /** Returns the nodes, for what only the program that runs them can do. @throws SandboxError CLUSTER_IS_REMOTE */
+  requireLocal(): LocalNodes {
+    if (this.local !== undefined) return this.local
+    const { kind, name = '' } = this.external?.view ?? {}
+    if (kind === 'folders') throw new SandboxError('CLUSTER_IS_REMOTE', text('folders.needsCluster'))
+    throw new SandboxError(
+      'CLUSTER_IS_REMOTE',
+      text(kind === 'remote' ? 'sessionErrors.isRemote' : 'sessionErrors.isSaved', { name }),
+    )
+  }
+
+  /** Returns the connection to a remote cluster. @throws SandboxError CLIENT_READ_ONLY for a past one, else INVALID_ARGUMENT */
+  requireConnection(): RemoteCluster {
+    const { external } = this
+    if (external === undefined) throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.noRemote'))
+    if (external.kind === 'remote') return external
+    const [reason, advice] = refusalsByKind[external.kind]
+    throw new SandboxError('CLIENT_READ_ONLY', text(reason), { advice: text(advice) })
+  }
+
+  /** Ends all work on the cluster, resumes its paused requests, and closes its clients. Call it once. */
+  async close(): Promise<void> {
+    this.#closing.abort()
+    this.monitor.clearCache()
+    await Promise.all([this.local?.close(), (this.external?.kind === 'remote' ? this.external : this.client).close()])
   }
 }
 
-const textIdByPhase = {
-  closed: 'sessionErrors.noCluster',
-  starting: 'sessionErrors.starting',
-  running: 'sessionErrors.running',
-  closing: 'sessionErrors.closing',
-} as const satisfies Record<SessionView['phase'], TextId>
-
-/** Creates the error CLUSTER_NOT_RUNNING, which says what the cluster is doing instead. */
-export const notRunningError = (cluster: OpenCluster | undefined): SandboxError =>
-  new SandboxError('CLUSTER_NOT_RUNNING', text(textIdByPhase[cluster?.phase ?? 'closed']))
-
-/** Creates the error CLUSTER_ALREADY_OPEN, which names the cluster that is in the way. */
-export function alreadyOpenError({ phase, workspace, remote }: OpenCluster): SandboxError {
-  const openName = remote?.view.name ?? workspace?.name
-  const name = openName ?? ''
-  const errorText = text(phase === 'closing' ? 'sessionErrors.isClosing' : 'sessionErrors.isOpen', { name })
-  return new SandboxError('CLUSTER_ALREADY_OPEN', errorText, {
-    advice: text('sessionErrors.adviceFor.CLUSTER_ALREADY_OPEN'),
-    details: { directory: workspace?.directory ?? null, phase },
-  })
-}
+/** Why a past cluster cannot be changed, and what to do instead. */
+const refusalsByKind = {
+  saved: ['sessionErrors.savedIsReadOnly', 'sessionErrors.adviceFor.NOT_SAVED'],
+  folders: ['folders.readOnly', 'folders.needsCluster'],
+  lab: ['sessionErrors.noPastChange', 'advice.changeInLab'],
+} as const

@@ -1,9 +1,10 @@
 import { Emitter } from '#base/emitter'
 import type { Clock, Timer } from '#base/env'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { HealthMonitor, JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import { withLoadPause } from '#tools/inspection/load-pause'
 import type { StoreView } from '#tools/inspection/overview/overview'
-import type { Session } from './session'
+import type { RemoteCluster } from './connections/remote-cluster'
 
 const ACTIVE_INTERVAL_MS = 1_000
 /** With this interval and the timeouts of one read, an outage of a local cluster shows within 15 s. */
@@ -14,43 +15,42 @@ const REMOTE_INTERVAL_MS = 5_000
 /** Changes in a heartbeat's age are not reported below this age. */
 const NORMAL_HEARTBEAT_AGE_MS = 3_000
 
-export interface OverviewPollerParts {
-  readonly clock: Clock
-  readonly session: Pick<Session, 'view' | 'onChange' | 'running'>
+export interface OverviewPollerOptions {
+  readonly reader: Pick<ClusterReader, 'clock' | 'client' | 'capabilities'>
+  /** The connection of a remote cluster. */
+  readonly connection?: Pick<RemoteCluster, 'view' | 'onChange'> | undefined
   /** Checks the connection, and returns whether the overview can be read. It puts no load on the cluster. */
   readonly connect: () => Promise<boolean>
   readonly monitor: Pick<HealthMonitor, 'read' | 'latest' | 'invalidate' | 'onCompared'>
-  /** Subscribes to the progress of table jobs, which the session does not report. */
-  readonly onTableJob?: ((listener: () => void) => () => void) | undefined
-  /** Subscribes to the elections of a local cluster, which also follow the changes that other programs make. */
-  readonly onLeaderChange?: ((listener: () => void) => () => void) | undefined
+  /** Subscribes to what makes a change of the overview likely, such as a fault, an election or a table job. */
+  readonly onActivity: (listener: () => void) => () => void
 }
 
 /**
- * Polls a running cluster while there are listeners, and reports the overviews that look different. A poll checks the
+ * Polls a cluster while there are listeners, and reports the overviews that look different. A poll checks the
  * connection, and then starts a read unless one is in flight or the cluster needs a pause. It does not wait for the read,
  * so neither a read that hangs nor a long pause can hide an outage.
  */
 export class OverviewPoller {
-  readonly #parts: OverviewPollerParts
+  readonly #options: OverviewPollerOptions
+  readonly #clock: Clock
   readonly #overviews = new Emitter<JudgedOverview>()
   #unsubscribe: (() => void) | undefined
   #timer: Timer | undefined
-  /** The check and the read in flight. The result of one that is no longer here is ignored. */
+  /** The check and the read in flight. The result of a read that is no longer here is ignored. */
   #check: Promise<unknown> | undefined
   #read: Promise<JudgedOverview> | undefined
-  /** The end of the last check. Like the next two times, it is on the monotonic clock. */
+  /** The end of the last check. Like the next two times, it is on the monotonic this.#clock. */
   #lastCheckEndedAtMs = Number.NEGATIVE_INFINITY
   #nextReadAtMs = Number.NEGATIVE_INFINITY
   #activeUntilMs = Number.NEGATIVE_INFINITY
-  /** The last known state of the connection to a remote cluster. */
-  #connectionState: string | undefined
   /** The last overview that was reported, without the values that always change. */
   #lastFingerprint = ''
   #lastComparisonId: number | undefined
 
-  constructor(parts: OverviewPollerParts) {
-    this.#parts = parts
+  constructor(options: OverviewPollerOptions) {
+    this.#options = options
+    this.#clock = options.reader.clock
   }
 
   /** Adds a listener and starts polling. Returns a function that removes it; polling stops with the last listener. */
@@ -74,52 +74,38 @@ export class OverviewPoller {
    * @throws the errors of {@link HealthMonitor.read}
    */
   refresh(): Promise<JudgedOverview> {
-    if (this.#read === undefined) this.#parts.monitor.invalidate()
+    if (this.#read === undefined) this.#options.monitor.invalidate()
     const read = this.#read ?? this.#startRead()
     this.#lastCheckEndedAtMs = Number.NEGATIVE_INFINITY
     this.#pollFaster()
     return read
   }
 
-  get #shouldPoll(): boolean {
-    return this.#overviews.hasListeners && this.#parts.session.view.phase === 'running'
-  }
-
   get #isRemote(): boolean {
-    return this.#parts.session.view.remote !== undefined
+    return !this.#options.reader.capabilities.control
   }
 
-  /** Speeds up polling after every change of the session, a table job or a leader. Returns a function that unsubscribes. */
+  /** Speeds up polling after every activity and change of the connection. Returns a function that unsubscribes. */
   #subscribe(): () => void {
-    const { session, monitor, onTableJob, onLeaderChange } = this.#parts
-    this.#connectionState = session.view.remote?.state
+    const { connection, monitor, onActivity } = this.#options
+    let state = connection?.view.state
     const unsubscribers = [
-      session.onChange(({ phase, remote }) => {
-        if (phase !== 'running') this.#reset()
-        else if (this.#connectionState !== undefined && remote?.state !== this.#connectionState) {
+      connection?.onChange(() => {
+        if (connection.view.state !== state) {
           // The read in flight may wait for minutes, and its data is from before the change.
           this.#forgetRead()
           monitor.invalidate()
         }
-        this.#connectionState = phase === 'running' ? remote?.state : undefined
-        if (remote?.error !== undefined) this.#reportLatest()
+        state = connection.view.state
+        if (connection.view.error !== undefined) this.#reportLatest()
         this.#pollFaster()
       }),
       monitor.onCompared(() => this.#reportLatest()),
-      onTableJob?.(() => this.#pollFaster()),
-      onLeaderChange?.(() => this.#pollFaster()),
+      onActivity(() => this.#pollFaster()),
     ]
     return () => {
       for (const unsubscribe of unsubscribers) unsubscribe?.()
     }
-  }
-
-  #reset(): void {
-    this.#lastFingerprint = ''
-    this.#check = undefined
-    this.#lastCheckEndedAtMs = Number.NEGATIVE_INFINITY
-    this.#timer?.cancel()
-    this.#forgetRead()
   }
 
   #forgetRead(): void {
@@ -128,45 +114,42 @@ export class OverviewPoller {
   }
 
   #pollFaster(): void {
-    this.#activeUntilMs = this.#parts.clock.monotonicMs() + IDLE_AFTER_MS
+    this.#activeUntilMs = this.#clock.monotonicMs() + IDLE_AFTER_MS
     this.#scheduleNextPoll()
   }
 
   /** Schedules the next poll. If a check is in flight, that check schedules the next poll when it ends. */
   #scheduleNextPoll(): void {
     this.#timer?.cancel()
-    if (!this.#shouldPoll || this.#check !== undefined) return
-    const { clock } = this.#parts
-    const nowMs = clock.monotonicMs()
+    if (!this.#overviews.hasListeners || this.#check !== undefined) return
+    const nowMs = this.#clock.monotonicMs()
     const isActive = this.#lastFingerprint === '' || this.#read !== undefined || nowMs < this.#activeUntilMs
     const intervalMs = this.#isRemote ? REMOTE_INTERVAL_MS : isActive ? ACTIVE_INTERVAL_MS : IDLE_INTERVAL_MS
     const waitMs = this.#lastCheckEndedAtMs + intervalMs - nowMs
-    if (waitMs > 0) this.#timer = clock.setTimer(waitMs, () => this.#poll())
+    if (waitMs > 0) this.#timer = this.#clock.setTimer(waitMs, () => this.#poll())
     else this.#poll()
   }
 
   #poll(): void {
-    const { clock, connect } = this.#parts
+    const { connect } = this.#options
     const finish = (isConnected: boolean) => {
-      if (this.#check !== check) return
       this.#check = undefined
-      this.#lastCheckEndedAtMs = clock.monotonicMs()
+      this.#lastCheckEndedAtMs = this.#clock.monotonicMs()
       // A local cluster must show the user's changes at once. The cache of its maps protects it.
-      const isDue = this.#read === undefined && (!this.#isRemote || clock.monotonicMs() >= this.#nextReadAtMs)
-      if (isConnected && isDue && this.#shouldPoll) this.#startRead().catch(() => undefined)
+      const isDue = this.#read === undefined && (!this.#isRemote || this.#clock.monotonicMs() >= this.#nextReadAtMs)
+      if (isConnected && isDue && this.#overviews.hasListeners) this.#startRead().catch(() => undefined)
       else this.#scheduleNextPoll()
     }
     // The errors of the check and the read are dropped, because the session reports why the cluster cannot be read.
-    const check: Promise<void> = connect().then(finish, () => finish(false))
-    this.#check = check
+    this.#check = connect().then(finish, () => finish(false))
   }
 
   #startRead(): Promise<JudgedOverview> {
-    const { clock, session, monitor } = this.#parts
-    const read: Promise<JudgedOverview> = withLoadPause(session.running().client, () => monitor.read())
+    const { reader, monitor } = this.#options
+    const read: Promise<JudgedOverview> = withLoadPause(reader.client, () => monitor.read())
       .then(({ result, pauseMs }) => {
         if (this.#read !== read) return result
-        this.#nextReadAtMs = clock.monotonicMs() + pauseMs
+        this.#nextReadAtMs = this.#clock.monotonicMs() + pauseMs
         this.#report(result)
         return result
       })
@@ -181,7 +164,7 @@ export class OverviewPoller {
   }
 
   #reportLatest(): void {
-    const overview = this.#shouldPoll ? this.#parts.monitor.latest() : undefined
+    const overview = this.#overviews.hasListeners ? this.#options.monitor.latest() : undefined
     if (overview !== undefined) this.#report(overview)
   }
 
@@ -189,7 +172,7 @@ export class OverviewPoller {
     const fingerprint = fingerprintOf(overview)
     if (fingerprint !== this.#lastFingerprint) {
       this.#lastFingerprint = fingerprint
-      this.#activeUntilMs = this.#parts.clock.monotonicMs() + IDLE_AFTER_MS
+      this.#activeUntilMs = this.#clock.monotonicMs() + IDLE_AFTER_MS
     } else if (!this.#isRemote && overview.comparisonId === this.#lastComparisonId) return
     this.#lastComparisonId = overview.comparisonId
     // Pages show the age of a remote cluster's data, so they need even an unchanged overview.

@@ -1,56 +1,36 @@
 import { Emitter } from '#base/emitter'
-import type { Clock, Disk, Random } from '#base/env'
-import { assert } from '#base/errors/assert'
+import type { Disk } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
-import { ClusterClient } from '#database/client/cluster-client'
-import type { ClusterControl } from '#database/cluster/cluster-control'
-import type { ClusterEvent, LoggedEvent } from '#database/cluster/cluster-events'
+import type { ClusterEvent, ClusterNodeInfo, LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { PrintedLine } from '#database/cluster/engines/user-code'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import { deleteWorkspace } from '#database/cluster/workspace/delete-workspace'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
-import type { RpcChannels } from '#database/rpc/rpc-channel'
-import { withScreenReads } from '#database/rpc/screen-reads'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { text } from '#locales/app/text'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { offersFolders } from '#tools/inspection/folder-source'
-import type { ExternalCluster } from './connections/connection'
-import { alreadyOpenError, notRunningError, sessionViewOf, type OpenCluster } from './open-cluster'
+import type { ExternalCluster, PastCluster } from './connections/past-cluster'
+import { LocalNodes, type LocalNodesOptions } from './local-nodes'
+import { OpenCluster } from './open-cluster'
 import { resolveWorkspaceDirectory, workspaceName, type RecentWorkspaces } from './recent-workspaces'
-import type { RecentWorkspace, SessionView, SessionWarning, TrustedOpenRequest, WriteLoadView } from './session-view'
-
-/** The open cluster of any kind, while it serves clients. */
-export interface RunningCluster {
-  readonly client: ClusterClient
-}
-
-/** A cluster whose nodes this program runs. */
-export interface HostedCluster extends RunningCluster {
-  readonly host: ClusterControl
-  /** Creates channels for another client, which must close them. */
-  readonly createChannels: () => RpcChannels
-}
+import { alreadyOpenError, notRunningError, sessionViewOf, type SessionEntry } from './session-entry'
+import type { RecentWorkspace, SessionView, SessionWarning, TrustedOpenRequest } from './session-view'
+import { createExampleTable } from './start-table-job'
 
 /** The dependencies of a session. Tests pass fakes. */
-export interface SessionParts {
-  readonly clock: Clock
-  readonly random: Random
+export interface SessionOptions extends LocalNodesOptions {
   readonly disk: Disk
   /** The isolation of the nodes. By default, ClusterHost chooses. */
   readonly isolation?: NodeIsolation | undefined
   readonly recents: RecentWorkspaces
   openHost(options: Omit<ClusterOptions, 'env' | 'entries'>): Promise<ClusterHost>
-  readonly createChannels: () => RpcChannels
-  /** Creates the example table in the background. Called once for a new cluster, when it is running. */
-  readonly createExampleTable: () => void
   /** A promise that delays the start of the nodes until more urgent work is done. */
   readonly startsAfter?: Promise<void> | undefined
   /** The folder for new workspaces, as an absolute path in the system's notation. */
   readonly workspacesDirectory: string
-  /** The session of the lessons' temporary clusters. While it has a cluster, this session shows that cluster. */
-  readonly lessonSession?: Session
 }
 
 const MAX_WARNINGS = 100
@@ -58,34 +38,33 @@ const MAX_PRINTED_LINES = 200
 /** The time for which printed lines are collected, because an engine can print thousands in a second. */
 const PRINT_DELAY_MS = 250
 
-/** Opens and closes the program's one cluster, which is local, remote or saved. Late events of a closed cluster are ignored. */
+/**
+ * Opens and closes clusters, and decides which one the screens show: an overlay, else a lesson's cluster, else the user's own.
+ * Those behind it keep running.
+ */
 export class Session {
-  readonly #parts: SessionParts
+  readonly #options: SessionOptions
   readonly #changes = new Emitter<void>()
-  readonly #clusterEvents = new Emitter<CausedEvent<LoggedEvent>>()
-  /** Fires for every event of the open cluster, until it closes. */
-  readonly onClusterEvent = this.#clusterEvents.event
-  #openCluster: OpenCluster | undefined
-  /** The cluster that is shown in place of the open one, which keeps running. */
-  #overlay: OpenCluster | undefined
-  /** The error that ended the last cluster. There is none if the user closed it. */
+  /** The user's own cluster, which is local, remote or saved. */
+  #own: SessionEntry | undefined
+  /** The temporary cluster of a lesson. */
+  #lesson: SessionEntry | undefined
+  /** A moment of the Lab, or folders. */
+  #overlay: SessionEntry | undefined
+  /** The error that ended the user's last cluster. There is none if the user closed it. */
   #lastError: SerializedSandboxError | undefined
   #failedDirectory: string | undefined
   /** Warnings from before a cluster was opened. They are shown with the next one. */
   #earlyWarnings: readonly SessionWarning[] = []
-  #view: SessionView
+  #view = sessionViewOf(undefined, undefined)
 
-  constructor(parts: SessionParts) {
-    this.#parts = parts
-    this.#view = sessionViewOf(this.#openCluster, this.#lastError)
-    parts.lessonSession?.onChange(() => this.#publishView())
+  constructor(options: SessionOptions) {
+    this.#options = options
   }
 
-  /** The hosts of the local clusters that serve clients, whether they are shown or not. */
-  get runningHosts(): readonly ClusterControl[] {
-    return [this.#openCluster, this.#lessonCluster].flatMap((cluster) =>
-      cluster?.phase === 'running' ? (cluster.host ?? []) : [],
-    )
+  /** The nodes of the local clusters that serve clients, whether they are shown or not. */
+  get runningNodes(): readonly ClusterNodeInfo[] {
+    return [this.#own, this.#lesson].flatMap((entry) => (entry?.phase === 'running' && entry.host?.nodes()) || [])
   }
 
   get view(): SessionView {
@@ -94,7 +73,23 @@ export class Session {
 
   /** Describes the user's own cluster, even while {@link view} describes that of the Lab or of a lesson. */
   get ownView(): SessionView {
-    return sessionViewOf(this.#openCluster, this.#lastError)
+    return sessionViewOf(this.#own, this.#lastError)
+  }
+
+  /** The user's own cluster, once it serves clients, even while another is shown. */
+  get own(): OpenCluster | undefined {
+    return this.#own?.cluster
+  }
+
+  /** The cluster on the screens, while it serves clients. */
+  get shown(): OpenCluster | undefined {
+    return this.#shownEntry?.phase === 'running' ? this.#shownEntry.cluster : undefined
+  }
+
+  /** Returns {@link shown}. @throws SandboxError CLUSTER_NOT_RUNNING, which says what the cluster is doing instead */
+  requireShown(): OpenCluster {
+    if (this.shown === undefined) throw notRunningError(this.#shownEntry)
+    return this.shown
   }
 
   /** Calls back after every change of {@link view}. Returns a function that unsubscribes. */
@@ -104,38 +99,24 @@ export class Session {
   }
 
   /**
-   * Returns the cluster that is shown, of any kind.
-   * @throws SandboxError CLUSTER_NOT_RUNNING while no cluster serves clients.
+   * Calls `start` with each cluster that is shown, from now on, and the functions that it returns when that cluster no longer
+   * is. Returns a function that ends both.
    */
-  running(): RunningCluster {
-    const cluster = this.#shownCluster
-    const client = cluster?.remote?.client ?? cluster?.client
-    if (cluster?.phase === 'running' && client !== undefined) return { client }
-    throw notRunningError(cluster)
-  }
-
-  /**
-   * Returns the open cluster with its host, for actions that only the program that runs the nodes can take.
-   * @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE
-   */
-  hosted(): HostedCluster {
-    const { client } = this.running()
-    const { host, remote } = this.#shownCluster ?? {}
-    if (host !== undefined)
-      return { host, client, createChannels: () => host.identity.guard(this.#parts.createChannels()) }
-    if (remote?.view.folders) throw new SandboxError('CLUSTER_IS_REMOTE', text('folders.needsCluster'))
-    const textId = remote?.view.savedAtMs === undefined ? 'sessionErrors.isRemote' : 'sessionErrors.isSaved'
-    throw new SandboxError('CLUSTER_IS_REMOTE', text(textId, { name: remote?.view.name ?? '' }))
-  }
-
-  /**
-   * Returns the remote, saved or simulated cluster that is shown.
-   * @throws SandboxError CLUSTER_NOT_RUNNING if there is none.
-   */
-  remote(): ExternalCluster {
-    const remote = this.#shownCluster?.remote
-    if (remote !== undefined) return remote
-    throw new SandboxError('CLUSTER_NOT_RUNNING', text('sessionErrors.noRemote'))
+  follow(start: (cluster: OpenCluster) => ReadonlyArray<(() => void) | undefined>): () => void {
+    let followed: OpenCluster | undefined
+    let stops: ReturnType<typeof start> = []
+    const turnTo = (cluster: OpenCluster | undefined) => {
+      if (cluster === followed) return
+      followed = cluster
+      for (const stop of stops) stop?.()
+      stops = cluster === undefined ? [] : start(cluster)
+    }
+    turnTo(this.shown)
+    const unsubscribe = this.onChange(() => turnTo(this.shown))
+    return () => {
+      unsubscribe()
+      turnTo(undefined)
+    }
   }
 
   /**
@@ -145,190 +126,183 @@ export class Session {
    */
   async open(request: TrustedOpenRequest): Promise<void> {
     if (this.#overlay !== undefined) await this.closeOverlay()
-    if (this.#openCluster === undefined && this.#lessonCluster !== undefined) await this.closeLesson()
-    const existingCluster = this.#openCluster
-    if (existingCluster !== undefined) throw alreadyOpenError(existingCluster)
-    const { promise: opened, resolve: markOpened } = deferred()
-    const cluster: OpenCluster = { phase: 'starting', warnings: this.#earlyWarnings, opened }
-    this.#openCluster = cluster
-    this.#earlyWarnings = []
-    this.#lastError = undefined
-    this.#publishView()
-    try {
-      const host = await this.#openHost(cluster, request)
-      host.subscribe((event) => {
-        this.#onEvent(cluster, event)
-      })
-      host.log.onEvent((event) => {
-        if (cluster.ending === undefined) this.#clusterEvents.fire(event)
-      })
-      this.#followUserCode(cluster, host)
-      // `#startNodes` reports failures through the view.
-      cluster.started = this.#startNodes(cluster, host)
-    } catch (thrown) {
-      // If the cluster is already closing, `close` ends it.
-      if (cluster.ending === undefined) this.#markClosed(SandboxError.from(thrown))
-      throw thrown
-    } finally {
-      markOpened()
-    }
-    await this.#addToRecents(cluster)
+    if (this.#own === undefined && this.#lesson !== undefined) await this.closeLesson()
+    if (this.#own !== undefined) throw alreadyOpenError(this.#own)
+    const entry: SessionEntry = { phase: 'starting', warnings: [] }
+    this.#setOwn(entry)
+    await this.#start(entry, request)
+    await this.#addToRecents(entry)
   }
 
   /**
-   * Closes the open cluster and shows `remote`, a connected or saved cluster, which the session then owns.
+   * Closes the user's cluster, and shows a connected or saved cluster, which the session then owns.
    * @throws SandboxError CLUSTER_ALREADY_OPEN if another cluster was opened meanwhile; errors of closing the open one
    */
-  async show(remote: ExternalCluster): Promise<void> {
+  async show(external: ExternalCluster): Promise<void> {
+    const entry = this.#entryOf(external)
     try {
       await this.close()
-      if (this.#openCluster !== undefined) throw alreadyOpenError(this.#openCluster)
+      if (this.#own !== undefined) throw alreadyOpenError(this.#own)
     } catch (thrown) {
-      await remote.close()
+      await entry.cluster?.close()
       throw thrown
     }
-    this.#openCluster = { phase: 'running', remote, warnings: this.#earlyWarnings, opened: Promise.resolve() }
-    this.#earlyWarnings = []
-    this.#lastError = undefined
-    remote.onChange(() => {
-      if (this.#openCluster?.remote === remote) this.#publishView()
-    })
+    this.#setOwn(entry)
+    if (external.kind === 'remote') external.onChange(() => this.#own === entry && this.#publishView())
     this.#publishView()
   }
 
-  /** Shows `remote` until {@link closeOverlay} closes it. The open cluster keeps running meanwhile. */
-  async showOverlay(remote: ExternalCluster): Promise<void> {
-    const previousOverlay = this.#overlay
-    this.#overlay = { phase: 'running', remote, warnings: [], opened: Promise.resolve() }
-    this.#publishView()
-    await previousOverlay?.remote?.close()
+  /** Shows a past cluster until {@link closeOverlay} closes it. */
+  showOverlay(past: PastCluster): Promise<void> {
+    return this.#replaceOverlay(this.#entryOf(past))
   }
 
-  /** Shows the open cluster again. */
+  /** Shows the cluster behind the overlay again. */
   async closeOverlay(): Promise<void> {
-    const overlay = this.#overlay
-    if (overlay === undefined) return
-    this.#overlay = undefined
-    this.#publishView()
-    await overlay.remote?.close()
+    if (this.#overlay !== undefined) await this.#replaceOverlay(undefined)
   }
 
   /**
-   * Starts a temporary cluster, and shows it until {@link closeLesson}. The open cluster keeps running meanwhile.
-   * @throws SandboxError CLUSTER_NOT_RUNNING while the open cluster starts or closes; the errors of starting a cluster
+   * Starts a temporary cluster, and shows it until {@link closeLesson}.
+   * @throws SandboxError CLUSTER_NOT_RUNNING while the user's cluster starts or closes; the errors of starting a cluster
    */
-  async openLesson(stores: number): Promise<void> {
-    const { lessonSession } = this.#parts
-    assert(lessonSession !== undefined, 'this session can show lessons')
+  async openLesson(stores: number): Promise<OpenCluster> {
     await this.closeOverlay()
-    if ((this.#openCluster?.phase ?? 'running') !== 'running') throw notRunningError(this.#openCluster)
+    if ((this.#own?.phase ?? 'running') !== 'running') throw notRunningError(this.#own)
+    if (this.#lesson !== undefined) throw alreadyOpenError(this.#lesson)
+    const entry: SessionEntry = { phase: 'starting', warnings: [] }
+    this.#lesson = entry
     const topology = { coordinators: 1, stores }
     // Free ports keep the user's clients away, even while a node of the user's cluster is down.
-    await lessonSession.open({ where: { kind: 'ephemeral' }, topology, engine: undefined, basePort: 0 })
-    await this.#lessonCluster?.started
+    await this.#start(entry, { where: { kind: 'ephemeral' }, topology, engine: undefined, basePort: 0 })
+    await entry.started
     await this.closeOverlay()
-    const { phase, error } = lessonSession.view
-    if (error !== undefined) throw SandboxError.deserialize(error)
-    if (phase !== 'running') throw new SandboxError('CANCELLED', text('sessionErrors.closedBeforeOpen'))
+    if (entry.phase === 'running' && entry.cluster !== undefined) return entry.cluster
+    throw entry.error ?? closedBeforeOpenError()
   }
 
-  /** Stops and deletes the lesson's cluster, if there is one, and shows the open cluster again. */
+  /** Stops and deletes the lesson's cluster, if there is one. */
   async closeLesson(): Promise<void> {
-    await this.#parts.lessonSession?.close()
+    if (this.#lesson !== undefined) await this.#closeOnce(this.#lesson, undefined)
   }
 
-  /** Stops the cluster gracefully, even while it is starting, and a lesson's cluster too. May be called twice. */
+  /** Stops all clusters gracefully, even while they are starting. May be called twice. */
   async close(): Promise<void> {
     // Start closing synchronously if possible, so that other callers see the phase `closing`.
     if (this.#overlay !== undefined) await this.closeOverlay()
-    const closings = [this.#closeOpenCluster(), this.closeLesson()]
-    await Promise.allSettled(closings)
-    await Promise.all(closings)
-  }
-
-  #closeOpenCluster(): Promise<void> {
-    const cluster = this.#openCluster
-    if (cluster !== undefined) return this.#closeOnce(cluster, undefined)
-    if (this.#lastError !== undefined) {
+    if (this.#own === undefined && this.#lastError !== undefined) {
       // Closing again dismisses the error of the last cluster.
       this.#lastError = undefined
       this.#publishView()
     }
-    return Promise.resolve()
+    const closings = [this.#own, this.#lesson].map(async (entry) => entry && this.#closeOnce(entry, undefined))
+    await Promise.allSettled(closings)
+    await Promise.all(closings)
   }
 
   /** Returns the recently opened workspaces, newest first. */
   recent(): Promise<readonly RecentWorkspace[]> {
-    return this.#parts.recents.list(this.#openCluster?.workspace?.directory)
+    return this.#options.recents.list(this.#own?.workspace?.directory)
   }
 
   /** Whether an absolute path leads to the folder of the open cluster. */
   async hasOpen(directory: string): Promise<boolean> {
-    const openDirectory = this.#openCluster?.workspace?.directory
-    return openDirectory !== undefined && this.#parts.recents.isSameFolder(openDirectory, directory)
+    const openDirectory = this.#own?.workspace?.directory
+    return openDirectory !== undefined && this.#options.recents.isSameFolder(openDirectory, directory)
   }
 
   /** Closes the cluster if it is open, and deletes it from disk. @throws the errors of deleteWorkspace */
   async remove(directory: string): Promise<void> {
     if (await this.hasOpen(directory)) await this.close()
-    await deleteWorkspace(this.#parts.disk, directory)
+    await deleteWorkspace(this.#options.disk, directory)
     await this.forget(directory)
   }
 
   /** Removes a workspace from the list, but keeps its folder. */
   forget(directory: string): Promise<void> {
-    return this.#parts.recents.forget(directory)
+    return this.#options.recents.forget(directory)
   }
 
   /** Adds a warning to the open cluster, or keeps it for the next cluster if none is open. */
   warn(error: SandboxError): void {
     const warning = error.serialize()
-    if (this.#openCluster !== undefined) this.#addWarning(this.#openCluster, undefined, warning)
+    if (this.#own !== undefined) this.#addWarning(this.#own, undefined, warning)
     else this.#earlyWarnings = this.#withWarning(this.#earlyWarnings, undefined, warning)
   }
 
-  /** Publishes the state of the write load, or undefined when the load has ended. */
-  showWriteLoad(load: WriteLoadView | undefined): void {
-    const cluster = this.#lessonCluster ?? this.#openCluster
-    if (cluster === undefined) return
-    cluster.writeLoad = load
+  #setOwn(entry: SessionEntry): void {
+    entry.warnings = this.#earlyWarnings
+    this.#own = entry
+    this.#earlyWarnings = []
+    this.#lastError = undefined
+  }
+
+  #entryOf(external: ExternalCluster): SessionEntry {
+    const cluster = new OpenCluster(new ClusterReader(external, this.#options.clock), { external })
+    return { phase: 'running', cluster, warnings: [] }
+  }
+
+  async #replaceOverlay(entry: SessionEntry | undefined): Promise<void> {
+    const previous = this.#overlay
+    this.#overlay = entry
     this.#publishView()
+    await previous?.cluster?.close()
+  }
+
+  /** Opens the workspace of an entry, and begins to start its nodes. @throws as {@link Session.open} */
+  async #start(entry: SessionEntry, request: TrustedOpenRequest): Promise<void> {
+    const opening = this.#openHost(entry, request)
+    entry.opened = opening.catch(() => undefined)
+    this.#publishView()
+    try {
+      const host = await opening
+      host.subscribe((event) => this.#onEvent(entry, event))
+      this.#followUserCode(entry, host)
+      // `#startNodes` reports failures through the view.
+      entry.started = this.#startNodes(entry, host, request.exampleTable === true && host.isNew)
+    } catch (thrown) {
+      // If the cluster is already closing, `close` ends it.
+      if (entry.ending === undefined) this.#markClosed(entry, SandboxError.from(thrown))
+      throw thrown
+    }
   }
 
   /**
-   * Opens the workspace and its host, and records them in `cluster`.
+   * Opens the workspace and its host, and records them in the entry.
    * @throws the errors of ClusterHost.open, or CANCELLED if the cluster is closed meanwhile.
    */
-  async #openHost(cluster: OpenCluster, request: TrustedOpenRequest): Promise<ClusterHost> {
-    const { where, keepVersionsMs, exampleTable = false, ...options } = request
-    const directory = await resolveWorkspaceDirectory(this.#parts.disk, this.#parts.workspacesDirectory, where)
-    cluster.workspace = { directory, name: directory === undefined ? undefined : workspaceName(directory) }
+  async #openHost(entry: SessionEntry, request: TrustedOpenRequest): Promise<ClusterHost> {
+    const { where, keepVersionsMs, exampleTable: _, ...options } = request
+    const directory = await resolveWorkspaceDirectory(this.#options.disk, this.#options.workspacesDirectory, where)
+    entry.workspace = { directory, name: directory === undefined ? undefined : workspaceName(directory) }
     this.#publishView()
-    this.#throwIfClosing(cluster)
+    if (entry.ending !== undefined) throw closedBeforeOpenError()
     const settings = keepVersionsMs === undefined ? {} : { keepVersionsMs }
-    const host = await this.#parts.openHost({
+    const host = await this.#options.openHost({
       directory,
       ...options,
       settings,
-      schedulers: 'on',
-      isolation: request.isolation ?? this.#parts.isolation,
+      // In a lesson, no region may split, move or change its leader by itself.
+      schedulers: entry === this.#lesson ? 'off' : 'on',
+      isolation: request.isolation ?? this.#options.isolation,
     })
     // From here on, `#closeOnce` also closes the host.
-    cluster.host = host
-    cluster.needsExampleTable = exampleTable && host.isNew
-    this.#throwIfClosing(cluster)
-    if (directory !== undefined) cluster.stopWatching = this.#watchWorkspace(cluster, directory)
+    entry.host = host
+    if (entry.ending !== undefined) throw closedBeforeOpenError()
+    // An error from closing is ignored, because the view shows the original one.
+    const onGone = (error: SandboxError) => void this.#closeOnce(entry, error).catch(() => undefined)
+    if (directory !== undefined) entry.stopWatching = watchWorkspace(this.#options, directory, onGone)
     this.#publishView()
     return host
   }
 
-  #followUserCode(cluster: OpenCluster, { userCode }: ClusterHost): void {
+  #followUserCode(entry: SessionEntry, { userCode }: ClusterHost): void {
     let lines: PrintedLine[] | undefined
     userCode.onEdit(() => this.#publishView())
     userCode.onOutput((line) => {
       if (lines === undefined) {
-        this.#parts.clock.setTimer(PRINT_DELAY_MS, () => {
-          cluster.engineOutput = [...(cluster.engineOutput ?? []), ...(lines ?? [])].slice(-MAX_PRINTED_LINES)
+        this.#options.clock.setTimer(PRINT_DELAY_MS, () => {
+          entry.engineOutput = [...(entry.engineOutput ?? []), ...(lines ?? [])].slice(-MAX_PRINTED_LINES)
           lines = undefined
           this.#publishView()
         })
@@ -337,101 +311,87 @@ export class Session {
     })
   }
 
-  #watchWorkspace(cluster: OpenCluster, directory: string): () => void {
-    return watchWorkspace(this.#parts, directory, (error) => {
-      // An error from closing is ignored, because the view shows the original one.
-      this.#closeOnce(cluster, error).catch(() => undefined)
-    })
-  }
-
-  /** Starts the nodes of a cluster that was just opened. Never rejects. */
-  async #startNodes(cluster: OpenCluster, host: ClusterHost): Promise<void> {
+  /** Starts the nodes of a workspace that was just opened, and then creates its {@link OpenCluster}. Never rejects. */
+  async #startNodes(entry: SessionEntry, host: ClusterHost, needsExampleTable: boolean): Promise<void> {
+    const startEvents: Array<CausedEvent<LoggedEvent>> = []
+    const stopCollecting = host.log.onEvent((event) => startEvents.push(event))
     try {
-      await this.#parts.startsAfter
-      if (cluster.ending !== undefined) return
+      await this.#options.startsAfter
+      if (entry.ending !== undefined) return
       const { readyMs } = await host.start()
-      if (cluster.ending !== undefined) return
-      const { clock, random, createChannels } = this.#parts
-      const { coordinators } = host.addresses()
-      cluster.client = new ClusterClient({
-        clock,
-        random,
-        channels: withScreenReads(createChannels()),
-        coordinators,
-        identity: host.identity,
-      })
-      cluster.readyMs = readyMs
-      cluster.phase = 'running'
+      if (entry.ending !== undefined) return
+      const local = new LocalNodes(this.#options, host, startEvents)
+      const cluster = new OpenCluster(local.reader, { local })
+      local.writeLoad.onChange(() => this.#publishView())
+      Object.assign(entry, { phase: 'running', cluster, readyMs } satisfies Partial<SessionEntry>)
       this.#publishView()
       // The example table comes after the start, so that the window is ready sooner.
-      if (cluster.needsExampleTable === true) this.#parts.createExampleTable()
+      if (needsExampleTable) createExampleTable(cluster)
     } catch (thrown) {
-      if (cluster.ending !== undefined) return
+      if (entry.ending !== undefined) return
       // An error from closing is ignored, because the view shows the original one.
-      await this.#closeOnce(cluster, SandboxError.from(thrown)).catch(() => undefined)
+      await this.#closeOnce(entry, SandboxError.from(thrown)).catch(() => undefined)
+    } finally {
+      stopCollecting()
     }
   }
 
   /** Closes a cluster, only once. `error` is the reason, or undefined if the user closes it. */
-  #closeOnce(cluster: OpenCluster, error: SandboxError | undefined): Promise<void> {
-    if (cluster.ending === undefined) {
-      cluster.phase = 'closing'
-      cluster.stopWatching?.()
-      cluster.ending = this.#releaseResources(cluster, error)
-      this.#lastError = error?.serialize()
+  #closeOnce(entry: SessionEntry, error: SandboxError | undefined): Promise<void> {
+    if (entry.ending === undefined) {
+      entry.phase = 'closing'
+      entry.stopWatching?.()
+      entry.ending = this.#releaseResources(entry, error)
+      if (entry === this.#own) this.#lastError = error?.serialize()
       this.#publishView()
     }
-    return cluster.ending
+    return entry.ending
   }
 
-  async #releaseResources(cluster: OpenCluster, error: SandboxError | undefined): Promise<void> {
+  async #releaseResources(entry: SessionEntry, error: SandboxError | undefined): Promise<void> {
     let failure = error
     try {
-      await cluster.opened
-      try {
-        await cluster.client?.close()
-      } finally {
-        await cluster.host?.close()
-        await cluster.remote?.close()
-      }
+      await entry.opened
+      // The nodes must stop even if the cluster cannot resume one that does not answer.
+      const closings = [entry.cluster, entry.host].map(async (part) => part?.close())
+      await Promise.allSettled(closings)
+      await Promise.all(closings)
     } catch (thrown) {
       failure ??= SandboxError.from(thrown)
       throw thrown
     } finally {
-      this.#markClosed(failure)
+      this.#markClosed(entry, failure)
     }
   }
 
-  #markClosed(error: SandboxError | undefined): void {
-    this.#failedDirectory = error && offersFolders(error) ? this.#openCluster?.workspace?.directory : undefined
-    this.#openCluster = undefined
-    this.#lastError = error?.serialize()
+  #markClosed(entry: SessionEntry, error: SandboxError | undefined): void {
+    entry.error = error
+    if (entry === this.#lesson) this.#lesson = undefined
+    else {
+      this.#failedDirectory = error && offersFolders(error) ? entry.workspace?.directory : undefined
+      this.#own = undefined
+      this.#lastError = error?.serialize()
+    }
     this.#publishView()
   }
 
-  #throwIfClosing(cluster: OpenCluster): void {
-    if (cluster.ending !== undefined) {
-      throw new SandboxError('CANCELLED', text('sessionErrors.closedBeforeOpen'))
-    }
-  }
-
   /** Adds the cluster to the recent ones. A failure is only a warning. */
-  async #addToRecents({ workspace, host }: OpenCluster): Promise<void> {
+  async #addToRecents({ workspace, host }: SessionEntry): Promise<void> {
     if (workspace?.directory === undefined || host === undefined) return
     try {
-      await this.#parts.recents.remember(workspace.directory)
+      await this.#options.recents.remember(workspace.directory)
     } catch (thrown) {
       this.warn(SandboxError.from(thrown))
     }
   }
 
-  #onEvent(cluster: OpenCluster, event: ClusterEvent): void {
+  #onEvent(entry: SessionEntry, event: ClusterEvent): void {
     switch (event.kind) {
       case 'progress':
-        cluster.progress = event.progress
+        entry.progress = event.progress
         break
       case 'warning':
-        this.#addWarning(cluster, event.nodeId, event.warning)
+        this.#addWarning(entry, event.nodeId, event.warning)
         return
       case 'node':
       case 'removed':
@@ -441,8 +401,8 @@ export class Session {
     this.#publishView()
   }
 
-  #addWarning(cluster: OpenCluster, nodeId: number | undefined, warning: SerializedSandboxError): void {
-    cluster.warnings = this.#withWarning(cluster.warnings, nodeId, warning)
+  #addWarning(entry: SessionEntry, nodeId: number | undefined, warning: SerializedSandboxError): void {
+    entry.warnings = this.#withWarning(entry.warnings, nodeId, warning)
     this.#publishView()
   }
 
@@ -451,24 +411,19 @@ export class Session {
     nodeId: number | undefined,
     warning: SerializedSandboxError,
   ): readonly SessionWarning[] {
-    return [...warnings.slice(1 - MAX_WARNINGS), { atMs: this.#parts.clock.wallTimeMs(), nodeId, warning }]
+    return [...warnings.slice(1 - MAX_WARNINGS), { atMs: this.#options.clock.wallTimeMs(), nodeId, warning }]
   }
 
-  get #lessonCluster(): OpenCluster | undefined {
-    const { lessonSession } = this.#parts
-    return lessonSession && lessonSession.#openCluster
-  }
-
-  get #shownCluster(): OpenCluster | undefined {
-    return this.#overlay ?? this.#lessonCluster ?? this.#openCluster
+  get #shownEntry(): SessionEntry | undefined {
+    return this.#overlay ?? this.#lesson ?? this.#own
   }
 
   #publishView(): void {
-    const isLesson = this.#lessonCluster !== undefined
-    const hiddenWorkspace = this.#overlay && this.#openCluster?.workspace
+    const isLesson = this.#lesson !== undefined
+    const hiddenWorkspace = this.#overlay && this.#own?.workspace
     const failedDirectory = this.#lastError && this.#failedDirectory
     this.#view = {
-      ...sessionViewOf(this.#shownCluster, this.#overlay ? undefined : this.#lastError),
+      ...sessionViewOf(this.#shownEntry, this.#overlay ? undefined : this.#lastError),
       ...(isLesson && { isLesson }),
       ...(hiddenWorkspace && { hiddenWorkspace }),
       ...(failedDirectory !== undefined && { failedDirectory }),
@@ -477,8 +432,4 @@ export class Session {
   }
 }
 
-function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {
-  let settle: () => void = () => undefined
-  const promise = new Promise<void>((resolvePromise) => (settle = resolvePromise))
-  return { promise, resolve: settle }
-}
+const closedBeforeOpenError = (): SandboxError => new SandboxError('CANCELLED', text('sessionErrors.closedBeforeOpen'))

@@ -1,13 +1,16 @@
 import { setMaxListeners } from 'node:events'
 import { compareBytes, noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import { Emitter } from '#base/emitter'
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { TableKeys } from '#database/client/table-description'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import type { ClusterStepping } from '#tools/stepping/cluster-stepping'
 import { STEADY_WRITES_PER_SECOND, type LoadPattern } from './common/write-load'
 import { LoadKeys, type KeyGenerator } from './load-keys'
-import type { Session } from './session'
+import type { MetricsRecorder } from './metrics-recorder'
 import type { LoadRate, WriteLoadView } from './session-view'
 
 /** The number of writes in flight. If there are more regions than that, each region gets one. */
@@ -21,71 +24,78 @@ const REGION_POLL_INTERVAL_MS = 1_000
 /** The time to live of the load's rows, which removes them if the cluster closes before the load can. */
 const ROW_TTL_MS = 60_000
 
-export interface WriteLoadParts {
-  readonly clock: Clock
-  readonly session: Pick<Session, 'onChange' | 'showWriteLoad'>
-  /**
-   * Returns the key encoding of a table.
-   * @throws SandboxError CLIENT_NOT_FOUND, CLUSTER_NOT_RUNNING
-   */
-  tableKeys(tableId: number): Promise<TableKeys>
-  /**
-   * Opens a client, which the load closes, and a clock that pauses with those of the nodes.
-   * @throws SandboxError CLUSTER_NOT_RUNNING
-   */
-  openClient(): { readonly client: ClusterClient; readonly clock: Clock }
+export interface WriteLoadOptions {
+  readonly reader: ClusterReader
+  readonly stepping: Pick<ClusterStepping, 'openRetryingClient' | 'nodeClock'>
+  readonly metrics: Pick<MetricsRecorder, 'watch'>
 }
 
-/** Generates writes to a table of the open cluster, so that the user can see what a fault costs. */
+/** Generates writes to a table of a local cluster, so that the user can see what a fault costs. */
 export class WriteLoad {
-  readonly #parts: WriteLoadParts
-  #run: LoadRun | undefined
-  #reportTimer: Timer | undefined
+  readonly #options: WriteLoadOptions
+  readonly #changes = new Emitter<void>()
+  /** Fires when {@link view} has changed, which it does every second while a load runs. */
+  readonly onChange = this.#changes.event
+  #view: WriteLoadView | undefined
+  #current: { readonly run: LoadRun; readonly reportTimer: Timer; readonly stopSampling: () => void } | undefined
+  #isClosed = false
 
-  constructor(parts: WriteLoadParts) {
-    this.#parts = parts
-    parts.session.onChange(({ phase }) => {
-      if (phase !== 'running') this.#detachRun()?.abandon()
-    })
+  constructor(options: WriteLoadOptions) {
+    this.#options = options
+  }
+
+  /** The state of the load, or undefined if none runs. */
+  get view(): WriteLoadView | undefined {
+    return this.#view
   }
 
   /**
    * Starts a load on a table, replacing the current one. Without `pattern`, it writes to the start of each region, and
    * does not read.
-   * @throws SandboxError CLIENT_NOT_FOUND, CLUSTER_NOT_RUNNING
+   * @throws SandboxError CLIENT_NOT_FOUND
    */
   async start(tableId: number, rate: LoadRate, pattern?: LoadPattern): Promise<void> {
-    const keys = await this.#parts.tableKeys(tableId)
-    const { client, clock } = this.#parts.openClient()
+    const { reader, stepping, metrics } = this.#options
+    const keys = reader.client.tables.keys(await reader.freshTable(tableId))
+    if (this.#isClosed) return
     this.stop()
-    const run = new LoadRun({ client, clock, keys, rate, pattern })
-    this.#run = run
-    const view = { tableId, tableName: keys.tableName, rate, pattern, startedAtMs: this.#parts.clock.wallTimeMs() }
-    const reportProgress = () => {
-      if (run.isTableGone) this.stop()
-      else this.#parts.session.showWriteLoad({ ...view, ...run.counts })
-    }
-    this.#reportTimer = this.#parts.clock.setRepeatingTimer(REPORT_INTERVAL_MS, reportProgress)
-    reportProgress()
+    const run = new LoadRun({ client: stepping.openRetryingClient(), clock: stepping.nodeClock, keys, rate, pattern })
+    const view = { tableId, tableName: keys.tableName, rate, pattern, startedAtMs: reader.clock.wallTimeMs() }
+    const report = () => (run.isTableGone ? this.stop() : this.#show({ ...view, ...run.counts }))
+    const reportTimer = reader.clock.setRepeatingTimer(REPORT_INTERVAL_MS, report)
+    this.#current = { run, reportTimer, stopSampling: metrics.watch() }
+    report()
   }
 
   /** Stops the load, and removes its rows in the background. */
   stop(): void {
     const run = this.#detachRun()
     if (run === undefined) return
-    this.#parts.session.showWriteLoad(undefined)
+    this.#show(undefined)
     void run.finish()
   }
 
+  /** Ends the load at once, because its cluster is closing. Its rows expire. */
+  close(): void {
+    this.#isClosed = true
+    this.#detachRun()?.abandon()
+  }
+
+  #show(view: WriteLoadView | undefined): void {
+    this.#view = view
+    this.#changes.fire()
+  }
+
   #detachRun(): LoadRun | undefined {
-    const run = this.#run
-    this.#run = undefined
-    this.#reportTimer?.cancel()
-    return run
+    const current = this.#current
+    this.#current = undefined
+    current?.reportTimer.cancel()
+    current?.stopSampling()
+    return current?.run
   }
 }
 
-interface LoadRunParts {
+interface LoadRunOptions {
   readonly client: ClusterClient
   readonly clock: Clock
   readonly keys: TableKeys
@@ -95,7 +105,7 @@ interface LoadRunParts {
 
 /** One running load. Each region has its own writers, so that one without a leader does not block the others. */
 class LoadRun {
-  readonly #parts: LoadRunParts
+  readonly #options: LoadRunOptions
   readonly #stopController = new AbortController()
   readonly #writers = new Set<Promise<void>>()
   readonly #keys: LoadKeys
@@ -105,12 +115,12 @@ class LoadRun {
   #errorCount = 0
   isTableGone = false
 
-  constructor(parts: LoadRunParts) {
-    this.#parts = parts
-    this.#keys = new LoadKeys(parts.keys)
+  constructor(options: LoadRunOptions) {
+    this.#options = options
+    this.#keys = new LoadKeys(options.keys)
     // Each writer adds a listener, so turn off Node's warning about a leak.
     setMaxListeners(0, this.#stopController.signal)
-    this.#redistributeWriters(startsOfPartitions(parts.keys))
+    this.#redistributeWriters(startsOfPartitions(options.keys))
     void this.#pollRegions()
   }
 
@@ -120,7 +130,7 @@ class LoadRun {
 
   /** Stops the writers and deletes their rows. It never rejects: rows that cannot be deleted expire. */
   async finish(): Promise<void> {
-    const { client } = this.#parts
+    const { client } = this.#options
     this.#stopController.abort()
     await Promise.all(this.#writers)
     await Promise.allSettled(this.#keys.usedRanges.map((range) => client.kv.deleteRange(range)))
@@ -130,12 +140,12 @@ class LoadRun {
   /** Ends the load at once, because its cluster is closing. */
   abandon(): void {
     this.#stopController.abort()
-    void this.#parts.client.close()
+    void this.#options.client.close()
   }
 
   /** Polls the regions until the load ends, and redistributes the writers after a split or merge. It never rejects. */
   async #pollRegions(): Promise<void> {
-    const { client, clock, keys } = this.#parts
+    const { client, clock, keys } = this.#options
     const { signal } = this.#stopController
     for (;;) {
       // If the coordinators do not answer, keep the current writers.
@@ -148,7 +158,7 @@ class LoadRun {
   }
 
   #redistributeWriters(regionStartKeys: readonly Uint8Array[]): void {
-    const { pattern, rate } = this.#parts
+    const { pattern, rate } = this.#options
     const keys = this.#keys
     this.#regionStartKeys = regionStartKeys
     const totalPerSecond = rate === 'maximum' ? Infinity : STEADY_WRITES_PER_SECOND
@@ -186,7 +196,7 @@ class LoadRun {
     intervalMs: number,
     initialDelayMs: number,
   ): Promise<void> {
-    const { client, clock, pattern } = this.#parts
+    const { client, clock, pattern } = this.#options
     const { signal } = this.#stopController
     const regionStartKeys = this.#regionStartKeys
     let dueAtMs = clock.monotonicMs() + initialDelayMs

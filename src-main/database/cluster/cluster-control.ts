@@ -5,6 +5,7 @@ export type ClusterControl = Pick<
   ClusterHost,
   | 'nodes'
   | 'addresses'
+  | 'identity'
   | 'subscribe'
   | 'startNode'
   | 'stopNode'

@@ -105,15 +105,15 @@ type Reports = ReadonlyMap<number, StoreReport> & { readonly tooLarge?: SandboxE
 const PENDING_REPORTS: Reports = Object.assign(new Map<number, StoreReport>(), { isPending: true })
 
 interface Cached<Value> {
-  readonly client: ClusterClient
   /** When the request began, by the monotonic clock. */
   readonly atMs: number
   readonly value: Value
 }
 
-/** Reads the cluster's metadata, with caches that all screens share. Every method throws the errors of the client. */
+/** Reads the metadata of one cluster, with caches that all screens share. Every method throws the errors of the client. */
 export class ClusterReader {
   readonly source: ClusterSource
+  readonly client: ClusterClient
   readonly clock: Clock
   #catalogueCache: Cached<Promise<Catalogue>> | undefined
   #lastCatalogue: Catalogue | undefined
@@ -123,10 +123,8 @@ export class ClusterReader {
   /** Tables of regions that the catalogue lacks, with the time at which they were first missed. They are new or dropped. */
   #unlistedSinceMs: ReadonlyMap<number, number> = new Map()
   /** The SQL layer's vector regions in the last map. They name their indexes if the cluster lists no SQL tables. */
-  #sqlVectorRegions: { readonly client: ClusterClient; readonly regions: readonly RegionEntry[] } | undefined
-  #mapsCache:
-    | { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number }
-    | undefined
+  #sqlVectorRegions: readonly RegionEntry[] = []
+  #mapsCache: { readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number } | undefined
   #lastMaps: Cached<ClusterMaps> | undefined
   #coordinatorsCache: Cached<CoordinatorList> | undefined
   /** The cached reports of the stores, with a hash of the regions' leaders and epochs at that time. */
@@ -135,17 +133,14 @@ export class ClusterReader {
   /** Whether the caches were filled from the stores alone. */
   #isFromStores = false
   /** The tables that the coordinators listed last. They keep their columns during an outage. */
-  #coordinatorTables: { readonly client: ClusterClient; readonly list: TableList } | undefined
+  #coordinatorTables: TableList = { schemas: [], tables: [] }
   /** The time at which the stores last confirmed each set of leaders, on the monotonic clock. */
   readonly #confirmedAtMs = new WeakMap<LeaderProbeResult, number>()
 
   constructor(source: ClusterSource, clock: Clock = source.client.clock) {
     this.source = source
+    this.client = source.client
     this.clock = clock
-  }
-
-  get client(): ClusterClient {
-    return this.source.client
   }
 
   get capabilities(): Capabilities {
@@ -179,7 +174,7 @@ export class ClusterReader {
 
   /** The regions of the last maps, for callers that must not wait for the cluster. */
   get lastRegions(): ClusterMaps['regions'] {
-    return this.#lastMaps?.client === this.client ? this.#lastMaps.value.regions : []
+    return this.#lastMaps?.value.regions ?? []
   }
 
   /** Why the connection to a remote cluster is lost, if it is. Cached maps can still be returned. */
@@ -210,13 +205,13 @@ export class ClusterReader {
 
   /** Returns the schemas and tables, from the cache if it is not older than `maxAgeMs`. */
   catalogue(maxAgeMs = TABLES_TTL_MS): Promise<Catalogue> {
-    const client = this.#clientOfCaches()
-    if (this.#isFresh(this.#catalogueCache, client, maxAgeMs)) return this.#catalogueCache.value
-    const cacheEntry = { client, atMs: this.clock.monotonicMs(), value: this.#readCatalogue(client) }
+    this.#followOutage()
+    if (this.#isFresh(this.#catalogueCache, maxAgeMs)) return this.#catalogueCache.value
+    const cacheEntry = { atMs: this.clock.monotonicMs(), value: this.#readCatalogue() }
     this.#catalogueCache = cacheEntry
     cacheEntry.value.then(
       (value) => {
-        if (this.#catalogueCache?.client === client) this.#lastCatalogue = value
+        this.#lastCatalogue = value
       },
       () => {
         // A failure is not cached, so the next call tries again.
@@ -244,38 +239,13 @@ export class ClusterReader {
     this.invalidateTables()
   }
 
-  /** Frees all cached data, which can be large. Call it when the cluster closes. */
-  clearCache(): void {
-    this.invalidateAll()
-    this.#lastCatalogue = undefined
-    this.#coordinatorTables = undefined
-    this.#namedPartitions.clear()
-  }
-
-  /** Clears the caches for another cluster. Returns the present {@link lastNames}, which `restore` brings back. */
-  setNamesAside(): TableNames & { readonly restore: () => void } {
-    const catalogue = this.#lastCatalogue
-    const namedPartitions = new Map(this.#namedPartitions)
-    const tableOfPartition = (id: number) => catalogue?.tableOfPartition(id) ?? namedPartitions.get(id)
-    this.clearCache()
-    return {
-      tableOfPartition,
-      vectorTableOfPartition: (id) => tableOfPartition(id)?.vectors,
-      restore: () => {
-        this.clearCache()
-        this.#lastCatalogue = catalogue
-        for (const [id, table] of namedPartitions) this.#namedPartitions.set(id, table)
-      },
-    }
-  }
-
   /** Invalidates all caches except {@link lastNames}, so that the next calls read everything again. */
   invalidateAll(): void {
     this.invalidateTables()
     this.#sqlTablesCache = undefined
     this.#timeZoneCache = undefined
     this.#unlistedSinceMs = new Map()
-    this.#sqlVectorRegions = undefined
+    this.#sqlVectorRegions = []
     this.#lastMaps = undefined
     this.#coordinatorsCache = undefined
     this.#reportsCache = undefined
@@ -286,18 +256,18 @@ export class ClusterReader {
    * until there is a newer one.
    */
   maps(): Promise<ClusterMaps> {
-    const client = this.#clientOfCaches()
-    if (this.#isFresh(this.#mapsCache, client, this.#mapsCache?.ttlMs ?? 0)) return this.#mapsCache.value
+    this.#followOutage()
+    if (this.#isFresh(this.#mapsCache, this.#mapsCache?.ttlMs ?? 0)) return this.#mapsCache.value
     const startedMs = this.clock.monotonicMs()
-    const reading = withLoadPause(client, () => this.#readMaps(client))
-    const cacheEntry = { client, atMs: startedMs, value: reading.then(({ result }) => result), ttlMs: Infinity }
+    const reading = withLoadPause(this.client, () => this.#readMaps())
+    const cacheEntry = { atMs: startedMs, value: reading.then(({ result }) => result), ttlMs: Infinity }
     this.#mapsCache = cacheEntry
     reading.then(
       ({ result: value, pauseMs }) => {
         const elapsedMs = this.clock.monotonicMs() - startedMs
         const minTtlMs = !this.capabilities.hosted ? REMOTE_MAPS_TTL_MS : MAPS_TTL_MS
         cacheEntry.ttlMs = elapsedMs + Math.max(minTtlMs, pauseMs)
-        if (this.#mapsCache === cacheEntry) this.#lastMaps = { client, atMs: startedMs, value }
+        if (this.#mapsCache === cacheEntry) this.#lastMaps = { atMs: startedMs, value }
       },
       () => {
         if (this.#mapsCache === cacheEntry) this.#mapsCache = undefined
@@ -318,24 +288,21 @@ export class ClusterReader {
     readonly maps: ClusterMaps
     readonly error: SandboxError | undefined
   }> {
-    const client = this.client
     try {
       const cachedMaps = await this.maps()
       const maps = forVerdict ? await this.withCurrentLeaders(cachedMaps) : cachedMaps
-      if (this.#isLarge(maps.regions)) this.#refreshLargeReports(client, maps)
+      if (this.#isLarge(maps.regions)) this.#refreshLargeReports(maps)
       return { maps, error: undefined }
     } catch (thrown) {
-      if (this.#lastMaps?.client !== client) throw thrown
+      if (this.#lastMaps === undefined) throw thrown
       return { maps: this.#lastMaps.value, error: SandboxError.from(thrown) }
     }
   }
 
   /** Reads the reports of a large remote cluster, which {@link maps} lacks until then. */
   async readPendingReports(): Promise<void> {
-    const client = this.client
     const { stores, regions, reports } = await this.maps()
-    if (reports.isPending === true)
-      await this.#addReportsToMaps(client, await this.#readReports(client, stores, regions))
+    if (reports.isPending === true) await this.#addReportsToMaps(await this.#readReports(stores, regions))
   }
 
   /**
@@ -348,7 +315,7 @@ export class ClusterReader {
     if (leaders === undefined || !this.capabilities.live) return maps
     if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
     const [currentLeaders, currentIndexes] = await Promise.all([
-      this.askLeaders(this.client, maps.stores, maps.regions),
+      this.askLeaders(maps.stores, maps.regions),
       refreshIndexes(this.client, maps),
     ])
     if (haveSameProblems(leaders, currentLeaders) && haveSameIndexProblems(maps.askedIndexes, currentIndexes)) {
@@ -361,19 +328,18 @@ export class ClusterReader {
   }
 
   /** Asks the stores which of these regions they lead. Never rejects. */
-  async askLeaders(client: ClusterClient, stores: readonly Store[], regions: readonly MappedRegion[]) {
+  async askLeaders(stores: readonly Store[], regions: readonly MappedRegion[]) {
     const timeoutMs = !this.capabilities.hosted ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
     // A large saved cluster skips the followers, because it would decode the Raft states of all replicas.
     const withFollowers = !this.capabilities.hosted && !(!this.capabilities.live && this.#isLarge(regions))
-    const leaders = await probeLeaders(client, this.clock, { stores, regions, withFollowers, timeoutMs })
+    const leaders = await probeLeaders(this.client, this.clock, { stores, regions, withFollowers, timeoutMs })
     this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
     return leaders
   }
 
-  /** Returns the client, and invalidates the caches if it has changed between the coordinators and the stores. */
-  #clientOfCaches(): ClusterClient {
-    const client = this.client
-    const isFromStores = client.outage !== undefined
+  /** Invalidates the caches if the client has changed between the coordinators and the stores. */
+  #followOutage(): void {
+    const isFromStores = this.client.outage !== undefined
     if (isFromStores !== this.#isFromStores) {
       this.#isFromStores = isFromStores
       this.invalidateTables()
@@ -381,7 +347,6 @@ export class ClusterReader {
       this.#coordinatorsCache = undefined
       this.#reportsCache = undefined
     }
-    return client
   }
 
   get #timeoutMs(): number {
@@ -392,38 +357,38 @@ export class ClusterReader {
     return this.source.readTimeoutMs ?? defaultMs
   }
 
-  #isFresh<Value>(cached: Cached<Value> | undefined, client: ClusterClient, ttlMs: number): cached is Cached<Value> {
-    if (cached?.client !== client) return false
+  #isFresh<Value>(cached: Cached<Value> | undefined, ttlMs: number): cached is Cached<Value> {
+    if (cached === undefined) return false
     return !this.capabilities.live || this.clock.monotonicMs() - cached.atMs < ttlMs
   }
 
-  async #readMaps(client: ClusterClient): Promise<ClusterMaps> {
+  async #readMaps(): Promise<ClusterMaps> {
     const options = { timeoutMs: this.#timeoutMs }
-    const outageAtStart = client.outage
+    const outageAtStart = this.client.outage
     let regionsLeftOut = 0
     const onLeftOut = (count: number) => (regionsLeftOut = count)
     const [coordinators, stores, names] = await Promise.all([
-      this.#readCoordinators(client),
-      readStores(client, this.nowMs, options),
+      this.#readCoordinators(),
+      readStores(this.client, this.nowMs, options),
       this.catalogue(TABLES_OF_MAPS_TTL_MS),
     ])
     // Read the region map last: on a slow link, the other calls would wait for its large response and time out.
-    const mapped = await readRegionMap(client, { ...options, onLeftOut })
+    const mapped = await readRegionMap(this.client, { ...options, onLeftOut })
     const { folders } = this
     const leaders =
       !folders && (!this.capabilities.hosted || mapped.some(lacksLeader))
-        ? await this.askLeaders(client, stores, mapped)
+        ? await this.askLeaders(stores, mapped)
         : undefined
     const regions = leaders === undefined ? mapped : withElectedLeaders(mapped, leaders)
-    const cacheEntry = this.#reportsCache?.client === client ? this.#reportsCache.value : PENDING_REPORTS
-    const coordinatorReports = this.#isLarge(regions) ? cacheEntry : await this.#readReports(client, stores, regions)
+    const cacheEntry = this.#reportsCache?.value ?? PENDING_REPORTS
+    const coordinatorReports = this.#isLarge(regions) ? cacheEntry : await this.#readReports(stores, regions)
     const reports = !this.capabilities.hosted
       ? coordinatorReports
-      : await refreshFollowerStatus(client, stores, coordinatorReports, { timeoutMs: LEADERS_TIMEOUT_MS })
-    const askedIndexes = await refreshIndexes(client, { stores, regions, reports })
-    const previousVectorRegionCount = this.#sqlVectorRegions?.regions.length ?? 0
-    this.#sqlVectorRegions = { client, regions: regions.map(({ entry }) => entry).filter(isSqlVectorRegion) }
-    let current = previousVectorRegionCount === this.#sqlVectorRegions.regions.length ? names : await this.catalogue(0)
+      : await refreshFollowerStatus(this.client, stores, coordinatorReports, { timeoutMs: LEADERS_TIMEOUT_MS })
+    const askedIndexes = await refreshIndexes(this.client, { stores, regions, reports })
+    const previousVectorRegionCount = this.#sqlVectorRegions.length
+    this.#sqlVectorRegions = regions.map(({ entry }) => entry).filter(isSqlVectorRegion)
+    let current = previousVectorRegionCount === this.#sqlVectorRegions.length ? names : await this.catalogue(0)
     const nowMs = this.clock.monotonicMs()
     const missing = [...missingTables(current, regions)]
     this.#unlistedSinceMs = new Map(missing.map((tableId) => [tableId, this.#unlistedSinceMs.get(tableId) ?? nowMs]))
@@ -441,30 +406,30 @@ export class ClusterReader {
       names: current,
       regionsLeftOut,
       steppedRegionIds: this.steppedRegionIds(),
-      outage: client.outage ?? outageAtStart,
+      outage: this.client.outage ?? outageAtStart,
       incompleteInFolders: folders && incompleteRegionIds(folders),
     }
   }
 
-  async #readCoordinators(client: ClusterClient): Promise<CoordinatorList> {
-    if (this.#isFresh(this.#coordinatorsCache, client, COORDINATORS_TTL_MS)) return this.#coordinatorsCache.value
+  async #readCoordinators(): Promise<CoordinatorList> {
+    if (this.#isFresh(this.#coordinatorsCache, COORDINATORS_TTL_MS)) return this.#coordinatorsCache.value
     const atMs = this.clock.monotonicMs()
-    const value = coordinatorListOf(await client.inspection.coordinatorMap({ timeoutMs: this.#timeoutMs }))
-    this.#coordinatorsCache = { client, atMs, value }
+    const value = coordinatorListOf(await this.client.inspection.coordinatorMap({ timeoutMs: this.#timeoutMs }))
+    this.#coordinatorsCache = { atMs, value }
     return value
   }
 
-  async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
-    const isFromStores = (client.outage ?? this.folders) !== undefined
+  async #readCatalogue(): Promise<Catalogue> {
+    const isFromStores = (this.client.outage ?? this.folders) !== undefined
     // In this order, an outage of the coordinators is not remembered as a failure of the SQL layer's stores.
-    const coordinatorTables = await this.#readCoordinatorTables(client)
-    const sql = await this.#readSqlTables(client, coordinatorTables)
+    const coordinatorTables = await this.#readCoordinatorTables()
+    const sql = await this.#readSqlTables(coordinatorTables)
     const hasSqlTables = sql.list.tables.length > 0
-    const timeZone = this.source.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
+    const timeZone = this.source.timeZone ?? (hasSqlTables ? await this.#readTimeZone() : undefined) ?? 'UTC'
     // If there is a list of SQL tables, ignore the regions: they outlive dropped tables, and would bring those back.
-    const regions = hasSqlTables || this.#sqlVectorRegions?.client !== client ? [] : this.#sqlVectorRegions.regions
+    const regions = hasSqlTables ? [] : this.#sqlVectorRegions
     const unlistedTables = isFromStores
-      ? await readUnlistedTables(client, [coordinatorTables, sql.list], this.#timeoutMs)
+      ? await readUnlistedTables(this.client, [coordinatorTables, sql.list], this.#timeoutMs)
       : vectorIndexesOfRegions(regions, coordinatorTables)
     const catalogue = buildCatalogue([coordinatorTables, sql.list, unlistedTables], timeZone, {
       unreadableEntries: sql.versionedCatalogue?.catalogue.unreadableEntries ?? 0,
@@ -476,12 +441,13 @@ export class ClusterReader {
   }
 
   /** Lists the coordinators' tables. From the stores alone, it returns those that were listed last, if any. */
-  async #readCoordinatorTables(client: ClusterClient): Promise<TableList> {
-    if (client.outage !== undefined)
-      return this.#coordinatorTables?.client === client ? this.#coordinatorTables.list : { schemas: [], tables: [] }
+  async #readCoordinatorTables(): Promise<TableList> {
+    if (this.client.outage !== undefined) return this.#coordinatorTables
     const options = !this.capabilities.hosted ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
-    const [tables, schemas] = await Promise.all([client.tables.list(options), client.tables.schemas(options)])
-    const indexes = schemas.some(({ hasIndexes }) => hasIndexes) ? await readListedIndexes(client, options) : undefined
+    const [tables, schemas] = await Promise.all([this.client.tables.list(options), this.client.tables.schemas(options)])
+    const indexes = schemas.some(({ hasIndexes }) => hasIndexes)
+      ? await readListedIndexes(this.client, options)
+      : undefined
     const listedTables = [...tables, ...(indexes?.documentIndexes ?? [])]
     const list: TableList = {
       schemas: schemas.map(listedSchemaOf),
@@ -489,31 +455,31 @@ export class ClusterReader {
       vectorTables: indexes?.vectorTables ?? [],
       indexError: indexes?.error,
     }
-    this.#coordinatorTables = { client, list }
+    this.#coordinatorTables = list
     return list
   }
 
-  async #readSqlTables(client: ClusterClient, coordinatorTables: TableList): Promise<SqlTables> {
-    const last = this.#sqlTablesCache?.client === client ? this.#sqlTablesCache : undefined
+  async #readSqlTables(coordinatorTables: TableList): Promise<SqlTables> {
+    const last = this.#sqlTablesCache
     if (last !== undefined && this.clock.monotonicMs() - last.atMs < sqlRetryMs(last.value)) return last.value
     const timeouts = { tablesMs: this.#timeoutOr(TIMEOUT_MS), regionsMs: this.#timeoutMs }
-    const value = await readSqlTables(client, coordinatorTables, last?.value.versionedCatalogue, timeouts)
-    this.#sqlTablesCache = { client, atMs: this.clock.monotonicMs(), value }
+    const value = await readSqlTables(this.client, coordinatorTables, last?.value.versionedCatalogue, timeouts)
+    this.#sqlTablesCache = { atMs: this.clock.monotonicMs(), value }
     return value
   }
 
   /** Returns the time zone of the SQL layer, or undefined if it is unknown. */
-  async #readTimeZone(client: ClusterClient): Promise<string | undefined> {
+  async #readTimeZone(): Promise<string | undefined> {
     const cacheEntry = this.#timeZoneCache
-    const cachedTimeZone = cacheEntry?.client === client ? cacheEntry.value : undefined
-    if (this.#isFresh(cacheEntry, client, TIME_ZONE_TTL_MS)) return cachedTimeZone
+    const cachedTimeZone = cacheEntry?.value
+    if (this.#isFresh(cacheEntry, TIME_ZONE_TTL_MS)) return cachedTimeZone
     const atMs = this.clock.monotonicMs()
     const timeoutMs = this.#timeoutOr(TIMEOUT_MS)
-    const value = await client
+    const value = await this.client
       .open(SqlVariables)
       .timeZone({ timeoutMs })
       .catch(() => cachedTimeZone)
-    this.#timeZoneCache = { client, atMs, value }
+    this.#timeZoneCache = { atMs, value }
     return value
   }
 
@@ -522,32 +488,28 @@ export class ClusterReader {
     return !this.capabilities.hosted && regions.length > MAX_REGIONS_PER_RESPONSE
   }
 
-  #refreshLargeReports(client: ClusterClient, { stores, regions }: ClusterMaps): void {
-    if (this.#isReadingReports || this.#isFresh(this.#reportsCache, client, LARGE_REPORTS_TTL_MS)) return
+  #refreshLargeReports({ stores, regions }: ClusterMaps): void {
+    if (this.#isReadingReports || this.#isFresh(this.#reportsCache, LARGE_REPORTS_TTL_MS)) return
     this.#isReadingReports = true
     this.clock
       .sleep(LARGE_REPORTS_DELAY_MS)
-      .then(() => this.#readReports(client, stores, regions))
-      .then((reports) => this.#addReportsToMaps(client, reports))
+      .then(() => this.#readReports(stores, regions))
+      .then((reports) => this.#addReportsToMaps(reports))
       // The next maps try again.
       .catch(() => undefined)
       .finally(() => (this.#isReadingReports = false))
   }
 
-  async #addReportsToMaps(client: ClusterClient, reports: Reports): Promise<void> {
+  async #addReportsToMaps(reports: Reports): Promise<void> {
     const cacheEntry = this.#mapsCache
-    if (cacheEntry?.client !== client) return
+    if (cacheEntry === undefined) return
     const maps = { ...(await cacheEntry.value), reports }
     cacheEntry.value = Promise.resolve(maps)
-    if (this.#mapsCache === cacheEntry) this.#lastMaps = { client, atMs: cacheEntry.atMs, value: maps }
+    if (this.#mapsCache === cacheEntry) this.#lastMaps = { atMs: cacheEntry.atMs, value: maps }
   }
 
   /** Returns the stores' reports, from the cache if possible. In large clusters, it reads one store at a time to save memory. */
-  async #readReports(
-    client: ClusterClient,
-    stores: readonly Store[],
-    regions: readonly MappedRegion[],
-  ): Promise<Reports> {
+  async #readReports(stores: readonly Store[], regions: readonly MappedRegion[]): Promise<Reports> {
     let leadersHash = 0
     const leaderIdsByRegion = new Map<number, number | undefined>()
     for (const { entry, status } of regions) {
@@ -558,8 +520,7 @@ export class ClusterReader {
       leadersHash = (Math.imul(leadersHash, 31) + entry.epoch.confVersion + entry.epoch.version) | 0
     }
     const cacheEntry = this.#reportsCache
-    if (cacheEntry?.leadersHash === leadersHash && this.#isFresh(cacheEntry, client, REPORTS_TTL_MS))
-      return cacheEntry.value
+    if (cacheEntry?.leadersHash === leadersHash && this.#isFresh(cacheEntry, REPORTS_TTL_MS)) return cacheEntry.value
     const atMs = this.clock.monotonicMs()
     const value: Map<number, StoreReport> & { tooLarge?: SandboxError } = new Map()
     const reducer = new ReportReducer(leaderIdsByRegion, storeIdLookup(stores))
@@ -572,7 +533,7 @@ export class ClusterReader {
     const storeIds = regions.length <= MAX_REGIONS_PER_RESPONSE ? [undefined] : [...knownStoreIds]
     try {
       for (const storeId of storeIds) {
-        for (const metrics of await client.inspection.storeMetrics(storeId, options)) {
+        for (const metrics of await this.client.inspection.storeMetrics(storeId, options)) {
           const report = reducer.reduce(metrics)
           // Ignore unknown stores, because each response could name thousands of them.
           if (storeId === undefined || knownStoreIds.has(report.storeId)) value.set(report.storeId, report)
@@ -582,7 +543,7 @@ export class ClusterReader {
       if (!SandboxError.is(thrown, 'CLIENT_TOO_LARGE')) throw thrown
       value.tooLarge = thrown
     }
-    this.#reportsCache = { client, atMs, value, leadersHash }
+    this.#reportsCache = { atMs, value, leadersHash }
     return value
   }
 }

@@ -16,7 +16,7 @@ import type { Sentences } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { keyViewOf } from '../inspection/keys/key-view'
-import type { ExpiryOptions, RestoreView } from '../inspection/keys/keyspace'
+import type { ExpiryOptions } from '../inspection/keys/keyspace'
 import { readValue, firstExistingKey, readKeyExpiry } from '../inspection/keys/scan-pairs'
 import { type PossibleKeys, storeKeysOf } from '../inspection/keys/typed-key'
 import { assertTableWritable, findTableById } from '../inspection/tables/catalogue'
@@ -179,7 +179,7 @@ export async function restoreRow(
   cluster: OperatedCluster,
   row: PossibleKeys,
   deletionTs: bigint,
-): Promise<RestoreView['result']> {
+): Promise<'restored' | 'rewritten' | 'expired'> {
   const key = await findKeyToChange(cluster, row)
   const restore = isTransactionalKey(key) ? restoreTransactionalRow : restoreRawPair
   const result = await restore(writerOf(cluster), key, deletionTs)

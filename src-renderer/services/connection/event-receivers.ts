@@ -91,9 +91,8 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
     if (workbench.view !== undefined) void workbench.load()
     if (lab.view !== undefined) void lab.load()
     if (engineCalls.recording !== undefined) void engineCalls.loadRecording()
-    // Load the history of a starting cluster too, because regions elect their first leaders before it is ready.
-    if (session.view?.phase === 'closed') history.clear()
-    else void history.load()
+    if (session.isRunning) void history.load()
+    else history.clear()
     return hasResponded
   }
 

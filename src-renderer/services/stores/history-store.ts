@@ -37,9 +37,9 @@ export const useHistoryStore = defineStore('history', () => {
     allEvents.value = []
   }
 
-  // The user's cluster and each lesson's cluster have their own events.
+  // Each cluster has its own events.
   watch(
-    () => session.isLesson && session.generation,
+    () => session.generation,
     () => {
       clear()
       void history.load()

@@ -7,10 +7,12 @@ import { assetsOnDisk } from '#app/api/assets'
 import { transformer } from '#app/api/common/transformer'
 import { contentSecurityPolicy } from '#app/api/security-headers'
 import type { LiveLog } from '#app/session/live-log'
+import type { LocalNodes } from '#app/session/local-nodes'
 import type { Sandbox } from '#app/session/open-sandbox'
 import type { EngineCalls } from '#app/session/workbench/engine-calls'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { absentPart } from '#test/support/absent-part'
+import { absentCluster, sessionShowing } from '#test/support/screen-calls'
 import { openTestSandbox, type TestSandbox } from '#test/support/test-sandbox'
 
 const ORIGIN = 'app://sandbox'
@@ -289,11 +291,14 @@ describe('the event stream', () => {
       return () => void watched.delete(id)
     }
     const keptLeaders = 0
-    await open({
+    const local = absentPart<LocalNodes>({
       liveLog: absentPart<LiveLog>({ subscribe }),
       engineCalls: absentPart<EngineCalls>({ subscribe }),
       keepLeaders: () => subscribe(keptLeaders),
+      metrics: absentPart(),
+      stepping: absentPart<LocalNodes['stepping']>({ controller: absentPart() }),
     })
+    await open({ session: sessionShowing(absentCluster({ local })) })
     const leaving = new AbortController()
     const input = { topics: ['live', 'engineCalls'], liveRegionId: 80_001, callsNodeId: 20_001 }
     await openStream(input, { signal: leaving.signal })

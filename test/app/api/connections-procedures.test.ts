@@ -1,18 +1,21 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createApi, type Api } from '#app/api/api'
 import { transformer } from '#app/api/common/transformer'
-import type { ConnectionTestStep, SavedConnection, ExternalCluster } from '#app/session/connections/connection'
+import type { ConnectionTestStep, SavedConnection } from '#app/session/connections/connection'
 import { Connections } from '#app/session/connections/connections'
+import type { RemoteCluster } from '#app/session/connections/remote-cluster'
 import { SavedConnections } from '#app/session/connections/saved-connections'
+import { OpenCluster } from '#app/session/open-cluster'
 import type { Session } from '#app/session/session'
 import type { SessionView } from '#app/session/session-view'
 import { absentPart } from '#test/support/absent-part'
 import { FakeDingoDB, type FakeDingoDBOptions } from '#test/support/fake-dingodb/fake-dingodb'
 import { openTestSandbox } from '#test/support/test-sandbox'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 
 let cluster: FakeDingoDB
 let api: Api
-let shown: ExternalCluster[]
+let shown: RemoteCluster[]
 /** Of a cluster that the program runs. */
 let nodes: object[]
 let warnings: string[]
@@ -31,15 +34,20 @@ async function open(options: FakeDingoDBOptions = {}): Promise<void> {
   warnings = []
   const { sandbox, env } = await openTestSandbox()
   const session = absentPart<Session>({
-    view: { ...sandbox.session.view, nodes: nodes as SessionView['nodes'] },
+    runningNodes: nodes as SessionView['nodes'],
+    shown: undefined,
+    follow: () => () => undefined,
     warn: (warning) => {
       warnings.push(warning.code)
     },
     show: (remote) => {
-      shown.push(remote)
+      shown.push(remote as RemoteCluster)
       return Promise.resolve()
     },
-    remote: () => shown.at(-1) ?? expect.fail('no cluster is open'),
+    requireShown: () => {
+      const external = shown.at(-1) ?? expect.fail('no cluster is open')
+      return new OpenCluster(new ClusterReader(external), { external })
+    },
   })
   const connections = new Connections({
     clock: cluster.clock,

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { createApi, type Api } from '#app/api/api'
 import { transformer } from '#app/api/common/transformer'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
 import { storeIdsOf } from '#database/model/region'
+import { openCluster, sessionShowing } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { openTestSandbox } from '#test/support/test-sandbox'
 import type { RegionJob } from '#tools/inspection/changes/region-change'
@@ -16,9 +16,9 @@ beforeEach(async () => {
   cluster = await TestCluster.start({ coordinators: 1, stores: 4 })
   const { client, env } = cluster
   const { sandbox } = await openTestSandbox()
-  const regionChanges = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, env.clock))
+  const session = sessionShowing(openCluster(new ClusterReader({ kind: 'local', client }, env.clock)))
   const assets = () => Promise.resolve(undefined)
-  api = createApi({ sandbox: { ...sandbox, regionChanges }, assets, report: () => undefined })
+  api = createApi({ sandbox: { ...sandbox, session }, assets, report: () => undefined })
   const keys = client.tables.keys(await cluster.run(client.tables.create({ name: 'people' })))
   const [region] = await cluster.run(client.regions.list())
   regionId = region!.entry.id

@@ -2,12 +2,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createApi, type Api } from '#app/api/api'
 import { transformer } from '#app/api/common/transformer'
 import { MAX_SHOWN_DATUM_BYTES } from '#app/api/stage-shape'
-import type { SessionStepping } from '#app/session/session-stepping'
+import type { LocalNodes } from '#app/session/local-nodes'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { TraceView } from '#database/tracing/tracing-views'
 import { stageEvent } from '#test/database/tracing/stage-event'
 import { datum } from '#test/database/tracing/tracing-harness'
 import { absentPart } from '#test/support/absent-part'
+import { absentCluster, sessionShowing } from '#test/support/screen-calls'
 import { openTestSandbox } from '#test/support/test-sandbox'
 import type { ClusterStepping } from '#tools/stepping/cluster-stepping'
 
@@ -46,13 +47,16 @@ beforeEach(async () => {
     trace: () => ({ summary: {}, stages: [stage] }),
     stage: () => stage,
   }
-  const stepping = absentPart<SessionStepping>({
-    watch: () => () => undefined,
-    onState: () => () => undefined,
-    running: () => ({ run: heard('run'), controller }) as unknown as ClusterStepping,
+  const stepping = { run: heard('run'), controller: absentPart(controller) } as unknown as ClusterStepping
+  const local = absentPart<LocalNodes>({
+    stepping,
+    metrics: absentPart(),
+    liveLog: absentPart(),
+    engineCalls: absentPart(),
   })
+  const session = sessionShowing(absentCluster({ local, requireLocal: () => local }))
   api = createApi({
-    sandbox: { ...world.sandbox, stepping },
+    sandbox: { ...world.sandbox, session },
     assets: () => Promise.resolve(undefined),
     report: () => undefined,
   })

@@ -1,60 +1,54 @@
 import { create } from '@bufbuild/protobuf'
 import { describe, expect, it } from 'vitest'
-import { BUSY_INTERVAL_MS, ClusterMetricsRecorder, QUIET_INTERVAL_MS } from '#app/session/cluster-metrics-recorder'
+import { BUSY_INTERVAL_MS, MetricsRecorder, QUIET_INTERVAL_MS } from '#app/session/metrics-recorder'
 import { RETENTION_MS, storeSample } from '#app/session/metrics-samples'
 import { OverviewPoller } from '#app/session/overview-poller'
-import type { RunningCluster } from '#app/session/session'
-import type { SessionView } from '#app/session/session-view'
 import { Emitter } from '#base/emitter'
 import { SimulatedClock } from '#base/env/simulated'
+import type { ClusterClient } from '#database/client/cluster-client'
+import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
 import { GetMetricsResponseSchema, type GetMetricsResponse } from '#proto/sandbox/inspection_pb'
+import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 
-class SwitchedSession {
-  readonly listeners = new Set<(view: SessionView) => void>()
-  phase: SessionView['phase'] = 'closed'
+class SomeCluster {
   metrics: (address: string) => Promise<GetMetricsResponse> = () => Promise.reject(new Error('No store is there.'))
   storeIds = [20_001]
-  isWriting = false
   isRemote = false
-
-  clock: SimulatedClock | undefined
+  readonly clock = new SimulatedClock()
   readonly calls = new Emitter<Promise<unknown>>()
+  readonly activity = new Emitter<never>()
+  readonly subscribe = this.activity.event
+  readonly client = {
+    clock: this.clock,
+    onCall: this.calls.event,
+    inspection: { node: (address: string) => ({ metrics: () => this.metrics(address) }) },
+  } as unknown as ClusterClient
 
-  get view(): SessionView {
-    const nodes = this.storeIds.map((nodeId) => {
-      return { nodeId, role: 'store', state: 'running', serverAddress: `store:${nodeId - 20_000}` }
+  get capabilities() {
+    return capabilitiesOf({ kind: this.isRemote ? 'remote' : 'local' })
+  }
+
+  nodes() {
+    const nodeOf = (nodeId: number) => ({
+      nodeId,
+      role: 'store',
+      state: 'running',
+      serverAddress: `store:${nodeId - 20_000}`,
     })
-    const [remote, writeLoad] = [this.isRemote, this.isWriting].map((isSo) => (isSo ? {} : undefined))
-    return { phase: this.phase, nodes, remote, writeLoad } as unknown as SessionView
+    return this.storeIds.map(nodeOf) as ClusterNodeInfo[]
   }
 
-  onChange(listener: (view: SessionView) => void): () => void {
-    this.listeners.add(listener)
-    return () => this.listeners.delete(listener)
-  }
-
-  running(): RunningCluster {
-    return {
-      client: {
-        clock: this.clock,
-        onCall: this.calls.event,
-        inspection: { node: (address: string) => ({ metrics: () => this.metrics(address) }) },
-      },
-    } as unknown as RunningCluster
-  }
-
-  become(phase: SessionView['phase']): void {
-    this.phase = phase
-    for (const listener of this.listeners) listener(this.view)
+  act(): void {
+    this.activity.fire(undefined as never)
   }
 }
 
 describe('OverviewPoller', () => {
   function watched() {
-    const clock = new SimulatedClock()
-    const session = Object.assign(new SwitchedSession(), { clock })
+    const cluster = new SomeCluster()
+    const { clock } = cluster
     const world = {
       looks: 0,
       regionCount: 1,
@@ -81,14 +75,9 @@ describe('OverviewPoller', () => {
           ? [clock.sleep(world.timesOutAfterMs).then(() => Promise.reject(new Error('late')))]
           : []),
       ]
-      for (const call of calls) session.calls.fire(call)
+      for (const call of calls) cluster.calls.fire(call)
       await Promise.allSettled(calls)
       return picture
-    }
-    const deeds = new Set<() => void>()
-    const onTableJob = (listener: () => void) => {
-      deeds.add(listener)
-      return () => deeds.delete(listener)
     }
     const told: JudgedOverview[] = []
     const connect = async () => {
@@ -96,44 +85,34 @@ describe('OverviewPoller', () => {
       return world.isConnected
     }
     const monitor = { read, latest: () => undefined, invalidate: () => undefined, onCompared: () => () => undefined }
-    const watch = new OverviewPoller({ clock, session, connect, monitor, onTableJob })
-    return { watch, clock, session, world, deeds, told, listen: () => watch.onOverview((each) => told.push(each)) }
+    const watch = new OverviewPoller({ reader: cluster, connect, monitor, onActivity: cluster.subscribe })
+    return { watch, clock, cluster, world, told, listen: () => watch.onOverview((each) => told.push(each)) }
   }
 
-  it('polls every second while a cluster runs and there are listeners, and not otherwise', async () => {
-    const { clock, session, world, told, listen } = watched()
-    await clock.advance(5_000)
-    session.become('running')
+  it('polls every second while there are listeners, and not otherwise', async () => {
+    const { clock, world, told, listen } = watched()
     await clock.advance(5_000)
     expect(world.looks).toBe(0)
     const stop = listen()
     await clock.advance(3_000)
     expect(world.looks).toBe(4)
     expect(told).toHaveLength(1)
-    session.become('closing')
-    await clock.advance(5_000)
-    expect(world.looks).toBe(4)
-    session.become('running')
-    await clock.advance(0)
-    expect([world.looks, told.length]).toEqual([5, 2])
     stop()
     await clock.advance(5_000)
-    expect(world.looks).toBe(5)
+    expect(world.looks).toBe(4)
   })
 
   it('reports every answer of a remote cluster, so that pages know how old its data is', async () => {
-    const { clock, session, told, listen } = watched()
-    session.isRemote = true
-    session.become('running')
+    const { clock, cluster, told, listen } = watched()
+    cluster.isRemote = true
     listen()
     await clock.advance(10_000)
     expect(told).toHaveLength(3)
   })
 
   it('tries to connect again soon, however long it took to fail or to succeed', async () => {
-    const { clock, session, world, listen } = watched()
-    session.isRemote = true
-    session.become('running')
+    const { clock, cluster, world, listen } = watched()
+    cluster.isRemote = true
     Object.assign(world, { connectsAfterMs: 20_000, isConnected: false })
     listen()
     await clock.advance(21_000)
@@ -145,9 +124,8 @@ describe('OverviewPoller', () => {
   })
 
   it('polls a remote cluster every five seconds, and less often if it is slow', async () => {
-    const { clock, session, world, listen } = watched()
-    session.isRemote = true
-    session.become('running')
+    const { clock, cluster, world, listen } = watched()
+    cluster.isRemote = true
     listen()
     await clock.advance(4_900)
     expect(world.looks).toBe(1)
@@ -166,10 +144,9 @@ describe('OverviewPoller', () => {
     ['has failed', { fails: true, answersAfterMs: 101_000 }],
     ['has waited for timeouts', { answersAfterMs: 100, timesOutAfterMs: 101_000 }],
   ])('does not pause longer after a read that %s', async (_name, trouble) => {
-    const { clock, session, world, listen } = watched()
-    session.isRemote = true
+    const { clock, cluster, world, listen } = watched()
+    cluster.isRemote = true
     Object.assign(world, trouble)
-    session.become('running')
     listen()
     await clock.advance(104_000)
     expect(world.looks).toBe(1)
@@ -178,10 +155,9 @@ describe('OverviewPoller', () => {
   })
 
   it('pauses for at most two minutes, and reads at once when the user refreshes', async () => {
-    const { watch, clock, session, world, listen } = watched()
-    session.isRemote = true
+    const { watch, clock, cluster, world, listen } = watched()
+    cluster.isRemote = true
     world.answersAfterMs = 99_000
-    session.become('running')
     listen()
     await clock.advance(221_000)
     expect(world.looks).toBe(2)
@@ -192,8 +168,7 @@ describe('OverviewPoller', () => {
   })
 
   it('reports only visible changes, and the age of missing heartbeats', async () => {
-    const { clock, session, world, told, listen } = watched()
-    session.become('running')
+    const { clock, world, told, listen } = watched()
     listen()
     await clock.advance(0)
     world.heartbeatAgeMs = 2_400
@@ -212,8 +187,7 @@ describe('OverviewPoller', () => {
   })
 
   it('reports a disk that fills up, in smaller steps when little space is left', async () => {
-    const { clock, session, world, told, listen } = watched()
-    session.become('running')
+    const { clock, world, told, listen } = watched()
     const MIB = 2 ** 20
     const GIB = 2 ** 30
     Object.assign(world, { totalBytes: 1000 * GIB, freeBytes: 600 * GIB })
@@ -226,8 +200,7 @@ describe('OverviewPoller', () => {
   })
 
   it('reports once that a store is down', async () => {
-    const { clock, session, world, told, listen } = watched()
-    session.become('running')
+    const { clock, world, told, listen } = watched()
     listen()
     await clock.advance(0)
     for (const heartbeatAgeMs of [4_000, 5_000, 60_000]) {
@@ -238,8 +211,7 @@ describe('OverviewPoller', () => {
   })
 
   it('polls less often while nothing changes, and more often after a change', async () => {
-    const { clock, session, world, deeds, listen } = watched()
-    session.become('running')
+    const { clock, cluster, world, listen } = watched()
     const stop = listen()
     await clock.advance(30_000)
     const looksIn = async (timeMs: number) => {
@@ -248,38 +220,19 @@ describe('OverviewPoller', () => {
       return world.looks - before
     }
     expect(await looksIn(24_000)).toBe(3)
-    session.become('running')
-    expect(await looksIn(3_000)).toBeGreaterThanOrEqual(3)
-    await clock.advance(30_000)
-    for (const deed of deeds) deed()
+    cluster.act()
     expect(await looksIn(3_000)).toBeGreaterThanOrEqual(3)
     await clock.advance(30_000)
     world.regionCount = 7
     expect(await looksIn(8_000)).toBeGreaterThan(1)
     expect(await looksIn(2_000)).toBe(2)
     stop()
-    expect(deeds.size).toBe(0)
-  })
-
-  it('drops the overview of a cluster that was closed meanwhile', async () => {
-    const { clock, session, world, told, listen } = watched()
-    world.answersAfterMs = 500
-    session.become('running')
-    listen()
-    await clock.advance(100)
-    session.become('closing')
-    session.become('running')
-    world.regionCount = 2
-    await clock.advance(450)
-    expect(told).toEqual([])
-    await clock.advance(500)
-    expect(told.map(({ regionCount }) => regionCount)).toEqual([2])
+    expect(cluster.activity.hasListeners).toBe(false)
   })
 
   it('continues after a failed poll', async () => {
-    const { clock, session, world, told, listen } = watched()
+    const { clock, world, told, listen } = watched()
     world.fails = true
-    session.become('running')
     listen()
     await clock.advance(2_000)
     world.fails = false
@@ -313,52 +266,43 @@ describe('storeSample', () => {
   })
 })
 
-describe('ClusterMetricsRecorder', () => {
+describe('MetricsRecorder', () => {
   function recorded() {
-    const clock = new SimulatedClock()
-    const session = new SwitchedSession()
+    const cluster = new SomeCluster()
+    const { clock } = cluster
     const figures = { residentBytes: 1, heapUsedBytes: 2 }
     const hostMetrics = () => ({ ...figures, cpuMs: clock.monotonicMs() / 4 })
     let calls = 0
-    session.metrics = () => {
+    cluster.metrics = () => {
       calls += 1
       const method = { method: 'KvPut', calls, errors: 0, boundsMs: [1], counts: [calls] }
       return Promise.resolve(
         create(GetMetricsResponseSchema, { readAtMs: clock.monotonicMs(), leaderCount: 7, methods: [method] }),
       )
     }
-    const recorder = new ClusterMetricsRecorder({ clock, session, hostMetrics })
+    const recorder = new MetricsRecorder({ clock, client: cluster.client, host: cluster, hostMetrics })
     const told: MetricsSample[] = []
     recorder.onSample((sample) => told.push(sample))
-    return { clock, session, recorder, told }
+    return { clock, cluster, recorder, told }
   }
 
-  it('records metrics while a cluster runs, and drops those of the previous one', async () => {
-    const { clock, session, recorder, told } = recorded()
-    await clock.advance(10 * BUSY_INTERVAL_MS)
-    expect(told).toEqual([])
-    session.become('running')
+  it('records metrics until it is closed', async () => {
+    const { clock, cluster, recorder, told } = recorded()
     await clock.advance(2 * BUSY_INTERVAL_MS)
     expect(told).toHaveLength(2)
     expect(told[1]).toMatchObject({ intervalMs: BUSY_INTERVAL_MS, host: { cpuShare: 0.25 } })
     expect(told[1]?.stores[0]).toMatchObject({ storeId: 20_001, raft: { leaderCount: 7, committedPerSecond: 0 } })
-    session.metrics = () => Promise.reject(new Error('gone'))
+    cluster.metrics = () => Promise.reject(new Error('gone'))
     await clock.advance(BUSY_INTERVAL_MS)
     expect(told[2]?.stores).toEqual([])
-    session.become('closed')
-    await clock.advance(10 * BUSY_INTERVAL_MS)
-    expect(told).toHaveLength(3)
-    expect(recorder.history()).toEqual(told)
-    session.become('running')
-    expect(recorder.history()).toEqual([])
+    expect(recorder.samples).toEqual(told)
     recorder.close()
     await clock.advance(10 * BUSY_INTERVAL_MS)
     expect(told).toHaveLength(3)
   })
 
   it('takes four samples per second, but only while a page follows them', async () => {
-    const { clock, session, recorder, told } = recorded()
-    session.become('running')
+    const { clock, recorder, told } = recorded()
     await clock.advance(BUSY_INTERVAL_MS / 2)
     const stop = recorder.watch()
     await clock.advance(2_000)
@@ -369,13 +313,12 @@ describe('ClusterMetricsRecorder', () => {
   })
 
   it('takes few samples while the stores have nothing to do', async () => {
-    const { clock, session, told } = recorded()
+    const { clock, cluster, told } = recorded()
     let committedEntries = 0
-    session.metrics = () => Promise.resolve(create(GetMetricsResponseSchema, { committedEntries }))
-    session.become('running')
+    cluster.metrics = () => Promise.resolve(create(GetMetricsResponseSchema, { committedEntries }))
     await clock.advance(2 * BUSY_INTERVAL_MS + 2 * QUIET_INTERVAL_MS)
     expect(told).toHaveLength(4)
-    session.become('running')
+    cluster.act()
     await clock.advance(BUSY_INTERVAL_MS)
     expect(told).toHaveLength(5)
     committedEntries = 1
@@ -383,29 +326,20 @@ describe('ClusterMetricsRecorder', () => {
     expect(told).toHaveLength(7)
   })
 
-  it('takes four samples per second during a write load', async () => {
-    const { clock, session, told } = recorded()
-    session.isWriting = true
-    session.become('running')
-    await clock.advance(2_000)
-    expect(told).toHaveLength(8)
-  })
-
   it('counts the entries that a store misses while it is down, but not while a region has no leader', async () => {
-    const { clock, session, told } = recorded()
+    const { clock, cluster, told } = recorded()
     const logs = (nodeId: number, entries: number) => ({ nodeId, count: 1, entries })
     const answers = {
       'store:1': { raftLogs: logs(20_001, 40) },
       'store:2': { raftLogs: logs(20_002, 40), ledLogs: [logs(20_001, 40), logs(20_002, 40)] },
     }
-    session.storeIds = [20_001, 20_002]
-    session.metrics = (address) => {
+    cluster.storeIds = [20_001, 20_002]
+    cluster.metrics = (address) => {
       const answer = answers[address as keyof typeof answers]
       return Promise.resolve(create(GetMetricsResponseSchema, answer))
     }
-    session.become('running')
     await clock.advance(BUSY_INTERVAL_MS)
-    session.storeIds = [20_002]
+    cluster.storeIds = [20_002]
     answers['store:2'] = { raftLogs: logs(20_002, 55), ledLogs: [logs(20_001, 55), logs(20_002, 55)] }
     await clock.advance(QUIET_INTERVAL_MS)
     answers['store:2'].ledLogs = []
@@ -424,11 +358,10 @@ describe('ClusterMetricsRecorder', () => {
   })
 
   it('keeps every sample of the last minute, and thinned ones of the last hour without gaps', async () => {
-    const { clock, session, recorder, told } = recorded()
-    session.become('running')
+    const { clock, recorder, told } = recorded()
     recorder.watch()
     await clock.advance(RETENTION_MS + 60_000)
-    const history = recorder.history()
+    const history = recorder.samples
     expect(history.slice(-240)).toEqual(told.slice(-240))
     expect(history.length).toBeLessThan(240 + 40 + 360)
     for (const [place, { atMs, intervalMs, stores }] of history.entries()) {

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ClusterHeat } from '#app/session/cluster-heat'
-import { ClusterMetricsRecorder, type RecorderParts } from '#app/session/cluster-metrics-recorder'
+import { MetricsRecorder } from '#app/session/metrics-recorder'
 import type { HeatMap, HeatMeasure } from '#database/model/heat-map'
 import { storeIdsOf } from '#database/model/region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
@@ -23,15 +23,8 @@ async function recorded(stores = 3) {
   const { clock } = cluster.env
   await cluster.run(client.tables.create({ name: 'people', partitions: { boundaries: [bytes('g'), bytes('m')] } }))
   const keys = client.tables.keys(await cluster.run(client.tables.get('people')))
-  const session = {
-    get view() {
-      return { phase: 'running', nodes: host.nodes() }
-    },
-    onChange: () => () => undefined,
-    running: () => ({ client }),
-  }
-  const hostMetrics = () => ({ cpuMs: 0, memoryBytes: 0 })
-  const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics } as unknown as RecorderParts)
+  const hostMetrics = () => ({ cpuMs: 0, residentBytes: 0, heapUsedBytes: 0 })
+  const metrics = new MetricsRecorder({ clock, client, host, hostMetrics })
   onTestFinished(() => metrics.close())
   metrics.watch()
   const reader = new ClusterReader({ kind: 'local', client }, clock)

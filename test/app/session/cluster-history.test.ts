@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ClusterHistory, type HistoryEvent } from '#app/session/cluster-history'
-import type { SessionView } from '#app/session/session-view'
 import { Emitter } from '#base/emitter'
 import type { LoggedEvent, ClusterNodeInfo } from '#database/cluster/cluster-events'
 import type { LeaderChange } from '#database/cluster/node/leader-changes'
@@ -61,13 +60,13 @@ describe('ClusterHistory', () => {
   const clusterEvents = new Emitter<CausedEvent<LoggedEvent>>()
   const log = (body: LoggedEvent, nodeId = 0) =>
     clusterEvents.fire({ id: { nodeId, incarnation: 1, sequence: 1 }, causes: [], atMs: 1, body })
-  const views = new Emitter<SessionView>()
   let reports: HistoryEvent[]
   let history: ClusterHistory
   beforeEach(() => {
     clusterEvents.clear()
     reports = []
-    history = new ClusterHistory({ onClusterEvent: clusterEvents.event, onChange: views.event })
+    history = new ClusterHistory()
+    clusterEvents.event((event) => history.record(event))
     history.onEvent((event) => reports.push(event))
     log({ kind: 'progress', progress: { phase: 'ready', done: 1, total: 1 } })
   })
@@ -159,11 +158,5 @@ describe('ClusterHistory', () => {
       'user node-stopped',
       'cluster node-killed',
     ])
-  })
-
-  it('forgets everything when the cluster closes', () => {
-    changes(1, 'elected', [7], 5)
-    views.fire({ phase: 'closed' } as SessionView)
-    expect(history.list({})).toEqual([])
   })
 })

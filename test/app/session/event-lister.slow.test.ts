@@ -4,7 +4,6 @@ import { ClusterHistory } from '#app/session/cluster-history'
 import { EventLister } from '#app/session/event-lister'
 import type { EventFilter, ListedEvent } from '#app/session/list-events'
 import { RegionChangeLog } from '#app/session/region-change-log'
-import type { SessionView } from '#app/session/session-view'
 import { simulatedEnv } from '#base/env/simulated'
 import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
 import { GetStoreMapResponseSchema } from '#proto/dingodb/coordinator_pb'
@@ -25,14 +24,14 @@ function kindOf(event: ListedEvent): string {
 async function localCluster() {
   const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology: { coordinators: 1, stores: 3 } })
   const { host, env } = simulated
-  const history = new ClusterHistory({ onChange: () => () => undefined, onClusterEvent: host.log.onEvent })
+  const history = new ClusterHistory()
+  host.log.onEvent((event) => history.record(event))
   await simulated.run(host.start())
   const cluster = new TestCluster(simulated)
   const regionId = await cluster.createRegion()
   const reader = new ClusterReader({ kind: 'local', client: cluster.client }, env.clock)
   const changes = new RegionChangeLog(reader)
-  const session = { view: { remote: undefined } }
-  const lister = new EventLister({ session, reader, history, lastHour: new HourRecorder(reader), changes })
+  const lister = new EventLister({ reader, history, lastHour: new HourRecorder(reader), changes })
   const list = (filter: EventFilter = {}) => cluster.run(lister.list(filter))
   const kinds = async (filter?: EventFilter) => {
     await cluster.run(env.clock.sleep(100).then(() => reader.maps()))
@@ -92,7 +91,6 @@ describe('the events of a remote cluster', () => {
   async function remoteCluster(wrap?: (channels: RpcChannels) => RpcChannels) {
     const { clock, cluster, reader, overviews } = await troubledCluster('gc-off', wrap)
     const lister = new EventLister({
-      session: { view: { remote: {} as SessionView['remote'] } },
       reader,
       history: { list: () => [] },
       lastHour: overviews.lastHour,

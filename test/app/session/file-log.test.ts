@@ -107,7 +107,7 @@ describe('logSession', () => {
     await world.open('/w', { topology: { coordinators: 1, stores: 1 } })
     await world.until('running')
     world.cluster.life('store-1').listener.onWarning(new SandboxError('RPC_UNAVAILABLE', 'It is not reached.'))
-    await world.session.hosted().host.killNode(20_001)
+    await world.session.requireShown().requireLocal().host.killNode(20_001)
     stop()
     expect(events.filter((event) => event.includes('phase'))).toEqual([
       'info session.phase starting',

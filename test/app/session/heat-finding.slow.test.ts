@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { ClusterHeat } from '#app/session/cluster-heat'
-import { ClusterMetricsRecorder, type RecorderParts } from '#app/session/cluster-metrics-recorder'
 import type { LoadPattern } from '#app/session/common/write-load'
+import { MetricsRecorder } from '#app/session/metrics-recorder'
 import { WriteLoad } from '#app/session/write-load'
 import type { HeatTotals } from '#database/model/heat-map'
 import { SteppedCluster } from '#test/support/stepped-cluster'
@@ -15,28 +15,15 @@ async function loaded(pattern: LoadPattern) {
   const { clock } = env
   const boundaries = ['g', 'm'].map((key) => new TextEncoder().encode(key))
   const { tableId } = await cluster.run(client.tables.create({ name: 'people', partitions: { boundaries } }))
-  const session = {
-    get view() {
-      return { phase: 'running', nodes: host.nodes() }
-    },
-    onChange: () => () => undefined,
-    running: () => ({ client }),
-    showWriteLoad: () => undefined,
-  }
-  const hostMetrics = () => ({ cpuMs: 0, memoryBytes: 0 })
-  const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics } as unknown as RecorderParts)
+  const hostMetrics = () => ({ cpuMs: 0, residentBytes: 0, heapUsedBytes: 0 })
+  const metrics = new MetricsRecorder({ clock, client, host, hostMetrics })
   onTestFinished(() => metrics.close())
   metrics.watch()
   const reader = new ClusterReader({ kind: 'local', client }, clock)
   const heat = new ClusterHeat({ reader, metrics, lastHour: { logGrowth: () => undefined } })
   // Simulated time would not wait for it.
   await import('#tools/inspection/heat-map/heat-view')
-  const load = new WriteLoad({
-    clock,
-    session,
-    tableKeys: async () => client.tables.keys(await client.tables.get('people')),
-    openClient: () => ({ client: stepping.openRetryingClient(), clock: stepping.nodeClock }),
-  })
+  const load = new WriteLoad({ reader, stepping, metrics })
   await cluster.run(load.start(tableId, 'steady', pattern))
 
   /** Lets the load run, and returns the totals of that time. */

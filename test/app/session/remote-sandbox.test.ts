@@ -8,6 +8,7 @@ import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { realEnv } from '#base/env/real'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { keyspaceCalls, procedures } from '#test/support/screen-calls'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
 
 let userDataDirectory: string
@@ -38,7 +39,7 @@ afterEach(async () => {
 describe('the program with a remote cluster', () => {
   it('shows its nodes and regions', async () => {
     const overview = await new Promise<ClusterOverview>((resolve) => {
-      const stop = sandbox.overviewWatch.onOverview((each) => {
+      const stop = sandbox.session.requireShown().poller.onOverview((each) => {
         stop()
         resolve(each)
       })
@@ -47,8 +48,8 @@ describe('the program with a remote cluster', () => {
     expect(overview.stores.map(({ answers }) => answers)).toEqual([true, true, true])
     expect(overview.coordinators.map(({ answers }) => answers)).toEqual([true, true, true])
     expect(overview.coordinators.filter(({ isLeader }) => isLeader)).toHaveLength(1)
-    const { maps } = await sandbox.reader.mapsOrLast()
-    const rows = await sandbox.regionRows.page(maps, {
+    const { maps } = await sandbox.session.requireShown().reader.mapsOrLast()
+    const rows = await sandbox.session.requireShown().regionRows.page(maps, {
       text: '',
       concerns: [],
       sortBy: 'regionId',
@@ -63,12 +64,17 @@ describe('the program with a remote cluster', () => {
   })
 
   it('refuses everything that needs control of the nodes, or changes data', async () => {
-    expect(() => sandbox.stepping.running()).toThrow(expect.objectContaining({ code: 'CLUSTER_IS_REMOTE' }))
-    expect(sandbox.liveLog.read(undefined).entries).toEqual([])
-    expect(sandbox.metrics.history()).toEqual([])
+    expect(() => sandbox.session.requireShown().requireLocal().stepping).toThrow(
+      expect.objectContaining({ code: 'CLUSTER_IS_REMOTE' }),
+    )
+    const { inspection } = procedures(sandbox.session.requireShown())
+    expect((await inspection.liveLog({})).entries).toEqual([])
+    expect(await inspection.metrics()).toEqual([])
     const [region] = cluster.regions.values()
     const key = { kind: 'raw', hex: bytesToHex(region?.range.start ?? noBytes) } as const
-    await expect(sandbox.keyspace.put(key, new Uint8Array(1), undefined)).rejects.toMatchObject({
+    await expect(
+      keyspaceCalls(sandbox.session.requireShown()).put(key, new Uint8Array(1), undefined),
+    ).rejects.toMatchObject({
       code: 'CLIENT_READ_ONLY',
     })
   })

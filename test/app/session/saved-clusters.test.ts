@@ -3,6 +3,8 @@ import { SavedClusters } from '#app/session/saved-clusters'
 import type { Session } from '#app/session/session'
 import { absentPart } from '#test/support/absent-part'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { openCluster } from '#test/support/screen-calls'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { SessionWorld } from './session-world'
 
 let source: FakeDingoDB
@@ -13,16 +15,16 @@ beforeEach(async () => {
 })
 afterEach(() => source.close())
 
-const lastHour = { view: () => undefined, restore: () => undefined }
-
 async function saveFile() {
   const client = source.client()
   const session = absentPart<Session>({
-    running: () => ({ client }),
     view: { ...world.session.view, workspace: { directory: '/home/a b', name: 'a b' } },
   })
-  const parts = { clock: source.clock, random: world.cluster.env.random, session, lastHour }
-  return new SavedClusters(parts).save({ keysPerRegion: 0, hideKeys: false })
+  const parts = { clock: source.clock, random: world.cluster.env.random, session }
+  return new SavedClusters(parts).save(openCluster(new ClusterReader({ kind: 'local', client })), {
+    keysPerRegion: 0,
+    hideKeys: false,
+  })
 }
 
 const openClusters = () =>
@@ -30,7 +32,6 @@ const openClusters = () =>
     clock: source.clock,
     random: world.cluster.env.random,
     session: world.session,
-    lastHour,
   })
 
 describe('SavedClusters', () => {
@@ -44,9 +45,11 @@ describe('SavedClusters', () => {
       remote: { name: 'a b', version: 'DingoDB 4.0.0', isReadOnly: true, savedAtMs: expect.any(Number) },
       capabilities: { control: false, write: false, inspect: false },
     })
-    expect(() => session.remote().allowWriting('a b')).toThrow(expect.objectContaining({ code: 'CLIENT_READ_ONLY' }))
-    expect(() => session.hosted()).toThrow(/a b is a saved cluster/)
-    expect((await session.running().client.inspection.storeMap())?.stores).toHaveLength(3)
+    expect(() => session.requireShown().requireConnection().allowWriting('a b')).toThrow(
+      expect.objectContaining({ code: 'CLIENT_READ_ONLY' }),
+    )
+    expect(() => session.requireShown().requireLocal()).toThrow(/a b is a saved cluster/)
+    expect((await session.requireShown().client.inspection.storeMap())?.stores).toHaveLength(3)
     await session.close()
     expect(session.view.phase).toBe('closed')
   })

@@ -13,7 +13,6 @@ export class SessionWorld {
   readonly cluster = new FakeCluster()
   readonly damages: SandboxError[] = []
   closedChannels = 0
-  exampleTables = 0
   /** Awaited before a workspace is locked. */
   opening: Promise<unknown> = Promise.resolve()
   readonly recents = new RecentWorkspaces(this.cluster.env.disk, '/recent.json', (error) => this.damages.push(error))
@@ -28,9 +27,8 @@ export class SessionWorld {
       await this.opening
       return this.cluster.open(options)
     },
-    createExampleTable: () => {
-      this.exampleTables += 1
-    },
+    hostMetrics: () => ({ cpuMs: 0, residentBytes: 0, heapUsedBytes: 0 }),
+    openEngineCalls: () => absentPart(),
     createChannels: () => ({
       to: () => absentPart(),
       close: () => {

@@ -1,7 +1,9 @@
 import { resolve } from 'node:path'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { RemoteClusterView } from '#app/session/connections/connection'
+import type { PastCluster } from '#app/session/connections/past-cluster'
 import type { RemoteCluster } from '#app/session/connections/remote-cluster'
+import type { OpenCluster } from '#app/session/open-cluster'
 import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
@@ -30,7 +32,7 @@ describe('Session.open', () => {
       engine: 'rocksdb',
       capabilities: { control: false, write: false },
     })
-    expect(() => world.session.running()).toThrow(expect.objectContaining({ code: 'CLUSTER_NOT_RUNNING' }))
+    expect(() => world.session.requireShown()).toThrow(expect.objectContaining({ code: 'CLUSTER_NOT_RUNNING' }))
     await world.until('running')
     expect(world.phases).toEqual(['starting', 'running'])
     expect(world.session.view).toMatchObject({
@@ -39,18 +41,18 @@ describe('Session.open', () => {
       error: undefined,
     })
     expect(world.session.view.nodes.map(({ state }) => state)).toEqual(Array(6).fill('running'))
-    expect(world.session.hosted().host).toBe(world.cluster.host)
+    expect(world.session.requireShown().requireLocal().host).toBe(world.cluster.host)
   })
 
   it('creates the example table once it is running, but only on request and only in a new cluster', async () => {
     for (const [directory, exampleTable, created] of [
       ['/without', false, 0],
       ['/with', true, 1],
-      ['/with', true, 1],
+      ['/with', true, 0],
     ] as const) {
       await world.open(directory, { exampleTable })
       await world.until('running')
-      expect(world.exampleTables).toBe(created)
+      expect(world.session.requireShown().tableJobs.list().length).toBe(created)
       await world.cluster.run(world.session.close())
     }
   })
@@ -144,7 +146,8 @@ describe('Session.close', () => {
     await expect(world.session.open(directoryRequest('/other'))).rejects.toMatchObject({ code: 'CLUSTER_ALREADY_OPEN' })
     await world.cluster.run(closings)
     expect(world.session.view).toMatchObject({ phase: 'closed', workspace: undefined, nodes: [], error: undefined })
-    expect(world.closedChannels).toBe(1)
+    // Those of the reading client, and of the one for traced requests.
+    expect(world.closedChannels).toBe(2)
     expect(world.cluster.life('store-1').calls).toEqual(['start', 'stop', 'exit'])
     await (await world.cluster.env.disk.lock('/w')).release()
     await world.session.close()
@@ -203,14 +206,14 @@ describe('Session.view', () => {
       state: 'failed',
       lastError: error,
     })
-    await world.session.hosted().host.faults.disconnectLink(STORE_1, 20_002)
+    await world.session.requireShown().requireLocal().host.faults.disconnectLink(STORE_1, 20_002)
     expect(world.views.at(-1)?.cutLinks).toHaveLength(2)
-    await world.session.hosted().host.faults.delayLink(STORE_1, 20_002, 250, 'one-way')
+    await world.session.requireShown().requireLocal().host.faults.delayLink(STORE_1, 20_002, 250, 'one-way')
     expect(world.views.at(-1)?.delayedLinks).toEqual([{ from: STORE_1, to: 20_002, delayMs: 250 }])
     expect(world.session.view).toMatchObject({ phase: 'running', needsRepair: true })
-    await world.session.hosted().host.faults.slowDisk(STORE_1, 100)
+    await world.session.requireShown().requireLocal().host.faults.slowDisk(STORE_1, 100)
     expect(world.views.at(-1)?.slowDisks).toEqual([{ nodeId: STORE_1, delayMs: 100 }])
-    await world.cluster.run(world.session.hosted().host.repairAll())
+    await world.cluster.run(world.session.requireShown().requireLocal().host.repairAll())
     expect(world.session.view).toMatchObject({ needsRepair: false, cutLinks: [], delayedLinks: [], slowDisks: [] })
   })
 
@@ -242,6 +245,27 @@ describe('Session.view', () => {
     world.cluster.life('store-1').exit({ kind: 'failed', error: undefined })
     expect(before).toEqual(copy)
     expect(world.session.view).not.toBe(before)
+  })
+})
+
+describe('Session.follow', () => {
+  it('gives each cluster its own object, and ends what follows one when it closes', async () => {
+    const followed: OpenCluster[] = []
+    const ended: OpenCluster[] = []
+    const stop = world.session.follow((cluster) => {
+      followed.push(cluster)
+      return [() => ended.push(cluster)]
+    })
+    for (const directory of ['/one', '/two']) {
+      await world.cluster.run(world.session.close())
+      await world.open(directory)
+      await world.until('running')
+      await world.session.requireShown().requireLocal().host.faults.disconnectLink(STORE_1, 20_002)
+    }
+    expect(followed.map(({ signal }) => signal.aborted)).toEqual([true, false])
+    expect(ended.map((cluster) => followed.indexOf(cluster))).toEqual([0])
+    stop()
+    expect(ended.map((cluster) => followed.indexOf(cluster))).toEqual([0, 1])
   })
 })
 
@@ -282,6 +306,7 @@ describe('Session.show', () => {
   const remoteCluster = () => {
     const changes = new Emitter<void>()
     const view = {
+      kind: 'remote',
       connectionId: 'c1',
       name: 'prod',
       colour: 'red',
@@ -290,6 +315,7 @@ describe('Session.show', () => {
       timeZone: undefined,
     } as const
     const cluster = {
+      kind: 'remote',
       client: {} as ClusterClient,
       view: { ...view, state: 'connected', error: undefined } as RemoteClusterView,
       answersInspection: false,
@@ -321,10 +347,12 @@ describe('Session.show', () => {
       nodes: [],
       capabilities,
     })
-    expect(world.session.running().client).toBe(remote.client)
-    expect(() => world.session.hosted()).toThrow(expect.objectContaining({ code: 'CLUSTER_IS_REMOTE' }))
+    expect(world.session.requireShown().client).toBe(remote.client)
+    expect(() => world.session.requireShown().requireLocal()).toThrow(
+      expect.objectContaining({ code: 'CLUSTER_IS_REMOTE' }),
+    )
     remote.change({ isReadOnly: false })
-    expect(world.views.at(-1)?.capabilities).toEqual({ ...capabilities, write: true })
+    expect(world.views.at(-1)?.capabilities).toMatchObject({ ...capabilities, write: true })
   })
 
   it('closes a remote cluster, after which its changes are ignored', async () => {
@@ -337,18 +365,18 @@ describe('Session.show', () => {
     remote.change({ state: 'reconnecting' })
     expect(world.views).toHaveLength(views)
     expect(world.session.view).toMatchObject({ phase: 'closed', remote: undefined })
-    expect(() => world.session.remote()).toThrow(expect.objectContaining({ code: 'CLUSTER_NOT_RUNNING' }))
+    expect(() => world.session.requireShown()).toThrow(expect.objectContaining({ code: 'CLUSTER_NOT_RUNNING' }))
   })
 
   it('shows a simulated cluster in front of the open one, which keeps running', async () => {
     await world.open('/w')
     await world.until('running')
     const simulated = remoteCluster()
-    await world.session.showOverlay(simulated as unknown as RemoteCluster)
+    await world.session.showOverlay(simulated as unknown as PastCluster)
     expect(world.session.view).toMatchObject({ phase: 'running', remote: { name: 'prod' }, nodes: [] })
-    expect(world.session.running().client).toBe(simulated.client)
+    expect(world.session.requireShown().client).toBe(simulated.client)
     const next = remoteCluster()
-    await world.session.showOverlay(next as unknown as RemoteCluster)
+    await world.session.showOverlay(next as unknown as PastCluster)
     expect(simulated.closed).toBe(1)
     await world.session.closeOverlay()
     expect(next.closed).toBe(1)
@@ -359,13 +387,14 @@ describe('Session.show', () => {
     })
     expect(
       world.session
-        .hosted()
+        .requireShown()
+        .requireLocal()
         .host.nodes()
         .every(({ state }) => state === 'running'),
     ).toBe(true)
 
     const last = remoteCluster()
-    await world.session.showOverlay(last as unknown as RemoteCluster)
+    await world.session.showOverlay(last as unknown as PastCluster)
     await world.cluster.run(world.session.close())
     expect(last.closed).toBe(1)
     expect(world.session.view).toMatchObject({ phase: 'closed', remote: undefined })

@@ -24,10 +24,8 @@ export class WatchedCluster extends TestCluster {
   constructor(simulated: SimulatedCluster) {
     super(simulated)
     const { host, env } = simulated
-    const session = { onChange: () => () => undefined, onClusterEvent: host.log.onEvent }
     this.delays = new DelayedEvents(host, env.clock)
-    this.history = new ClusterHistory(session)
-    this.live = new LiveLog({ ...env, session, history: this.history, tables: NO_TABLES })
+    this.history = new ClusterHistory()
     this.stepping = new ClusterStepping({
       ...env,
       nodes: host,
@@ -36,7 +34,9 @@ export class WatchedCluster extends TestCluster {
       describeKey: String,
     })
     this.stepping.controller.watch()
-    this.live.follow({ host, controller: this.stepping.controller })
+    const { controller } = this.stepping
+    this.live = new LiveLog({ clock: env.clock, logId: 'log', host, controller, tables: NO_TABLES })
+    host.log.onEvent((event) => this.live.record(event, this.history.record(event)))
     this.live.onEntries(({ entries }) => {
       for (const entry of entries) {
         this.entries.push(entry)

@@ -1,16 +1,23 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { LoadPattern } from '#app/session/common/write-load'
-import type { LoadRate, SessionView, WriteLoadView } from '#app/session/session-view'
+import type { LoadRate, WriteLoadView } from '#app/session/session-view'
 import { WriteLoad } from '#app/session/write-load'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { SteppedCluster } from '#test/support/stepped-cluster'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 
 let cluster: SteppedCluster
 let load: WriteLoad
 let shown: WriteLoadView | undefined
-let become: (view: SessionView) => void
+let samplerCount = 0
+const metrics = {
+  watch: () => {
+    samplerCount += 1
+    return () => void (samplerCount -= 1)
+  },
+}
 let tableId: number
 
 beforeEach(async () => {
@@ -20,18 +27,9 @@ beforeEach(async () => {
     client.tables.create({ name: 'people', partitions: { boundaries: [bytes('g'), bytes('m')] } }),
   )
   tableId = table.tableId
-  load = new WriteLoad({
-    clock: cluster.env.clock,
-    session: {
-      onChange: (listener) => {
-        become = listener
-        return () => undefined
-      },
-      showWriteLoad: (view) => (shown = view),
-    },
-    tableKeys: async () => client.tables.keys(await client.tables.get('people')),
-    openClient: () => ({ client: stepping.openRetryingClient(), clock: stepping.nodeClock }),
-  })
+  samplerCount = 0
+  load = new WriteLoad({ reader: new ClusterReader({ kind: 'local', client }), stepping, metrics })
+  load.onChange(() => (shown = load.view))
 })
 
 const start = (rate: LoadRate, pattern?: LoadPattern) => cluster.run(load.start(tableId, rate, pattern))
@@ -164,10 +162,15 @@ describe('WriteLoad', () => {
     expect(shown?.errors).toBe(0)
   })
 
-  it('ends when the cluster closes, or when its table is dropped', async () => {
+  it('has the metrics sampled more often until the cluster closes, and then starts no more', async () => {
     await start('steady')
-    become({ phase: 'closing' } as SessionView)
-    expect(await writesIn(3_000)).toBe(0)
+    expect(samplerCount).toBe(1)
+    load.close()
+    await start('steady')
+    expect([await writesIn(3_000), samplerCount]).toEqual([0, 0])
+  })
+
+  it('ends when its table is dropped', async () => {
     await start('steady')
     await cluster.run(cluster.client.tables.drop('people'))
     await cluster.until(() => shown === undefined)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import type { Region } from '#database/model/region'
 import { PAUSE_UNTIL_SETTING } from '#database/model/scheduling'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { findMiddleKey } from '#tools/inspection/changes/region-change'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { PATIENT, type GrowingCluster } from './growing-cluster'
@@ -31,7 +31,7 @@ export async function measureFilling(cluster: GrowingCluster, size: number, metr
 
 /** Takes the median times of requests that are sent one after the other. */
 export async function measureRequests({ client, plain, transactional }: GrowingCluster, metrics: Metrics) {
-  const views = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }))
+  const views = keyspaceCalls(new ClusterReader({ kind: 'local', client }))
   const { start, end } = plain.range
   const requests: Readonly<Record<string, () => Promise<void>>> = {
     'put of a new key': async () => {

@@ -1,16 +1,16 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import type { RemoteCluster } from '#app/session/connections/remote-cluster'
+import type { ClusterClient } from '#database/client/cluster-client'
+import { connectToCluster } from '#database/client/connect'
+import { hostEnv } from '#database/cluster/host-env'
 // Usage: npm run bench -- inspection [options]
 // Measures how the server reads many regions.
 //
 //   --regions N          (default: 100000)
 //   --only near|distant  a cluster of this program, or one of DingoDB behind a slow link (default: both)
 //   --json               print JSON instead of text
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
-import type { RemoteCluster } from '#app/session/connections/remote-cluster'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import type { ClusterClient } from '#database/client/cluster-client'
-import { connectToCluster } from '#database/client/connect'
-import { hostEnv } from '#database/cluster/host-env'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { anyRegion } from '#test/tools/inspection/support/all-regions'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readSummary } from '#tools/inspection/nodes/cluster-summary'
@@ -92,7 +92,7 @@ async function measure(client: ClusterClient) {
   const reader = new ClusterReader({ kind: 'local', client }, env.clock)
   const overviews = new OverviewReader(reader)
   const readPage = pagesOf(reader)
-  const keyspace = new ClusterKeyspaceViews(reader)
+  const keyspace = keyspaceCalls(reader)
   await client.tables.schemas()
   return [
     await look('region map', () => client.inspection.regionMap({ timeoutMs: 60_000 })),

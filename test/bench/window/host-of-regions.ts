@@ -7,16 +7,16 @@ import { assetsOnDisk } from '#app/api/assets'
 import { listenHttp } from '#app/server/http-server'
 import { createNativeMachine } from '#app/session/native-machine'
 import { openSandbox, type Sandbox } from '#app/session/open-sandbox'
-import type { ClusterTableViews } from '#app/session/screens/cluster-table-views'
-import type { Session } from '#app/session/session'
 import type { SessionView } from '#app/session/session-view'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { absentPart } from '#test/support/absent-part'
 import { closedSession } from '#test/support/closed-session'
+import { absentCluster, sessionShowing } from '#test/support/screen-calls'
 import type { ClusterMaps, ClusterReader } from '#tools/inspection/cluster-reader'
 import type { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 import type { RegionRowsReader } from '#tools/inspection/regions/region-rows'
+import { buildCatalogue } from '#tools/inspection/tables/catalogue'
 import { ThreadStretches } from '../inspection/thread-stretches'
 import { syntheticRegions } from './synthetic-regions'
 
@@ -76,16 +76,15 @@ async function serve({ regions: count, userDataDirectory }: HostOrder): Promise<
 
 function withSyntheticRegions(sandbox: Sandbox, count: number): Sandbox {
   const regions = syntheticRegions(count)
-  return {
-    ...sandbox,
-    session: absentPart<Session>({ view: runningSession }),
+  const cluster = absentCluster({
     reader: absentPart<ClusterReader>({
       mapsOrLast: () => Promise.resolve({ maps: absentPart<ClusterMaps>(), error: undefined }),
+      catalogue: () => Promise.resolve(buildCatalogue([], 'UTC', { unreadableEntries: 0, sqlError: undefined })),
     }),
-    overviews: absentPart<HealthMonitor>({ read: () => Promise.resolve(regions.overview) }),
+    monitor: absentPart<HealthMonitor>({ read: () => Promise.resolve(regions.overview), lastHour: absentPart() }),
     regionRows: absentPart<RegionRowsReader>({ page: (_, query) => Promise.resolve(regions.page(query)) }),
-    tables: absentPart<ClusterTableViews>({ tree: () => Promise.resolve([]) }),
-  }
+  })
+  return { ...sandbox, session: sessionShowing(cluster, { view: runningSession }) }
 }
 
 const runningSession: SessionView = { ...closedSession, phase: 'running', engine: 'memory', clusterId: 1, readyMs: 1 }

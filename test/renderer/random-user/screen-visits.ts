@@ -39,7 +39,7 @@ export async function visitAllScreens(run: UserRun): Promise<void> {
     await whileWatching(
       run,
       'move the leader',
-      program.sandbox.regionChanges.transfer({ regionId, storeId: follower.storeId }),
+      program.sandbox.session.requireShown().regionChanges.transfer({ regionId, storeId: follower.storeId }),
     )
     for (let looks = 0; looks < 5; looks++) await window.wait(800).then(() => run.look())
   }

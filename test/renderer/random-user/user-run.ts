@@ -241,7 +241,7 @@ export class UserRun {
 
   get #tracing() {
     if (!this.#isLocal) return { traces: [], pauses: [], isFrozen: false }
-    return this.#program.sandbox.stepping.running().controller.state
+    return this.#program.sandbox.session.requireShown().requireLocal().stepping.controller.state
   }
 
   /** Describes all that is paused; empty if nothing is. */

@@ -1,4 +1,3 @@
-import type { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import { bytesToHex, hexToBytes } from '#base/bytes/hex'
@@ -9,6 +8,7 @@ import { decodeRow } from '#database/model/rows/decode-row'
 import { encodeRow } from '#database/model/rows/encode-row'
 import { rowFormatOf } from '#database/model/rows/row-columns'
 import { TimeZone } from '#database/model/rows/time-zone'
+import type { KeyspaceCalls } from '#test/support/screen-calls'
 import type { KeyLine, KeyLineOptions, KeySegment } from '#tools/inspection/keys/key-line'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
 import type { PairPageRequest, PairView } from '#tools/inspection/keys/pair-page'
@@ -16,9 +16,7 @@ import type { RowTable } from '#tools/inspection/keys/row-view'
 import { apiError, type FakeApi } from './fake-api'
 import { keyBytes, keyView } from './key-views'
 
-type Answer<Method extends 'page' | 'delete' | 'restore' | 'compareAndSet'> = Awaited<
-  ReturnType<ClusterKeyspaceViews[Method]>
->
+type Answer<Method extends 'page' | 'delete' | 'restore' | 'compareAndSet'> = Awaited<ReturnType<KeyspaceCalls[Method]>>
 
 interface RowInput {
   readonly tableId: number

@@ -1,6 +1,5 @@
 import { create } from '@bufbuild/protobuf'
 import { expect, it, onTestFinished } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { bytesToHex } from '#base/bytes/hex'
 import { simulatedEnv } from '#base/env/simulated'
 import { encodeRow } from '#database/model/rows/encode-row'
@@ -10,6 +9,7 @@ import { wrapChannels } from '#database/rpc/rpc-channel'
 import { TableDefinitionSchema } from '#proto/dingodb/meta_pb'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { putCommitted } from '#test/support/fake-dingodb/recorded-data'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyVersions } from '#tools/inspection/keys/key-versions'
 import { OverviewReader } from '#tools/inspection/overview/overview-reader'
@@ -28,7 +28,7 @@ async function setUp() {
   const client = cluster.client({ channels })
   const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const run = <Result>(work: Promise<Result>): Promise<Result> => clock.finish(work)
-  return { cluster, calls, client, reader, run, keyspace: new ClusterKeyspaceViews(reader) }
+  return { cluster, calls, client, reader, run, keyspace: keyspaceCalls(reader) }
 }
 
 it('shows accounts of the SQL layer without their password hashes', async () => {

@@ -1,6 +1,5 @@
 import { create } from '@bufbuild/protobuf'
 import { describe, expect, it, vi } from 'vitest'
-import { TableJobs } from '#app/session/screens/table-jobs'
 import { SimulatedClock } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
@@ -39,7 +38,7 @@ function someCluster() {
 }
 
 describe('cached data of a cluster', () => {
-  it('shows the last data while the coordinators do not answer, and drops it when the cluster closes', async () => {
+  it('shows the last data while the coordinators do not answer', async () => {
     const clock = new SimulatedClock()
     const { world, client } = someCluster()
     const reader = new ClusterReader({ kind: 'local', client }, clock)
@@ -48,8 +47,6 @@ describe('cached data of a cluster', () => {
     world.answers = false
     await clock.advance(10_000)
     expect(await overviews.read()).toMatchObject({ regionCount: 1, error: { code: 'INTERNAL' } })
-    reader.clearCache()
-    await expect(overviews.read()).rejects.toThrow('no answer')
   })
 
   it('reads the reports of a large remote cluster only for the screens, and every five minutes', async () => {
@@ -74,17 +71,5 @@ describe('cached data of a cluster', () => {
       expect(storeMetrics).toHaveBeenCalledTimes(expected)
     }
     expect((await clock.finish(reader.maps())).reports.size).toBe(1)
-  })
-
-  it('drops finished jobs and their client when the cluster closes', async () => {
-    const clock = new SimulatedClock()
-    const { client } = someCluster()
-    const jobs = new TableJobs(clock)
-    const job = { client, kind: 'create', schema: 'DINGO', tableId: undefined, total: 1 } as const
-    jobs.begin({ ...job, table: 'ended' }, () => Promise.resolve())
-    jobs.begin({ ...job, table: 'running' }, () => new Promise(() => undefined))
-    await clock.settle()
-    jobs.forgetEnded()
-    expect(jobs.list(client).map(({ table }) => table)).toEqual(['running'])
   })
 })

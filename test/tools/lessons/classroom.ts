@@ -58,7 +58,16 @@ export class Classroom {
 
   static async open(sources = lessonSources): Promise<Classroom> {
     const { disk } = await lessonDisk(sources, new SimulatedDisk({ random: new SeededRandom(1) }))
-    return new Classroom(await openSimulatedSandbox(3, 1, ({ stepping }) => stepping.watch(), undefined, false, disk))
+    return new Classroom(
+      await openSimulatedSandbox(
+        3,
+        1,
+        ({ session }) => session.follow(({ local }) => [local?.stepping.controller.watch()]),
+        undefined,
+        false,
+        disk,
+      ),
+    )
   }
 
   /** The cluster that the page shows. */
@@ -67,7 +76,8 @@ export class Classroom {
       if (!(await this.clock.runUntil(isSo, { timeMs: 60_000 })))
         throw new Error('The cluster did not get there within a minute.')
     }
-    return { ...this.sandbox.session.hosted(), until, controller: this.sandbox.stepping.running().controller }
+    const { host, reader, stepping, liveLog } = this.sandbox.session.requireShown().requireLocal()
+    return { host, client: reader.client, liveLog, until, controller: stepping.controller }
   }
 
   run<Result>(work: Promise<Result>): Promise<Result> {

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { createRegion, keyOf, putJson } from '#test/support/raft-region'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { Classroom } from './classroom'
 import { shortLesson } from './short-lesson'
 
@@ -73,7 +74,7 @@ describe('LessonRunner', () => {
     for (let run = 1; run <= 2; run++) {
       await room.start('short')
       await room.finish(100)
-      const kinds = room.sandbox.liveLog.read(undefined).entries.map(({ kind }) => kind)
+      const kinds = room.shown.liveLog.read(undefined).entries.map(({ kind }) => kind)
       expect(kinds).toContain('replicas')
       expect(kinds).not.toContain('raft')
     }
@@ -84,7 +85,7 @@ describe('LessonRunner', () => {
     const { runner } = room
     await room.run(Promise.all([runner.start('short'), runner.stop(), runner.start('short'), runner.start('short')]))
     expect(await room.finish()).toMatchObject({ state: 'done' })
-    expect(room.sandbox.session.runningHosts).toHaveLength(2)
+    expect(room.sandbox.session.runningNodes).toHaveLength(8)
   })
 
   it('stops its cluster if the user ends the lesson while time is paused', async () => {
@@ -104,7 +105,7 @@ describe('LessonRunner', () => {
     const { session } = room.sandbox
     await room.start('short')
     await room.run(session.close())
-    expect([room.told.at(-1), session.runningHosts]).toEqual([undefined, []])
+    expect([room.told.at(-1), session.runningNodes]).toEqual([undefined, []])
     await room.start('short')
     expect(await room.finish()).toMatchObject({ state: 'done' })
     await room.stop()
@@ -227,7 +228,9 @@ describe('LessonRunner', () => {
 
     it('writes an import to its own cluster, even if a lesson starts while its table is looked up', async () => {
       const room = await openShort()
-      const { reader, keyspace } = room.sandbox
+      const cluster = room.sandbox.session.requireShown()
+      const { reader } = cluster
+      const keyspace = keyspaceCalls(cluster)
       const { client } = room.shown
       const table = await room.run(client.tables.create({ name: 'mine' }))
       const found = await room.run(reader.freshTable(table.tableId))
@@ -252,20 +255,24 @@ describe('LessonRunner', () => {
 
     it('keeps the faults and events of both clusters apart', async () => {
       const room = await Classroom.open()
-      const { session, history, liveLog } = room.sandbox
+      const { session } = room.sandbox
       const { host } = room.shown
       const [first, second] = host.nodes().flatMap(({ role, nodeId }) => (role === 'store' ? nodeId : []))
-      const killedIds = () => history.list({}).flatMap(({ kind, nodeId }) => (kind === 'node-killed' ? nodeId : []))
+      const killedIds = () =>
+        session
+          .requireShown()
+          .history.list({})
+          .flatMap(({ kind, nodeId }) => (kind === 'node-killed' ? nodeId : []))
       await room.run(host.killNode(first!))
-      const { logId } = liveLog.read(undefined)
+      const { logId } = room.shown.liveLog.read(undefined)
       await room.start('two-of-three')
       const sentLogIds = new Set<string>()
-      liveLog.onEntries((entries) => sentLogIds.add(entries.logId))
+      room.shown.liveLog.onEntries((entries) => sentLogIds.add(entries.logId))
       await room.run(host.killNode(second!))
       expect(await room.finish()).toMatchObject({ state: 'done' })
       expect([killedIds(), sentLogIds.size, sentLogIds.has(logId)]).toEqual([[], 1, false])
       await room.stop()
-      expect([killedIds(), liveLog.read(undefined).logId]).toEqual([[first, second], logId])
+      expect([killedIds(), room.shown.liveLog.read(undefined).logId]).toEqual([[first, second], logId])
       expect(session.view.nodes.map(({ state }) => state)).toEqual(['running', 'killed', 'killed', 'running'])
     })
   })

@@ -23,7 +23,7 @@ describe('lessons on a real cluster with RocksDB', () => {
     async () => {
       const userDataDirectory = await mkdtemp(join(tmpdir(), 'dingo-lessons-'))
       const machine = createNativeMachine({ host: 'headless', env: hostEnv(), built: builtProgram })
-      const { session, lessons, stepping, close } = await openSandbox(machine, { userDataDirectory })
+      const { session, lessons, close } = await openSandbox(machine, { userDataDirectory })
       try {
         const openCluster = async () => {
           const topology = { coordinators: 1, stores: 3 }
@@ -31,8 +31,8 @@ describe('lessons on a real cluster with RocksDB', () => {
           await until(() => session.view.phase === 'running')
         }
         await openCluster()
-        stepping.watch()
-        const shownFolder = () => dirname(session.hosted().host.nodes()[0]!.directory)
+        session.follow(({ local }) => [local?.stepping.controller.watch()])
+        const shownFolder = () => dirname(session.requireShown().requireLocal().host.nodes()[0]!.directory)
         const texts = new LessonCheck()
         const truthNow = (earlier?: FileTruth) => {
           const running = session.view.nodes.flatMap(({ name, state }) => (state === 'running' ? name : []))

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 // A simulated clock would not wait while the export loads its code.
@@ -28,7 +28,7 @@ async function importing(namespace: 'r' | 'x', keyType?: string) {
   })
   const { coordinators } = cluster.host.addresses()
   const client = new ClusterClient({ ...cluster.env, channels, coordinators, retryUnknown: true, timeoutMs: 60_000 })
-  const keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
+  const keyspace = keyspaceCalls(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
   const columns = [
     { name: 'key', sqlType: keyType ?? '' },
     { name: 'value', sqlType: 'VARCHAR' },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { noBytes } from '#base/bytes/bytes'
 import type { TableDescription } from '#database/model/rows/table-description'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
@@ -17,7 +17,7 @@ const columns = [
 
 async function withTable(cluster: TestCluster, description: Partial<TableDescription> = {}) {
   const { client, env } = cluster
-  const keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, env.clock))
+  const keyspace = keyspaceCalls(new ClusterReader({ kind: 'local', client }, env.clock))
   const { tableId } = await cluster.run(client.tables.create({ name: 'notes', columns, ...description }))
   const write = (notes: ReadonlyArray<readonly [id: string, note: string]>, replaces = false) =>
     cluster.run(

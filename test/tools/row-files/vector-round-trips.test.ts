@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { ClusterVectors } from '#app/session/screens/cluster-vectors'
+import { VectorTables } from '#app/session/vector-tables'
 import { ClusterClient, type VectorTable } from '#database/client/cluster-client'
 import type { VectorRow } from '#database/model/vector-row'
 import { ScalarFieldType, VectorWithIdSchema, type ScalarField } from '#proto/dingodb/common_pb'
@@ -39,7 +39,7 @@ const written = create(VectorWithIdSchema, {
 const line = new CommandLine()
 let cluster: TestCluster
 let table: VectorTable
-let vectors: ClusterVectors
+let vectors: VectorTables
 let before: Awaited<ReturnType<typeof stored>>
 
 const run = (...words: string[]) => cluster.run(line.run(...words))
@@ -68,7 +68,7 @@ beforeAll(async () => {
   line.connect = ({ readOnly }) =>
     new ClusterClient({ ...cluster.env, readOnly, coordinators, channels: cluster.simulated.createChannels() })
   table = await cluster.run(cluster.client.vectors.create({ name: 'points', dimension: 2 }))
-  vectors = new ClusterVectors(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock))
+  vectors = new VectorTables(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock))
 })
 
 async function write(ttlMs: number): Promise<void> {

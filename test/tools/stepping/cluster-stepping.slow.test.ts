@@ -1,7 +1,5 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { bytesToHex } from '#base/bytes/hex'
 import { getStages, putStages, type OperationName } from '#database/tracing/common/stages'
 import { partStages } from '#database/tracing/common/trace-order'
@@ -9,6 +7,7 @@ import { KvPutRequestSchema } from '#proto/dingodb/store_pb'
 import { expectKnownStages } from '#test/database/tracing/known-stages'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { getJson, keyOf, putJson } from '#test/support/raft-region'
+import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { deleteRequest, putRequest } from '#tools/stepping/common/composed-request'
@@ -249,7 +248,7 @@ describe('breakpoints', () => {
   it('does not let a put from the key screen time out while it is paused', async () => {
     await cluster.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
     const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
-    const keyspace = new ClusterKeyspaceViews(reader, () => cluster.stepping.client)
+    const keyspace = keyspaceCalls(reader, cluster.stepping)
     const key = { kind: 'raw', hex: bytesToHex(keyOf('a')) } as const
     const put = keyspace.put(key, Uint8Array.of(49), undefined)
     const paused = await cluster.nextPause()
@@ -261,10 +260,7 @@ describe('breakpoints', () => {
 
   it('does not let the creation or drop of a table time out while the nodes are paused', async () => {
     const { controller, env, stepping } = cluster
-    const tables = new ClusterTableViews(
-      new ClusterReader({ kind: 'local', client: cluster.client }, env.clock),
-      () => stepping.client,
-    )
+    const tables = tableCalls(new ClusterReader({ kind: 'local', client: cluster.client }, env.clock), stepping)
     const description = { name: 'people' }
     const lastJob = () => tables.jobs()[0]
     for (const stage of ['coordinator.validateTable', 'coordinator.validateDrop'] as const) {

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { nextStep } from '#database/tracing/common/request-steps'
 import { tableJobOf } from '#database/tracing/common/table-job'
 import { createReplicaSteps, dropReplicaSteps, tablePhasesOf } from '#database/tracing/common/table-steps'
 import { stageId } from '#database/tracing/common/trace-order'
+import { tableCalls, type TableCalls } from '#test/support/screen-calls'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 
@@ -13,7 +13,7 @@ const S2 = 20002
 const S3 = 20003
 
 let cluster: SteppedCluster
-let tables: ClusterTableViews
+let tables: TableCalls
 let traceId: string
 /** The region that the user follows. */
 let followedRegionId: number | undefined
@@ -21,11 +21,7 @@ let followedRegionId: number | undefined
 beforeEach(async () => {
   cluster = await SteppedCluster.start()
   const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
-  tables = new ClusterTableViews(
-    reader,
-    () => cluster.stepping.client,
-    () => cluster.stepping,
-  )
+  tables = tableCalls(reader, cluster.stepping)
   followedRegionId = undefined
 })
 

@@ -6,7 +6,7 @@ import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
 import { isWorkspaceName } from '#database/cluster/common/workspace-name'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { planRestartWithEdit, restartWithEdit } from '#tools/operations/restart-with-edit'
-import { procedure, router, type ApiContext } from '../trpc'
+import { localProcedure, procedure, router } from '../trpc'
 import { id, lessonId } from './inputs'
 
 /** Accepts a directory path. No operating system allows a NUL character in one. */
@@ -63,52 +63,52 @@ export const sessionRouter = router({
 const nodeInput = z.strictObject({ nodeId: id })
 const linkInput = z.strictObject({ from: id, to: id, direction: z.enum(['both', 'one-way']) })
 
-const hostOf = (ctx: ApiContext) => ctx.session.hosted().host
-
 /** The procedures that control nodes and inject faults. The topic `session` reports changes. */
 export const nodesRouter = router({
-  start: procedure.input(nodeInput).mutation(({ ctx, input }) => hostOf(ctx).startNode(input.nodeId)),
-  stop: procedure.input(nodeInput).mutation(({ ctx, input }) => hostOf(ctx).stopNode(input.nodeId)),
-  kill: procedure.input(nodeInput).mutation(({ ctx, input }) => hostOf(ctx).killNode(input.nodeId)),
-  restart: procedure.input(nodeInput).mutation(({ ctx, input }) => hostOf(ctx).restartNode(input.nodeId)),
-  pause: procedure.input(nodeInput).mutation(({ ctx, input }) => hostOf(ctx).pauseNode(input.nodeId)),
-  resume: procedure.input(nodeInput).mutation(({ ctx, input }) => hostOf(ctx).resumeNode(input.nodeId)),
+  start: localProcedure.input(nodeInput).mutation(({ ctx, input }) => ctx.local.host.startNode(input.nodeId)),
+  stop: localProcedure.input(nodeInput).mutation(({ ctx, input }) => ctx.local.host.stopNode(input.nodeId)),
+  kill: localProcedure.input(nodeInput).mutation(({ ctx, input }) => ctx.local.host.killNode(input.nodeId)),
+  restart: localProcedure.input(nodeInput).mutation(({ ctx, input }) => ctx.local.host.restartNode(input.nodeId)),
+  pause: localProcedure.input(nodeInput).mutation(({ ctx, input }) => ctx.local.host.pauseNode(input.nodeId)),
+  resume: localProcedure.input(nodeInput).mutation(({ ctx, input }) => ctx.local.host.resumeNode(input.nodeId)),
   /** Adds a store, and resolves when it is running. */
-  addStore: procedure.mutation(async ({ ctx }) => {
-    const { nodeId, name } = await hostOf(ctx).addStore()
+  addStore: localProcedure.mutation(async ({ ctx }) => {
+    const { nodeId, name } = await ctx.local.host.addStore()
     return { nodeId, name }
   }),
   /** Removes a store and its data. Fails with STORE_IN_USE if it still has replicas, unless `force` is set. */
-  removeStore: procedure
+  removeStore: localProcedure
     .input(nodeInput.extend({ force: z.boolean() }))
-    .mutation(({ ctx, input }) => hostOf(ctx).removeStore(input.nodeId, input)),
-  status: procedure.input(nodeInput).query(({ ctx, input }) => hostOf(ctx).nodeStatus(input.nodeId)),
-  disconnectLink: procedure
+    .mutation(({ ctx, input }) => ctx.local.host.removeStore(input.nodeId, input)),
+  status: localProcedure.input(nodeInput).query(({ ctx, input }) => ctx.local.host.nodeStatus(input.nodeId)),
+  disconnectLink: localProcedure
     .input(linkInput)
-    .mutation(({ ctx, input }) => hostOf(ctx).faults.disconnectLink(input.from, input.to, input.direction)),
-  reconnectLink: procedure
+    .mutation(({ ctx, input }) => ctx.local.host.faults.disconnectLink(input.from, input.to, input.direction)),
+  reconnectLink: localProcedure
     .input(linkInput)
-    .mutation(({ ctx, input }) => hostOf(ctx).faults.reconnectLink(input.from, input.to, input.direction)),
+    .mutation(({ ctx, input }) => ctx.local.host.faults.reconnectLink(input.from, input.to, input.direction)),
   /** Delays a link. A delay of 0 ms ends the delay. */
-  delayLink: procedure
+  delayLink: localProcedure
     .input(linkInput.extend({ delayMs: z.number().min(0).max(MAX_LINK_DELAY_MS) }))
-    .mutation(({ ctx, input }) => hostOf(ctx).faults.delayLink(input.from, input.to, input.delayMs, input.direction)),
+    .mutation(({ ctx, input }) =>
+      ctx.local.host.faults.delayLink(input.from, input.to, input.delayMs, input.direction),
+    ),
   /** Delays each sync of a node's Raft log, but not those of RocksDB's own files. A delay of 0 ms ends the fault. */
-  slowDisk: procedure
+  slowDisk: localProcedure
     .input(nodeInput.extend({ delayMs: z.int().min(0).max(MAX_DISK_DELAY_MS) }))
-    .mutation(({ ctx, input }) => hostOf(ctx).faults.slowDisk(input.nodeId, input.delayMs)),
+    .mutation(({ ctx, input }) => ctx.local.host.faults.slowDisk(input.nodeId, input.delayMs)),
   /** Says what `restartWithEdit` would do. The session's `engineEdit` says whether there is anything to do. */
-  planRestartWithEdit: procedure.query(({ ctx }) => planRestartWithEdit(hostOf(ctx), ctx.session.running().client)),
+  planRestartWithEdit: localProcedure.query(({ ctx }) => planRestartWithEdit(ctx.local.host, ctx.cluster.client)),
   /** Restarts the nodes that run an older version of a user's module. */
-  restartWithEdit: procedure.mutation(({ ctx }) => restartWithEdit(hostOf(ctx))),
-  reconnectAll: procedure.mutation(({ ctx }) => hostOf(ctx).faults.reconnectAll()),
+  restartWithEdit: localProcedure.mutation(({ ctx }) => restartWithEdit(ctx.local.host)),
+  reconnectAll: localProcedure.mutation(({ ctx }) => ctx.local.host.faults.reconnectAll()),
   /**
    * Repairs links, disks and nodes. It also resumes stepped requests, because no leader is elected while time is
    * paused, unless a lesson is running on the Live screen. The session's `needsRepair` says whether there is anything
    * to do.
    */
-  repairAll: procedure.mutation(async ({ ctx }) => {
-    await Promise.all([ctx.stepping.running().controller.continueAll(), hostOf(ctx).repairAll()])
+  repairAll: localProcedure.mutation(async ({ ctx }) => {
+    await Promise.all([ctx.local.stepping.controller.continueAll(), ctx.local.host.repairAll()])
   }),
 })
 
@@ -118,11 +118,11 @@ export const writeLoadRouter = router({
    * Writes to 20 keys at the start of each region of the table, such as `g!load-01`, or to the keys of a pattern. It
    * replaces the current load. The load ends with the cluster, or when its table is dropped.
    */
-  start: procedure
+  start: localProcedure
     .input(z.strictObject({ tableId: id, rate: z.enum(loadRates), pattern: z.enum(loadPatterns).optional() }))
-    .mutation(({ ctx, input }) => ctx.writeLoad.start(input.tableId, input.rate, input.pattern)),
+    .mutation(({ ctx, input }) => ctx.local.writeLoad.start(input.tableId, input.rate, input.pattern)),
   /** Stops the load, and removes its keys in the background. */
-  stop: procedure.mutation(({ ctx }) => ctx.writeLoad.stop()),
+  stop: localProcedure.meta({ isHarmless: true }).mutation(({ ctx }) => ctx.local.writeLoad.stop()),
 })
 
 /** The procedures of the lessons. The topic `lesson` reports progress, and `preferences` the finished lessons. */

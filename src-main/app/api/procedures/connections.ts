@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { connectionColours, type ConnectionSettings } from '#app/session/connections/connection'
-import { procedure, router } from '../trpc'
+import { clusterProcedure, procedure, router } from '../trpc'
 
 const text = z.string().max(1_024)
 
@@ -60,21 +60,25 @@ export const connectionsRouter = router({
    * Allows changes to the remote cluster until `readOnly` is called or the cluster closes. The user confirms by typing
    * the connection's `name`.
    */
-  allowWriting: procedure.input(z.strictObject({ name: text })).mutation(({ ctx, input }) => {
-    ctx.session.remote().allowWriting(input.name)
-  }),
-  readOnly: procedure.mutation(({ ctx }) => {
-    ctx.session.remote().makeReadOnly()
+  allowWriting: clusterProcedure
+    .meta({ isHarmless: true })
+    .input(z.strictObject({ name: text }))
+    .mutation(({ ctx, input }) => {
+      ctx.cluster.requireConnection().allowWriting(input.name)
+    }),
+  readOnly: clusterProcedure.meta({ isHarmless: true }).mutation(({ ctx }) => {
+    ctx.cluster.requireConnection().makeReadOnly()
   }),
   /**
    * Returns the request metrics that the nodes publish. With `storeId`, it reads only that store, as a trial. To read
    * all stores, first switch on `readRequests`.
    */
-  requests: procedure
+  requests: clusterProcedure
     .input(z.strictObject({ storeId: z.number().int().positive().optional() }))
-    .query(({ ctx, input }) => ctx.connections.requests(input.storeId)),
+    .query(({ ctx, input }) => ctx.connections.requests(ctx.cluster.requireConnection(), input.storeId)),
   /** Switches the reading of request metrics on or off. The choice is saved with the connection. */
-  readRequests: procedure
+  readRequests: clusterProcedure
+    .meta({ isHarmless: true })
     .input(z.strictObject({ isOn: z.boolean() }))
-    .mutation(({ ctx, input }) => ctx.connections.readRequests(input.isOn)),
+    .mutation(({ ctx, input }) => ctx.connections.readRequests(ctx.cluster.requireConnection(), input.isOn)),
 })

@@ -23,7 +23,7 @@ import { storeSource } from '#tools/inspection/stores/store-source'
 import { readSelectedLocks } from '#tools/inspection/transactions/locks'
 import { endTransaction, planEndTransaction } from '#tools/operations/end-transaction'
 import { entriesForPage } from '../stage-shape'
-import { procedure, router } from '../trpc'
+import { clusterProcedure, router } from '../trpc'
 import { id, keyInput, traceId } from './inputs'
 
 const regionRowsInput = z.strictObject({
@@ -66,53 +66,53 @@ const sourceOf = async (reader: ClusterReader, storeId: number) =>
 /** The procedures that inspect the open cluster: its regions, Raft logs, engines, locks and metrics. */
 export const inspectionRouter = router({
   /** Returns the coordinators, the stores and the region count. On a large cluster, it is far faster than `overview`. */
-  summary: procedure.query(({ ctx }) => readSummary(ctx.reader.client)),
+  summary: clusterProcedure.query(({ ctx }) => readSummary(ctx.reader.client)),
   /** Returns the current overview of the cluster, with its verdict. The topic `overview` sends updates. */
-  overview: procedure.query(({ ctx }) => ctx.overviews.read()),
+  overview: clusterProcedure.query(({ ctx }) => ctx.cluster.monitor.read()),
   /** Works like `overview`, but bypasses the caches, checks the connection, and starts a comparison. */
-  refresh: procedure.query(({ ctx }) => ctx.overviewWatch.refresh()),
+  refresh: clusterProcedure.query(({ ctx }) => ctx.cluster.poller.refresh()),
   /** Returns the grid of all regions of a large cluster, and the problems that need attention. */
-  remoteOverview: procedure.query(async ({ ctx }) =>
+  remoteOverview: clusterProcedure.query(async ({ ctx }) =>
     readRemoteOverview(await readRegionFacts(ctx.reader), ctx.reader.clock),
   ),
   /** Returns the recent failures and changes of a remote or saved cluster. The topic `lastHour` sends updates. */
-  lastHour: procedure.query(({ ctx }) => ctx.lastHour.view()),
+  lastHour: clusterProcedure.query(({ ctx }) => ctx.cluster.monitor.lastHour.view()),
   /** Returns the cluster's state at the worst moment of a failure in the last hour. */
-  pastCluster: procedure
+  pastCluster: clusterProcedure
     .input(z.strictObject({ eventId: id }))
-    .query(({ ctx, input }) => ctx.lastHour.past(input.eventId)),
-  regionRows: procedure.input(regionRowsInput).query(async ({ ctx, input: { tableId, storeId, ...rest } }) => {
+    .query(({ ctx, input }) => ctx.cluster.monitor.lastHour.past(input.eventId)),
+  regionRows: clusterProcedure.input(regionRowsInput).query(async ({ ctx, input: { tableId, storeId, ...rest } }) => {
     const { maps } = await ctx.reader.mapsOrLast()
-    return ctx.regionRows.page(maps, { ...rest, tableId, storeId })
+    return ctx.cluster.regionRows.page(maps, { ...rest, tableId, storeId })
   }),
-  regionDetail: procedure
+  regionDetail: clusterProcedure
     .input(z.strictObject({ regionId: id }))
     .query(({ ctx, input }) => readRegionDetail(ctx.reader, input.regionId)),
   /** Returns a store's description of itself. The error of a silent store is part of the result. */
-  storeServer: procedure
+  storeServer: clusterProcedure
     .input(z.strictObject({ storeId: id }))
     .query(async ({ ctx, input }) => readStoreServer(await sourceOf(ctx.reader, input.storeId))),
   /** Returns a page of a store's own records of regions. */
-  storeRecords: procedure
+  storeRecords: clusterProcedure
     .input(z.strictObject({ ...storeList, onlyUnlisted: z.boolean(), offset: z.int().min(0) }))
     .query(async ({ ctx, input }) => readStoreRecords(await sourceOf(ctx.reader, input.storeId), input)),
   /** Returns the newest commands of a store, with the timelines of their jobs. */
-  storeCommands: procedure
+  storeCommands: clusterProcedure
     .input(z.strictObject(storeList))
     .query(async ({ ctx, input }) => readStoreCommands(await sourceOf(ctx.reader, input.storeId), input)),
   /** Returns the one list of events: of the cluster, or of a region, a table or a node. */
-  events: procedure
+  events: clusterProcedure
     .input(z.strictObject({ regionId: id.optional(), tableId: id.optional(), nodeId: id.optional() }))
-    .query(({ ctx, input }) => ctx.events.list(input)),
+    .query(({ ctx, input }) => ctx.cluster.events.list(input)),
   /** Returns the differences between the coordinators and the stores. If there are any, it takes 10 s longer. */
-  compare: procedure.query(({ ctx }) => ctx.overviews.compare()),
+  compare: clusterProcedure.query(({ ctx }) => ctx.cluster.monitor.compare()),
   /** Returns the comparison that the overview's verdict uses, without asking the cluster. */
-  lastComparison: procedure.query(({ ctx }) => ctx.overviews.lastComparison()),
+  lastComparison: clusterProcedure.query(({ ctx }) => ctx.cluster.monitor.lastComparison()),
   /**
    * Returns the entries of Live's log that follow `known`. The topic `live` sends later ones. The log also follows the
    * given region and request from now on. `isChosen` says that the user has just chosen that request.
    */
-  liveLog: procedure
+  liveLog: clusterProcedure
     .input(
       z.strictObject({
         regionId: id.optional(),
@@ -121,28 +121,30 @@ export const inspectionRouter = router({
         known: z.strictObject({ logId: z.string().max(16), after: z.int().min(0) }).optional(),
       }),
     )
-    .query(({ ctx: { liveLog, reader }, input }) => {
+    .query(({ ctx: { cluster, reader }, input }) => {
+      const { liveLog } = cluster.local ?? {}
+      if (liveLog === undefined) return { logId: '', after: 0, entries: [] }
       // The watch lingers long enough for the page to subscribe itself.
       if (input.regionId !== undefined) liveLog.subscribe(input.regionId)()
       if (input.traceId !== undefined) liveLog.openRequest(input.traceId, input.isChosen ?? false)
       return entriesForPage(liveLog.read(input.known), reader.lastNames)
     }),
   /** Returns the events, oldest first. The topic `history` sends later events. */
-  history: procedure
+  history: clusterProcedure
     .input(z.strictObject({ regionId: z.int().min(0).optional(), sinceMs: z.number().optional() }))
-    .query(({ ctx, input }) => ctx.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
-  job: procedure
+    .query(({ ctx, input }) => ctx.cluster.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
+  job: clusterProcedure
     .input(z.strictObject({ jobId: id }))
     .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client, input.jobId), ctx.reader.nodeNames)),
-  raftLog: procedure
+  raftLog: clusterProcedure
     .input(z.strictObject({ ...replicaFields, fromIndex: z.int().min(0), limit: z.int().min(1).max(500) }))
     .query(({ ctx, input }) => readLogPage(ctx.reader, input)),
-  raftLogEntry: procedure
+  raftLogEntry: clusterProcedure
     .input(z.strictObject({ ...replicaFields, index: z.int().min(1) }))
     .query(({ ctx, input }) => readLogEntry(ctx.reader, input)),
-  engine: procedure.input(z.strictObject(node)).query(({ ctx, input }) => readEngine(ctx.reader, input.nodeId)),
+  engine: clusterProcedure.input(z.strictObject(node)).query(({ ctx, input }) => readEngine(ctx.reader, input.nodeId)),
   /** Returns the current contents of a store's parts, with one region and its neighbours. */
-  storeContents: procedure
+  storeContents: clusterProcedure
     .input(
       z.strictObject({
         storeId: id,
@@ -153,45 +155,47 @@ export const inspectionRouter = router({
     )
     .query(({ ctx, input }) => readStoreContents(ctx.reader, input)),
   /** Returns the engine calls of a traced request on one node. */
-  tracedCalls: procedure
+  tracedCalls: clusterProcedure
     .input(z.strictObject({ ...node, traceId }))
     .query(({ ctx, input }) => readTracedCalls(ctx.reader, input.nodeId, input.traceId)),
-  flush: procedure.input(z.strictObject(node)).mutation(({ ctx, input }) => flushEngine(ctx.reader, input.nodeId)),
-  compact: procedure
+  flush: clusterProcedure
+    .input(z.strictObject(node))
+    .mutation(({ ctx, input }) => flushEngine(ctx.reader, input.nodeId)),
+  compact: clusterProcedure
     .input(z.strictObject({ ...node, columnFamily: z.string().max(64).optional() }))
     .mutation(({ ctx, input }) => compactEngine(ctx.reader, input.nodeId, input.columnFamily)),
-  locate: procedure
+  locate: clusterProcedure
     .input(z.strictObject({ ...node, key: keyInput }))
     .query(({ ctx, input }) => readKeyLocation(ctx.reader, input.nodeId, input.key)),
   /** Returns the transaction locks in a table, a region, or the whole cluster. */
-  locks: procedure
+  locks: clusterProcedure
     .input(z.strictObject({ tableId: id.optional(), regionId: id.optional(), limit: z.int().min(1).max(1000) }))
     .query(({ ctx, input: { tableId, regionId, limit } }) =>
       readSelectedLocks(ctx.reader, { tableId, regionId, limit }),
     ),
   /** Returns what `endTransaction` would do, for the user's confirmation. */
-  planEnd: procedure
+  planEnd: clusterProcedure
     .input(z.strictObject({ key: keyInput }))
     .query(async ({ ctx, input }) => planEndTransaction(ctx.reader, await resolveKeyInput(input.key, ctx.reader))),
   /** Ends the transaction that has locked a key, even if it is alive. Returns whether it had committed. */
-  endTransaction: procedure
+  endTransaction: clusterProcedure
     .input(z.strictObject({ key: keyInput, startTs: z.bigint() }))
     .mutation(async ({ ctx, input }) => {
       const result = await endTransaction(ctx.reader, await resolveKeyInput(input.key, ctx.reader), input.startTs)
-      ctx.overviews.invalidate()
+      ctx.cluster.monitor.invalidate()
       return result
     }),
   /** Returns the MVCC versions of a key. The store logs the result, so call this only at the user's request. */
-  keyVersions: procedure
+  keyVersions: clusterProcedure
     .input(z.strictObject({ key: keyInput }))
     .query(({ ctx, input }) => readKeyVersions(ctx.reader, input.key)),
   /**
    * Returns the samples of the last hour, oldest first: all of the last minute, and one for every ten seconds before.
    * The topics `metrics` and `fastMetrics` send new samples.
    */
-  metrics: procedure.query(({ ctx }) => ctx.metrics.history()),
+  metrics: clusterProcedure.query(({ ctx }) => ctx.cluster.local?.metrics.samples ?? []),
   /** Returns the load on the keys over time, within a window. No topic sends updates, so pages poll. */
-  heatMap: procedure.input(heatWindow).query(({ ctx, input }) => ctx.heat.map(input)),
+  heatMap: clusterProcedure.input(heatWindow).query(({ ctx, input }) => ctx.cluster.heat.map(input)),
   /** Returns the metrics of one cell of the heat map. */
-  heatSpot: procedure.input(heatSpot).query(({ ctx, input }) => ctx.heat.spot(input)),
+  heatSpot: clusterProcedure.input(heatSpot).query(({ ctx, input }) => ctx.cluster.heat.spot(input)),
 })

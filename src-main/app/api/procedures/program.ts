@@ -115,13 +115,13 @@ export const eventsRouter = router({
   follow: procedure.input(subscriptionInput).subscription(async function* ({ ctx, input, signal }) {
     const abortSignal = signal ?? new AbortController().signal
     const { liveRegionId, callsNodeId } = input
-    const unsubscribers = abortSignal.aborted
-      ? []
-      : [
-          ...(liveRegionId === undefined ? [] : [ctx.liveLog.subscribe(liveRegionId), ctx.keepLeaders()]),
-          ...(callsNodeId === undefined ? [] : [ctx.engineCalls.subscribe(callsNodeId)]),
-        ]
-    for (const unsubscribe of unsubscribers) abortSignal.addEventListener('abort', unsubscribe, { once: true })
+    if (!abortSignal.aborted) {
+      const stopFollowing = ctx.session.follow(({ local }) => [
+        ...(liveRegionId === undefined ? [] : [local?.liveLog.subscribe(liveRegionId), local?.keepLeaders()]),
+        callsNodeId === undefined ? undefined : local?.engineCalls.subscribe(callsNodeId),
+      ])
+      abortSignal.addEventListener('abort', stopFollowing, { once: true })
+    }
     const batches = ctx.hub.subscribe({
       topics: input.topics,
       after: input.lastEventId ?? undefined,

@@ -1,6 +1,9 @@
 import { z } from 'zod'
 import { compareReplicaRows } from '#tools/inspection/comparison/compare-replica-rows'
-import { procedure, router } from '../trpc'
+import { readJob } from '#tools/inspection/regions/read-job'
+import { planCancel } from '#tools/operations/cancel-job'
+import { dropOrphanRegion } from '#tools/operations/create-and-drop-region'
+import { clusterProcedure, localProcedure, router } from '../trpc'
 import { id, traceId, typedBytes } from './inputs'
 
 /** Accepts the flag that allows changing a region of a table that this program cannot list. */
@@ -24,45 +27,57 @@ const regionChangeInput = z.discriminatedUnion('kind', [
  */
 export const regionsRouter = router({
   /** Splits a region. The new region gets the keys before `key`, a key of the region's table, or by default about half. */
-  split: procedure.input(split).mutation(({ ctx, input }) => ctx.regionChanges.start({ ...input, kind: 'split' })),
+  split: clusterProcedure
+    .input(split)
+    .mutation(({ ctx, input }) => ctx.cluster.regionChanges.start({ ...input, kind: 'split' })),
   /** Merges a region into the target, which takes over its keys. */
-  merge: procedure.input(merge).mutation(({ ctx, input }) => ctx.regionChanges.start({ ...input, kind: 'merge' })),
+  merge: clusterProcedure
+    .input(merge)
+    .mutation(({ ctx, input }) => ctx.cluster.regionChanges.start({ ...input, kind: 'merge' })),
   /** Removes the replica on the store `from`, adds one on `to`, or both. */
-  move: procedure.input(move).mutation(({ ctx, input }) => ctx.regionChanges.start({ ...input, kind: 'move' })),
+  move: clusterProcedure
+    .input(move)
+    .mutation(({ ctx, input }) => ctx.cluster.regionChanges.start({ ...input, kind: 'move' })),
   /** Starts a region change that pauses at each stage. */
-  step: procedure.input(regionChangeInput).mutation(async ({ ctx, input }) => {
-    const { controller, client } = ctx.stepping.running()
-    const plan = await ctx.regionChanges.plan(input, undefined, client)
+  step: localProcedure.input(regionChangeInput).mutation(async ({ ctx, input }) => {
+    const { controller, client } = ctx.local.stepping
+    const plan = await ctx.cluster.regionChanges.plan(input, undefined, client)
     const runChange = async ({ traceId }: { readonly traceId: string }) => void (await plan.run({ traceId }))
     return controller.runWork(plan.operation, plan.regionId, runChange, { step: 'each' })
   }),
   /** Returns what each node knows now about the keys of a traced change, and the stages that were still paused then. */
-  knownRanges: procedure.input(z.strictObject({ traceId })).query(async ({ ctx, input }) => {
-    const { controller } = ctx.stepping.running()
+  knownRanges: localProcedure.input(z.strictObject({ traceId })).query(async ({ ctx, input }) => {
+    const { controller } = ctx.local.stepping
     const { stages } = controller.trace(input.traceId)
-    const ranges = await ctx.regionChanges.knownRanges.read(input.traceId, stages, ctx.session.view.nodes)
+    const ranges = await ctx.cluster.regionChanges.knownRanges.read(input.traceId, stages, ctx.local.host.nodes())
     return { ranges, atMs: ctx.reader.nowMs, pausedIds: controller.state.pauses.map(({ stageId }) => stageId) }
   }),
   /** Transfers leadership to a store and waits until it leads. Without `force`, DingoDB refuses for a region in use. */
-  transfer: procedure.input(transfer).mutation(({ ctx, input }) => ctx.regionChanges.transfer(input)),
+  transfer: clusterProcedure.input(transfer).mutation(({ ctx, input }) => ctx.cluster.regionChanges.transfer(input)),
   /** Compares the rows of the region's replicas. It is a mutation, because it adds an entry to the Raft log. */
-  compareRows: procedure
+  compareRows: clusterProcedure
+    .meta({ isHarmless: true })
     .input(z.strictObject({ regionId: id }))
     .mutation(({ ctx, input }) => compareReplicaRows(ctx.reader, input)),
   /** Previews `cancel`: returns what cancelling the change would leave behind. */
-  planCancel: procedure
+  planCancel: clusterProcedure
     .input(z.strictObject({ jobId: id }))
-    .query(({ ctx, input }) => ctx.regionChanges.planCancel(input.jobId)),
+    .query(async ({ ctx: { cluster }, input }) =>
+      planCancel(cluster.client, await readJob(cluster.client, input.jobId)),
+    ),
   /**
    * Cancels a change, or fails with DINGODB_ERROR if it is too late. `cleanUp` also drops the region that a split
    * leaves behind.
    */
-  cancel: procedure
+  cancel: clusterProcedure
     .input(z.strictObject({ jobId: id, cleanUp: z.boolean().optional() }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.cancel(input.jobId, input.cleanUp)),
+    .mutation(({ ctx, input }) => ctx.cluster.regionChanges.cancel(input.jobId, input.cleanUp)),
   /** Drops a region that a split has left behind without keys. Fails with INVALID_ARGUMENT for any other region. */
-  dropOrphan: procedure
-    .input(z.strictObject({ regionId: id }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.dropOrphan(input.regionId)),
-  change: procedure.input(z.strictObject({ jobId: id })).query(({ ctx, input }) => ctx.regionChanges.get(input.jobId)),
+  dropOrphan: clusterProcedure.input(z.strictObject({ regionId: id })).mutation(async ({ ctx: { cluster }, input }) => {
+    await dropOrphanRegion(cluster.client, input.regionId)
+    cluster.invalidateTables()
+  }),
+  change: clusterProcedure
+    .input(z.strictObject({ jobId: id }))
+    .query(({ ctx, input }) => ctx.cluster.regionChanges.get(input.jobId)),
 })

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { MAX_KEYS_PER_REGION } from '#tools/inspection/saved-cluster/file-limit'
-import { procedure, router } from '../trpc'
+import { clusterProcedure, router } from '../trpc'
 
 const saveInput = z.strictObject({
   keysPerRegion: z.int().min(0).max(MAX_KEYS_PER_REGION),
@@ -17,5 +17,8 @@ export const savedClustersRouter = router({
    * The file contains the region boundaries, which are keys, unless `hideKeys` replaces them by their order. It
    * contains other keys and values only with `keysPerRegion`.
    */
-  save: procedure.input(saveInput).mutation(({ ctx, input, signal }) => ctx.savedClusters.save({ ...input, signal })),
+  save: clusterProcedure
+    .meta({ isHarmless: true })
+    .input(saveInput)
+    .mutation(({ ctx, input, signal }) => ctx.savedClusters.save(ctx.cluster, { ...input, signal })),
 })

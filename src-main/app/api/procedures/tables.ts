@@ -1,12 +1,25 @@
 import { z } from 'zod'
+import { createTable, dropTable } from '#app/session/start-table-job'
 import { MAX_REGIONS } from '#base/budget'
 import { resolveEngineAlias, MAX_PARTITIONS, type TableDescription } from '#database/model/rows/table-description'
 import { countRegionRows } from '#tools/inspection/keys/count-rows'
+import { buildKeyLine } from '#tools/inspection/keys/key-line'
+import { keyViewOf } from '#tools/inspection/keys/key-view'
+import { possibleKeysOf, resolveKeyInput } from '#tools/inspection/keys/keyspace'
+import { readPairs } from '#tools/inspection/keys/pair-page'
 import { rowTextOf } from '#tools/inspection/keys/row-text'
+import { readKeyExpiry } from '#tools/inspection/keys/scan-pairs'
+import { assertTableWritable, findTableById } from '#tools/inspection/tables/catalogue'
+import { previewTable, readDropPreview, readTableDetail, tableTree } from '#tools/inspection/tables/tables'
+import { encodeEnteredRow, findEnteredKeys, keyPrefixes, readWholeValue } from '#tools/operations/entered-keys'
+import { ImportRecovery } from '#tools/operations/import-recovery'
+import { importRows } from '#tools/operations/import-rows'
+import { deleteRow, putRow, replaceRow, restoreRow } from '#tools/operations/rows'
 import { extraColumns } from '#tools/row-files/common/extra-columns'
 import { rowFileFormats } from '#tools/row-files/common/file-table'
 import { MAX_BATCH_ROWS } from '#tools/row-files/common/row-batches'
-import { procedure, router } from '../trpc'
+import { exportRows } from '#tools/row-files/export-rows'
+import { clusterProcedure, router } from '../trpc'
 import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
 
 /** Accepts text far longer than any valid name, because users may paste anything. */
@@ -32,24 +45,39 @@ const tableIdInput = z.strictObject({ tableId: id })
 
 /** The procedures that list, create and drop tables. */
 export const tablesRouter = router({
-  tree: procedure.query(({ ctx }) => ctx.tables.tree()),
-  /** Returns whether `tree` lists all tables of DingoDB's SQL layer. */
-  completeness: procedure.query(({ ctx }) => ctx.tables.completeness()),
-  detail: procedure.input(tableIdInput).query(({ ctx, input }) => ctx.tables.detail(input.tableId)),
-  preview: procedure.input(tableDescription).query(({ ctx, input }) => ctx.tables.preview(input)),
+  tree: clusterProcedure.query(async ({ ctx }) => tableTree(await ctx.reader.catalogue(0))),
+  /** Returns how many entries of DingoDB's SQL layer could not be read, and the error that left its tables missing or stale. */
+  completeness: clusterProcedure.query(async ({ ctx }) => {
+    const { unreadableEntries, sqlError } = await ctx.reader.catalogue()
+    return { unreadableEntries, sqlError: sqlError?.serialize() }
+  }),
+  detail: clusterProcedure
+    .input(tableIdInput)
+    .query(async ({ ctx: { reader }, input }) =>
+      readTableDetail(reader.client, await reader.freshTable(input.tableId), await reader.catalogue(), reader),
+    ),
+  preview: clusterProcedure.input(tableDescription).query(({ ctx, input }) => previewTable(ctx.reader.client, input)),
   /** Starts a job that creates a table. The topic `tableJob` reports progress. */
-  create: procedure.input(tableDescription).mutation(({ ctx, input }) => ctx.tables.create(input)),
+  create: clusterProcedure.input(tableDescription).mutation(({ ctx, input }) => createTable(ctx.cluster, input, false)),
   /** Starts a job that creates a table and pauses at each stage. */
-  createInSteps: procedure.input(tableDescription).mutation(({ ctx, input }) => ctx.tables.create(input, 'each')),
-  dropPreview: procedure.input(tableIdInput).query(({ ctx, input }) => ctx.tables.dropPreview(input.tableId)),
+  createInSteps: clusterProcedure
+    .input(tableDescription)
+    .mutation(({ ctx, input }) => createTable(ctx.cluster, input, 'each')),
+  dropPreview: clusterProcedure
+    .input(tableIdInput)
+    .query(async ({ ctx: { reader }, input }) =>
+      readDropPreview(reader.client, await reader.freshTable(input.tableId)),
+    ),
   /** Starts a job that drops a table. The topic `tableJob` reports progress. */
-  drop: procedure.input(tableIdInput).mutation(({ ctx, input }) => ctx.tables.drop(input.tableId)),
+  drop: clusterProcedure.input(tableIdInput).mutation(({ ctx, input }) => dropTable(ctx.cluster, input.tableId, false)),
   /** Starts a job that drops a table and pauses at each stage. */
-  dropInSteps: procedure.input(tableIdInput).mutation(({ ctx, input }) => ctx.tables.drop(input.tableId, 'each')),
-  jobs: procedure.query(({ ctx }) => ctx.tables.jobs()),
-  giveUp: procedure
+  dropInSteps: clusterProcedure
+    .input(tableIdInput)
+    .mutation(({ ctx, input }) => dropTable(ctx.cluster, input.tableId, 'each')),
+  jobs: clusterProcedure.query(({ ctx }) => ctx.cluster.tableJobs.list()),
+  giveUp: clusterProcedure
     .input(z.strictObject({ jobId: z.string().max(64) }))
-    .mutation(({ ctx, input }) => ctx.tables.giveUp(input.jobId)),
+    .mutation(({ ctx, input }) => ctx.cluster.tableJobs.giveUp(input.jobId)),
 })
 
 /** The protocol's limit for a request. */
@@ -71,29 +99,31 @@ const exportPosition = z.strictObject({
 /** The procedures that browse, edit, import and export keys and rows. */
 export const keyspaceRouter = router({
   /** Returns at most 500 regions, of all tables or of one. */
-  line: procedure
+  line: clusterProcedure
     .input(z.strictObject({ tableId: id.optional(), regionId: id.optional(), from: keyBytes.optional() }))
-    .query(({ ctx, input }) => ctx.keyspace.line(input)),
+    .query(async ({ ctx: { reader }, input }) => buildKeyLine(await reader.maps(), input, reader.clock)),
   /** Returns the exact row counts of some regions of a local cluster. */
-  countRows: procedure
+  countRows: clusterProcedure
     .input(
       z.strictObject({
         replicas: z.array(z.strictObject({ regionId: id, storeId: id, start: keyBytes, end: keyBytes })).max(500),
       }),
     )
     .query(({ ctx, input }) => countRegionRows(ctx.reader, input.replicas)),
-  resolve: procedure
+  resolve: clusterProcedure
     .input(z.strictObject({ key: keyInput }))
-    .query(({ ctx, input }) => ctx.keyspace.resolve(input.key)),
+    .query(async ({ ctx: { reader }, input }) =>
+      keyViewOf(await resolveKeyInput(input.key, reader), await reader.catalogue()),
+    ),
   /** Returns the stored prefixes of a table's keys that begin with `text`, or whose first key column does. */
-  prefixes: procedure
+  prefixes: clusterProcedure
     .input(z.strictObject({ tableId: id, text: typedBytes }))
-    .query(({ ctx, input }) => ctx.keyspace.prefixes(input.tableId, input.text)),
+    .query(({ ctx, input }) => keyPrefixes(ctx.reader, input.tableId, input.text)),
   /** Searches the given tables for keys that match the typed text, or all tables without `tableIds`. */
-  find: procedure
+  find: clusterProcedure
     .input(z.strictObject({ tableIds: z.array(id).max(1000).optional(), text: typedBytes }))
-    .query(({ ctx, input }) => ctx.keyspace.find(input.tableIds, input.text)),
-  page: procedure
+    .query(({ ctx, input }) => findEnteredKeys(ctx.reader, input.tableIds, input.text)),
+  page: clusterProcedure
     .input(
       z.strictObject({
         from: keyBytes,
@@ -103,10 +133,12 @@ export const keyspaceRouter = router({
         rowsBefore: z.int().min(0).optional(),
       }),
     )
-    .query(({ ctx, input }) => ctx.keyspace.page(input)),
-  value: procedure.input(z.strictObject({ key: keyInput })).query(({ ctx, input }) => ctx.keyspace.value(input.key)),
+    .query(async ({ ctx: { cluster }, input }) => readPairs(cluster.writer, await cluster.catalogue(), input)),
+  value: clusterProcedure
+    .input(z.strictObject({ key: keyInput }))
+    .query(({ ctx, input }) => readWholeValue(ctx.cluster, input.key)),
   /** Encodes a row of a table with columns as a key and a value, to be written with `compareAndSet`. */
-  encodeRow: procedure
+  encodeRow: clusterProcedure
     .input(
       z.strictObject({
         tableId: id,
@@ -114,13 +146,13 @@ export const keyspaceRouter = router({
         replaced: z.strictObject({ key: keyBytes, value: storedValue }).optional(),
       }),
     )
-    .query(({ ctx, input }) => ctx.keyspace.encodeRow(input.tableId, input.cells, input.replaced)),
+    .query(({ ctx, input }) => encodeEnteredRow(ctx.reader, input.tableId, input.cells, input.replaced)),
   /** Formats a traced row as text without asking the cluster, which may be paused. */
-  rowText: procedure
+  rowText: clusterProcedure
     .input(z.strictObject({ key: keyBytes, value, isCut: z.boolean() }))
     .query(({ ctx, input }) => rowTextOf(input, ctx.reader.lastNames, input.isCut)),
   /** Returns the next chunk of a file with all rows of a table. */
-  exportRows: procedure
+  exportRows: clusterProcedure
     .input(
       z.strictObject({
         tableId: id,
@@ -131,11 +163,12 @@ export const keyspaceRouter = router({
         skipsComparison: z.boolean().optional(),
       }),
     )
-    .query(({ ctx, input: { tableId, format, from, extras, ...options }, signal }) =>
-      ctx.keyspace.exportRows(tableId, format, from, extras, { ...options, signal }),
-    ),
+    .query(async ({ ctx: { cluster }, input: { tableId, format, from, extras, ...options }, signal }) => {
+      const table = await findTableById(cluster, tableId)
+      return exportRows(cluster.writer, await cluster.catalogue(), table, format, from, extras, { ...options, signal })
+    }),
   /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
-  importRows: procedure
+  importRows: clusterProcedure
     .input(
       z.strictObject({
         tableId: id,
@@ -149,18 +182,41 @@ export const keyspaceRouter = router({
         isDry: z.boolean(),
       }),
     )
-    .mutation(({ ctx, input: { tableId, rows, ...options } }) => ctx.keyspace.importRows(tableId, rows, options)),
-  put: procedure
+    .mutation(async ({ ctx: { cluster }, input: { tableId, rows, importId, ...options } }) => {
+      const table = await findTableById(cluster, tableId)
+      assertTableWritable(table)
+      const recovery = options.isDry ? new ImportRecovery() : cluster.recoveryOf(importId)
+      const rejectedRows = await importRows(cluster.writer, table, rows, { ...options, recovery })
+      return rejectedRows.map(({ line, error }) => ({ line, error: error.serialize() }))
+    }),
+  put: clusterProcedure
     .input(z.strictObject({ key: keyInput, value, timeToLiveMs: z.int().min(1).optional() }))
-    .mutation(({ ctx, input }) => ctx.keyspace.put(input.key, input.value, input.timeToLiveMs)),
-  expiry: procedure.input(z.strictObject({ key: keyInput })).query(({ ctx, input }) => ctx.keyspace.expiry(input.key)),
-  delete: procedure
+    .mutation(async ({ ctx: { cluster }, input }) => {
+      await putRow(cluster, await possibleKeysOf(input.key, cluster), input.value, { ttlMs: input.timeToLiveMs })
+    }),
+  /** Returns the key's expiry as wall time in ms, null if it has none, or undefined if the cluster does not report it. */
+  expiry: clusterProcedure
     .input(z.strictObject({ key: keyInput }))
-    .mutation(({ ctx, input }) => ctx.keyspace.delete(input.key)),
-  restore: procedure
+    .query(async ({ ctx: { cluster }, input }) =>
+      readKeyExpiry(cluster.writer, await resolveKeyInput(input.key, cluster)),
+    ),
+  /**
+   * Deletes a key, and returns the timestamp that `restore` needs. DingoDB lists raw versions only by region, so the
+   * result then also has a `copy` of the value, which the page writes back to undo the deletion.
+   */
+  delete: clusterProcedure.input(z.strictObject({ key: keyInput })).mutation(async ({ ctx: { cluster }, input }) => {
+    const keepsCopy = !cluster.reader.capabilities.ownNodes
+    const { timestamp, copy } = await deleteRow(cluster, await possibleKeysOf(input.key, cluster), { keepsCopy })
+    return { timestamp, ...(copy && { copy }) }
+  }),
+  /** Undoes a deletion, unless the key was `rewritten` since, or the old value has `expired`. */
+  restore: clusterProcedure
     .input(z.strictObject({ key: keyInput, deletedAt: z.bigint() }))
-    .mutation(({ ctx, input }) => ctx.keyspace.restore(input.key, input.deletedAt)),
-  compareAndSet: procedure
+    .mutation(async ({ ctx: { cluster }, input }) => ({
+      result: await restoreRow(cluster, await possibleKeysOf(input.key, cluster), input.deletedAt),
+    })),
+  /** Writes the value if the current one equals `expected`. Undefined means an absent key in both. */
+  compareAndSet: clusterProcedure
     .input(
       z.strictObject({
         key: keyInput,
@@ -170,7 +226,7 @@ export const keyspaceRouter = router({
         expiresAtMs: z.int().min(1).optional(),
       }),
     )
-    .mutation(({ ctx, input: { key, expected, value: newValue, ...expiry } }) =>
-      ctx.keyspace.compareAndSet(key, expected, newValue, expiry),
-    ),
+    .mutation(async ({ ctx: { cluster }, input: { key, expected, value: newValue, ...expiry } }) => ({
+      isSet: await replaceRow(cluster, await possibleKeysOf(key, cluster), { expected, value: newValue }, expiry),
+    })),
 })

@@ -5,7 +5,7 @@ import { operationNames, stageNames } from '#database/tracing/common/stages'
 import { findConditionError } from '#database/tracing/condition'
 import { MAX_TRANSFER_AMOUNT } from '#tools/stepping/common/amount'
 import { traceForPage, tracingStateForPage, wholeStageForPage } from '../stage-shape'
-import { procedure, router } from '../trpc'
+import { localProcedure, procedure, router } from '../trpc'
 import { bytesUpTo, id, keyBytes, traceId } from './inputs'
 
 /** The maximum length of a request's JSON, which is enough for the protocol's largest value in base64. */
@@ -64,23 +64,21 @@ const samplingRule = z.strictObject({
 
 /** The procedures of the debugger: traces, breakpoints and stepping. The topics `tracing` and `live` report changes. */
 export const tracingRouter = router({
-  state: procedure.query(({ ctx }) =>
-    tracingStateForPage(ctx.stepping.running().controller.state, ctx.reader.lastNames),
+  state: localProcedure.query(({ ctx }) =>
+    tracingStateForPage(ctx.local.stepping.controller.state, ctx.reader.lastNames),
   ),
   /** Returns a trace with each datum truncated to 4 KiB. `stage` returns more. */
-  trace: procedure
+  trace: localProcedure
     .input(z.strictObject({ traceId }))
-    .query(({ ctx, input }) =>
-      traceForPage(ctx.stepping.running().controller.trace(input.traceId), ctx.reader.lastNames),
-    ),
+    .query(({ ctx, input }) => traceForPage(ctx.local.stepping.controller.trace(input.traceId), ctx.reader.lastNames)),
   /** Returns one stage with all of its recorded data, up to 64 KiB for each datum. */
-  stage: procedure
+  stage: localProcedure
     .input(z.strictObject({ traceId, stageId }))
     .query(({ ctx, input }) =>
-      wholeStageForPage(ctx.stepping.running().controller.stage(input.traceId, input.stageId), ctx.reader.lastNames),
+      wholeStageForPage(ctx.local.stepping.controller.stage(input.traceId, input.stageId), ctx.reader.lastNames),
     ),
   /** Starts a traced request. Its progress arrives as events. */
-  run: procedure
+  run: localProcedure
     .input(
       z.strictObject({
         operation,
@@ -90,42 +88,47 @@ export const tracingRouter = router({
         step: z.union([z.boolean(), z.literal('each')]),
       }),
     )
-    .mutation(({ ctx, input: { step, ...request } }) => ctx.stepping.running().run(request, { step })),
+    .mutation(({ ctx, input: { step, ...request } }) => ctx.local.stepping.run(request, { step })),
   /** Moves an amount between two rows in one transaction, which pauses at each stage. */
-  transfer: procedure
+  transfer: localProcedure
     .input(z.strictObject({ amount: z.int().min(1).max(MAX_TRANSFER_AMOUNT), from: keyBytes, to: keyBytes }))
-    .mutation(({ ctx, input }) => ctx.stepping.running().transfer(input)),
-  setMode: procedure
+    .mutation(({ ctx, input }) => ctx.local.stepping.transfer(input)),
+  setMode: localProcedure
+    .meta({ isHarmless: true })
     .input(z.strictObject({ mode: z.enum(stopModes) }))
-    .mutation(({ ctx, input }) => ctx.stepping.running().controller.setMode(input.mode)),
-  setRule: procedure
+    .mutation(({ ctx, input }) => ctx.local.stepping.controller.setMode(input.mode)),
+  setRule: localProcedure
+    .meta({ isHarmless: true })
     .input(samplingRule)
     .mutation(({ ctx, input: { oneIn, regionId, keys, operation: operationName } }) =>
-      ctx.stepping.running().controller.setRule({ oneIn, regionId, keys: keysOf(keys), operation: operationName }),
+      ctx.local.stepping.controller.setRule({ oneIn, regionId, keys: keysOf(keys), operation: operationName }),
     ),
   /** Returns the error in a breakpoint's condition, or undefined if the condition is valid. */
   checkCondition: procedure
     .input(z.strictObject({ condition: breakpointFields.condition }))
     .query(({ input }) => findConditionError(input.condition)),
-  addBreakpoint: procedure
+  addBreakpoint: localProcedure
+    .meta({ isHarmless: true })
     .input(newBreakpoint)
-    .mutation(({ ctx, input }) => ctx.stepping.running().controller.addBreakpoint(breakpointOf(input))),
-  changeBreakpoint: procedure
+    .mutation(({ ctx, input }) => ctx.local.stepping.controller.addBreakpoint(breakpointOf(input))),
+  changeBreakpoint: localProcedure
+    .meta({ isHarmless: true })
     .input(z.strictObject({ breakpointId, ...breakpointFields }))
     .mutation(({ ctx, input: { breakpointId, ...fields } }) =>
-      ctx.stepping.running().controller.changeBreakpoint({ breakpointId, ...breakpointOf(fields) }),
+      ctx.local.stepping.controller.changeBreakpoint({ breakpointId, ...breakpointOf(fields) }),
     ),
-  removeBreakpoint: procedure
+  removeBreakpoint: localProcedure
+    .meta({ isHarmless: true })
     .input(z.strictObject({ breakpointId }))
-    .mutation(({ ctx, input }) => ctx.stepping.running().controller.removeBreakpoint(input.breakpointId)),
-  step: procedure
+    .mutation(({ ctx, input }) => ctx.local.stepping.controller.removeBreakpoint(input.breakpointId)),
+  step: localProcedure
     .input(pauseInput.extend({ kind: z.enum(stepKinds) }))
-    .mutation(({ ctx, input }) => ctx.stepping.running().controller.step(input.pauseId, input.kind)),
+    .mutation(({ ctx, input }) => ctx.local.stepping.controller.step(input.pauseId, input.kind)),
   /**
    * Advances a stepped request by one step, but leaves the stages in `keptIds` paused. With `inside`, the stages within
    * a store count as steps, too.
    */
-  advance: procedure
+  advance: localProcedure
     .input(
       z.strictObject({
         traceId,
@@ -135,11 +138,11 @@ export const tracingRouter = router({
       }),
     )
     .mutation(({ ctx, input }) =>
-      ctx.stepping.running().controller.advance(input.traceId, input.keptIds, input.regionId, input.inside),
+      ctx.local.stepping.controller.advance(input.traceId, input.keptIds, input.regionId, input.inside),
     ),
-  release: procedure
+  release: localProcedure
     .input(pauseInput.extend({ action }))
-    .mutation(({ ctx, input }) => ctx.stepping.running().controller.release(input.pauseId, input.action)),
-  pause: procedure.mutation(({ ctx }) => ctx.stepping.running().controller.pause()),
-  continueAll: procedure.mutation(({ ctx }) => ctx.stepping.running().controller.continueAll()),
+    .mutation(({ ctx, input }) => ctx.local.stepping.controller.release(input.pauseId, input.action)),
+  pause: localProcedure.mutation(({ ctx }) => ctx.local.stepping.controller.pause()),
+  continueAll: localProcedure.mutation(({ ctx }) => ctx.local.stepping.controller.continueAll()),
 })

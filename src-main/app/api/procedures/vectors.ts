@@ -1,10 +1,11 @@
 import { z } from 'zod'
+import { createVectorTable } from '#app/session/start-table-job'
 import { MEBIBYTE } from '#base/budget'
 import { VECTOR_ID_END } from '#database/model/keys/vector-key'
 import { MAX_PARTITIONS, MAX_REPLICAS } from '#database/model/rows/table-description'
 import { isScalarTypeName, MAX_VECTOR_DIMENSION, type ScalarTypeName } from '#database/model/vector-index'
 import { MAX_SIMILAR_RESULTS } from '#database/model/vector-row'
-import { procedure, router } from '../trpc'
+import { clusterProcedure, localProcedure, router } from '../trpc'
 import { bytesUpTo, id, scalar } from './inputs'
 
 const vectorId = z
@@ -45,30 +46,38 @@ const newTableInput = z.strictObject({
 /** The procedures that create, edit and search vector tables. */
 export const vectorsRouter = router({
   /** Starts a job that creates a vector table, which `tables.drop` can drop. The topic `tableJob` reports progress. */
-  create: procedure.input(newTableInput).mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
+  create: clusterProcedure
+    .input(newTableInput)
+    .mutation(({ ctx, input }) => createVectorTable(ctx.cluster, input, false)),
   /** Starts a job that creates a vector table and pauses at each stage. */
-  createInSteps: procedure.input(newTableInput).mutation(({ ctx, input }) => ctx.tables.createVectors(input, 'each')),
-  page: procedure
+  createInSteps: clusterProcedure
+    .input(newTableInput)
+    .mutation(({ ctx, input }) => createVectorTable(ctx.cluster, input, 'each')),
+  page: clusterProcedure
     .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
-    .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),
+    .query(({ ctx, input }) => ctx.cluster.vectors.page(input.tableId, input.from, input.limit)),
   /**
    * Allows reading a table's scalar values, once the user has accepted that this can crash a DingoDB node. See
    * `lacksScalars`.
    */
-  allowScalars: procedure
+  allowScalars: clusterProcedure
+    .meta({ isHarmless: true })
     .input(z.strictObject({ tableId: id }))
-    .mutation(({ ctx, input }) => ctx.vectors.allowScalars(input.tableId)),
-  row: procedure.input(rowInput).query(({ ctx, input }) => ctx.vectors.row(input.tableId, input.id)),
-  search: procedure.input(search).query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
-  put: procedure
+    .mutation(({ ctx, input }) => ctx.cluster.vectors.allowScalars(input.tableId)),
+  row: clusterProcedure.input(rowInput).query(({ ctx, input }) => ctx.cluster.vectors.row(input.tableId, input.id)),
+  search: clusterProcedure
+    .input(search)
+    .query(({ ctx, input }) => ctx.cluster.vectors.search(input.tableId, input.like, input.count)),
+  put: clusterProcedure
     .input(putInput)
-    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.vectors.put(tableId, row, replaces)),
+    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.cluster.vectors.put(tableId, row, replaces)),
   /** Puts a vector like `put`, but traces the request and pauses it at each stage. Returns the trace id at once. */
-  watchPut: procedure.input(putInput).mutation(async ({ ctx, input: { tableId, replaces, ...newRow } }) => {
-    const stepping = ctx.stepping.running()
-    const { cluster, table, row } = await ctx.vectors.preparePut(tableId, newRow, replaces)
-    return stepping.putVector(cluster, table, row)
+  watchPut: localProcedure.input(putInput).mutation(async ({ ctx, input: { tableId, replaces, ...newRow } }) => {
+    const { cluster, table, row } = await ctx.cluster.vectors.preparePut(tableId, newRow, replaces)
+    return ctx.local.stepping.putVector(cluster, table, row)
   }),
   /** Deletes a row and returns it. */
-  delete: procedure.input(rowInput).mutation(({ ctx, input }) => ctx.vectors.delete(input.tableId, input.id)),
+  delete: clusterProcedure
+    .input(rowInput)
+    .mutation(({ ctx, input }) => ctx.cluster.vectors.delete(input.tableId, input.id)),
 })

@@ -4,7 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isWorkspaceName } from '#database/cluster/common/workspace-name'
 import { text } from '#locales/tools/workbench-text'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
-import { procedure, router } from '../trpc'
+import { clusterProcedure, procedure, router } from '../trpc'
 import { bytesUpTo, id } from './inputs'
 import { codeLine, openCodeFile } from './open-code'
 
@@ -96,9 +96,11 @@ export const workbenchRouter = router({
     ctx.callRecorder.replay()
   }),
   /** Searches the calls that a node has recorded on its disk for those that touched a key. */
-  keyCalls: procedure.input(storedKey).query(async ({ ctx, input }) => (await readKeyCalls(ctx.reader, input)).view),
+  keyCalls: clusterProcedure
+    .input(storedKey)
+    .query(async ({ ctx, input }) => (await readKeyCalls(ctx.reader, input)).view),
   /** Returns the text of a file for `engine replay`, with the calls that lead to the key's state. */
-  keyCallsFile: procedure
+  keyCallsFile: clusterProcedure
     .input(storedKey)
     .query(async ({ ctx, input }) => (await readKeyCalls(ctx.reader, input)).replayText()),
   /** Closes the open cluster, and creates one in which one store or all nodes run on this raw engine. All stores get an upper Engine. */

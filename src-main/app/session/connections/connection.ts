@@ -1,8 +1,6 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressRule } from '#database/rpc/address-map'
 import type { ClusterKind } from '#tools/inspection/common/cluster-kind'
-import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import type { LabPosition } from '#tools/lab/lab-view'
 import type { TestStepName } from '../common/connection-test-steps'
 
@@ -97,34 +95,6 @@ export interface RemoteClusterView {
   readonly folders?: readonly string[] | undefined
   /** The position in the Lab's run that is shown. Only a simulated cluster has one. */
   readonly lab?: LabPosition | undefined
-}
-
-/** A cluster that this program does not run, while the session shows it. */
-export interface ExternalCluster {
-  readonly client: ClusterClient
-  readonly view: RemoteClusterView
-  /** Whether its nodes answer InspectionService. */
-  readonly answersInspection: boolean
-  /** Calls back when `view` or `answersInspection` changes. Returns a function that unsubscribes. */
-  readonly onChange: (listener: () => void) => () => void
-  /** Checks the connection, reconnects if it is lost, and returns whether the cluster can be read. It never rejects. */
-  check(): Promise<boolean>
-  /**
-   * Allows changes to the cluster. The user confirms by typing its `name`.
-   * @throws SandboxError INVALID_ARGUMENT, CLIENT_READ_ONLY
-   */
-  allowWriting(name: string): void
-  /** Forbids changes to the cluster again. */
-  makeReadOnly(): void
-  /**
-   * Reads the request metrics of one store, or of all nodes. The method is missing if the cluster has no nodes.
-   * @throws SandboxError if the coordinators do not answer.
-   */
-  readonly requests?: (storeId: number | undefined) => Promise<readonly NodeRequestMetrics[]>
-  /** Sets `readsRequests` in the view. `Connections` saves the setting. */
-  readonly readRequests?: (isOn: boolean) => void
-  /** Closes the connection. It may be called twice. */
-  close(): Promise<void>
 }
 
 /** Why no coordinator answers. */

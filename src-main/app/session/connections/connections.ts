@@ -12,7 +12,7 @@ import { knownStoresFor, type KnownConnection, type SavedConnections } from './s
 
 export interface ConnectionsParts extends RouteParts {
   readonly saved: SavedConnections
-  readonly session: Pick<Session, 'runningHosts' | 'show' | 'view' | 'warn' | 'remote'>
+  readonly session: Pick<Session, 'runningNodes' | 'show' | 'warn'>
 }
 
 /** Saves, tests and opens connections to remote clusters. */
@@ -90,33 +90,32 @@ export class Connections {
   }
 
   /**
-   * Reads the request metrics that the nodes of the open remote cluster publish. A node that closes the connection may
+   * Reads the request metrics that the nodes of a remote cluster publish. A node that closes the connection may
    * have crashed, so that switches {@link readRequests} off.
    * @param storeId one store to read as a trial. Reading all nodes requires `readRequests(true)`.
-   * @throws SandboxError CLUSTER_NOT_RUNNING, INVALID_ARGUMENT, or the client's error if the coordinators do not
+   * @throws SandboxError INVALID_ARGUMENT, or the client's error if the coordinators do not
    * answer.
    */
-  async requests(storeId: number | undefined): Promise<readonly NodeRequestMetrics[]> {
-    const { requests, view } = this.#parts.session.remote()
-    if (requests === undefined || (storeId === undefined && view.readsRequests !== true)) {
+  async requests(remote: RemoteCluster, storeId: number | undefined): Promise<readonly NodeRequestMetrics[]> {
+    const { requests, view } = remote
+    if (storeId === undefined && view.readsRequests !== true) {
       throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.requestsNotRead'), {
         advice: text('advice.readRequests'),
       })
     }
     const nodes = await requests(storeId)
-    if (view.readsRequests === true && nodes.some(({ failure }) => failure === 'closed')) await this.readRequests(false)
+    if (view.readsRequests === true && nodes.some(({ failure }) => failure === 'closed'))
+      await this.readRequests(remote, false)
     return nodes
   }
 
   /**
-   * Sets `readsRequests` for the open remote cluster, and saves it for the next time that the cluster is opened.
-   * @throws SandboxError CLUSTER_NOT_RUNNING, DISK_*
+   * Sets `readsRequests` for a remote cluster, and saves it for the next time that the cluster is opened.
+   * @throws SandboxError DISK_*
    */
-  async readRequests(isOn: boolean): Promise<void> {
-    const { session, saved } = this.#parts
-    const remote = session.remote()
-    remote.readRequests?.(isOn)
-    await saved.setReadsRequests(remote.view.connectionId, isOn)
+  async readRequests(remote: RemoteCluster, isOn: boolean): Promise<void> {
+    remote.readRequests(isOn)
+    await this.#parts.saved.setReadsRequests(remote.view.connectionId, isOn)
   }
 }
 
@@ -126,10 +125,9 @@ export class Connections {
  */
 function checkNotLocalCluster(
   { sshHost, coordinators }: ConnectionSettings,
-  { view, runningHosts }: Pick<Session, 'view' | 'runningHosts'>,
+  { runningNodes }: Pick<Session, 'runningNodes'>,
 ): void {
-  const nodes = view.isLesson ? runningHosts.flatMap((host) => host.nodes()) : view.nodes
-  const localAddresses = new Set(nodes.map(({ serverAddress }) => normalizeAddress(serverAddress)))
+  const localAddresses = new Set(runningNodes.map(({ serverAddress }) => normalizeAddress(serverAddress)))
   const address = coordinators.find((each) => localAddresses.has(normalizeAddress(each)))
   if (sshHost !== undefined || address === undefined) return
   throw new SandboxError('CLUSTER_IS_OWN', text('sessionErrors.isOwn', { address }), {

@@ -1,28 +1,27 @@
-import { SandboxError } from '#base/errors/sandbox-error'
-import type { ClusterClient } from '#database/client/cluster-client'
-import type { Text } from '#locales/text'
-import type { RemoteClusterView, ExternalCluster } from './connection'
+import type { PastSource } from '#tools/inspection/cluster-source'
+import type { LastHour } from '#tools/inspection/last-hour/common/last-hour'
+import type { RemoteClusterView } from './connection'
+import type { RemoteCluster } from './remote-cluster'
 
-export interface PastClusterParts {
-  readonly client: ClusterClient
-  readonly view: Omit<RemoteClusterView, 'isReadOnly' | 'timeZone' | 'state' | 'error'>
+/** A cluster that this program does not run. */
+export type ExternalCluster = RemoteCluster | PastCluster
+
+/** A saved cluster, folders, or a moment of the Lab. It is read-only, and has no connection that could be lost. */
+export interface PastCluster extends PastSource {
+  readonly view: RemoteClusterView
+  /** Whether its nodes answer InspectionService. */
   readonly answersInspection: boolean
-  /** Why the user cannot allow writing, and what to do instead. */
-  readonly refusal: { readonly reason: Text; readonly advice: Text }
+  readonly lastHour?: LastHour | undefined
 }
 
-/** Creates a read-only cluster that shows one past moment. It never changes, and has no connection that could be lost. */
-export function createPastCluster({ client, view, answersInspection, refusal }: PastClusterParts): ExternalCluster {
-  return {
-    client,
-    view: { ...view, isReadOnly: true, timeZone: undefined, state: 'connected', error: undefined },
-    answersInspection,
-    onChange: () => () => undefined,
-    check: () => Promise.resolve(true),
-    allowWriting() {
-      throw new SandboxError('CLIENT_READ_ONLY', refusal.reason, { advice: refusal.advice })
-    },
-    makeReadOnly: () => undefined,
-    close: () => client.close(),
-  }
+/** Gives a past cluster the name under which the screens show it. */
+export function pastCluster(
+  source: Omit<PastCluster, 'view' | 'answersInspection'>,
+  names: Pick<RemoteClusterView, 'connectionId' | 'name' | 'folders' | 'lab'>,
+): PastCluster {
+  const { kind, version, savedAtMs } = source
+  const colour = kind === 'lab' ? 'violet' : 'grey'
+  const connection = { isReadOnly: true, timeZone: undefined, state: 'connected', error: undefined } as const
+  const view = { kind, version, savedAtMs, colour, ...names, ...connection } as const
+  return { ...source, view, answersInspection: kind !== 'saved' }
 }

@@ -19,7 +19,7 @@ import type { RemoteSource } from '#tools/inspection/cluster-source'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import { explainOutage } from '#tools/inspection/nodes/explain-outage'
 import type { ClusterRoute, RouteParts } from './cluster-route'
-import type { ConnectionSettings, RemoteClusterView, ExternalCluster } from './connection'
+import type { ConnectionSettings, RemoteClusterView } from './connection'
 import { differentClusterError } from './explain-no-contact'
 import { knownStoresOf, planFallback, type KnownNodes } from './fall-back-to-stores'
 import { METRICS_PATH, readNodeRequests } from './node-requests'
@@ -49,13 +49,14 @@ const MAX_PROBES = 3
  * A connection to a cluster that this program does not run. It is read-only until {@link allowWriting}. {@link check}
  * detects a lost connection, and reconnects. While no coordinator leads, it reads from the stores alone.
  */
-export class RemoteCluster implements ExternalCluster, RemoteSource {
+export class RemoteCluster implements RemoteSource {
   readonly kind = 'remote'
   /** The client, which stays the same across reconnections. While the cluster is disconnected, its calls fail at once. */
   readonly client: ClusterClient
   readonly #parts: RouteParts
   readonly #settings: RemoteConnection
   readonly #changes = new Emitter<void>()
+  /** Fires when `view` or `answersInspection` has changed. */
   readonly onChange = this.#changes.event
   #route: ClusterRoute
   /** The verified connections, which carry writes, reads of rows, and calls with a secret. */
@@ -186,6 +187,7 @@ export class RemoteCluster implements ExternalCluster, RemoteSource {
     this.#changes.fire()
   }
 
+  /** Reads the request metrics of one store, or of all nodes. @throws SandboxError if the coordinators do not answer */
   readonly requests = (storeId: number | undefined): Promise<readonly NodeRequestMetrics[]> => {
     const fetchMetricsPage = async (announcedAddress: string): Promise<WebPage | PageFailure> => {
       const { access, addressMap, timeoutMs } = this.#route
@@ -195,6 +197,7 @@ export class RemoteCluster implements ExternalCluster, RemoteSource {
     return readNodeRequests(this.client, fetchMetricsPage, storeId)
   }
 
+  /** Sets `readsRequests` in the view. `Connections` saves the setting. */
   readonly readRequests = (isOn: boolean): void => {
     this.#readsRequests = isOn
     this.#changes.fire()

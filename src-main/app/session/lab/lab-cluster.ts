@@ -9,12 +9,10 @@ import {
 } from '@bufbuild/protobuf'
 import type { Clock, Random } from '#base/env'
 import type { CallOptions, RpcChannel, RpcChannels } from '#database/rpc/rpc-channel'
-import { text } from '#locales/app/text'
 import { PastClient } from '#tools/inspection/cluster-source'
 import type { LabNodeRequest } from '#tools/lab/lab-calls'
 import type { BranchRecording, LabPosition } from '#tools/lab/lab-view'
-import type { ExternalCluster } from '../connections/connection'
-import { createPastCluster } from '../connections/past-cluster'
+import { pastCluster, type PastCluster } from '../connections/past-cluster'
 
 export interface LabClusterParts {
   readonly clock: Clock
@@ -26,24 +24,14 @@ export interface LabClusterParts {
 }
 
 /** Returns a simulated cluster at one position. It is read-only: only the Lab screen can change the past, in a new branch. */
-export function clusterAtPosition({ clock, random, position, recording, callNode }: LabClusterParts): ExternalCluster {
+export function clusterAtPosition({ clock, random, position, recording, callNode }: LabClusterParts): PastCluster {
   const { coordinators, epochMs, timesMs, firstEvent } = recording
   const channels = new LabChannels(position, callNode)
-  return createPastCluster({
-    client: new PastClient({ clock, random, channels, coordinators }),
-    view: {
-      kind: 'lab',
-      connectionId: `lab ${position.branch} ${position.event}`,
-      name: 'Lab',
-      colour: 'violet',
-      version: undefined,
-      // Like a saved cluster, it has a clock that is stopped at that moment.
-      savedAtMs: Math.floor(epochMs + (timesMs[position.event - firstEvent] ?? 0)),
-      lab: position,
-    },
-    answersInspection: true,
-    refusal: { reason: text('sessionErrors.noPastChange'), advice: text('advice.changeInLab') },
-  })
+  const client = new PastClient({ clock, random, channels, coordinators })
+  // Like a saved cluster, it has a clock that is stopped at that moment.
+  const savedAtMs = Math.floor(epochMs + (timesMs[position.event - firstEvent] ?? 0))
+  const connectionId = `lab ${position.branch} ${position.event}`
+  return pastCluster({ kind: 'lab', client, savedAtMs }, { connectionId, name: 'Lab', lab: position })
 }
 
 class LabChannels implements RpcChannels {

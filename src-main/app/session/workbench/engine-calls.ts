@@ -1,12 +1,12 @@
 import { noBytes } from '#base/bytes/bytes'
 import { Emitter } from '#base/emitter'
-import type { Clock } from '#base/env'
 import { SerialQueue } from '#base/queues'
+import type { ClusterControl } from '#database/cluster/cluster-control'
 import type { ByteStream } from '#database/rpc/byte-stream'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { engineCallView, decodeEngineCalls, type EngineCallView } from '#tools/inspection/engines/engine-call'
-import { NO_TABLES, type TableNames } from '#tools/inspection/keys/key-view'
+import { NO_TABLES } from '#tools/inspection/keys/key-view'
 import { NodeWatch } from '../node-watch'
-import type { Session } from '../session'
 
 /** The maximum number of calls in one batch. More would pass too fast for a user to read. */
 const MAX_CALLS_PER_BATCH = 200
@@ -24,28 +24,34 @@ export interface EngineCallBatch {
 const LINGER_MS = 10_000
 const RETRY_MS = 1_000
 
-export interface EngineCallsParts {
-  readonly clock: Clock
-  readonly session: Pick<Session, 'view' | 'onChange'>
+export interface EngineCallsOptions {
+  readonly reader: Pick<ClusterReader, 'clock' | 'catalogue'>
+  readonly host: Pick<ClusterControl, 'nodes' | 'subscribe'>
   /** Opens a stream to InspectionService.WatchEngineCalls of the node with this address. */
   readonly openStream: (address: string) => Promise<ByteStream>
-  readonly tableNames: () => Promise<TableNames>
 }
 
 /** Reports the calls that nodes make to their raw engines. It watches a node only while a page subscribes to it. */
 export class EngineCalls {
   readonly #batches = new Emitter<EngineCallBatch>()
   readonly onCalls = this.#batches.event
-  readonly #parts: EngineCallsParts
+  readonly #options: EngineCallsOptions
   /** The number of pages that watch each node. */
   readonly #subscriberCounts = new Map<number, number>()
   readonly #watches = new Map<number, NodeWatch>()
   readonly #frameQueue = new SerialQueue()
   readonly #callCountsByNode = new Map<number, number>()
+  #isClosed = false
 
-  constructor(parts: EngineCallsParts) {
-    this.#parts = parts
-    parts.session.onChange(() => this.#reconcile())
+  constructor(options: EngineCallsOptions) {
+    this.#options = options
+    options.host.subscribe(() => this.#reconcile())
+  }
+
+  /** Ends all streams. */
+  close(): void {
+    this.#isClosed = true
+    this.#reconcile()
   }
 
   /** Watches a node for one page. Returns a function that unsubscribes, which must be called only once. */
@@ -56,16 +62,15 @@ export class EngineCalls {
       this.#reconcile()
     }
     count(1)
-    return () => void this.#parts.clock.setTimer(LINGER_MS, () => count(-1))
+    return () => void this.#options.reader.clock.setTimer(LINGER_MS, () => count(-1))
   }
 
   /** Opens and closes streams, so that there is one from each running node that a page watches. */
   #reconcile(): void {
-    const { session, openStream, clock } = this.#parts
-    const { phase, nodes } = session.view
-    const wantedNodes = nodes.filter(
-      ({ nodeId, state }) => phase === 'running' && state === 'running' && this.#subscriberCounts.has(nodeId),
-    )
+    const { host, openStream, reader } = this.#options
+    const wantedNodes = host
+      .nodes()
+      .filter(({ nodeId, state }) => !this.#isClosed && state === 'running' && this.#subscriberCounts.has(nodeId))
     for (const [nodeId, watch] of this.#watches) {
       if (wantedNodes.some((node) => node.nodeId === nodeId)) continue
       this.#watches.delete(nodeId)
@@ -77,7 +82,7 @@ export class EngineCalls {
         ended: () => {
           if (this.#watches.get(nodeId) !== watch) return
           this.#watches.delete(nodeId)
-          clock.setTimer(RETRY_MS, () => this.#reconcile())
+          reader.clock.setTimer(RETRY_MS, () => this.#reconcile())
         },
       })
       this.#watches.set(nodeId, watch)
@@ -87,7 +92,7 @@ export class EngineCalls {
   async #reportFrame(nodeId: number, bytes: Uint8Array): Promise<void> {
     const { calls, missed } = decodeEngineCalls(bytes)
     if (calls.length === 0) return
-    const names = await this.#parts.tableNames().catch(() => NO_TABLES)
+    const names = await this.#options.reader.catalogue().catch(() => NO_TABLES)
     const last = (this.#callCountsByNode.get(nodeId) ?? 0) + calls.length + missed
     this.#callCountsByNode.set(nodeId, last)
     this.#batches.fire({

@@ -44,7 +44,6 @@ export const en = {
   starting: 'The cluster is still starting.',
   running: 'The cluster is running.',
   closing: 'The cluster is closing.',
-  justStarted: 'The cluster has only just started.',
   isOpen: 'The cluster {name} is open.',
   isClosing: 'The cluster {name} is still closing.',
   temporaryOpen: 'A temporary cluster is open, whose data would be lost.',

@@ -43,7 +43,6 @@ export const zhCN: Texts<typeof en> = {
   starting: '集群仍在启动。',
   running: '集群正在运行。',
   closing: '集群正在关闭。',
-  justStarted: '集群刚刚启动。',
   isOpen: '集群 {name} 已打开。',
   isClosing: '集群 {name} 仍在关闭。',
   temporaryOpen: '已打开一个临时集群，它的数据会丢失。',

@@ -41,12 +41,6 @@ export interface ValueView {
   readonly row: RowView | undefined
 }
 
-/** The outcome of undoing a deletion. */
-export interface RestoreView {
-  /** The outcome. Nothing is restored if the key was `rewritten` since, or the old value has `expired`. */
-  readonly result: 'restored' | 'rewritten' | 'expired'
-}
-
 /** The prefixes that select keys of a table in the store. */
 export interface TableKeyPrefixes {
   readonly tableName: string

@@ -62,10 +62,6 @@ export class RegionRowsReader {
     this.#clock = clock
   }
 
-  clearCache(): void {
-    this.#cachedSelection = undefined
-  }
-
   /** Returns one page of the regions that match a query. */
   async page(maps: ClusterMaps, { offset, limit, ...criteria }: RegionRowsQuery): Promise<RegionRowsPage> {
     const clusterFacts = await clusterFactsOf(maps, this.#clock)

@@ -155,7 +155,7 @@ export async function readTableDetail(
   const { clock } = reader
   const [regions, stores] = await Promise.all([readTableRegions(client, table), readStores(client, clock.wallTimeMs())])
   const runningStores = runningStoreIds(stores)
-  const leaders = !reader.capabilities.hosted ? await reader.askLeaders(client, stores, regions) : undefined
+  const leaders = !reader.capabilities.hosted ? await reader.askLeaders(stores, regions) : undefined
   const leaderOf = (region: MappedRegion) => runningLeader(region, runningStores, leaders)
   regions.sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   const keyEncoder = client.tables.keys(table)

@@ -3,10 +3,10 @@ import { EventHub } from '#app/api/events/event-hub'
 import { publishSandbox } from '#app/api/events/publish-sandbox'
 import type { ApiEvent, Topic } from '#app/api/events/topics'
 import type { OverviewPoller } from '#app/session/overview-poller'
-import type { Session } from '#app/session/session'
 import type { SessionView } from '#app/session/session-view'
 import { absentPart } from '#test/support/absent-part'
 import { closedSession } from '#test/support/closed-session'
+import { absentCluster, sessionShowing } from '#test/support/screen-calls'
 import { openTestSandbox, type TestSandbox } from '#test/support/test-sandbox'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 
@@ -21,24 +21,19 @@ beforeEach(async () => {
   hub = new EventHub(world.env)
   sessionListeners = []
   watching = []
-  stop = publishSandbox(
-    {
-      ...world.sandbox,
-      session: absentPart<Session>({
-        onChange: (listener) => {
-          sessionListeners.push(listener)
-          return () => (sessionListeners = [])
-        },
-      }),
-      overviewWatch: absentPart<OverviewPoller>({
-        onOverview: (listener) => {
-          watching.push(listener)
-          return () => watching.splice(watching.indexOf(listener), 1)
-        },
-      }),
+  const poller = absentPart<OverviewPoller>({
+    onOverview: (listener) => {
+      watching.push(listener)
+      return () => watching.splice(watching.indexOf(listener), 1)
     },
-    hub,
-  )
+  })
+  const session = sessionShowing(absentCluster({ poller }), {
+    onChange: (listener) => {
+      sessionListeners.push(listener)
+      return () => (sessionListeners = [])
+    },
+  })
+  stop = publishSandbox({ ...world.sandbox, session }, hub)
 })
 
 /** Collects the events of the given topics. */

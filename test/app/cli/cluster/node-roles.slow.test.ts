@@ -1,5 +1,4 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SeededRandom } from '#base/env'
@@ -7,6 +6,7 @@ import { simulatedEnv } from '#base/env/simulated'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { DOCUMENT_REGION_ID } from '#test/support/fake-dingodb/fake-documents'
 import { VECTOR_REGION_ID } from '#test/support/fake-dingodb/fake-indexes'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
@@ -33,7 +33,7 @@ describe('the regions of index nodes and document nodes', () => {
   it('are left out of all keys', async () => {
     const { clock, cluster } = await setUp()
     const client = cluster.client({ readOnly: true })
-    const keys = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, clock))
+    const keys = keyspaceCalls(new ClusterReader({ kind: 'local', client }, clock))
     const from = cluster.region(DOCUMENT_REGION_ID).range.start
     expect((await clock.finish(keys.page({ ...allKeys, from }))).pairs).toHaveLength(5)
   })
@@ -47,7 +47,7 @@ describe('the regions of index nodes and document nodes', () => {
     const { bytes, missing } = await saveCluster(cluster.client({ readOnly: true }), clock, options)
     expect(missing).toEqual({ storeIds: [], regionIds: [], sqlTables: false })
     const { client } = openSavedCluster(bytes, { clock, random: new SeededRandom(1) })
-    const keys = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, clock))
+    const keys = keyspaceCalls(new ClusterReader({ kind: 'local', client }, clock))
     const { range } = cluster.region(VECTOR_REGION_ID)
     const page = await keys.page({ ...allKeys, rangeStart: range.start, rangeEnd: range.end })
     expect(page.pairs).toEqual([])

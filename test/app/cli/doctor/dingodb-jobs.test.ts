@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { RegionChanges } from '#app/session/region-changes'
 import { InspectionClient } from '#database/client/inspection-client'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -155,7 +155,7 @@ describe('a split in DingoDB that waits for a store', () => {
   it('ends as cancelled in the window, with the region that was to be split', async () => {
     const { clock, cluster } = await whileSplitWaits()
     const client = cluster.client()
-    const changes = new ClusterRegionChanges(new ClusterReader({ kind: 'local', client }, clock))
+    const changes = new RegionChanges(new ClusterReader({ kind: 'local', client }, clock))
     const change = await clock.finish(changes.cancel(SPLIT.jobId, true))
     expect(change).toMatchObject({ regionId: SPLIT.regionId, isFinished: true, hasFailed: true })
     expect(cluster.regions.has(newRegionId)).toBe(false)

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { simulatedEnv } from '#base/env/simulated'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { addEntity, addRecordedTenant } from '#test/support/fake-dingodb/fake-tenants'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 import { readTableDetail, tableTree } from '#tools/inspection/tables/tables'
@@ -103,7 +103,7 @@ describe('tables of other tenants, and document indexes', () => {
 
   it('are not changed from the window', async () => {
     const { clock, reader, changes } = await setUp()
-    const deleted = new ClusterKeyspaceViews(reader).delete({ kind: 'table', tableId: 60_029, text: 'a' })
+    const deleted = keyspaceCalls(reader).delete({ kind: 'table', tableId: 60_029, text: 'a' })
     await expect(clock.finish(deleted)).rejects.toThrow('belongs to the tenant acme')
     expect(changes()).toEqual([])
   })

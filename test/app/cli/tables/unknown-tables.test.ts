@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { simulatedEnv } from '#base/env/simulated'
 import { RegionType } from '#proto/dingodb/common_pb'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { CommandLine } from '../support'
 
@@ -79,7 +79,7 @@ describe('a table or index that the program cannot list', () => {
     const { clock, cluster, changes } = await setUp()
     const client = cluster.client({ readOnly: false })
     const reader = new ClusterReader({ kind: 'remote', client }, clock)
-    const deleted = new ClusterKeyspaceViews(reader).delete({ kind: 'raw', hex: KEY_OF_OTHER_TENANT })
+    const deleted = keyspaceCalls(reader).delete({ kind: 'raw', hex: KEY_OF_OTHER_TENANT })
     await expect(clock.finish(deleted)).rejects.toThrow('which this program cannot list')
     expect(changes()).toEqual([])
   })

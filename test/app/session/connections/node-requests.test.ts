@@ -67,12 +67,12 @@ describe('the requests of remote nodes', () => {
   it('are only read after the user has switched them on, and not again after a crash', async () => {
     const isOn = async () => [remote.view.readsRequests, (await saved.find('c1')).readsRequests]
     expect(await isOn()).toEqual([false, false])
-    await expect(connections.requests(undefined)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
-    await connections.readRequests(true)
-    expect(await connections.requests(undefined)).toHaveLength(6)
+    await expect(connections.requests(remote, undefined)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+    await connections.readRequests(remote, true)
+    expect(await connections.requests(remote, undefined)).toHaveLength(6)
     expect(await isOn()).toEqual([true, true])
     for (const store of dingodb.stores) store.metricsPage = () => 'crash'
-    expect(await connections.requests(undefined)).toHaveLength(1)
+    expect(await connections.requests(remote, undefined)).toHaveLength(1)
     expect(await isOn()).toEqual([false, false])
   })
 

@@ -2,9 +2,9 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { ConnectionTestStep } from '#app/session/connections/connection'
 import { testConnection } from '#app/session/connections/connection-test'
 import { RemoteCluster, type RemoteConnection } from '#app/session/connections/remote-cluster'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { ClusterClient } from '#database/client/cluster-client'
 import { CommandLine } from '#test/app/cli/support'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { verdictOf } from '#tools/inspection/diagnosis/common/verdict'
 import { OverviewReader } from '#tools/inspection/overview/overview-reader'
@@ -31,7 +31,7 @@ async function connect(settings: Partial<RemoteConnection> = {}) {
     const overview = await world.run(overviews.read())
     return [remote.view.state, ...verdictOf({ overview }).findings.map(({ kind }) => kind)]
   }
-  return { remote, reader, overviews, poll, keys: new ClusterKeyspaceViews(reader) }
+  return { remote, reader, overviews, poll, keys: keyspaceCalls(reader) }
 }
 
 const killCoordinator = () => world.run(world.host.killNode(COORDINATOR_ID))

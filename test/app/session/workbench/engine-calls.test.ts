@@ -8,7 +8,6 @@ import { parseOperations } from '#database/raw-engines/operations/operation-text
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { TestCluster } from '#test/support/test-cluster'
 import type { EngineCallView } from '#tools/inspection/engines/engine-call'
-import { NO_TABLES } from '#tools/inspection/keys/key-view'
 import type { RunResult } from '#tools/workbench/run-events'
 
 let cluster: TestCluster
@@ -30,7 +29,6 @@ beforeEach(async () => {
     get view() {
       return viewOf()
     },
-    onChange: (listener: (view: SessionView) => void) => host.subscribe(() => listener(viewOf())),
   }
   const transport = network.transport('host')
   const openStream = (address: string) =>
@@ -39,10 +37,9 @@ beforeEach(async () => {
   seen = []
   replayed = []
   engineCalls = new EngineCalls({
-    clock: env.clock,
-    session,
+    reader: { clock: env.clock, catalogue: () => Promise.reject(new Error('none')) },
+    host,
     openStream,
-    tableNames: () => Promise.resolve(NO_TABLES),
   })
   engineCalls.onCalls(({ calls }) => seen.push(...calls))
   recorder = new CallRecorder({

@@ -120,7 +120,7 @@ export class SimulatedProgram {
     } catch (thrown) {
       this.#answers.push({
         id,
-        error: errorForPage(getTRPCErrorFromUnknown(thrown), path, this.#context.reader.lastNames),
+        error: errorForPage(getTRPCErrorFromUnknown(thrown), path, this.#context.session.shown?.reader.lastNames),
       })
     }
   }
@@ -156,12 +156,10 @@ export async function openSimulatedSandbox<Served>(
     const start = user.watch.truth.commands.findLast(({ path }) => path === 'lessons.start')
     if (start !== undefined) lesson.watch.truth.commands.push(start)
     lesson.delays.delayMs = delays.delayMs
-    lesson.watch.nameRowsBy(sandbox.reader.lastNames)
     return lesson.cluster.host
   }
   const machine = { ...machineOf(cluster, shown, resourceDisk), openHost, startLabThread }
   const sandbox: Sandbox = await cluster.run(openSandbox(machine, { userDataDirectory: '/home' }))
-  user.watch.nameRowsBy(sandbox.reader.lastNames)
   const served = serve(sandbox)
   const where = { kind: 'directory', directory: '/cluster' } as const
   await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))
@@ -171,10 +169,12 @@ export async function openSimulatedSandbox<Served>(
     shown().watch.look()
     if (!isLesson || phase !== 'running' || followedLesson === lesson) return
     followedLesson = lesson
-    lesson.watch.followRequests(sandbox.stepping.running().controller)
+    lesson.watch.nameRowsBy(sandbox.session.requireShown().reader.lastNames)
+    lesson.watch.followRequests(sandbox.session.requireShown().requireLocal().stepping.controller)
   })
   cluster.host.subscribe(() => void (sandbox.session.view.remote && user.watch.look()))
-  user.watch.followRequests(sandbox.stepping.running().controller)
+  user.watch.nameRowsBy(sandbox.session.requireShown().reader.lastNames)
+  user.watch.followRequests(sandbox.session.requireShown().requireLocal().stepping.controller)
   const watch: Watch = {
     get truth() {
       return shown().watch.truth

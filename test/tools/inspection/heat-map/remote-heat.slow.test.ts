@@ -18,7 +18,7 @@ async function loaded() {
   for (const { id } of [...cluster.regions.values()].slice(24)) cluster.regions.delete(id)
   const perSecond = ({ id }: { id: number }) => (id === hot.id ? 100 : 0)
   cluster.load = { sinceMs: clock.wallTimeMs() - 60_000, reportEveryMs: 18_000, perSecond }
-  const heat = new ClusterHeat({ reader, metrics: { heatColumns: () => undefined }, lastHour: overviews.lastHour })
+  const heat = new ClusterHeat({ reader, metrics: undefined, lastHour: overviews.lastHour })
   const look = async (times: number) => {
     for (let done = 0; done < times; done++) {
       await clock.finish(overviews.read())

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 
@@ -8,7 +8,7 @@ it('finds a vector by its id, in the searched tables only', async () => {
   const { client } = cluster
   const points = await cluster.run(client.vectors.create({ name: 'points', dimension: 1 }))
   await cluster.run(client.vectors.put(points, [{ id: 7n, values: Float32Array.of(1) }]))
-  const keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
+  const keyspace = keyspaceCalls(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
   const find = async (tableIds: number[] | undefined, text: string) =>
     (await cluster.run(keyspace.find(tableIds, text))).map((key) => key.text)
   expect(await find(undefined, '7')).toEqual(['points/7'])

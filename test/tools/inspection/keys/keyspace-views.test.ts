@@ -1,5 +1,4 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { crc32c } from '#base/bytes/crc32c'
 import { RealClock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -8,6 +7,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { DumpRegionResponse_ValueFlag as Flag } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { bytes, FakeCluster, text } from '#test/database/client/support/fake-cluster'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { VALUE_PREVIEW_BYTES } from '#tools/inspection/keys/pair-page'
 
@@ -23,7 +23,7 @@ function setUp() {
     cluster,
     client,
     reader,
-    keyspace: new ClusterKeyspaceViews(reader),
+    keyspace: keyspaceCalls(reader),
   }
 }
 
@@ -328,7 +328,7 @@ describe('undoing a deletion', () => {
     const { cluster, client, reader, keyspace } = withRegions()
     const ofDingoDb = new ClusterReader({ kind: 'remote', client }, reader.clock)
     cluster.pairs.set('w-b', bytes('old'))
-    expect(text((await new ClusterKeyspaceViews(ofDingoDb).delete(key)).copy)).toBe('old')
+    expect(text((await keyspaceCalls(ofDingoDb).delete(key)).copy)).toBe('old')
     expect(cluster.pairs.size).toBe(0)
     cluster.pairs.set('w-b', bytes('old'))
     expect((await keyspace.delete(key)).copy).toBeUndefined()

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { endOfPrefix } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { RowValue } from '#database/model/rows/cells'
 import { FakeCluster } from '#test/database/client/support/fake-cluster'
 import { bytesOf, defaultDirectory, readLines } from '#test/sql-layer/recorded-tables'
+import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { recordedCatalogue, sqlCluster } from '../support/sql-cluster'
 
@@ -24,7 +23,7 @@ const orders = {
 function setUp(cluster = new FakeCluster()) {
   const client = cluster.client()
   const reader = new ClusterReader({ kind: 'local', client }, cluster.network.clock)
-  return { cluster, client, keyspace: new ClusterKeyspaceViews(reader), tables: new ClusterTableViews(reader) }
+  return { cluster, client, keyspace: keyspaceCalls(reader), tables: tableCalls(reader) }
 }
 
 describe('rows of a table with columns', () => {
@@ -140,7 +139,7 @@ describe('rows of the SQL layer', () => {
       ...recordedCatalogue,
       ...rows.map(([, key, value]) => ({ key: bytesOf(key), value: bytesOf(value) })),
     ])
-    return new ClusterKeyspaceViews(reader)
+    return keyspaceCalls(reader)
   }
 
   it('are read by column, with those of indexes', async () => {

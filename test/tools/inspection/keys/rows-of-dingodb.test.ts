@@ -1,9 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { simulatedEnv } from '#base/env/simulated'
 import { bytesOf } from '#test/sql-layer/recorded-tables'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 
 it('shows tables and rows of the SQL layer as columns, without side effects', async () => {
@@ -13,9 +12,9 @@ it('shows tables and rows of the SQL layer as columns, without side effects', as
   const client = cluster.client()
   const reader = new ClusterReader({ kind: 'local', client }, clock)
   const run = <Result>(work: Promise<Result>): Promise<Result> => clock.finish(work)
-  const schemas = await run(new ClusterTableViews(reader).tree())
+  const schemas = await run(tableCalls(reader).tree())
   expect(schemas.find(({ name }) => name === 'SHOP')?.tables.length).toBeGreaterThan(10)
-  const keyspace = new ClusterKeyspaceViews(reader)
+  const keyspace = keyspaceCalls(reader)
   const orders = { rangeStart: bytesOf('740000000000000452'), rangeEnd: bytesOf('740000000000000456') }
   const { pairs } = await run(keyspace.page({ from: new Uint8Array(0), ...orders, limit: 2 }))
   expect(pairs.map(({ key, row }) => [key.text, row?.cells.slice(1)])).toEqual([

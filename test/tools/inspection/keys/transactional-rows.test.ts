@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
+import { keyspaceCalls, type KeyspaceCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { countRegionRows } from '#tools/inspection/keys/count-rows'
@@ -8,14 +8,14 @@ import type { KeyInput } from '#tools/inspection/keys/keyspace'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 let cluster: TestCluster
-let keyspace: ClusterKeyspaceViews
+let keyspace: KeyspaceCalls
 let row: KeyInput
 
 beforeEach(async () => {
   cluster = await TestCluster.start()
   const { client } = cluster
   const { tableId } = await cluster.run(client.tables.create({ name: 'accounts', namespace: 'x' }))
-  keyspace = new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
+  keyspace = keyspaceCalls(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
   row = { kind: 'table', tableId, text: 'Anna' }
 })
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
+import { RegionChanges } from '#app/session/region-changes'
 import { bytesToHex } from '#base/bytes/hex'
 import { describedRowFormat, partitionBoundary } from '#database/model/rows/table-rows'
 import { FakeCluster } from '#test/database/client/support/fake-cluster'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyLocation } from '#tools/inspection/engines/engine'
@@ -14,7 +14,7 @@ function setUp() {
   const client = cluster.client()
   return {
     client,
-    keyspace: new ClusterKeyspaceViews(new ClusterReader({ kind: 'local', client }, cluster.network.clock)),
+    keyspace: keyspaceCalls(new ClusterReader({ kind: 'local', client }, cluster.network.clock)),
   }
 }
 
@@ -81,7 +81,7 @@ describe('a key that is typed for a running cluster', () => {
   async function openCluster(namespace: 'r' | 'x' = 'r') {
     const cluster = await TestCluster.start()
     const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
-    const keyspace = new ClusterKeyspaceViews(reader)
+    const keyspace = keyspaceCalls(reader)
     const columns = [
       { name: 'city', sqlType: 'VARCHAR' },
       { name: 'id', sqlType: 'INTEGER' },
@@ -113,7 +113,7 @@ describe('a key that is typed for a running cluster', () => {
     const { cluster, reader, keyspace } = await openCluster()
     const segments = async () => (await cluster.run(keyspace.line())).segments
     await cluster.run(
-      new ClusterRegionChanges(reader).start({
+      new RegionChanges(reader).start({
         kind: 'split',
         regionId: (await segments())[0]?.regionId ?? 0,
         key: typed,

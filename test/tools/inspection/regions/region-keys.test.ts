@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 
@@ -22,7 +22,7 @@ it('names the keys of each region, also after a split within a partition', async
   ]
   const { tiles } = await new OverviewReader(reader).read()
   expect(tiles.map(({ regionId, keys }) => [regionId, keys])).toEqual(expected)
-  const { segments } = await new ClusterKeyspaceViews(reader).line()
+  const { segments } = await keyspaceCalls(reader).line()
   expect(new Map(segments.map(({ regionId, keys }) => [regionId, keys]))).toEqual(new Map(expected as never))
 })
 

@@ -1,13 +1,13 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { create } from '@bufbuild/protobuf'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
 import { noBytes } from '#base/bytes/bytes'
 import { SeededRandom } from '#base/env'
 import { SqlVariables } from '#database/client/sql-variables'
 import { SavedClusterSchema } from '#proto/sandbox/saved_cluster_pb'
 import { addDefects } from '#test/support/fake-dingodb/cli'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { keyspaceCalls } from '#test/support/screen-calls'
 import { untilDone } from '#test/support/sleep-driven-clock'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { ClusterSource } from '#tools/inspection/cluster-source'
@@ -40,7 +40,7 @@ const open = (file: Uint8Array): OpenedSavedCluster =>
 
 function viewsOf(source: ClusterSource) {
   const reader = new ClusterReader(source, cluster.clock)
-  return { reader, overviews: new OverviewReader(reader), keyspace: new ClusterKeyspaceViews(reader) }
+  return { reader, overviews: new OverviewReader(reader), keyspace: keyspaceCalls(reader) }
 }
 
 /** Everything that the file contains, as one text. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
+import { createExampleTable } from '#app/session/start-table-job'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import type { TableDescription } from '#database/model/rows/table-description'
+import { keyspaceCalls, tableCalls, type TableCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { TableJob } from '#tools/inspection/tables/tables'
@@ -12,11 +12,11 @@ const bytes = (text: string) => new TextEncoder().encode(text)
 
 function viewsOf({ client, env: { clock } }: TestCluster) {
   const reader = new ClusterReader({ kind: 'local', client }, clock)
-  return { tables: new ClusterTableViews(reader), keyspace: new ClusterKeyspaceViews(reader) }
+  return { tables: tableCalls(reader), keyspace: keyspaceCalls(reader) }
 }
 
 /** Runs a job to its end. */
-async function follow(tables: ClusterTableViews, begin: () => Promise<TableJob>): Promise<TableJob[]> {
+async function follow(tables: TableCalls, begin: () => Promise<TableJob>): Promise<TableJob[]> {
   const told: TableJob[] = []
   const ended = new Promise<void>((resolve) => {
     tables.onJob((job) => {
@@ -107,7 +107,7 @@ describe('tables and keys of a cluster', () => {
 
   inCluster('creates the example table with its rows', { coordinators: 1, stores: 3 }, async (cluster) => {
     const { tables, keyspace } = viewsOf(cluster)
-    const made = (await follow(tables, () => Promise.resolve(tables.createExample()))).at(-1)
+    const made = (await follow(tables, () => Promise.resolve(createExampleTable(tables.cluster)))).at(-1)
     expect(made).toMatchObject({ state: 'done', table: 'people', ready: 3 })
     expect((await tables.tree()).flatMap((schema) => schema.tables)).toMatchObject([{ isExample: true }])
     const pages = (await keyspace.line()).segments.map(({ startKey, endKey }) =>

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { SimulatedClock } from '#base/env/simulated'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
 import { RegionState } from '#proto/dingodb/common_pb'
 import { bytes, FakeCluster, refusedCreations } from '#test/database/client/support/fake-cluster'
+import { tableCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
 function setUp(clock?: SimulatedClock) {
   const cluster = new FakeCluster(clock)
   const client = cluster.client()
-  const tables = new ClusterTableViews(new ClusterReader({ kind: 'local', client }, cluster.network.clock))
+  const tables = tableCalls(new ClusterReader({ kind: 'local', client }, cluster.network.clock))
   const told: TableJob[] = []
   tables.onJob((job) => told.push(job))
   /** Resolves with the first reported job for which the condition is true. */

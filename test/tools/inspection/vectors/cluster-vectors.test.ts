@@ -1,13 +1,13 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
-import { ClusterVectors } from '#app/session/screens/cluster-vectors'
+import { VectorTables } from '#app/session/vector-tables'
+import { tableCalls, type TableCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { SearchSubject } from '#tools/inspection/vectors/vector-view-types'
 
 let cluster: TestCluster
-let tables: ClusterTableViews
-let vectors: ClusterVectors
+let tables: TableCalls
+let vectors: VectorTables
 let colours: number
 
 const listed = async () => (await cluster.run(tables.tree())).flatMap((schema) => schema.tables)
@@ -21,8 +21,8 @@ async function namesLike(subject: SearchSubject, count: number) {
 beforeAll(async () => {
   cluster = await TestCluster.start()
   const reader = new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)
-  tables = new ClusterTableViews(reader)
-  vectors = new ClusterVectors(reader)
+  tables = tableCalls(reader)
+  vectors = new VectorTables(reader)
   await cluster.run(tables.createVectors({ name: 'colours', dimension: 20, metric: 'cosine', type: 'flat' }))
   await jobsEnd()
   const table = await cluster.run(cluster.client.vectors.create({ name: 'colours_2', dimension: 3 }))

@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { create, fromJson, toJson, type DescMethodUnary, type JsonObject } from '@bufbuild/protobuf'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
-import { ClusterVectors } from '#app/session/screens/cluster-vectors'
+import { VectorTables } from '#app/session/vector-tables'
 import { ClusterClient } from '#database/client/cluster-client'
 import { vectorKey } from '#database/model/keys/vector-key'
 import { wireRangeOf } from '#database/rpc/messages/region'
@@ -13,6 +12,7 @@ import { RegionType, type Region } from '#proto/dingodb/common_pb'
 import { CoordinatorService, type GetRegionMapResponse } from '#proto/dingodb/coordinator_pb'
 import { CommandLine } from '#test/app/cli/support'
 import { Report } from '#test/sql-layer/report'
+import { tableCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { readSequences, type VectorCall } from '#test/vector-replay/vector-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -57,9 +57,9 @@ async function open(name: string) {
   const client = connect()
   const reader = new ClusterReader({ kind: 'remote', client, timeZone: 'UTC' }, cluster.env.clock)
   await cluster.run(reader.maps())
-  const listed = (await cluster.run(new ClusterTableViews(reader).tree())).flatMap(({ tables }) => tables)
+  const listed = (await cluster.run(tableCalls(reader).tree())).flatMap(({ tables }) => tables)
   const table = listed.find((each) => each.name === name)
-  return { table, tableId: table?.tableId ?? 0, vectors: new ClusterVectors(reader) }
+  return { table, tableId: table?.tableId ?? 0, vectors: new VectorTables(reader) }
 }
 
 const call = (name: string) => recorded.find((each) => each.name === name)

@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterRegionChanges } from '#app/session/screens/cluster-region-changes'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
+import { RegionChanges } from '#app/session/region-changes'
+import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyLocation } from '#tools/inspection/engines/engine'
@@ -25,7 +24,7 @@ beforeAll(async () => {
 
 describe('the screens, in a cluster with a vector table', () => {
   it('list it, and refuse its name for a new table', async () => {
-    const tables = new ClusterTableViews(reader)
+    const tables = tableCalls(reader)
     const listed = (await cluster.run(tables.tree())).flatMap((schema) => schema.tables)
     expect(listed).toMatchObject([{ name: 'points', rowFormat: 'vectors', vectorIndex: { dimension: 1 } }])
     expect((await cluster.run(tables.preview({ name: 'points' }))).problems).toMatchObject([{ code: 'nameTaken' }])
@@ -42,7 +41,7 @@ describe('the screens, in a cluster with a vector table', () => {
   it('name its keys by their ids', async () => {
     const { start, end } = WHOLE_KEY_SPACE
     const request = { from: start, rangeStart: start, rangeEnd: end, limit: 10 }
-    const { pairs } = await cluster.run(new ClusterKeyspaceViews(reader).page(request))
+    const { pairs } = await cluster.run(keyspaceCalls(reader).page(request))
     expect(pairs.map(({ key }) => key.text)).toEqual(['points/1', 'points/2', 'points/3'])
   })
 
@@ -56,7 +55,7 @@ describe('the screens, in a cluster with a vector table', () => {
   })
 
   it('split its region at an id', async () => {
-    await cluster.run(new ClusterRegionChanges(reader).start({ kind: 'split', regionId, key: '2' }))
+    await cluster.run(new RegionChanges(reader).start({ kind: 'split', regionId, key: '2' }))
     await cluster.until(async () => (await cluster.client.regions.list()).length === 2)
   })
 })

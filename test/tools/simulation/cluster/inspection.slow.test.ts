@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { ClusterKeyspaceViews } from '#app/session/screens/cluster-keyspace-views'
-import { ClusterTableViews } from '#app/session/screens/cluster-table-views'
 import { keyAfter } from '#base/bytes/bytes'
 import { SeededRandom, type Env } from '#base/env'
 import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
+import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { anyRegion } from '#test/tools/inspection/support/all-regions'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
@@ -30,8 +29,8 @@ function viewsOf(cluster: SimulatedCluster, channels: RpcChannels, env: Pick<Env
     reader,
     overviews: new OverviewReader(reader),
     rows: new RegionRowsReader(reader.clock),
-    keyspace: new ClusterKeyspaceViews(reader),
-    tables: new ClusterTableViews(reader),
+    keyspace: keyspaceCalls(reader),
+    tables: tableCalls(reader),
   }
 }
 

@@ -18,7 +18,7 @@ import type {
   VectorPage,
   WaitingForRegion,
 } from '#tools/inspection/vectors/vector-view-types'
-import { pinCluster, type OperatedCluster } from '#tools/operations/operated-cluster'
+import { withWriter, type OperatedCluster } from '#tools/operations/operated-cluster'
 import { putVector, deleteVector } from '#tools/operations/rows'
 import { vectorValuesOf } from '#tools/row-files/common/parse-vectors'
 
@@ -28,38 +28,30 @@ const PREVIEW_DIMENSIONS = 8
 const SEARCH_TIMEOUT_MS = 2_500
 
 /**
- * Reads, searches and writes the open cluster's vectors for the screens. Every method throws the errors of the client,
+ * Reads, searches and writes a cluster's vectors for the screens. Every method throws the errors of the client,
  * and CLIENT_NOT_FOUND for an unknown table.
  */
-export class ClusterVectors {
+export class VectorTables {
   readonly #reader: ClusterReader
-  readonly #getWriteClient: () => ClusterClient
-  /** The ids of the tables passed to {@link allowScalars}, for each connection. */
-  readonly #tablesWithAllowedScalars = new WeakMap<ClusterClient, Set<number>>()
+  /** The cluster for changes, whose requests can be paused at breakpoints. */
+  readonly #writable: OperatedCluster
+  /** The ids of the tables passed to {@link allowScalars}. */
+  readonly #tablesWithAllowedScalars = new Set<number>()
 
-  /**
-   * Creates the views.
-   * @param writer returns the client for changes, whose requests can be paused at breakpoints
-   */
-  constructor(reader: ClusterReader, writer: () => ClusterClient = () => reader.client) {
+  constructor(reader: ClusterReader, writer = reader.client) {
     this.#reader = reader
-    this.#getWriteClient = writer
+    this.#writable = withWriter(reader, writer)
   }
 
   /** Returns a vector table or SQL vector index, marked `withoutScalars` if reading them could crash a node. */
   async table(tableId: number): Promise<VectorTable> {
     // Lists and searches show no `table_data`.
-    return { ...(await this.#findTable(pinCluster(this.#reader), tableId)), withTableData: undefined }
+    return { ...(await this.#findTable(tableId)), withTableData: undefined }
   }
 
   /** Allows a table's scalar values to be read, even if that could crash a DingoDB node, until the cluster is closed. */
   async allowScalars(tableId: number): Promise<void> {
-    const client = this.#reader.client
-    const { indexId } = await this.table(tableId)
-    this.#tablesWithAllowedScalars.set(
-      client,
-      (this.#tablesWithAllowedScalars.get(client) ?? new Set<number>()).add(indexId),
-    )
+    this.#tablesWithAllowedScalars.add((await this.table(tableId)).indexId)
   }
 
   /** Reads up to `limit` rows in id order, beginning at the id `from`. */
@@ -79,8 +71,7 @@ export class ClusterVectors {
 
   /** Reads one row with all numbers of its vector. */
   async row(tableId: number, id: bigint): Promise<VectorRowView> {
-    const cluster = pinCluster(this.#reader)
-    return readWholeRow(cluster, await this.#findTable(cluster, tableId), id)
+    return readWholeRow(this.#reader, await this.#findTable(tableId), id)
   }
 
   /**
@@ -104,7 +95,7 @@ export class ClusterVectors {
   }
 
   /** Validates and writes a row. @throws the errors of {@link preparePut} */
-  async put(...args: Parameters<ClusterVectors['preparePut']>): Promise<void> {
+  async put(...args: Parameters<VectorTables['preparePut']>): Promise<void> {
     const { cluster, table, row } = await this.preparePut(...args)
     const [, , replaces] = args
     await putVector(cluster, table, row, { ifAbsent: !replaces })
@@ -116,8 +107,8 @@ export class ClusterVectors {
    * @throws SandboxError CLIENT_KEY_EXISTS without `replaces`; INVALID_ARGUMENT for a vector that does not fit, for an index of the SQL layer, and for replacing a row whose scalar values are not read
    */
   async preparePut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
-    const cluster = pinCluster(this.#reader, this.#getWriteClient())
-    const table = await this.#writableTable(cluster, tableId, replaces)
+    const cluster = this.#writable
+    const table = await this.#writableTable(tableId, replaces)
     const { row: existingRow } = await readWholeRow(cluster, table, row.id)
     if (existingRow !== undefined && !replaces) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
@@ -133,23 +124,23 @@ export class ClusterVectors {
    * @throws SandboxError INVALID_ARGUMENT where {@link preparePut} would refuse to replace the row
    */
   async delete(tableId: number, id: bigint): Promise<VectorRowView> {
-    const cluster = pinCluster(this.#reader, this.#getWriteClient())
-    const table = await this.#writableTable(cluster, tableId, true)
+    const cluster = this.#writable
+    const table = await this.#writableTable(tableId, true)
     const view = await readWholeRow(cluster, table, id)
     if (view.row !== undefined) await deleteVector(cluster, table, id)
     return view
   }
 
-  async #findTable(cluster: OperatedCluster, tableId: number): Promise<VectorTable> {
-    const { vectors, name } = await findTableById(cluster, tableId)
+  async #findTable(tableId: number): Promise<VectorTable> {
+    const { vectors, name } = await findTableById(this.#reader, tableId)
     if (vectors === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: name }))
-    const allowsScalars = this.#tablesWithAllowedScalars.get(cluster.client)?.has(tableId) === true
+    const allowsScalars = this.#tablesWithAllowedScalars.has(tableId)
     return readableVectors(vectors, { isDingoDb: !this.#reader.capabilities.ownNodes, allowsScalars })
   }
 
-  async #writableTable(cluster: OperatedCluster, tableId: number, needsScalars: boolean): Promise<VectorTable> {
-    const table = await this.#findTable(cluster, tableId)
-    assertTableWritable(await findTableById(cluster, tableId))
+  async #writableTable(tableId: number, needsScalars: boolean): Promise<VectorTable> {
+    const table = await this.#findTable(tableId)
+    assertTableWritable(await findTableById(this.#reader, tableId))
     if (!needsScalars || table.withoutScalars !== true) return table
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: table.name }))
   }

@@ -18,10 +18,7 @@ const REPORT_INTERVAL_MS = 1_000
 const MAX_JOB_WAIT_MS = 7 * 24 * 3_600_000
 
 /** The constant part of a job. */
-export interface JobDescription extends Pick<TableJob, 'kind' | 'schema' | 'table' | 'tableId' | 'total'> {
-  /** The client with which the job began. It may have closed since. */
-  readonly client: ClusterClient
-}
+export type JobDescription = Pick<TableJob, 'kind' | 'schema' | 'table' | 'tableId' | 'total'>
 
 /** The running and recently finished jobs that create or drop tables. */
 export class TableJobs {
@@ -56,18 +53,10 @@ export class TableJobs {
     return progress
   }
 
-  /** Returns the jobs of one cluster, newest first. */
-  list(client: ClusterClient): TableJob[] {
+  /** Returns the jobs, newest first. */
+  list(): TableJob[] {
     this.#prune()
-    return this.#jobs
-      .filter((progress) => progress.client === client)
-      .map((progress) => progress.job)
-      .reverse()
-  }
-
-  /** Forgets the jobs that have ended, which also frees the clients of closed clusters. */
-  forgetEnded(): void {
-    this.#jobs = this.#jobs.filter(({ endedAtMs }) => endedAtMs === undefined)
+    return this.#jobs.map((progress) => progress.job).reverse()
   }
 
   /** Stops tracking a job, which the cluster still completes. @throws SandboxError CLIENT_NOT_FOUND */
@@ -92,7 +81,6 @@ export class TableJobs {
 
 /** Tracks the state of one table job, and reports its changes. */
 export class JobProgress {
-  readonly client: ClusterClient
   /** The monotonic time at which the job ended, or undefined while it runs. */
   endedAtMs: number | undefined
   readonly #clock: Clock
@@ -102,13 +90,7 @@ export class JobProgress {
   #job: TableJob
   #reportedAtMs: number
 
-  constructor(
-    jobId: string,
-    { client, ...description }: JobDescription,
-    clock: Clock,
-    onChange: (job: TableJob) => void,
-  ) {
-    this.client = client
+  constructor(jobId: string, description: JobDescription, clock: Clock, onChange: (job: TableJob) => void) {
     this.#clock = clock
     this.#onChange = onChange
     this.#startedAtMs = clock.monotonicMs()
@@ -181,6 +163,7 @@ export class JobProgress {
 
 /** Runs a planned creation, and shows the state of each region in the job. */
 export function runCreateTable(
+  client: ClusterClient,
   progress: JobProgress,
   plan: Awaited<ReturnType<typeof planCreation>>,
 ): Promise<CreatedTable> {
@@ -188,7 +171,7 @@ export function runCreateTable(
     ...runOptionsOf(progress),
     async onPoll(table) {
       progress.update({ tableId: table.tableId })
-      const regions = await readTableRegions(progress.client, table, { signal: progress.signal })
+      const regions = await readTableRegions(client, table, { signal: progress.signal })
       regions.sort((left, right) => left.entry.id - right.entry.id)
       progress.update({ regions: regions.map(toJobRegion), ready: regions.filter(isRegionReady).length })
     },

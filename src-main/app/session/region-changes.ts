@@ -1,4 +1,4 @@
-import { getOrInsert, pushAll } from '#base/collections'
+import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { text } from '#locales/app/text'
@@ -8,10 +8,9 @@ import { type RegionChangeStep, type RegionJob, regionChangeOf } from '#tools/in
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { TextOrHex } from '#tools/inspection/keys/keyspace'
 import { readJob } from '#tools/inspection/regions/read-job'
-import { type CancelPlan, planCancel, cancelJob } from '#tools/operations/cancel-job'
+import { cancelJob } from '#tools/operations/cancel-job'
 import { type RegionChangePlan, planSplit, planMerge, planMove, planTransfer } from '#tools/operations/change-region'
-import { dropOrphanRegion } from '#tools/operations/create-and-drop-region'
-import { type CallerOptions, pinCluster } from '#tools/operations/operated-cluster'
+import { type CallerOptions, withWriter } from '#tools/operations/operated-cluster'
 
 /** A split, merge or move that the user has requested. */
 export type RequestedJob = { readonly regionId: number; readonly force?: boolean | undefined } & (
@@ -40,13 +39,13 @@ const JOB_TIMEOUT_MS = 86_400_000
 
 /**
  * Runs changes of regions for the screens in the background, and keeps their progress. Every method throws the errors of its
- * operation, and CLUSTER_NOT_RUNNING without a cluster.
+ * operation.
  */
-export class ClusterRegionChanges {
+export class RegionChanges {
   readonly knownRanges: KnownRangesReader
   readonly #reader: ClusterReader
-  /** The changes in each cluster, by the id of each of their jobs. */
-  readonly #startedChanges = new WeakMap<ClusterClient, Map<number, StartedChange>>()
+  /** The changes, by the id of each of their jobs. */
+  readonly #startedChanges = new Map<number, StartedChange>()
 
   constructor(reader: ClusterReader) {
     this.#reader = reader
@@ -62,7 +61,7 @@ export class ClusterRegionChanges {
     onWarning?: CallerOptions['onWarning'],
     writer?: ClusterClient,
   ): Promise<RegionChangePlan<unknown>> {
-    const cluster = pinCluster(this.#reader, writer)
+    const cluster = writer ? withWriter(this.#reader, writer) : this.#reader
     const options = { force: request.force, onWarning }
     switch (request.kind) {
       case 'split':
@@ -79,7 +78,6 @@ export class ClusterRegionChanges {
   /** Starts a change, and resolves with its first state when the coordinators have accepted it. {@link get} has later ones. */
   async start(request: RequestedJob): Promise<RegionJob> {
     const client = this.#reader.client
-    const changes = this.#changesIn(client)
     const warnings: Text[] = []
     const plan = await this.plan(request, (warning) => pushAll(warnings, warning))
     const hasTwoJobs = request.kind === 'move' && !(await client.inspection.isSandbox())
@@ -90,7 +88,7 @@ export class ClusterRegionChanges {
         const latestJob = { ...job, ...(warnings.length > 0 && { warnings: [...warnings] }) }
         change ??= { abortController, latestJob }
         change.latestJob = latestJob
-        changes.set(job.jobId, change)
+        this.#startedChanges.set(job.jobId, change)
         resolve(latestJob)
       }
       // A job that has succeeded is not shown as finished before its result is checked.
@@ -119,27 +117,17 @@ export class ClusterRegionChanges {
    */
   async get(jobId: number): Promise<RegionJob> {
     const client = this.#reader.client
-    return this.#changesIn(client).get(jobId)?.latestJob ?? regionChangeOf(await readJob(client, jobId))
+    return this.#startedChanges.get(jobId)?.latestJob ?? regionChangeOf(await readJob(client, jobId))
   }
 
   /**
-   * Predicts the effects of cancelling a job.
-   * @throws SandboxError CLIENT_NOT_FOUND
-   */
-  async planCancel(jobId: number): Promise<CancelPlan> {
-    const client = this.#reader.client
-    return planCancel(client, await readJob(client, jobId))
-  }
-
-  /**
-   * Cancels a change, after the user has seen {@link planCancel}. With `cleanUp`, it also drops the region that a split leaves
+   * Cancels a change, after the user has seen what `planCancel` predicts. With `cleanUp`, it also drops the region that a split leaves
    * behind.
    * @throws SandboxError CLIENT_UNSAFE_MOVE while a new replica that lacks rows is being removed; as {@link cancelJob}
    */
   async cancel(jobId: number, cleanUp = false): Promise<RegionJob> {
     const client = this.#reader.client
-    const changes = this.#changesIn(client)
-    const { latestJob, abortController } = changes.get(jobId) ?? {}
+    const { latestJob, abortController } = this.#startedChanges.get(jobId) ?? {}
     if (latestJob?.isFinished === false && latestJob.steps.some(isFailedCheck))
       throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.badCopy.beingRemoved'), { details: { jobId } })
     abortController?.abort()
@@ -153,16 +141,6 @@ export class ClusterRegionChanges {
       if (SandboxError.is(thrown, 'CLIENT_NOT_FOUND') && thrown.details['hasEnded'] === true) return this.get(jobId)
       throw thrown
     }
-  }
-
-  /** Drops the empty region that a cancelled or failed split has left. */
-  async dropOrphan(regionId: number): Promise<void> {
-    await dropOrphanRegion(this.#reader.client, regionId)
-    this.#reader.invalidateTables()
-  }
-
-  #changesIn(client: ClusterClient): Map<number, StartedChange> {
-    return getOrInsert(this.#startedChanges, client, () => new Map<number, StartedChange>())
   }
 }
 
