@@ -32,7 +32,12 @@ export default {
         '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       },
     },
-    { files: ['src-{main,renderer}/**/*.ts'], rules: { 'local/error-texts': 'error' } },
+    // The command line is English only, so its own errors need no catalogue.
+    {
+      files: ['src-{main,renderer}/**/*.ts'],
+      excludeFiles: ['src-main/app/cli/**'],
+      rules: { 'local/error-texts': 'error' },
+    },
     {
       files: ['src-main/{app,tools}/**/*.ts'],
       // Simulations and lessons play other clients in clusters of their own. The load writes and deletes only keys of its own.

@@ -52,6 +52,11 @@ export interface CommandParameter {
   readonly command: readonly TextValue[]
 }
 
+/** A sentence without a message, in parts that are shown without spaces between them. `text.inline` creates it. */
+export interface InlineParameter {
+  readonly parts: readonly TextValue[]
+}
+
 /** A wall time. `text.time` creates it. */
 export interface TimeParameter {
   readonly timeMs: number
@@ -63,7 +68,13 @@ export interface ListParameter {
 }
 
 /** A parameter whose words depend on the reader; see {@link Rendering}. */
-export type TypedParameter = NodeParameter | KeyParameter | CommandParameter | TimeParameter | ListParameter
+export type TypedParameter =
+  | NodeParameter
+  | KeyParameter
+  | CommandParameter
+  | InlineParameter
+  | TimeParameter
+  | ListParameter
 
 /** The value of a parameter. A string is never translated or changed: it is a name, or another program's message. */
 export type TextValue = string | number | TypedParameter | Sentences
@@ -79,16 +90,23 @@ export interface Text {
 /** A message with a plural needs `count`, even if it does not show it. */
 type CountIn<Message> = Message extends `${string} | ${string}` ? 'count' : never
 
+/** The subjects in which `{key}` is a key of a cluster, and not of an engine's test, a simulation or a form. */
+type ClusterSubject = 'requestErrors' | 'regionErrors' | 'storeErrors' | 'storeRequests' | 'rowComparison'
+
 /** A placeholder with a noun, as in `{store leader}`, accepts only nodes. */
-type ValuesFor<Message> = {
-  readonly [
-    Placeholder in PlaceholdersIn<Message> | CountIn<Message> as Placeholder extends `${string} ${infer Name}`
-      ? Name
-      : Placeholder
-  ]: Placeholder extends `${string} ${string}` ? NodeParameter : TextValue
+type ValueFor<Id, Placeholder> = Placeholder extends `${string} ${string}`
+  ? NodeParameter
+  : [Id, Placeholder] extends [`${ClusterSubject}.${string}`, 'key']
+    ? KeyParameter
+    : TextValue
+
+type NameOf<Placeholder> = Placeholder extends `${string} ${infer Name}` ? Name : Placeholder
+
+type ValuesFor<Id, Message> = {
+  readonly [Placeholder in PlaceholdersIn<Message> | CountIn<Message> as NameOf<Placeholder>]: ValueFor<Id, Placeholder>
 }
 
-type Values<Catalogue, Id extends string> = ValuesFor<MessageAt<Catalogue, Id>>
+type Values<Catalogue, Id extends string> = ValuesFor<Id, MessageAt<Catalogue, Id>>
 
 type TextFunction<Catalogue> = <const Id extends IdsIn<Catalogue>>(
   id: Id,
@@ -111,6 +129,8 @@ export interface Rendering {
   readonly key?: ((key: KeyParameter) => string) | undefined
   /** The command with which the user has started this program, such as `npx .`. */
   readonly program?: string | undefined
+  /** Marks a finished command line, as the page does to give it a copy button. */
+  readonly command?: (line: string) => string
   /** By default, a time is in UTC: `2026-11-22 14:02:07 UTC`. */
   readonly time?: (timeMs: number) => string
   /** By default, a list is in English. */
@@ -162,22 +182,28 @@ export const interpolate = (message: string, parameters: Text['parameters'], ren
 /** Returns the names of a message's placeholders. */
 export const placeholdersIn = (message: string): readonly string[] => parseMessage([message]).names
 
-function fillMessage(
-  { singular, plural }: ParsedMessage,
-  parameters: Text['parameters'],
+function fillMessage(message: ParsedMessage, parameters: Text['parameters'], rendering: Rendering): string {
+  const parts = parameters['count'] === 1 || parameters['count'] === '1' ? message.singular : message.plural
+  return fillParts(parts, (name) => parameters[name] ?? `{${name}}`, rendering)
+}
+
+/** Renders one form of a parsed message. */
+export function fillParts(
+  parts: readonly MessagePart[],
+  valueOf: (name: string) => TextValue,
   rendering: Rendering,
 ): string {
-  const parts = parameters['count'] === 1 || parameters['count'] === '1' ? singular : plural
   let message = ''
   for (const part of parts) {
-    message +=
-      typeof part === 'string' ? part : fillPlaceholder(part, parameters[part.name] ?? `{${part.name}}`, rendering)
+    if (typeof part === 'string') message += part
+    else if ('name' in part) message += fillPlaceholder(part, valueOf(part.name), rendering)
+    else message += renderCommand(fillParts(part.command, valueOf, rendering), rendering)
   }
   return message
 }
 
 /** Renders the value of a placeholder, after its noun if it needs one. */
-export function fillPlaceholder({ noun }: Placeholder, value: TextValue, rendering: Rendering): string {
+function fillPlaceholder({ noun }: Placeholder, value: TextValue, rendering: Rendering): string {
   if (noun === undefined) return render(value, rendering)
   // Earlier releases have stored and sent a node as its bare id.
   const node = typeof value === 'number' ? { nodes: [value] } : value
@@ -189,16 +215,19 @@ export function fillPlaceholder({ noun }: Placeholder, value: TextValue, renderi
 }
 
 function renderParameter(parameter: TypedParameter, rendering: Rendering): string {
-  const { nodes, key, program = PROGRAM, time = utcTime, list = englishList } = rendering
+  const { nodes, key, time = utcTime, list = englishList } = rendering
   if ('timeMs' in parameter) return time(parameter.timeMs)
   if ('list' in parameter) return list(parameter.list.map((item) => render(item, rendering)))
   if ('key' in parameter) return key?.(parameter) ?? parameter.key
-  if ('command' in parameter) {
-    const line = parameter.command.map((part) => render(part, rendering)).join('')
-    return line.startsWith(`${PROGRAM} `) ? program + line.slice(PROGRAM.length) : line
-  }
+  if ('parts' in parameter) return parameter.parts.map((part) => render(part, rendering)).join('')
+  if ('command' in parameter) return renderCommand(render({ parts: parameter.command }, rendering), rendering)
   const names = parameter.nodes.map((node) => (typeof node === 'number' ? (nodes?.short(node) ?? String(node)) : node))
   return names.length > 1 ? list(names) : names.join('')
+}
+
+function renderCommand(line: string, { program = PROGRAM, command }: Rendering): string {
+  const shownLine = line.startsWith(`${PROGRAM} `) ? program + line.slice(PROGRAM.length) : line
+  return command?.(shownLine) ?? shownLine
 }
 
 const englishList = (items: readonly string[]): string => new Intl.ListFormat('en').format(items)
@@ -217,6 +246,7 @@ export function mapParameters<Content extends TextValue>(
   const map = (value: TextValue): TextValue => {
     if (typeof value !== 'object') return value
     if (isList(value)) return value.map(map)
+    if ('parts' in value) return { parts: value.parts.map(map) }
     if ('list' in value) return { list: value.list.map(map) }
     if (!isText(value)) return 'command' in value ? { command: value.command.map(map) } : change(value)
     const entries = Object.entries(value.parameters).map(([name, each]) => [name, map(each)] as const)
@@ -235,7 +265,8 @@ interface Placeholder {
   readonly noun?: string | undefined
 }
 
-type MessagePart = string | Placeholder
+/** Literal text, a placeholder, or a command, which a message has in backticks. */
+type MessagePart = string | Placeholder | { readonly command: readonly MessagePart[] }
 
 interface ParsedMessage {
   readonly singular: readonly MessagePart[]
@@ -245,17 +276,19 @@ interface ParsedMessage {
 
 export const PLURAL_SEPARATOR = ' | '
 
-/** Splits the singular and the plural of a message into literal text and placeholders. */
+/** Splits the singular and the plural of a message into their parts. */
 export function parseMessage(pluralForms: readonly string[]): ParsedMessage {
-  const forms = pluralForms.map((form) =>
-    form.split(/\{((?:\p{L}+ |)\w+)\}/u).map((part, position): MessagePart => {
+  const names: string[] = []
+  const parse = (form: string): readonly MessagePart[] =>
+    form.split(/(`[^`]+`|\{(?:\p{L}+ )?\w+\})/u).map((part, position) => {
       if (position % 2 === 0) return part
-      const [name = '', noun] = part.split(' ').reverse()
+      if (part.startsWith('`')) return { command: parse(part.slice(1, -1)) }
+      const [name = '', noun] = part.slice(1, -1).split(' ').reverse()
+      names.push(name)
       return { name, noun }
-    }),
-  )
-  const [singular = [''], plural = singular] = forms
-  return { singular, plural, names: forms.flat().flatMap((part) => (typeof part === 'string' ? [] : part.name)) }
+    })
+  const [singular = [''], plural = singular] = pluralForms.map(parse)
+  return { singular, plural, names }
 }
 
 /**
@@ -291,8 +324,8 @@ const MAX_DEPTH = 6
 export function readSentences(value: unknown, depth = 1): Sentences | undefined {
   if (!isObject(value) || depth > MAX_DEPTH) return undefined
   if (Array.isArray(value)) {
-    const sentences = value.slice(0, MAX_SENTENCES).flatMap((item) => readValue(item, depth) ?? [])
-    return sentences.length === value.length ? sentences : undefined
+    const sentences = value.length > MAX_SENTENCES ? [undefined] : value.map((item) => readValue(item, depth))
+    return sentences.every((each) => each !== undefined) ? sentences : undefined
   }
   const { id, parameters } = value
   const parsedMessage = typeof id === 'string' && id.length <= MAX_CHARACTERS ? findParsedMessage(id) : undefined
@@ -310,14 +343,14 @@ export function readSentences(value: unknown, depth = 1): Sentences | undefined 
 function readValue(value: unknown, depth: number): TextValue | undefined {
   if (typeof value === 'number' || isShortString(value)) return value
   if (!isObject(value)) return undefined
-  const { nodes, key, hex, timeMs, command, list } = value
+  const { nodes, key, hex, timeMs } = value
   if (typeof timeMs === 'number') return { timeMs }
   if (isShortString(key)) return isShortString(hex) ? { key, hex } : { key }
   if (Array.isArray(nodes) && nodes.length <= MAX_NODES)
     return nodes.every((node) => typeof node === 'number' || isShortString(node)) ? { nodes } : undefined
-  const parts = readSentences(command ?? list ?? value, depth + 1)
-  if (parts === undefined || !isList(parts)) return parts
-  return command ? { command: parts } : list ? { list: parts } : parts
+  const kind = ['command', 'parts', 'list'].find((name) => Array.isArray(value[name]))
+  const content = readSentences(kind === undefined ? value : value[kind], depth + 1)
+  return kind === undefined || content === undefined ? content : ({ [kind]: content } as unknown as TypedParameter)
 }
 
 const isShortString = (value: unknown): value is string => typeof value === 'string' && value.length <= MAX_CHARACTERS

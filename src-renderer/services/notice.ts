@@ -1,12 +1,13 @@
 import { shallowRef } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import type { TextValue } from '#locales/text'
 
 /** A notification that says why a command is disabled, how it failed, or how to undo it. */
 export type Notice =
   | {
       readonly kind: 'reason'
       readonly title: string
-      readonly text: string
+      readonly text: TextValue
       /** Whether an action has failed or its result is incomplete. The notice then stays, as an error does. */
       readonly isProblem?: boolean
     }

@@ -2,7 +2,7 @@
 // The root component: sidebar, current screen, inspector, bottom panel, banners and global dialogs.
 
 import { useTitle } from '@vueuse/core'
-import { computed, defineAsyncComponent, provide, ref, watch } from 'vue'
+import { computed, defineAsyncComponent, provide, ref, watch, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import FailureBoundary from '../parts/frame/FailureBoundary.vue'
@@ -12,11 +12,11 @@ import RemoveStoreDialog from '../parts/nodes/RemoveStoreDialog.vue'
 import { useKeyboard } from '../services/commands/keyboard'
 import { runCommand } from '../services/commands/run-command'
 import { useConnectionStore } from '../services/connection/connection-store'
+import { programCommand } from '../services/messages/translate-text'
 import { useSessionStore } from '../services/stores/session-store'
 import { useSystemStore } from '../services/stores/system-store'
 import { useTourStore } from '../services/stores/tour-store'
 import { afterPaint } from '../ui/after-paint'
-import { programCommandKey } from '../ui/command-pieces'
 import { clusterGenerationKey } from '../ui/overlays/closes-with-cluster'
 import NewClusterDialog from './clusters/NewClusterDialog.vue'
 import HelpSheet from './commands/HelpSheet.vue'
@@ -58,7 +58,7 @@ const isStale = computed(() => ['lost', 'stopped', 'denied'].includes(connection
 const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
 provide(clusterGenerationKey, () => session.generation)
-provide(programCommandKey, () => system.info?.runtime.command)
+watchEffect(() => (programCommand.value = system.info?.runtime.command))
 
 const isSearchOpen = ref(false)
 const isHelpOpen = ref(false)

@@ -24,7 +24,8 @@ const shownNotices = shallowRef<readonly Notice[]>([])
 
 const errorOf = (each: Notice) => (each.kind === 'reason' ? undefined : each.error)
 const stays = (each: Notice) => (each.kind === 'reason' ? each.isProblem === true : each.error !== undefined)
-const keyOf = (each: Notice) => `${each.title} ${each.kind === 'reason' ? each.text : (each.error?.message ?? '')}`
+const keyOf = (each: Notice) =>
+  `${each.title} ${each.kind === 'reason' ? JSON.stringify(each.text) : (each.error?.message ?? '')}`
 
 const timeout = useTimeoutFn(
   () => (notice.value = undefined),

@@ -7,7 +7,7 @@ import { SNIFF_BYTES, fileExtensions, fileKind, textOfFile } from '#app/session/
 import type { OpenedItem } from '#app/session/file-opener'
 import { checkInputSize } from '#base/input-limits'
 import { isTypeScript } from '#base/strings/is-typescript'
-import { shellQuote } from '#base/strings/shell-words'
+import { text } from '#renderer/locales/text'
 import { provideCommands } from '../services/commands/command-registry'
 import { onWebsite } from '../services/commands/platform'
 import { runAction } from '../services/commands/run-command'
@@ -106,15 +106,15 @@ async function openCode({ name, size }: File, code: string): Promise<void> {
     openedCode.value = code
     await router.push('/workbench')
   } else {
-    const command = `dingo-sandbox engine test ${shellQuote(`./${name}`)}`
-    const text = t(onWebsite() ? 'openFile.onlyJavaScript' : 'openFile.isCode', { name, command })
-    notice.value = { kind: 'reason', isProblem: true, title: t('error.known.FILE_UNKNOWN.what'), text }
+    const command = text.command`dingo-sandbox engine test ${`./${name}`}`
+    const reason = [t(onWebsite() ? 'openFile.onlyJavaScript' : 'openFile.isCode', { name }), command]
+    notice.value = { kind: 'reason', isProblem: true, title: t('error.known.FILE_UNKNOWN.what'), text: reason }
   }
 }
 
 function reportUnknownFile(name: string): void {
-  const text = t('sessionErrors.unknownFile', { name })
-  notice.value = { kind: 'reason', isProblem: true, title: t('error.known.FILE_UNKNOWN.what'), text }
+  const reason = t('sessionErrors.unknownFile', { name })
+  notice.value = { kind: 'reason', isProblem: true, title: t('error.known.FILE_UNKNOWN.what'), text: reason }
 }
 
 let lastShownItemId = 0

@@ -83,13 +83,13 @@ const anyName = `(?:${names.join('|')})`
 const isOnlyName = (line: string): boolean => names.some((name) => `${name} `.startsWith(`${line} `))
 
 describe('texts of the program, in all languages', () => {
-  const texts = sourceTexts(new RegExp(`[ '"\`（“]--[a-z]|dingo-sandbox |["“]${anyName}[ "”]`))
+  const texts = sourceTexts(new RegExp(`[ '"\`（“]--[a-z]|dingo-sandbox |program(?:Name)?\\} |["“]${anyName}[ "”]`))
 
   it('suggest only commands that the program accepts', async () => {
     const patterns = [
       // In quotation marks, or up to the end of the line.
-      /["“]dingo-sandbox ([^"”]+)["”]/g,
-      /(?<![\w"“-]|# )dingo-sandbox ([a-z-][ -~]*)/g,
+      /["“`](?:dingo-sandbox|\{\w*program(?:Name)?\}) ([^"”`]+)["”`]/g,
+      /(?<![\w"“`-]|# )(?:dingo-sandbox|\{\w*program\}) ([a-z-][ -~]*)/g,
       new RegExp(`["“](${anyName}(?: [^"”]*)?)["”]`, 'g'),
     ]
     // The program writes its name before these.

@@ -1,13 +1,11 @@
 import type { Clock, RemoteAccess } from '#base/env'
 import { untilAborted } from '#base/env/until-aborted'
-import { SandboxError, type ErrorDetail } from '#base/errors/sandbox-error'
+import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import type { InputKind } from '#base/input-limits'
 import { jsonText } from '#base/strings/exact-json'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressMap } from '#database/rpc/address-map'
 import type { ClusterIdentity } from '#database/rpc/cluster-identity'
-import { text } from '#locales/app/text'
-import type { Sentences } from '#locales/text'
 import type { openFolders } from '#tools/folders/open-folders'
 import type { SavedClusterEnv } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import type { StartLabThread } from '#tools/lab/lab-thread'
@@ -15,7 +13,6 @@ import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remo
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import type { FileTree } from '#tools/workbench/recording/file-tree'
 import type { FileWriter } from '../files/file-writer'
-import { withProgramName, withProgramNameInJson } from '../session/common/program-name'
 import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import type { Option, ParsedOptions } from './options'
@@ -112,8 +109,8 @@ export interface CommandContext extends EngineRunner {
 
 /** The code of a command. Its name and summary are in command-list.ts. */
 export interface Command {
-  /** More text for `COMMAND --help`. */
-  readonly details?: string
+  /** More text for `COMMAND --help`. Its examples begin with {@link CommandContext.program}. */
+  readonly details?: string | ((program: string) => string)
   /** The explanation of the exit statuses in the command's help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
   readonly options: readonly Option[]
@@ -163,17 +160,12 @@ export async function printResult(
   json: unknown,
   formatText: (terminalWidth: number | undefined) => string,
 ): Promise<number> {
-  const { output, program } = context
-  // Other results can have the user's rows, which must stay as they are.
-  const hasAdvice = json instanceof Object && 'findings' in json
-  if (options.flag('json'))
-    await output.write(hasAdvice ? withProgramNameInJson(jsonLine(json), program) : jsonLine(json))
-  else await output.write(`${withProgramName(formatText(context.terminalColumns()), program)}\n`)
+  await context.output.write(options.flag('json') ? jsonLine(json) : `${formatText(context.terminalColumns())}\n`)
   return exitStatus.ok
 }
 
 /** Returns the error for Ctrl+C when there are no details to report. */
-export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', text('commandErrors.interrupted'))
+export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', 'The command was interrupted.')
 
 /**
  * Awaits work that cannot be cancelled, but gives up when the signal aborts.
@@ -187,7 +179,7 @@ export function unlessInterrupted<Result>(work: Promise<Result>, signal: AbortSi
 }
 
 /** Awaits long work, and replaces the message of a CANCELLED error with `describe()`, which says how far it got. */
-export async function reportInterruption<Result>(work: Promise<Result>, describe: () => Sentences): Promise<Result> {
+export async function reportInterruption<Result>(work: Promise<Result>, describe: () => string): Promise<Result> {
   try {
     return await work
   } catch (thrown) {
@@ -196,14 +188,16 @@ export async function reportInterruption<Result>(work: Promise<Result>, describe
   }
 }
 
-/** Formats an error for the terminal, as text or as JSON. */
-export function formatError(thrown: unknown, isJson: boolean): string {
+/**
+ * Formats an error for the terminal, as text or as JSON.
+ * @param program begins the commands that it suggests
+ */
+export function formatError(thrown: unknown, isJson: boolean, program?: string): string {
   const error = SandboxError.from(thrown)
+  const { code, details } = error
+  const message = errorMessage(error, { program })
   // Further lines are indented, so that a name in the message cannot look like another line of output.
-  if (!isJson) return `${error.code}: ${error.message.replaceAll('\n', '\n  ')}`
-  const { code, message, details } = error.serialize()
-  const plainDetails: Readonly<Record<string, ErrorDetail>> = details
-  return jsonLine({ error: { code, message, details: plainDetails } }).trimEnd()
+  return isJson ? jsonText({ error: { code, message, details } }) : `${code}: ${message.replaceAll('\n', '\n  ')}`
 }
 
 /** The exit statuses of all commands. Scripts rely on them: see docs/reference/command-line.md. */

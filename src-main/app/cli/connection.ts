@@ -8,7 +8,7 @@ import { outageOf, namesCoordinators } from '#database/client/common/coordinator
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
-import type { Sentences, TextId } from '#locales/text'
+import { isText, type Sentences, type TextId, type TextValue } from '#locales/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
@@ -54,7 +54,7 @@ function connectionOptions(
   const coordinators = knownConnection?.coordinators ?? givenCoordinators(options, environment)
   const rules = options.texts('address').map((pair) => {
     const [from = '', to = '', ...extraParts] = pair.split('=')
-    if (extraParts.length > 0) throw usageError(text('commandErrors.addressPair', { pair }))
+    if (extraParts.length > 0) throw usageError(`--address takes one pair of addresses, not "${pair}".`)
     return { from, to }
   })
   const allRules = [...rules, ...(knownConnection?.addressRules ?? [])]
@@ -223,7 +223,7 @@ async function runWithClient<Result>(
           ? await explainDiagnosticFailure(client, thrown, context.signal)
           : explainMissingRegion(explainConnectionFailure(thrown), options)
       if (options.flag('json') || !(explainedError instanceof SandboxError)) throw explainedError
-      throw await withReadableNames(explainedError, { client, tag, tables: tableReader }, context.signal)
+      throw await withReadableNames(explainedError, { client, tag, tables: tableReader }, context)
     } finally {
       ended.abort()
       waitNotice.cancel()
@@ -262,8 +262,8 @@ async function explainDiagnosticFailure(
   signal: AbortSignal,
 ): Promise<unknown> {
   if (outageOf(error) === undefined) return explainConnectionFailure(await askCoordinators(client, error, signal))
-  const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
-  const description = text('commandErrors.inspectStores', { message, ifDown: text('conditions.outage.ifDown') })
+  const { code, fullText: message, details } = SandboxError.from(explainConnectionFailure(error))
+  const description = text.inline`${message} ${text('conditions.outage.ifDown')} To inspect the stores without them, give the address of one with --node HOST:PORT.`
   return new SandboxError(code, description, { details, cause: error })
 }
 
@@ -290,10 +290,7 @@ async function findSavedConnection(
   const match = connections.find((connection) => connection.name === name)
   if (match !== undefined) return match
   const names = connections.map((connection) => `"${connection.name}"`).join(', ')
-  throw usageError(
-    text('commandErrors.noConnection', { name }),
-    text('commandErrors.noConnectionAdvice', { names: names || text('commandErrors.none') }),
-  )
+  throw usageError(`No connection "${name}" is saved.`, `Saved connections: ${names || 'none'}.`)
 }
 
 /**
@@ -308,7 +305,10 @@ async function checkFingerprint({ inspection }: ClusterClient, { name, fingerpri
 
 function checkAddress(address: string): string {
   if (isHostPort(address)) return address
-  throw usageError(text('commandErrors.invalidAddress', { address }), text('commandErrors.invalidAddressAdvice'))
+  throw usageError(
+    `"${address}" is not an address.`,
+    'Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001.',
+  )
 }
 
 const coordinatorMethod = /^dingodb\.pb\.(?:coordinator|meta)\./
@@ -319,7 +319,10 @@ const coordinatorMethod = /^dingodb\.pb\.(?:coordinator|meta)\./
  */
 export async function requireOwnCluster(client: ClusterClient, signal: AbortSignal): Promise<void> {
   if (isSandboxVersion(await client.inspection.versionTag({ signal }))) return
-  throw new SandboxError('RPC_FAILED', text('commandErrors.onlyOwnClusters'))
+  throw new SandboxError(
+    'RPC_FAILED',
+    'This command works only with clusters that this program runs: DingoDB does not have what it needs.',
+  )
 }
 
 /** Adds the option or command that helps to errors about coordinators and unfinished changes. Returns others unchanged. */
@@ -328,65 +331,75 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const { code, fullText: message, details } = thrown
   const { address, addresses, method, grpcCode } = details
   const isCoordinatorCall = typeof method === 'string' && coordinatorMethod.test(method)
-  const withMessage = (description: Sentences) => new SandboxError(code, description, { details, cause: thrown })
+  const withMessage = (description: Sentences | string) =>
+    new SandboxError(code, description, { details, cause: thrown })
   const hint = commandHintFor(thrown)
   if (hint !== undefined) return withMessage(hint)
-  if (details['isUnderWay'] === true) return withMessage(text('commandErrors.seeProgress', { message }))
+  if (details['isUnderWay'] === true)
+    return withMessage([message, 'See its progress with:', text.command`dingo-sandbox jobs`])
   const { regionId, storeToRemove, storeToEmpty, blockingJobId } = details
-  if (typeof blockingJobId === 'number') return withMessage(text('commandErrors.cancelJob', { message, blockingJobId }))
+  if (typeof blockingJobId === 'number')
+    return withMessage([message, 'To cancel it:', text.command`dingo-sandbox jobs cancel ${blockingJobId}`])
   if (typeof storeToRemove === 'number' && typeof regionId === 'number')
-    return withMessage(text('commandErrors.removeReplica', { message, regionId, storeToRemove }))
-  if (typeof storeToEmpty === 'number') return withMessage(text('commandErrors.emptyStore', { message, storeToEmpty }))
-  if (details['needsForce'] === true) return withMessage(text('commandErrors.addForce', { message }))
+    return withMessage([message, 'Use:', text.command`dingo-sandbox region move ${regionId} --from ${storeToRemove}`])
+  if (typeof storeToEmpty === 'number')
+    return withMessage([
+      message,
+      'Use:',
+      text.command`dingo-sandbox region move REGION --from ${storeToEmpty} --to STORE`,
+    ])
+  if (details['needsForce'] === true) return withMessage([message, 'To do so, add --force.'])
   if (code === 'COORDINATOR_NOT_REACHED') {
     const needsSsh = ['unknown-name', 'unreachable', 'no-answer', 'ssh'].includes(String(details['reason']))
-    return withMessage([message, needsSsh ? text('commandErrors.useSsh') : text('commandErrors.useCoordinators')])
+    return withMessage([message, needsSsh ? 'For SSH, use --ssh HOST.' : 'Use --coordinators HOST:PORT.'])
   }
   // The message names all coordinators.
   if (code === 'RPC_UNAVAILABLE' && Array.isArray(addresses)) {
-    return withMessage(text('commandErrors.otherCoordinators', { message }))
+    return withMessage([message, 'Name others with --coordinators HOST:PORT,...'])
   }
   const leader = unreachedLeaderOf(thrown)
   if (leader !== undefined) return withMessage([message, adviceForLeader(leader)])
   if (grpcCode === 'UNIMPLEMENTED' && String(method).startsWith('dingodb.sandbox.')) {
-    return withMessage([text('commandErrors.onlyOwnClusters'), text('commandErrors.useThatVersion')])
+    return withMessage([
+      'This command works only with clusters that this program runs: DingoDB does not have what it needs.',
+      'If another version of this program runs the cluster, use that version.',
+    ])
   }
   if (grpcCode === 'UNIMPLEMENTED' && isCoordinatorCall) {
-    return withMessage(text('commandErrors.notCoordinator', { address: String(address) }))
+    return withMessage(`${address} is not a coordinator. Name the coordinators with --coordinators.`)
   }
-  if (code === 'RPC_UNAUTHENTICATED') return withMessage(text('commandErrors.passSecret', { message }))
+  if (code === 'RPC_UNAUTHENTICATED') return withMessage([message, 'Pass the copy with --secret-file FILE.'])
   return thrown
 }
 
 /** The commands and options that help after an operation's refusal, by the id of its advice, or else of its text. */
-const commandHints = {
-  'operations.noTable': 'seeTables',
-  'operations.noTableOnStores': 'seeTables',
-  'operations.isVectorTable': 'vectorCommands',
-  'operations.keyMayExist': 'listKeys',
-  'operations.useNamespaceX': 'createForTransactions',
-  'regionErrors.noRegion': 'seeRegions',
-  'operations.noRegionOnStores': 'seeRegions',
-  'operations.otherRole': 'seeRoles',
-  'operations.addReplicaFirst': 'addReplicaFirst',
-  'operations.noFreeStore': 'noFreeStore',
-  'operations.leaderNotConfirmed': 'runDoctor',
-  'operations.dropTable': 'dropTable',
-  'operations.dropWithSql': 'dropWithSql',
-  'operations.dropWithOwner': 'dropWithOwner',
-  'operations.forceDrop': 'forceDrop',
-  'operations.noJob': 'seeJobs',
-  'operations.jobEnded': 'seeJobs',
-  'operations.forceCancel': 'forceCancel',
-  'operations.cleanUpOrForce': 'cleanUpOrForce',
-} as const satisfies Partial<Record<TextId, string>>
+const commandHints: Partial<Record<TextId, TextValue>> = {
+  'operations.noTable': 'See "table list".',
+  'operations.noTableOnStores': 'See "table list".',
+  'operations.isVectorTable': 'Use put, get, scan or search.',
+  'operations.keyMayExist': 'List the keys with "scan --hex", and give one with --hex.',
+  'operations.useNamespaceX': ['Create one that is:', text.command`dingo-sandbox table create NAME --namespace x`],
+  'regionErrors.noRegion': 'See "region list".',
+  'operations.noRegionOnStores': 'See "region list".',
+  'operations.otherRole': 'See "status" for the nodes of each role.',
+  'operations.addReplicaFirst': 'Add another one first, with --to.',
+  'operations.noFreeStore': ['No other store is free. Add one with:', text.command`dingo-sandbox store add`],
+  'operations.leaderNotConfirmed': 'Try again, or run "doctor" to find the cause.',
+  'operations.dropTable': 'Drop the whole table with "table drop", or add --force.',
+  'operations.dropWithSql': 'Drop the whole table with SQL, or add --force.',
+  'operations.dropWithOwner': 'Drop the whole table with the program that created it, or add --force.',
+  'operations.forceDrop': 'To drop the region with its data, add --force.',
+  'operations.noJob': 'See "jobs".',
+  'operations.jobEnded': 'See "jobs".',
+  'operations.forceCancel': 'To cancel it anyway, add --force, and then run "doctor".',
+  'operations.cleanUpOrForce': 'Add --clean-up to drop that region too, or --force to leave it.',
+}
 
 /** Returns an error's text with the advice of the command line, if there is any. */
 function commandHintFor({ text: errorText, advice }: SandboxError): Sentences | undefined {
   const last = advice ?? errorText
-  if (errorText === undefined || last === undefined || !('id' in last) || !Object.hasOwn(commandHints, last.id))
-    return undefined
-  return [errorText, text(`commandErrors.${commandHints[last.id as keyof typeof commandHints]}`)]
+  const hint = last !== undefined && isText(last) ? commandHints[last.id] : undefined
+  return errorText === undefined || hint === undefined ? undefined : [errorText, hint]
 }
 
 function unreachedLeaderOf(thrown: unknown): string | undefined {
@@ -395,7 +408,7 @@ function unreachedLeaderOf(thrown: unknown): string | undefined {
   return typeof leader === 'string' ? leader : unreachedLeaderOf(thrown.cause)
 }
 
-function adviceForLeader(leader: string): Sentences {
-  if (!canBeMapped(leader)) return [text('commandErrors.invalidLeaderAddress'), text('advice.configureNode')]
-  return text('commandErrors.mapLeader', { pair: shellQuote(`${leader}=HOST:PORT`) })
+function adviceForLeader(leader: string): TextValue {
+  if (!canBeMapped(leader)) return ['That is not a valid address.', text('advice.configureNode')]
+  return `If it is running, give the address at which it can be reached: --address ${shellQuote(`${leader}=HOST:PORT`)}`
 }

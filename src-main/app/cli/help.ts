@@ -1,7 +1,6 @@
 import { pathToFileURL } from 'node:url'
 import { program } from '#database/cluster/program'
 import { DOCUMENT_INDEX, type DocumentPath } from '../session/common/documents'
-import { withProgramName } from '../session/common/program-name'
 import type { Command, CommandContext } from './command'
 import { commands, commandGroups, pageOfCommand, type ListedCommand } from './command-list'
 import { helpColumns, helpParagraphs, optionsHelp, MAX_NAME_WIDTH, wrapHelp } from './common/help-layout'
@@ -85,11 +84,12 @@ export function commandHelp(
   { program: programName, programFolder }: Installation,
 ): string {
   const { path, words, summary } = command
+  const detailsText = typeof details === 'function' ? details(programName) : details
   return `${wrapHelp(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)}
 
 ${wrapHelp([programName, ...path, words, '[options]'].join(' '), 'Usage: ')}
 
-${optionsHelp(options)}${details === undefined ? '' : `\n\n${helpParagraphs(withProgramName(details, programName))}`}
+${optionsHelp(options)}${detailsText === undefined ? '' : `\n\n${helpParagraphs(detailsText)}`}
 
 ${wrapHelp(exitStatusHelp, 'Exit status: ')}
 

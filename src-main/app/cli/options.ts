@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { nearestName } from '#base/strings/nearest-name'
 import { text } from '#locales/app/text'
-import type { Sentences } from '#locales/text'
+import type { TextValue } from '#locales/text'
 import type { OptionHelp } from './common/help-layout'
 
 /** The definition of a command-line option. */
@@ -114,14 +114,12 @@ export class ParsedOptions {
       if (option === undefined) throw unknownOptionError(token.rawName, names, takesPositionals)
       const optionValues = values.get(option.name) ?? []
       values.set(option.name, optionValues)
-      if (optionValues.length > 0 && option.repeatable !== true)
-        throw usageError(text('commandErrors.repeatedOption', { option: option.name }))
+      if (optionValues.length > 0 && option.repeatable !== true) throw usageError(`--${option.name} was given twice.`)
       if (option.placeholder === undefined) {
-        if (token.value !== undefined) throw usageError(text('commandErrors.takesNoValue', { option: option.name }))
+        if (token.value !== undefined) throw usageError(`--${option.name} takes no value.`)
         optionValues.push('')
       } else {
-        if (token.value === undefined)
-          throw usageError(text('commandErrors.needsValue', { option: option.name, placeholder: option.placeholder }))
+        if (token.value === undefined) throw usageError(`--${option.name} needs a value: ${option.placeholder}.`)
         optionValues.push(token.value)
       }
     }
@@ -158,8 +156,7 @@ export class ParsedOptions {
   choices<Text extends string>(name: string, choices: readonly Text[]): readonly Text[] {
     return this.texts(name).map((given) => {
       const choice = choices.find((each) => each === given)
-      if (choice === undefined)
-        throw usageError(text('commandErrors.invalidChoice', { name, choices: formatAlternatives(choices), given }))
+      if (choice === undefined) throw usageError(`--${name} is ${formatAlternatives(choices)}, not "${given}".`)
       return choice
     })
   }
@@ -173,7 +170,7 @@ export class ParsedOptions {
     if (given === undefined) return undefined
     const number = Number(given)
     if (!/^\d+$/.test(given) || number < min || number > max) {
-      throw usageError(text('commandErrors.invalidInteger', { name, min, max, given }))
+      throw usageError(`--${name} is a whole number from ${min} to ${max}, not "${given}".`)
     }
     return number
   }
@@ -188,8 +185,7 @@ export class ParsedOptions {
   /** Throws INVALID_ARGUMENT if the option `name` was given together with one of `otherNames`. */
   refuseTogether(name: string, otherNames: readonly string[]): void {
     const other = otherNames.find((each) => this.flag(each))
-    if (this.flag(name) && other !== undefined)
-      throw usageError(text('commandErrors.notCombined', { option: name, other }))
+    if (this.flag(name) && other !== undefined) throw usageError(`--${name} cannot be combined with --${other}.`)
   }
 
   /**
@@ -198,12 +194,10 @@ export class ParsedOptions {
    */
   expectPositionals(...names: readonly string[]): readonly string[] {
     const missingName = names[this.positionals.length]
-    if (missingName !== undefined) throw usageError(text('commandErrors.missing', { name: missingName }))
+    if (missingName !== undefined) throw usageError(`${missingName} is missing.`)
     const extraArgument = this.positionals[names.length]
     if (extraArgument !== undefined)
-      throw usageError(
-        text('commandErrors.extraArgument', { extraArgument, names: names.join(' ') || text('commandErrors.none') }),
-      )
+      throw usageError(`"${extraArgument}" is one argument too many: the command takes ${names.join(' ') || 'none'}.`)
     return this.positionals
   }
 }
@@ -212,8 +206,8 @@ export class ParsedOptions {
 const usageErrors = new WeakSet<SandboxError>()
 
 /** Creates the INVALID_ARGUMENT error for wrong usage. */
-export function usageError(problem: Sentences, advice: Sentences = text('commandErrors.seeHelp')): SandboxError {
-  const error = new SandboxError('INVALID_ARGUMENT', problem, { advice })
+export function usageError(problem: TextValue, advice: TextValue = 'See --help.'): SandboxError {
+  const error = new SandboxError('INVALID_ARGUMENT', [problem], { advice: [advice] })
   usageErrors.add(error)
   return error
 }
@@ -224,13 +218,14 @@ export const isUsageError = (error: SandboxError): boolean => usageErrors.has(er
 function unknownOptionError(typedOption: string, names: readonly string[], takesPositionals: boolean): SandboxError {
   // The nearest option of a command that deletes can be --force.
   if (typedOption === '--folder' && names.includes('coordinators'))
-    return usageError(text('commandErrors.notWithFolder'), text('folders.readOnly'))
+    return usageError('This command needs a running cluster, so it has no --folder.', text('folders.readOnly'))
   const suggestion = nearestName(typedOption.replace(/^-+/, ''), names)
-  const advice =
-    suggestion === undefined ? text('commandErrors.seeHelp') : text('commandErrors.didYouMeanOption', { suggestion })
+  const advice = suggestion === undefined ? 'See --help.' : `Did you mean --${suggestion}? See --help.`
   return usageError(
-    text('commandErrors.unknownOption', { typedOption }),
-    takesPositionals ? [advice, text('commandErrors.dashArgument')] : advice,
+    `Unknown option ${typedOption}.`,
+    takesPositionals
+      ? [advice, 'If it is not an option but an argument that starts with a dash, put -- before it.']
+      : advice,
   )
 }
 

@@ -8,7 +8,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { checkInputSize, type InputKind } from '#base/input-limits'
 import { InputDecoder } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
-import { text } from '#locales/app/text'
 import { PROGRESS_DELAY_MS, exitStatus, type Output } from './command'
 import { KeySplitter } from './key-splitter'
 import { checkLineLength } from './line-limit'
@@ -117,7 +116,7 @@ export async function readToEnd(
     totalBytes += chunk.length
     checkInputSize(kind, totalBytes, name)
   }
-  if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.inputCancelled'))
+  if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the input was cancelled.')
   return Buffer.concat(chunks)
 }
 

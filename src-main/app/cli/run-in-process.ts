@@ -8,7 +8,6 @@ import { checkInputSize } from '#base/input-limits'
 import { markReplaced } from '#base/strings/input-text'
 import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
-import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { withReadableError } from '../files/file-errors'
 import { programName } from '../session/common/program-name'
@@ -50,7 +49,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   const output = new ProcessOutput()
   interruptController.signal.addEventListener('abort', () =>
     hostEnv().clock.setTimer(SLOW_STOP_MS, () =>
-      (asksForJson(args) ? jsonOutput(output, program) : output).note(STILL_STOPPING),
+      (asksForJson(args) ? jsonOutput(output) : output).note(STILL_STOPPING),
     ),
   )
   const waitsForDisk = () => process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'))
@@ -66,9 +65,9 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     async readFile(path, kind) {
       checkInputSize(kind, (await regularFileSize(path)) ?? 0, path)
       const reading = readToEnd(createReadStream(path), signal, kind, path)
-      return withReadableError(text('commandErrors.readFile', { path }), reading)
+      return withReadableError(`read ${path}`, reading)
     },
-    createFile: (path, bytes) => withReadableError(text('commandErrors.createFile', { path }), createFile(path, bytes)),
+    createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
     replaceFolder: async (path, tree) =>
       (await import('#tools/workbench/recording/file-tree')).writeTree(hostEnv().disk, toDiskPath(resolve(path)), tree),
     listFolder: (path) => readdir(path).catch(() => []),

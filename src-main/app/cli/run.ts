@@ -1,9 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { nearestName } from '#base/strings/nearest-name'
 import { isWellFormed } from '#base/strings/well-formed-text'
-import { text } from '#locales/app/text'
 import { pageOfError } from '../session/common/error-pages'
-import { withProgramName } from '../session/common/program-name'
 import { COMPLETE_COMMAND, formatError, exitStatus, exitStatusOf, type Command, type CommandContext } from './command'
 import { commandFirst } from './command-first'
 import { matchCommand, commands, type ListedCommand } from './command-list'
@@ -24,7 +22,7 @@ export async function run(typedArgs: readonly string[], baseContext: CommandCont
   } catch (thrown) {
     if (isOutputClosed(thrown)) return exitStatus.outputClosed
     const json = asksForJson(args)
-    context.output.note(formatError(thrown, json))
+    context.output.note(formatError(thrown, json, context.program))
     const page = pageOfError(SandboxError.from(thrown).serialize())
     // Only a user at a terminal gets the link to the documentation.
     if (page !== undefined && !json && context.terminalColumns() !== undefined)
@@ -38,20 +36,10 @@ export const asksForJson = (args: readonly string[]): boolean =>
   args.find((arg) => arg === '--' || arg === '--json') === '--json'
 
 function withWrappedOutput(args: readonly string[], context: CommandContext): CommandContext {
-  if (asksForJson(args)) return { ...context, output: jsonOutput(context.output, context.program) }
+  if (asksForJson(args)) return { ...context, output: jsonOutput(context.output) }
   const columns = context.terminalColumns()
-  const output =
-    columns === undefined || args[0] === COMPLETE_COMMAND
-      ? context.output
-      : wrappingOutput(context.output, columns, matchCommand(args)?.printsData === true)
-  return {
-    ...context,
-    output: {
-      write: (data) => output.write(data),
-      note: (line) => output.note(withProgramName(line, context.program)),
-      progress: (line) => output.progress(line),
-    },
-  }
+  if (columns === undefined || args[0] === COMPLETE_COMMAND) return context
+  return { ...context, output: wrappingOutput(context.output, columns, matchCommand(args)?.printsData === true) }
 }
 
 async function runCommand(args: readonly string[], context: CommandContext): Promise<number> {
@@ -88,7 +76,10 @@ function refuseDashes({ words }: ListedCommand, command: Command, options: Parse
   if (option === undefined && !(needsPath({ ...command, placeholder: words }) && options.positionals.includes('-')))
     return
   const name = option === undefined ? 'FILE' : `--${option.name}`
-  throw usageError(text('commandErrors.needsPath', { name }), text('commandErrors.needsPathAdvice'))
+  throw usageError(
+    `${name} needs a path here, and cannot be standard input or output.`,
+    'If the name really is a dash, write "./-".',
+  )
 }
 
 /**
@@ -101,8 +92,8 @@ export async function parseCommand(
   const malformedIndex = args.findIndex((word) => !isWellFormed(word))
   if (malformedIndex >= 0) {
     throw usageError(
-      text('commandErrors.invalidUtf8', { position: malformedIndex + 1 }),
-      text('commandErrors.invalidUtf8Advice'),
+      `Word ${malformedIndex + 1} of the command is not valid UTF-8, or has the replacement character U+FFFD.`,
+      'Convert it to UTF-8. For keys and values with other bytes, use --hex, --key-file or --value-file.',
     )
   }
   const listed = findCommand(args)
@@ -119,31 +110,27 @@ function findCommand(args: readonly string[]): ListedCommand {
   const command = matchCommand(args)
   if (command !== undefined) return command
   const [commandName] = args
-  if (commandName === undefined) throw usageError(text('commandErrors.noCommand'))
+  if (commandName === undefined) throw usageError('No command was given.')
   const subcommands = subcommandsOf(commandName)
   if (subcommands.length > 0) {
     const problem =
       args[1] === undefined || args[1].startsWith('-')
-        ? text('commandErrors.needsSubcommand', { command: commandName })
-        : text('commandErrors.noSubcommand', { command: commandName, word: args[1] })
+        ? `"${commandName}" needs another word.`
+        : `"${commandName}" has no "${args[1]}".`
     const nearestSubcommand = nearestName(
       args[1] ?? '-',
       subcommands.map(({ path }) => path[1] ?? ''),
     )
     const suggestion =
-      nearestSubcommand === undefined
-        ? []
-        : [text('commandErrors.didYouMean', { command: `${commandName} ${nearestSubcommand}` })]
+      nearestSubcommand === undefined ? [] : [`Did you mean "${`${commandName} ${nearestSubcommand}`}"?`]
     throw usageError(problem, [
       ...suggestion,
-      text('commandErrors.useOneOf', { commands: subcommands.map(({ path }) => path.join(' ')).join(', ') }),
+      `Use one of: ${subcommands.map(({ path }) => path.join(' ')).join(', ')}.`,
     ])
   }
   const nearestCommand = nearestName(commandName, [...new Set(commands.map(({ path }) => path[0] ?? ''))])
   throw usageError(
-    text('commandErrors.unknownCommand', { command: commandName }),
-    nearestCommand === undefined
-      ? text('commandErrors.seeHelp')
-      : [text('commandErrors.didYouMean', { command: nearestCommand }), text('commandErrors.seeHelp')],
+    `Unknown command "${commandName}".`,
+    nearestCommand === undefined ? 'See --help.' : [`Did you mean "${nearestCommand}"?`, 'See --help.'],
   )
 }

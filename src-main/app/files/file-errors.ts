@@ -1,7 +1,7 @@
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
-import type { Text } from '#locales/text'
+import type { TextValue } from '#locales/text'
 
 const codes: Readonly<Record<string, ErrorCode>> = {
   ENOENT: 'DISK_NOT_FOUND',
@@ -13,7 +13,7 @@ const codes: Readonly<Record<string, ErrorCode>> = {
  * Awaits a file operation, and converts its error into one that reads like `Cannot write rows.csv: …`.
  * @throws SandboxError DISK_NOT_FOUND, DISK_ALREADY_EXISTS, DISK_FULL, DISK_IO
  */
-export async function withReadableError<Result>(action: Text, work: Promise<Result>): Promise<Result> {
+export async function withReadableError<Result>(action: TextValue, work: Promise<Result>): Promise<Result> {
   try {
     return await work
   } catch (thrown) {
@@ -22,7 +22,7 @@ export async function withReadableError<Result>(action: Text, work: Promise<Resu
 }
 
 /** Converts the error of a file operation, as {@link withReadableError} does. */
-export function readableError(action: Text, thrown: unknown): SandboxError {
+export function readableError(action: TextValue, thrown: unknown): SandboxError {
   if (SandboxError.is(thrown)) return thrown
   const { code = '', message } = thrown as NodeJS.ErrnoException
   const reason = code === 'ENOENT' ? text('commandErrors.noSuchFile') : message

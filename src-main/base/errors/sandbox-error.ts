@@ -105,8 +105,8 @@ function formatMessage(
  * this cannot hide keys.
  */
 export function errorMessage(error: Omit<SerializedSandboxError, 'code' | 'details'>, rendering: Rendering): string {
-  const text = readSentences(error.text)
-  const advice = readSentences(error.advice)
+  const { text, advice } =
+    error instanceof SandboxError ? error : { text: readSentences(error.text), advice: readSentences(error.advice) }
   const isFromText = text !== undefined && formatMessage(text, advice) === error.message
   return isFromText ? formatMessage(text, advice, rendering) : error.message
 }

@@ -1,7 +1,15 @@
 import { bytesToHex } from '#base/bytes/hex'
 import { shellQuote } from '#base/strings/shell-words'
 import { formatStoreKey, MAX_SHOWN_KEY_BYTES } from '#database/model/keys/store-key'
-import type { CommandParameter, KeyParameter, ListParameter, NodeParameter, TextValue, TimeParameter } from '../text'
+import type {
+  CommandParameter,
+  KeyParameter,
+  ListParameter,
+  NodeParameter,
+  Sentences,
+  TextValue,
+  TimeParameter,
+} from '../text'
 
 /** A string is one word, and is quoted for the shell. Bytes are a key in hex. An array is several words. */
 type CommandArgument = string | number | Uint8Array | NodeParameter | KeyParameter | readonly string[]
@@ -25,6 +33,11 @@ export const typedParameters = {
 
   /** Several items, such as the names of tables. */
   list: (list: readonly TextValue[]): ListParameter => ({ list }),
+
+  /** A tag for an English sentence of the command line that has typed parameters, or quotes an error's `fullText`. */
+  inline: (literals: TemplateStringsArray, ...values: readonly TextValue[]): Sentences => [
+    { parts: literals.flatMap((literal, index) => [literal, values[index] ?? '']) },
+  ],
 
   /** A tag for a command line, as in text.command`dingo-sandbox store remove ${text.node(id)}`. */
   command: (literals: TemplateStringsArray, ...args: readonly CommandArgument[]): CommandParameter => ({

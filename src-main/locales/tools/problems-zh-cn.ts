@@ -13,14 +13,14 @@ export const problemsZhCN = {
     effect:
       'Coordinator 错过了分裂与合并（例如从备份恢复之后）。对这些 key 的读写会失败，尽管 Store 在其他 Region 中保存着它们。',
     advice:
-      '如果还有 Coordinator 最新的文件夹，请放回原处。否则请停止 Store，并用“dingo-sandbox table export NAME --folder FOLDER”保存这些行。',
+      '如果还有 Coordinator 最新的文件夹，请放回原处。否则请停止 Store，并用“`dingo-sandbox table export NAME --folder FOLDER`”保存这些行。',
   },
   'unknown-region': {
     label: 'Coordinator 中无记录',
     title: '{count} 个 Region 在 Store 上，但 Coordinator 中没有记录',
     effect: '客户端无法访问这些行，它们仍占用空间。',
     advice:
-      '如果 Region {region} 已被删除，其副本会在几分钟内清除，见{jobs}。否则没有命令能修复此问题。请检查 Coordinator 是否从旧备份恢复过，或 {Store store} 是否来自另一个集群。查明之前请保留其数据。要取回这些行，请停止该 Store，并用其文件夹运行“dingo-sandbox table export NAME --folder FOLDER”。',
+      '如果 Region {region} 已被删除，其副本会在几分钟内清除，见{jobs}。否则没有命令能修复此问题。请检查 Coordinator 是否从旧备份恢复过，或 {Store store} 是否来自另一个集群。查明之前请保留其数据。要取回这些行，请停止该 Store，并用其文件夹运行“`dingo-sandbox table export NAME --folder FOLDER`”。',
   },
   'orphan-region': {
     label: '分裂遗留',

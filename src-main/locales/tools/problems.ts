@@ -134,7 +134,7 @@ const en = {
     effect:
       'The coordinators have missed splits and merges, as after a restore. Reads and writes of these keys fail, although the stores have them in other regions.',
     advice:
-      'If you have the newest folders of the coordinators, put them back. Otherwise stop the stores, and save the rows with "dingo-sandbox table export NAME --folder FOLDER".',
+      'If you have the newest folders of the coordinators, put them back. Otherwise stop the stores, and save the rows with "`dingo-sandbox table export NAME --folder FOLDER`".',
   },
   'no-leader': {
     label: 'no leader',
@@ -158,7 +158,7 @@ const en = {
       '{count} region is on a store, but the coordinators do not know it | {count} regions are on stores, but the coordinators do not know them',
     effect: 'Clients cannot reach these rows, and they take up space.',
     advice:
-      'If region {region} was dropped, its replicas disappear within minutes: see {jobs}. Otherwise, no command repairs this. Check whether the coordinators were restored from an old backup, or {store store} came from another cluster. Keep its data until you know. To get the rows, stop that store, and run "dingo-sandbox table export NAME --folder FOLDER" with its folder.',
+      'If region {region} was dropped, its replicas disappear within minutes: see {jobs}. Otherwise, no command repairs this. Check whether the coordinators were restored from an old backup, or {store store} came from another cluster. Keep its data until you know. To get the rows, stop that store, and run "`dingo-sandbox table export NAME --folder FOLDER`" with its folder.',
   },
   hole: {
     label: 'keys without a region',

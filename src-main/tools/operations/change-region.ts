@@ -98,7 +98,7 @@ export async function planSplit(
   }
   const regionId = await client.regions.regionToSplit(key, { signal })
   if (beginsPartition(key, catalogue)) {
-    const message = text('regionErrors.firstKey', { region: regionId, key: keyViewOf(key, catalogue).text })
+    const message = text('regionErrors.firstKey', { region: regionId, key: text.key(keyViewOf(key, catalogue).text) })
     throw refusal(message, text('advice.laterKey'), { key: bytesToHex(key), regionId })
   }
   await requireKnownOwner(cluster, [regionId], options)

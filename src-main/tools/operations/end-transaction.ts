@@ -37,7 +37,7 @@ const EFFECT_BY_STATE = { running: 'alive', expired: 'abandoned', unknown: 'unkn
 export async function endTransaction(reader: ClusterReader, key: Uint8Array, startTs: bigint): Promise<boolean> {
   const { client, holder, locks } = await readLockOwner(reader, key)
   if (holder.startTs !== startTs) {
-    const errorText = text('tableErrors.lockedSince', { key: holder.rows[0]?.key.text ?? '' })
+    const errorText = text('tableErrors.lockedSince', { key: text.key(holder.rows[0]?.key.text ?? '') })
     throw new SandboxError('CLIENT_NOT_FOUND', errorText, { advice: text('advice.decideAgain') })
   }
   return (await client.transactions.forceResolve(locks)) > 0n

@@ -185,7 +185,7 @@ export async function restoreRow(
   const result = await restore(writerOf(cluster), key, deletionTs)
   if (result !== undefined) return result
   const { text: keyText } = keyViewOf(key, await cluster.catalogue())
-  throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.valueRemoved', { key: keyText }))
+  throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.valueRemoved', { key: text.key(keyText) }))
 }
 
 /**

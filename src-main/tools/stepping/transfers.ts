@@ -55,7 +55,7 @@ function requireAmount(key: Uint8Array, value: Uint8Array | undefined): number {
   if (amount !== undefined) return amount
   throw new SandboxError(
     'INVALID_ARGUMENT',
-    text('requestErrors.noAmount', { key: textOfBytes(key.subarray(USER_KEY_OFFSET)) }),
+    text('requestErrors.noAmount', { key: text.key(textOfBytes(key.subarray(USER_KEY_OFFSET))) }),
   )
 }
 

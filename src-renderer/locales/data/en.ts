@@ -175,7 +175,7 @@ export const en = {
     read: '{count} row read | {count} rows read',
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',
     tooLarge:
-      'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "dingo-sandbox table export TABLE --output FILE".',
+      'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "`dingo-sandbox table export TABLE --output FILE`".',
     escaped: 'Control characters were copied as escapes. To keep them, copy the rows as JSON, or save all rows.',
     unknownExpiry:
       "DingoDB's scans do not return the time to live of rows. If they have one, their copies will not expire.",

@@ -173,7 +173,7 @@ export const zhCN: Texts<typeof en> = {
     read: '已读取 {count} 行',
     skipped: '已跳过 {count} 个不是行的键值对。',
     tooLarge:
-      '该表太大，无法在此完整保存：文件只包含前 {count} 行。要保存全部行，请运行“dingo-sandbox table export TABLE --output FILE”。',
+      '该表太大，无法在此完整保存：文件只包含前 {count} 行。要保存全部行，请运行“`dingo-sandbox table export TABLE --output FILE`”。',
     escaped: '控制字符已复制为转义序列。如需保留，请复制为 JSON 或保存所有行。',
     unknownExpiry: 'DingoDB 的扫描不返回行的存活时间。即使原来的行会过期，复制出的行也不会过期。',
     damaged: '{count} 行含有无法解码的值，文件中保存的是这些值的字节。',

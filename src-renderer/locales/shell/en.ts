@@ -162,9 +162,8 @@ export const en = {
   openFile: {
     title: 'Open a file …',
     drop: 'Drop the file to open it',
-    isCode:
-      '{name} is code, which would run with your permissions. To test it, choose it on the Workbench, or run: {command}',
-    onlyJavaScript: 'The website runs only JavaScript. To test {name}, install the program and run: {command}',
+    isCode: '{name} is code, which would run with your permissions. To test it, choose it on the Workbench, or run:',
+    onlyJavaScript: 'The website runs only JavaScript. To test {name}, install the program and run:',
   },
   search: {
     confirm: 'Choose it again to confirm',

@@ -162,8 +162,8 @@ export const zhCN: Texts<typeof en> = {
   openFile: {
     title: '打开文件……',
     drop: '松开鼠标即可打开文件',
-    isCode: '{name} 是代码，会以你的权限运行。要测试它，请在测试台中选择它，或运行：{command}',
-    onlyJavaScript: '网站只能运行 JavaScript。要测试 {name}，请安装本程序并运行：{command}',
+    isCode: '{name} 是代码，会以你的权限运行。要测试它，请在测试台中选择它，或运行：',
+    onlyJavaScript: '网站只能运行 JavaScript。要测试 {name}，请安装本程序并运行：',
   },
   search: {
     confirm: '再选一次即可确认',

@@ -307,7 +307,7 @@ export const en = {
     },
     save: 'Save for a replay',
     replay:
-      'The file has the recorded writes with your rows, and reads this key. Drop it on this window, or run “dingo-sandbox engine replay {file} --engine ENGINE”.',
+      'The file has the recorded writes with your rows, and reads this key. Drop it on this window, or run “`dingo-sandbox engine replay {file} --engine ENGINE`”.',
   },
   calls: {
     title: 'Raw engine calls',

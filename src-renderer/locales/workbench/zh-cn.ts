@@ -298,7 +298,7 @@ export const zhCN: Texts<typeof en> = {
     },
     save: '保存以便重放',
     replay:
-      '文件包含已录制的写入和您的行，并会读取此键。请把它拖到此窗口，或运行“dingo-sandbox engine replay {file} --engine ENGINE”。',
+      '文件包含已录制的写入和您的行，并会读取此键。请把它拖到此窗口，或运行“`dingo-sandbox engine replay {file} --engine ENGINE`”。',
   },
   calls: {
     title: '底层引擎调用',

@@ -5,7 +5,6 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
-import { namingNodes, translateText } from '#renderer/services/messages/translate-text'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -30,13 +29,11 @@ const failures = computed(() =>
       :description="{
         what: t('cluster.failed', { node: shortNodeName(node.name) }),
         where: `${shortNodeName(node.name)}, ${node.serverAddress}`,
-        why: translateText(
-          namingNodes(t, () => ownNodeNames),
-          error.text ?? error.message,
-        ),
+        why: error.text ?? error.message,
         next: t('cluster.failedNext', { folder: node.directory }),
       }"
       :error
+      :names="ownNodeNames"
     >
       <ActionButton @click="control.runNodeAction('start', node.nodeId)">{{ t('cluster.action.start') }}</ActionButton>
     </ErrorCard>

@@ -2,17 +2,37 @@
 import { Check, Copy } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { commandPieces, splitForWrapping, useProgramCommand } from '#renderer/ui/command-pieces'
+import type { NodeNamer, TextValue } from '#locales/text'
+import { translateWithCommands } from '#renderer/services/messages/translate-text'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { copyText } from '#renderer/ui/copy-text'
 import IconButton from '#renderer/ui/IconButton.vue'
 
-/** Shows a text with its shell commands as code, each with a copy button. */
-const { text } = defineProps<{ text: string }>()
+/** Translates a text, and shows its commands as code, each with a copy button. A string has no commands. */
+const { text, names } = defineProps<{
+  text: TextValue
+  /** The names of the nodes; by default those of the open cluster. */
+  names?: NodeNamer | undefined
+}>()
 
 const { t } = useI18n()
+const overview = useOverviewStore()
 const copiedCommand = ref<string>()
-const withProgram = useProgramCommand()
-const pieces = computed(() => commandPieces(text).map((piece) => ({ ...piece, text: withProgram(piece.text) })))
+
+/** The name of an option, whose dashes must not end a line. */
+const OPTION = /((?<![\w-])--[a-z][\w-]+)/
+const pieces = computed(() =>
+  translateWithCommands(t, text, names ?? overview.names)
+    .flatMap((piece, at) =>
+      at % 2 === 1
+        ? { kind: 'command', text: piece }
+        : piece.split(OPTION).map((words, index) => ({ kind: index % 2 === 1 ? 'option' : 'words', text: words })),
+    )
+    .filter((piece) => piece.text !== ''),
+)
+
+/** Splits a command where its line may break: at spaces, but not between an option and its value. */
+const splitForWrapping = (command: string): readonly string[] => command.match(/--\S+ (?!-)\S+|\S+/g) ?? []
 </script>
 
 <template>

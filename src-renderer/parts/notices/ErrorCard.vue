@@ -2,7 +2,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import { describeError, type ErrorDescription } from '#renderer/services/messages/describe-error'
+import type { NodeNames } from '#database/model/node-names'
+import type { TextValue } from '#locales/text'
+import { explainError, type ErrorDescription } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CopyButton from '#renderer/ui/CopyButton.vue'
@@ -11,17 +13,19 @@ import AdviceText from './AdviceText.vue'
 import ErrorDocument from './ErrorDocument.vue'
 
 /** A card that explains an error: what failed, where, why, and what to do next. The slot takes buttons for the next step. */
-const { error, description } = defineProps<{
+const { error, description, names } = defineProps<{
   error: SerializedSandboxError
   /** The explanation to show instead of the one for the error's code. */
-  description?: ErrorDescription | undefined
+  description?: ErrorDescription<TextValue> | undefined
+  /** The names of the nodes; by default those of the open cluster. */
+  names?: NodeNames | undefined
   /** The action of the "Retry" button. Without it, the card has no such button. */
   retry?: (() => unknown) | undefined
 }>()
 
 const { t } = useI18n()
 const overview = useOverviewStore()
-const shown = computed(() => description ?? describeError(t, error, overview.names))
+const shown = computed(() => description ?? explainError(t, error, names ?? overview.names))
 </script>
 
 <template>
@@ -35,7 +39,7 @@ const shown = computed(() => description ?? describeError(t, error, overview.nam
       <div v-for="part in ['where', 'why', 'next'] as const" :key="part" class="stack gap-3">
         <dt class="quiet">{{ t(`error.${part}`) }}</dt>
         <dd class="breaks copyable">
-          <AdviceText :text="shown[part]" />
+          <AdviceText :text="shown[part]" :names />
           <ErrorDocument v-if="part === 'next'" :error />
         </dd>
       </div>

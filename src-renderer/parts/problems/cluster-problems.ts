@@ -2,7 +2,7 @@ import { computed, type ComputedRef } from 'vue'
 import { describeClusterCondition, type ClusterCondition } from '#database/client/common/cluster-conditions'
 import { stuckJobReasons, describeStuckJob, type StuckJobCondition } from '#database/client/common/stuck-job'
 import { regionConcerns, type RegionConcern } from '#database/model/region-choices'
-import type { TextValue } from '#locales/text'
+import { isList, type TextValue } from '#locales/text'
 import type { NodeProblem } from '#locales/tools/problems'
 import { text } from '#renderer/locales/text'
 import { formatEntityParam } from '#renderer/services/entity'
@@ -68,7 +68,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   }
 
   const linesOf = (message: TextValue): readonly string[] =>
-    typeof message !== 'object' || 'id' in message ? [translateText(t, message)] : message.flatMap(linesOf)
+    isList(message) ? message.flatMap(linesOf) : [translateText(t, message)]
 
   function describeJobProblem(job: StuckJobCondition): ProblemTexts {
     const { title, effect, advice } = describeStuckJob(job, text('conditions.job.cancelInWindow'))

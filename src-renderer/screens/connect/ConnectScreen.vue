@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { ConnectionColour } from '#app/session/connections/connection'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { nodeNamesOf } from '#database/model/node-names'
 import ConnectionDot from '#renderer/parts/frame/ConnectionDot.vue'
 import ReadOnlyMark from '#renderer/parts/frame/ReadOnlyMark.vue'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
@@ -12,7 +13,6 @@ import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useClusterCloseWarning } from '#renderer/services/cluster-close-warning'
 import { runAction } from '#renderer/services/commands/run-command'
 import { toApiError } from '#renderer/services/connection/api-client'
-import { describeError } from '#renderer/services/messages/describe-error'
 import { useRemoteConnectionsStore } from '#renderer/services/stores/remote-connections-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import NumberField from '#renderer/ui/fields/NumberField.vue'
@@ -177,7 +177,7 @@ async function removeConnection(): Promise<void> {
           </div>
         </details>
         <!-- Its nodes are not those of the open cluster, so they keep their ids. -->
-        <ErrorCard v-if="error" :error :description="describeError(t, error)" />
+        <ErrorCard v-if="error" :error :names="nodeNamesOf(undefined)" />
         <p v-if="closeWarning" class="closing quiet">{{ closeWarning }}</p>
         <footer class="flex gap-2 mt-2">
           <ActionButton large primary type="submit" :disabled="!connectionTest.canConnect.value || isConnecting">

@@ -5,9 +5,11 @@ import { useI18n } from 'vue-i18n'
 import { testSteps, type TestStepName } from '#app/session/common/connection-test-steps'
 import type { ConnectionSettings, ConnectionTestStep, NodeProblem } from '#app/session/connections/connection'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { nodeNamesOf } from '#database/model/node-names'
+import type { TextValue } from '#locales/text'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorDocument from '#renderer/parts/notices/ErrorDocument.vue'
-import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
+import { errorMessageOf, explainError } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
@@ -64,7 +66,8 @@ useUnsavedInput(() => typedAddress.value ?? '')
 function stepTitle(name: TestStepName, step: ConnectionTestStep | undefined): string {
   if (step === undefined) return t(`connect.step.${name}.waiting`)
   const { state, count = 0, answering = 0, version } = step
-  if (state === 'failed') return step.error ? explainError(step.error).what : t(`connect.step.${name}.waiting`)
+  if (state === 'failed')
+    return step.error ? explainError(t, step.error, nodeNames).what : t(`connect.step.${name}.waiting`)
   const nodeNoun = step.hasOtherRoles ? 'nodes' : 'stores'
   if (state === 'running') {
     return name === 'stores' && answering > 0
@@ -87,16 +90,15 @@ function stepTitle(name: TestStepName, step: ConnectionTestStep | undefined): st
   }
 }
 
-const explainError = (failure: SerializedSandboxError) => describeError(t, failure)
+/** The tested cluster is not the open one. */
+const nodeNames = nodeNamesOf(undefined)
 
 /** Returns the details shown after a step's title. The address is separate, because it is monospaced. */
-function stepDetails(name: TestStepName, step: ConnectionTestStep | undefined): { address?: string; text: string } {
+function stepDetails(name: TestStepName, step: ConnectionTestStep | undefined): { address?: string; text: TextValue } {
   if (step?.state === 'running') return { text: t('connect.waiting') }
   if (step?.state === 'failed') {
-    const explanation = step.error && explainError(step.error)
-    if (explanation === undefined) return { text: '' }
-    // Chinese has no space between sentences.
-    return { text: `${explanation.why}${/[。？！]$/.test(explanation.why) ? '' : ' '}${explanation.next}` }
+    const explanation = step.error && explainError(t, step.error, nodeNames)
+    return { text: explanation === undefined ? '' : [explanation.why, explanation.next] }
   }
   if (step === undefined) return { text: '' }
   if (step.isStoresAlone) return { text: t('conditions.storesAlone.unknown') }
@@ -152,7 +154,7 @@ function submitAddress(): void {
           <strong>{{ what }}</strong>
           <p v-if="details.text || details.address">
             <template v-if="details.address"><span class="mono small">{{ details.address }}</span>, </template
-            ><AdviceText :text="details.text" />
+            ><AdviceText :text="details.text" :names="nodeNames" />
           </p>
           <ErrorDocument v-if="step?.error" :error="step.error" />
           <template v-if="name === 'stores' && step">

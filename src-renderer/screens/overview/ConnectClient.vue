@@ -2,11 +2,12 @@
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { shellQuote } from '#base/strings/shell-words'
+import { PROGRAM } from '#locales/text'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { useApiQuery } from '#renderer/services/connection/queries'
+import { programCommand } from '#renderer/services/messages/translate-text'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { useProgramCommand } from '#renderer/ui/command-pieces'
 import CopyButton from '#renderer/ui/CopyButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
@@ -20,7 +21,6 @@ const { addresses } = defineProps<{
 
 const { t } = useI18n()
 const session = useSessionStore()
-const withProgram = useProgramCommand()
 
 const clients = ['terminal', 'python', 'java', 'addresses'] as const
 const selectedClient = ref<(typeof clients)[number]>('terminal')
@@ -60,7 +60,7 @@ const hasLoaded = computed(() => (tableId.value === undefined ? tree.data.value 
 const snippetParts = computed(() => {
   const addressList = addresses.join(',')
   const snippetByClient = {
-    terminal: withProgram(`dingo-sandbox status --coordinators ${shellQuote(addressList)}`),
+    terminal: `${programCommand.value ?? PROGRAM} status --coordinators ${shellQuote(addressList)}`,
     python: pythonExample(addressList, prefixes.value ?? []),
     java: `new MetaServiceClient("${addressList}")`,
     addresses: addressList,

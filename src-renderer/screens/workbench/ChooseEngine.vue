@@ -4,6 +4,7 @@
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import type { EngineChoice } from '#app/session/workbench/workbench-view'
+import { text } from '#renderer/locales/text'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import { inBrowser, onWebsite } from '#renderer/services/commands/platform'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -69,7 +70,7 @@ export default {
       </div>
       <p v-if="!isWindow">
         {{ t('workbench.choose.inBrowser') }}<br />
-        <AdviceText text="dingo-sandbox --test-engine ./my-engine.ts" />
+        <AdviceText :text="text.command`dingo-sandbox --test-engine ./my-engine.ts`" />
       </p>
       <p class="small">{{ t('workbench.choose.rights') }}</p>
       <details class="small">

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RunView } from '#app/session/workbench/workbench-view'
 import { describeLackingSteps, stepsThatClusterLacks } from '#database/raw-engines/common/capability-names'
+import type { TextValue } from '#locales/text'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { formatCount, formatDurationMs, formatList } from '#renderer/ui/format'
@@ -48,9 +49,9 @@ const stepNotes = computed(() => {
   return [describeSteps(engine, results.value), ...refusal].map(engineText)
 })
 const uncalledNames = computed(() => engine && uncalledMethods(engine).join(', '))
-function reasonsOf({ skipped, gaps = [], notes }: RunResult): string {
+function reasonsOf({ skipped, gaps = [], notes }: RunResult): TextValue {
   const reasons = skipped === undefined ? gaps : [skipped]
-  return (reasons.length > 0 ? reasons : notes).map(engineText).join(' ')
+  return reasons.length > 0 ? reasons : notes
 }
 function headlineOf(result: RunResult): string {
   const verdict = runVerdict(result)
@@ -104,10 +105,10 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
         }}
       </h2>
       <p>
-        <AdviceText :text="run.result?.skipped ? engineText(run.result.skipped) : t(`workbench.run.${run.run}.text`)" />
+        <AdviceText :text="run.result?.skipped ?? t(`workbench.run.${run.run}.text`)" />
       </p>
       <p v-for="(note, at) in [...(run.result?.gaps ?? []), ...(run.result?.notes ?? [])]" :key="at">
-        <AdviceText :text="engineText(note)" />
+        <AdviceText :text="note" />
       </p>
       <p v-if="run.result && run.result.checks > 0 && run.state !== 'running'">
         {{ t('workbench.checks', formatTotals(run.result), run.result.checks) }}

@@ -48,7 +48,6 @@ import RunList from './RunList.vue'
 import RunOutcome from './RunOutcome.vue'
 import TestProgress from './TestProgress.vue'
 import UnfinishedTest from './UnfinishedTest.vue'
-import { useEngineMessages } from './use-engine-messages'
 import { useLinkedOperations } from './use-linked-operations'
 
 /**
@@ -60,7 +59,6 @@ const route = useRoute()
 const router = useRouter()
 const workbench = useWorkbenchStore()
 const engineName = useEngineName()
-const engineText = useEngineMessages()
 const isDrawerOpen = ref(false)
 const ExampleEditor = defineAsyncComponent(() => import('./ExampleEditor.vue'))
 const editor = useTemplateRef<{ show(line: number): void; restore(): Promise<void> }>('editor')
@@ -318,8 +316,8 @@ provideCommands(
             :description="{
               what: t('workbench.notLoaded', { name }),
               where: engine.location ?? title,
-              why: engineText(view.error.text ?? view.error.message),
-              next: view.error.advice ? engineText(view.error.advice) : t('workbench.correct'),
+              why: view.error.text ?? view.error.message,
+              next: view.error.advice ?? t('workbench.correct'),
             }"
             :error="view.error"
           >

@@ -1,18 +1,20 @@
 import type { ComposerTranslation } from 'vue-i18n'
 import type { ErrorCode } from '#base/errors/error-codes'
+import { withoutRepeatedAdvice } from '#base/errors/repeated-advice'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { NodeNames } from '#database/model/node-names'
+import type { TextValue } from '#locales/text'
 import type { Messages } from '#renderer/locales/messages'
 import { readSentences } from '#renderer/locales/text'
 import { inBrowser, onWebsite } from '../commands/platform'
 import { namingNodes, translateText } from './translate-text'
 
 /** An error as users read it: what failed, where, why, and what to do next. */
-export interface ErrorDescription {
+export interface ErrorDescription<Sentence = string> {
   readonly what: string
   readonly where: string
-  readonly why: string
-  readonly next: string
+  readonly why: Sentence
+  readonly next: Sentence
 }
 
 type Translate = ComposerTranslation<{ en: Messages }>
@@ -188,19 +190,23 @@ export function describeError(
   error: SerializedSandboxError,
   nodeNames = new NodeNames(false),
 ): ErrorDescription {
-  const description = describeByCode(
-    namingNodes(t, () => nodeNames),
-    error,
-    nodeNames,
-  )
-  // The reason can quote a cause that already ends with the same advice. Remove it there, so that it appears once.
-  const { why, next } = description
-  return next !== '' && why !== next && why.endsWith(next)
-    ? { ...description, why: why.slice(0, -next.length).trimEnd() }
-    : description
+  const namingT = namingNodes(t, () => nodeNames)
+  const { why, next, ...heading } = explainError(t, error, nodeNames)
+  return { ...heading, why: translateText(namingT, why), next: translateText(namingT, next) }
 }
 
-function describeByCode(t: Translate, error: SerializedSandboxError, nodeNames: NodeNames): ErrorDescription {
+/** Describes an error as {@link describeError} does, but leaves the reason and the advice to `AdviceText`. */
+export function explainError(
+  t: Translate,
+  error: SerializedSandboxError,
+  nodeNames: NodeNames,
+): ErrorDescription<TextValue> {
+  const { why, next, ...heading } = explainByCode(t, error, nodeNames)
+  // A message without a text can end with the advice, which is shown separately.
+  return { ...heading, why: typeof why === 'string' ? withoutRepeatedAdvice([why], [next]) : why, next }
+}
+
+function explainByCode(t: Translate, error: SerializedSandboxError, nodeNames: NodeNames): ErrorDescription<TextValue> {
   const { code } = error
   if (code === 'API_ACCESS_DENIED') {
     return {
@@ -222,33 +228,33 @@ function describeByCode(t: Translate, error: SerializedSandboxError, nodeNames: 
     return {
       what: t('error.versionMismatch.what'),
       where: t('error.betweenPageAndHost'),
-      why: reasonOf(t, error),
+      why: reasonOf(error),
       next: t('error.versionMismatch.next'),
     }
   }
   if (code === 'DINGODB_ERROR') {
     const kind = protocolErrors[errnoOf(error)] ?? 'other'
-    const why = reasonOf(t, error)
+    const why = reasonOf(error)
     return {
       what: t(`error.dingodb.${kind}.what`),
       where: whereOf(t, error, 'cluster', nodeNames),
-      why: kind === 'other' ? why : `${t(`error.dingodb.${kind}.why`)} ${why}`,
-      next: adviceOf(t, error, t(`error.dingodb.${kind}.next`)),
+      why: kind === 'other' ? why : [t(`error.dingodb.${kind}.why`), why],
+      next: adviceOf(error, t(`error.dingodb.${kind}.next`)),
     }
   }
   if (isKnownCode(code)) {
     return {
       what: t(`error.known.${code}.what`),
       where: whereOf(t, error, originsByCode[code], nodeNames),
-      why: reasonOf(t, error),
-      next: adviceOf(t, error, t(`error.known.${code}.next`)),
+      why: reasonOf(error),
+      next: adviceOf(error, t(`error.known.${code}.next`)),
     }
   }
   return {
     what: t('error.other.what'),
     where: t('error.onHost'),
-    why: reasonOf(t, error),
-    next: adviceOf(t, error, t('error.other.next')),
+    why: reasonOf(error),
+    next: adviceOf(error, t('error.other.next')),
   }
 }
 
@@ -260,16 +266,11 @@ export function errorMessageOf(t: Translate, { message, text, advice }: Serializ
   return translateText(t, adviceSentences === undefined ? sentences : [sentences, adviceSentences])
 }
 
-/** Translates an error's text. Falls back to its message, as another version may send a text unknown to this one. */
-function reasonOf(t: Translate, { message, text }: SerializedSandboxError): string {
-  const sentences = readSentences(text)
-  return sentences === undefined ? message : translateText(t, sentences)
-}
+/** Returns an error's text, or else its message, as another version may send a text unknown to this one. */
+const reasonOf = ({ message, text }: SerializedSandboxError): TextValue => readSentences(text) ?? message
 
-function adviceOf(t: Translate, { advice }: SerializedSandboxError, defaultAdvice: string): string {
-  const sentences = readSentences(advice)
-  return sentences === undefined ? defaultAdvice : translateText(t, sentences)
-}
+const adviceOf = ({ advice }: SerializedSandboxError, defaultAdvice: string): TextValue =>
+  readSentences(advice) ?? defaultAdvice
 
 function whereOf(t: Translate, { details }: SerializedSandboxError, origin: ErrorOrigin, nodeNames: NodeNames): string {
   const shown = (name: string) => (name === 'nodeId' ? nodeNames.short(Number(details[name])) : String(details[name]))

@@ -1,11 +1,13 @@
+import { shallowRef } from 'vue'
 import type { MessageCompiler, MessageContext } from 'vue-i18n'
 import {
-  fillPlaceholder,
+  fillParts,
   isList,
   isText,
   parseMessage,
   PLURAL_SEPARATOR,
   type NodeNamer,
+  type Rendering,
   type TextValue,
 } from '#locales/text'
 import { formatList, formatTime } from '#renderer/ui/format'
@@ -13,29 +15,25 @@ import { formatList, formatTime } from '#renderer/ui/format'
 /** A simplified type for vue-i18n's `t`, whose own type makes the compiler compare every id with every key. */
 type Translate = (key: string, parameters: Readonly<Record<string, unknown>>) => string
 
-/** The hidden parameter in which {@link namingNodes} passes the names of nodes to a message. */
-const NODE_NAMES = '$nodes'
+/** The command with which the user has started the program, such as `npx .`, once the page knows it. */
+export const programCommand = shallowRef<string>()
+
+/** The hidden parameter in which {@link withRendering} passes a rendering to a message. */
+const RENDERING = '$rendering'
 
 /** Lets vue-i18n read our messages, so that the page renders typed parameters with the same code as the terminal. */
 export const compileMessage: MessageCompiler = (message, { locale }) => {
   const { singular, plural } = parseMessage(String(message).split(PLURAL_SEPARATOR))
+  const time = (timeMs: number) => formatTime(timeMs, locale)
+  const list = (items: readonly string[]) => formatList(items, locale)
   return (context: MessageContext) => {
-    const rendering = {
-      nodes: context.named(NODE_NAMES) as NodeNamer | undefined,
-      language: locale,
-      time: (timeMs: number) => formatTime(timeMs, locale),
-      list: (items: readonly string[]) => formatList(items, locale),
-    }
-    const forms = [singular, plural].map((parts) => () => {
-      const shownParts = parts.map((part) => {
-        if (typeof part === 'string') return part
-        const value = context.named(part.name) ?? ''
-        // The slots of <i18n-t> are no texts.
-        return context.type === 'text' ? fillPlaceholder(part, value as TextValue, rendering) : value
-      })
-      return context.type === 'text' ? shownParts.join('') : shownParts
-    })
-    return (context.plural(forms as never) as unknown as () => never)()
+    const parts = context.plural(['singular', 'plural']) === 'singular' ? singular : plural
+    const valueOf = (name: string) => (context.named(name) ?? '') as TextValue
+    // <i18n-t> has elements for its placeholders.
+    if (context.type !== 'text')
+      return parts.map((part) => (typeof part === 'object' && 'name' in part ? valueOf(part.name) : part)) as never
+    const given = context.named(RENDERING) as Rendering | undefined
+    return fillParts(parts, valueOf, { program: programCommand.value, language: locale, time, list, ...given })
   }
 }
 
@@ -61,13 +59,30 @@ function withTranslatedTexts(t: Translate, value: TextValue): TextValue {
     : value
 }
 
-/** Returns a variant of `t` that shows nodes by these names, and not by their ids. */
-export function namingNodes<T extends Translate>(t: T, names: () => NodeNamer): T {
+function withRendering<T extends Translate>(t: T, rendering: () => Rendering): T {
   const translate = t as (key: string, ...rest: unknown[]) => string
   return ((key: string, parameters?: object | number, ...rest: unknown[]) =>
     translate(
       key,
-      typeof parameters === 'object' ? { [NODE_NAMES]: names(), ...parameters } : parameters,
+      typeof parameters === 'object' ? { [RENDERING]: rendering(), ...parameters } : parameters,
       ...rest,
     )) as Translate as T
+}
+
+/** Returns a variant of `t` that shows nodes by these names, and not by their ids. */
+export const namingNodes = <T extends Translate>(t: T, names: () => NodeNamer): T =>
+  withRendering(t, () => ({ nodes: names() }))
+
+/** Translates a text into prose and commands, which alternate. Only typed commands count, never those that a string quotes. */
+export function translateWithCommands(t: Translate, message: TextValue, nodes?: NodeNamer): readonly string[] {
+  const commands: string[] = []
+  // Each command is taken out, and a mark with its index keeps its place.
+  const command = (line: string) => `\ufff9${commands.push(line) - 1}\ufffb`
+  const marked = translateText(
+    withRendering(t, () => ({ nodes, command })),
+    message,
+  )
+  return marked
+    .split(/["“]?\ufff9(\d+)\ufffb["”]?/)
+    .map((piece, at) => (at % 2 === 0 ? piece : (commands[Number(piece)] ?? '')))
 }

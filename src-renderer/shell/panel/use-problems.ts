@@ -1,10 +1,11 @@
 import { computed } from 'vue'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
+import type { TextValue } from '#locales/text'
 import { useClusterProblems } from '#renderer/parts/problems/cluster-problems'
 import { entityAddress, type Entity } from '#renderer/services/entity'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
-import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
+import { explainError } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
@@ -14,8 +15,8 @@ export interface Problem {
   /** The severity. `alarm` means that the user must act. */
   readonly tone: 'alarm' | 'note'
   readonly title: string
-  readonly why: string
-  readonly next: string
+  readonly why: TextValue
+  readonly next: TextValue
   /** The wall time of a warning in ms, or undefined for a current problem. */
   readonly atMs: number | undefined
   /** The route of the screen with more details. */
@@ -34,7 +35,7 @@ export function useProblems() {
     error: SerializedSandboxError,
     overrides: Partial<Problem> & Pick<Problem, 'tone'>,
   ): Problem {
-    const description = describeError(t, error, overview.names)
+    const description = explainError(t, error, overview.names)
     return {
       id,
       title: description.what,
@@ -74,7 +75,7 @@ export function useProblems() {
         id: `warning-${atMs}-${index}`,
         tone: 'note',
         title: node === undefined ? t('problem.warning') : shortNodeName(node.name),
-        why: errorMessageOf(t, warning),
+        why: SandboxError.deserialize(warning).fullText,
         next: '',
         atMs,
         address: undefined,

@@ -110,7 +110,11 @@ describe('help', () => {
     for (const listed of commands) {
       const { details = '', options } = await listed.load()
       const printed = joined((await new CommandLine().run(...listed.path, '--help')).stdout)
-      for (const text of [details, ...options.map(({ help }) => help)]) expect(printed).toContain(joined(text))
+      for (const text of [
+        typeof details === 'string' ? details : details('dingo-sandbox'),
+        ...options.map(({ help }) => help),
+      ])
+        expect(printed).toContain(joined(text))
     }
   })
 

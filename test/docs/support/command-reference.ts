@@ -17,7 +17,7 @@ async function sectionOf(listed: ListedCommand): Promise<string> {
   const help = [
     wrapHelp(`dingo-sandbox ${nameOf(listed)} ${listed.words} [options]`, 'Usage: '),
     optionsHelp(own),
-    helpParagraphs(details ?? ''),
+    helpParagraphs(typeof details === 'function' ? details('dingo-sandbox') : (details ?? '')),
     exitStatusHelp === undefined ? '' : wrapHelp(exitStatusHelp, 'Exit status: '),
   ]
   return [

@@ -22,7 +22,7 @@ import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes, schedulingSettings, type SchedulerMode } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
-import { english, text } from '#locales/app/text'
+import { text } from '#locales/app/text'
 import { serveFaults } from '#tools/faults/fault-service'
 import { offersFolders } from '#tools/inspection/folder-source'
 import { configureSchedulers } from '#tools/operations/schedulers'
@@ -129,7 +129,7 @@ async function openAndRun(options: ParsedOptions, context: CommandContext): Prom
   options.expectPositionals()
   const dataDirectory = options.text('data-dir')
   if (options.flag('ephemeral') && dataDirectory !== undefined)
-    throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'data-dir' }))
+    throw usageError(`--${'ephemeral'} cannot be combined with --${'data-dir'}.`)
   const coordinators = options.wholeNumber('coordinators', 1, 5)
   const stores = options.wholeNumber('stores', 1, 9)
   const keepVersions = options.text('keep-versions')
@@ -144,22 +144,22 @@ async function openAndRun(options: ParsedOptions, context: CommandContext): Prom
   refuseUnusedSettings(options, engines)
   const isolation = options.choice('isolation', nodeIsolations)
   if (options.flag('wait') && !engines.some((each) => typeof each === 'object' && 'module' in each))
-    throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'add-engine' }))
+    throw usageError(`--${'wait'} needs --${'add-engine'}.`)
   if (options.flag('wait') && (isolation ?? 'process') !== 'process')
-    throw usageError(text('commandErrors.needsOption', { option: 'wait', other: 'isolation process' }))
+    throw usageError(`--${'wait'} needs --${'isolation process'}.`)
   const userCodeConsole = new UserCodeConsole(context)
   if (options.flag('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
-    throw usageError(text('commandErrors.needsOption', { option: 'threads', other: 'isolation worker' }))
+    throw usageError(`--${'threads'} needs --${'isolation worker'}.`)
   const record = options.text('record')
   const hidesValues = options.flag('hide-values')
   const basePort = options.wholeNumber('base-port', 0, MAX_BASE_PORT)
-  if (hidesValues && record === undefined) throw usageError(text('commandErrors.hideValues'))
+  if (hidesValues && record === undefined) throw usageError('--hide-values is only for --record.')
   const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
   const schedulers = options.choice('schedulers', schedulerModes)
   const offerFolders = (thrown: unknown): never => {
     if (directory === undefined || !offersFolders(thrown) || options.flag('json')) throw thrown
-    const command = `dingo-sandbox doctor --folder ${shellQuote(dataDirectory ?? DEFAULT_DIRECTORY)}`
-    context.output.note(english(text('folders.offer', { command })))
+    const command = `${context.program} doctor --folder ${shellQuote(dataDirectory ?? DEFAULT_DIRECTORY)}`
+    context.output.note(`To find damaged files and save the rows, read its folders: ${command}`)
     throw thrown
   }
   const host = await openHost({
@@ -226,8 +226,8 @@ async function openHost(options: Parameters<typeof ClusterHost.open>[0]): Promis
     return await openRealCluster(options)
   } catch (thrown) {
     if (!(thrown instanceof SandboxError) || !folderErrorCodes.has(thrown.code)) throw thrown
-    const { code, message, details } = thrown
-    throw new SandboxError(code, text('commandErrors.useDataDir', { message }), { details, cause: thrown })
+    const { code, fullText, details } = thrown
+    throw new SandboxError(code, [fullText, 'Use --data-dir DIR.'], { details, cause: thrown })
   }
 }
 
@@ -303,11 +303,13 @@ function rejectWhenAllNodesEnd(host: ClusterHost, isIntended: () => boolean): Pr
       if (isIntended() || nodes.some(({ state }) => !endedStates.has(state))) return
       const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
       const cause =
-        failed.length === 0
-          ? text('commandErrors.allStopped')
-          : text('commandErrors.nodesFailed', { failed: failed.map(shortNodeName).join(', ') })
+        failed.length === 0 ? 'All were stopped.' : `These nodes failed: ${failed.map(shortNodeName).join(', ')}.`
       reject(
-        new SandboxError('CLUSTER_NOT_READY', text('commandErrors.noNodeRuns', { cause }), { details: { failed } }),
+        new SandboxError(
+          'CLUSTER_NOT_READY',
+          text.inline`No node of the cluster is running any more. ${cause} Start the cluster again.`,
+          { details: { failed } },
+        ),
       )
     }
     host.subscribe(check)
@@ -386,11 +388,14 @@ export function nodeCommand(role: NodeRole): Command {
     async run(options, { output, signal }) {
       options.expectPositionals()
       const file = options.text('config')
-      if (file === undefined) throw usageError(text('commandErrors.missing', { name: '--config' }))
+      if (file === undefined) throw usageError(`${'--config'} is missing.`)
       const env = hostEnv()
       const config = await readNodeConfigFile(env, file)
       if (config.role !== role) {
-        throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.otherRole', { file, role: config.role }))
+        throw new SandboxError(
+          'INVALID_ARGUMENT',
+          `${file} configures a ${config.role}. Use it with the command "${config.role}".`,
+        )
       }
       const printError = (error: SandboxError): void => {
         output.note(formatError(error, options.flag('json')))

@@ -3,7 +3,6 @@ import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, parseUserEngine, type RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
-import { text } from '#locales/app/text'
 import { usageError, type Option, type ParsedOptions } from '../options'
 
 /** The option `--exec`, which names an engine that is an executable. */
@@ -32,7 +31,7 @@ export function readRawEngineOption(options: ParsedOptions): string {
   const command = options.text(execOption.name)
   const engine = command === undefined ? options.text('engine') : `${EXECUTABLE_PREFIX}${command}`
   if (engine !== undefined) return engine
-  throw usageError(text('commandErrors.missing', { name: '--engine' }), text('commandErrors.nameEngine'))
+  throw usageError(`${'--engine'} is missing.`, 'Name the engine: --engine ./my-engine.ts, or --exec ./my-engine.')
 }
 
 /**
@@ -46,8 +45,8 @@ export function parseRawEngine(given: string, settings: readonly string[]): RawE
   // A misspelt name must not become a path.
   if (!given.startsWith(EXECUTABLE_PREFIX) && !/[/\\.]/.test(given)) {
     throw usageError(
-      text('commandErrors.noEngine', { given }),
-      text('commandErrors.noEngineAdvice', { rawEngineNames: rawEngineNames.join(', ') }),
+      `There is no engine "${given}".`,
+      `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.ts.`,
     )
   }
   return { ...parseUserEngine(given), settings: parseEngineSettings(settings) }
@@ -66,10 +65,7 @@ export async function resolveStoreEngine(given: string, settings: readonly strin
     (await disk.status(toDiskPath(resolve(path))).catch(() => undefined))?.kind === 'file'
   if ('module' in engine) {
     if (await isFile(engine.module)) return engine
-    throw usageError(
-      text('commandErrors.noEngineFile', { file: engine.module }),
-      text('commandErrors.noEngineFileAdvice'),
-    )
+    throw usageError(`There is no file ${engine.module}.`, 'Check the path of the engine.')
   }
   const resolvedArguments = engine.command.map(async (argument, index) => {
     const isPath = index === 0 ? /[/\\]/.test(argument) : /[/\\.]/.test(argument) && (await isFile(argument))
@@ -82,7 +78,7 @@ export async function resolveStoreEngine(given: string, settings: readonly strin
 export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
   const option = ['set', 'allow'].find((name) => options.flag(name))
   if (option !== undefined && !engines.some((engine) => typeof engine === 'object')) {
-    throw usageError(text('commandErrors.setNeedsEngine', { option }), text('commandErrors.setNeedsEngineAdvice'))
+    throw usageError(`--${option} needs an engine of your own.`, 'Omit it, or name an engine such as ./my-engine.ts.')
   }
 }
 
@@ -93,7 +89,7 @@ export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyAr
 export function parseEngineSettings(settings: readonly string[]): Readonly<Record<string, string>> {
   const pairs = settings.map((setting) => {
     const equalsIndex = setting.indexOf('=')
-    if (equalsIndex < 1) throw usageError(text('commandErrors.invalidSet', { setting }))
+    if (equalsIndex < 1) throw usageError(`--set is NAME=VALUE, not "${setting}".`)
     return [setting.slice(0, equalsIndex), setting.slice(equalsIndex + 1)]
   })
   return Object.fromEntries(pairs) as Record<string, string>

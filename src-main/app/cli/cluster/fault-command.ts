@@ -12,7 +12,7 @@ import { clusterOptions, type ParsedOptions } from '../options'
 
 /** The `fault` command, which kills, pauses or disconnects nodes of a running local cluster. */
 export const faultCommand: Command = {
-  details: `FAULT has the words of the Lab's files:
+  details: (program) => `FAULT has the words of the Lab's files:
 
   kill NODE      stop NODE       start NODE      restart NODE
   pause NODE     resume NODE
@@ -22,9 +22,9 @@ export const faultCommand: Command = {
   disk NODE slow MS              disk NODE sound
   repair                         ends all faults, and starts the nodes that are down
 
-NODE is S1, C1, an id, or "leader of TABLE/KEY", as in "dingo-sandbox fault kill leader of people/ada".
+NODE is S1, C1, an id, or "leader of TABLE/KEY", as in "${program} fault kill leader of people/ada".
 The command returns when the fault has taken effect, and works even while all nodes are down.
-Only for a cluster that your account runs on this machine, in the window or with "dingo-sandbox cluster".`,
+Only for a cluster that your account runs on this machine, in the window or with "${program} cluster".`,
   options: clusterOptions.filter(({ name }) => name === 'coordinators' || name === 'json'),
   async run(options, context) {
     if (options.positionals.length === 0) options.expectPositionals('FAULT')

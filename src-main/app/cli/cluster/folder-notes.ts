@@ -34,7 +34,11 @@ export async function withFolderNotes<Result>(
   const losses = [...folders.skippedRows.map((each) => describeMissingRows(each, names)), ...lostWritesOf(folders)]
   for (const loss of losses) output.note(`FOLDER_ROWS_MISSING: ${printableLine(english(loss))}`)
   for (const { key } of folders.metLocks)
-    output.note(printableLine(english(text('folders.metLock', { key: keyViewOf(key, names).text }))))
+    output.note(
+      printableLine(
+        `The row ${keyViewOf(key, names).text} has its value from before a transaction that may have committed.`,
+      ),
+    )
   if (!folders.hasCoordinator) output.note(english(text('folders.otherPartitions')))
   const isAnswer = result === exitStatus.ok || result === exitStatus.notFound
   return losses.length + folders.metLocks.length > 0 && isAnswer ? (exitStatus.incomplete as Result) : result

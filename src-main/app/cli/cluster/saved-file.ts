@@ -1,5 +1,4 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
 import type { OpenedSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import type { CommandContext } from '../command'
 
@@ -17,6 +16,6 @@ export async function openSavedFile(
     return openSavedCluster(bytes, context.env)
   } catch (thrown) {
     const { code, message, details } = SandboxError.from(thrown)
-    throw new SandboxError(code, text('commandErrors.inFile', { file, message }), { details, cause: thrown })
+    throw new SandboxError(code, `${file}: ${message}`, { details, cause: thrown })
   }
 }

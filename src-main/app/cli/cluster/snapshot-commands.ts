@@ -3,7 +3,6 @@ import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
-import { text } from '#locales/app/text'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { compareClusters, type ClusterDifference } from '#tools/inspection/saved-cluster/compare-clusters'
 import { MAX_KEYS_PER_REGION } from '#tools/inspection/saved-cluster/file-limit'
@@ -30,7 +29,8 @@ If --keys reaches the end of a region in DingoDB, its replicas are compared as i
   acceptsDash: true,
   async run(options, context) {
     const [file = ''] = options.expectPositionals('FILE')
-    if (file === '-' && options.flag('json')) throw usageError(text('commandErrors.dashWithJson'))
+    if (file === '-' && options.flag('json'))
+      throw usageError('The file and the result of --json cannot both go to standard output.')
     const keysPerRegion = options.wholeNumber('keys', 1, MAX_KEYS_PER_REGION) ?? 0
     const { bytes, missing, check, nodes } = await withClient(context, options, 'reads', async (client, { reader }) => {
       const nodeNames = reader.nodeNames

@@ -24,7 +24,7 @@ export const statusCommand: Command = {
     options.expectPositionals()
     return withDiagnosticClient(context, options, 'reads', async (client, { reader }) => {
       const { status, named } = await readStatus(client, reader, context)
-      await printResult(context, options, status, (width) => formatStatus(status, named, width))
+      await printResult(context, options, status, (width) => formatStatus(status, named, context.program, width))
       return client.outage !== undefined && namesCoordinators(client.outage) ? exitStatus.failed : exitStatus.ok
     }).catch(async (thrown: unknown) => {
       const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
@@ -155,6 +155,7 @@ function countBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): R
 function formatStatus(
   { coordinators, stores, regions, blockedJobs, folders }: ClusterStatus,
   displayNames: StatusResult['named'],
+  program: string,
   width: number | undefined,
 ): string {
   const { findings, nodes } = displayNames
@@ -197,7 +198,7 @@ function formatStatus(
     ...storeTables,
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${regions.withoutLeader} without a leader, ${regions.degraded} degraded`,
-    ...(blockedJobs ?? []).map((job) => describeBlockedJob(job, nodes)),
+    ...(blockedJobs ?? []).map((job) => describeBlockedJob(job, nodes, program)),
     ...(findings.some(({ problem }) => problem === 'stores-alone') ? [] : [QUICK_CHECK_NOTE]),
   ].join('\n')
 }

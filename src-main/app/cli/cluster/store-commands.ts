@@ -7,11 +7,11 @@ import { withClient } from '../connection'
 import { usageError, writingOptions } from '../options'
 import { refuseUnusedSettings, resolveStoreEngine } from './engine-option'
 
-const LOCAL_ONLY_NOTE =
-  'Only for a cluster that this program runs on this machine, in the window or with "dingo-sandbox cluster".'
+const localOnlyNote = (program: string): string =>
+  `Only for a cluster that this program runs on this machine, in the window or with "${program} cluster".`
 
 const addCommand: Command = {
-  details: `${LOCAL_ONLY_NOTE} New regions can use the store at once. If the
+  details: (program) => `${localOnlyNote(program)} New regions can use the store at once. If the
 schedulers are on, existing replicas move there, one after the other.
 ENGINE is rocksdb, level, memory, the path of your module, or "exec:COMMAND". Your own engine runs in a child process, with
 your permissions, in the working directory of the cluster. If it does not open, no store is added.`,
@@ -46,7 +46,7 @@ To give it one now, choose a region from "region list": ${context.program} regio
 }
 
 const removeCommand: Command = {
-  details: `STORE is a name or an id, such as S4, store-4 or 20004. ${LOCAL_ONLY_NOTE}
+  details: (program) => `STORE is a name or an id, such as S4, store-4 or 20004. ${localOnlyNote(program)}
 A store with replicas is not removed: use "drain" first. With --force, its replicas are lost.
 Regions with a majority of their replicas on other stores keep working.`,
   options: [{ name: 'force', help: 'remove it even if regions have replicas there' }, ...writingOptions],
@@ -70,10 +70,14 @@ export const explainUnknownStore =
   (storeId: number) =>
   (thrown: unknown): never => {
     if (!SandboxError.is(thrown, 'NODE_NOT_FOUND')) throw thrown
-    throw new SandboxError('NODE_NOT_FOUND', text('commandErrors.noStore', { storeId: text.node(storeId) }), {
-      details: thrown.details,
-      cause: thrown,
-    })
+    throw new SandboxError(
+      'NODE_NOT_FOUND',
+      [text('regionErrors.noStore', { store: text.node(storeId) }), 'See "status" for its stores.'],
+      {
+        details: thrown.details,
+        cause: thrown,
+      },
+    )
   }
 
 /**
@@ -83,5 +87,5 @@ export const explainUnknownStore =
 export function parseStore(given: string): number {
   const storeId = /^c/i.test(given) ? undefined : parseNodeName(given)
   if (storeId !== undefined) return storeId
-  throw usageError(text('commandErrors.invalidStore', { given }), text('commandErrors.invalidStoreAdvice'))
+  throw usageError(`"${given}" is not a store.`, 'Write its name or id, such as S4 or 20004; see "status".')
 }

@@ -64,7 +64,10 @@ Earlier states are listed newest first. The status "from the log" means that the
 function storeIdAt(address: string, stores: readonly Store[]): number {
   const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === address)
   if (store !== undefined) return store.id
-  throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noStoreAt', { address: printableLine(address) }))
+  throw new SandboxError(
+    'CLIENT_NOT_FOUND',
+    `No known store announces the address ${printableLine(address)}. See "status" for the stores.`,
+  )
 }
 
 const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.subject(store.id)

@@ -1,4 +1,3 @@
-import { text } from '#locales/app/text'
 import { COMPLETE_COMMAND, exitStatus, type Command } from '../command'
 import { usageError } from '../options'
 
@@ -95,9 +94,8 @@ Tables, regions, stores and keys come from the cluster named on the command line
     const name = shellArgument ?? /(\w+)(?:\.exe)?$/.exec(environment['SHELL'] ?? '')?.[1]
     const shell = shells.find((each) => each.name === name)
     if (shell === undefined) {
-      const problem =
-        name === undefined ? text('commandErrors.unknownShell') : text('commandErrors.noCompletion', { name })
-      throw usageError(problem, text('commandErrors.noCompletionAdvice', { program }))
+      const problem = name === undefined ? 'Your shell could not be detected.' : `There is no completion for "${name}".`
+      throw usageError(problem, `Name bash, zsh or fish, as in "${program} completion bash".`)
     }
     // The instructions come last, where they stay on the screen.
     await output.write(`${shell.script}

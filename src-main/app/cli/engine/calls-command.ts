@@ -1,7 +1,8 @@
 import { hexToBytes } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { english, text } from '#locales/app/text'
+import { english } from '#locales/app/text'
+import { render } from '#locales/text'
 import type { KeyCall } from '#tools/inspection/engines/key-call-search'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
 import { writeWhole } from '../../files/file-writer'
@@ -33,7 +34,7 @@ A store records its calls if its engine differs from that of the cluster, or wit
     const nodeId = parseStore(store)
     const key = hexToBytes(hex)
     if (key === undefined || key.length === 0)
-      throw usageError(text('commandErrors.invalidHexKey', { hex }), text('commandErrors.invalidHexKeyAdvice'))
+      throw usageError(`"${hex}" is not a key in hex.`, 'Copy it from "region compare --rows".')
     const columnFamily = options.text('column-family') ?? 'default'
     return withClient(context, options, 'reads', async (_client, { reader }) => {
       context.output.progress('Searching the recorded calls')
@@ -42,7 +43,13 @@ A store records its calls if its engine differs from that of the cluster, or wit
       if (savedAs !== undefined)
         await writeWhole(await context.openWriter(savedAs), [new TextEncoder().encode(replayText())])
       const values = view.values.map((value) => value && english(value))
-      const result = { ...view, values, headline: english(view.headline), notes: view.notes.map(english), savedAs }
+      const result = {
+        ...view,
+        values,
+        headline: english(view.headline),
+        notes: view.notes.map((note) => render(note, { program: context.program })),
+        savedAs,
+      }
       const nextStep =
         savedAs === undefined
           ? 'To repeat them on your engine, add: --save calls.ops'

@@ -73,7 +73,7 @@ export const engineCommand = (command: Command): Command => ({
       return await command.run(options, { ...context, output })
     } catch (thrown) {
       if (SandboxError.is(thrown, 'CANCELLED') || isOutputClosed(thrown)) throw thrown
-      output.note(formatError(thrown, options.flag('json')))
+      output.note(formatError(thrown, options.flag('json'), context.program))
       return isLoadError(thrown) ? LOAD_FAILURE_STATUS : exitStatus.usage
     }
   },

@@ -1,7 +1,7 @@
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { english, text } from '#locales/app/text'
+import { english } from '#locales/app/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { checkWordCount, fileSystemOf, replayFileTask, hasOperations, readFoundBy } from '#tools/workbench/finding-file'
 import type { EngineTask } from '#tools/workbench/process/engine-job'
@@ -83,7 +83,7 @@ async function planReplay(options: ParsedOptions, context: CommandContext) {
   options.refuseTogether('wait', ['json'])
   const waits = options.flag('wait')
   const isOwn = typeof engine.spec !== 'string'
-  if (waits && !isOwn) throw usageError(text('commandErrors.waitNeedsEngine', { name }))
+  if (waits && !isOwn) throw usageError(`--wait needs an engine of your own, not ${name}.`)
   const fileText = exactTextOfFile(await context.readFile(file, 'operations'))
   checkWordCount(fileText)
   const found = readFoundBy(fileText)
@@ -99,7 +99,7 @@ async function planReplay(options: ParsedOptions, context: CommandContext) {
 
 function checkTestHasRun(file: string, { findings, checks, skipped, gaps = [] }: RunResult): void {
   if (skipped === undefined && checks + findings.length + gaps.length > 0) return
-  throw usageError(text('commandErrors.notRepeatable', { file, reason: skipped ?? text('commandErrors.noSuchTest') }))
+  throw usageError(`${file} cannot be repeated: ${skipped ?? 'this version of the program has no such test'}.`)
 }
 
 function describeReplay(context: CommandContext, plan: ReplayPlan, result: RunResult): string {

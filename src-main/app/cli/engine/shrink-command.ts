@@ -22,10 +22,10 @@ import { explainedFindingFile, formatFinding, saveFinding } from './findings'
 /** The `engine shrink` command, which minimizes a list of operations that shows a defect. */
 export const shrinkCommand: Command = {
   ...engineCommand({
-    details:
+    details: (program) =>
       'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
       'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
-      `"dingo-sandbox engine shrink long.ops --engine ./my-engine.ts > short.ops". ${ENGINE_ARGUMENT_HELP}`,
+      `"${program} engine shrink long.ops --engine ./my-engine.ts > short.ops". ${ENGINE_ARGUMENT_HELP}`,
     options: [
       { name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' },
       execOption,
@@ -41,22 +41,21 @@ export const shrinkCommand: Command = {
       checkWordCount(fileText)
       const operationCount = countOperations(fileText)
       if (!hasOperations(fileText))
-        throw usageError(text('commandErrors.nothingToShrink', { file }), text('commandErrors.nothingToShrinkAdvice'))
+        throw usageError(`${file} has no operations to shorten.`, 'Repeat it with "engine replay".')
       const run = readFoundBy(fileText)?.run ?? 'differential'
       const { shortestFinding, result } = await shrink(context, engine, run, fileText)
       const { output } = context
       output.progress(undefined)
-      if (result?.skipped !== undefined)
-        throw usageError(text('commandErrors.notRepeatable', { file, reason: result.skipped }))
+      if (result?.skipped !== undefined) throw usageError(text.inline`${file} cannot be repeated: ${result.skipped}.`)
       const other = result?.findings.find(({ shortened }) => shortened === undefined)
       if (shortestFinding === undefined) {
         const attempts = attemptsToReproduce(readFoundBy(fileText) && readFailureRate(fileText))
         if (other === undefined)
           throw usageError(
-            text('commandErrors.noDefect', { file, count: attempts.toLocaleString('en') }),
-            text('commandErrors.noDefectAdvice'),
+            `${file} shows no defect of this engine in ${pluralize(attempts, 'attempt')}.`,
+            'The defect may already be fixed.',
           )
-        throw usageError(text('commandErrors.notShrinkable', { file, title: other.title }))
+        throw usageError(text.inline`${file} cannot be shortened: ${other.title}.`)
       }
       if (result === undefined) output.note('Interrupted. This is the shortest list so far.')
       if (other !== undefined) output.note(`Another defect ended the search early: ${english(other.title)}`)

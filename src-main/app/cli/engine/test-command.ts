@@ -3,8 +3,7 @@ import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
 import { codeFilesOf } from '#database/cluster/engines/user-engine'
 import { describeLackingSteps, stepsThatClusterLacks } from '#database/raw-engines/common/capability-names'
-import { english, text } from '#locales/app/text'
-import type { Text } from '#locales/text'
+import { english } from '#locales/app/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { describeNeverRan, type CodePlace } from '#tools/workbench/common/never-ran'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
@@ -96,7 +95,7 @@ export const testCommand: Command = engineCommand({
     options.refuseTogether('seed', ['first-seed'])
     const timeMs = readTimeLimitMs(options)
     if (seed !== undefined && timeMs !== undefined) {
-      throw usageError(text('commandErrors.timeWithSeed'), text('commandErrors.timeWithSeedAdvice'))
+      throw usageError('--time has no effect on a single seed.', 'Omit --time or --seed.')
     }
     const fileSystem = options.choice('file-system', fileSystems)
     const runner = new ConsoleTestRunner(context, {
@@ -111,7 +110,7 @@ export const testCommand: Command = engineCommand({
     })
     const test = (signal?: AbortSignal) => runner.run(signal)
     if (!options.flag('watch')) return test()
-    if (typeof engine.spec === 'string') throw usageError(text('commandErrors.watchNeedsEngine', { spec: engine.spec }))
+    if (typeof engine.spec === 'string') throw usageError(`--watch needs an engine of your own, not ${engine.spec}.`)
     await watchAndTest(context, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
     return exitStatus.ok
   },
@@ -122,15 +121,11 @@ function readSelectedRuns(options: ParsedOptions): readonly RunName[] {
     const optionValue = options.text(option)
     const names = optionValue === undefined ? undefined : splitList(optionValue)
     const unknown = names?.find((name) => !runNames.some((run) => run === name))
-    if (unknown !== undefined)
-      throw usageError(
-        text('commandErrors.noRun', { unknown }),
-        text('commandErrors.noRunAdvice', { runNames: runNames.join(', ') }),
-      )
+    if (unknown !== undefined) throw usageError(`There is no run "${unknown}".`, `Use some of: ${runNames.join(', ')}.`)
     return names
   })
   const runs = runNames.filter((run) => only?.includes(run) !== false && skip?.includes(run) !== true)
-  if (runs.length === 0) throw usageError(text('commandErrors.noRunLeft'), text('commandErrors.noRunLeftAdvice'))
+  if (runs.length === 0) throw usageError('No run is left to test.', 'Change --only or --skip.')
   return runs
 }
 
@@ -182,14 +177,11 @@ class ConsoleTestRunner {
     return incompleteRuns(results).length > 0 ? exitStatus.incomplete : exitStatus.ok
   }
 
-  #interruptedText(): Text {
+  #interruptedText(): string {
     const { runs } = this.#options
     const unfinishedRuns = runs.filter((run) => !this.#endedRuns.has(run))
-    return text('commandErrors.testInterrupted', {
-      done: runs.length - unfinishedRuns.length,
-      count: runs.length,
-      runs: unfinishedRuns.join(', '),
-    })
+    const done = `${runs.length - unfinishedRuns.length} of ${pluralize(runs.length, 'run')}`
+    return `The test was interrupted after ${done}. Not finished: ${unfinishedRuns.join(', ')}.`
   }
 
   #save(run: RunName, finding: Finding): Promise<SavedFinding> {

@@ -6,7 +6,7 @@ import { isLoadError } from './engine-command'
 
 /** Runs `test` now and whenever the code changes, until the user interrupts. Either event aborts the test's signal. */
 export async function watchAndTest(
-  { output, signal, watchCode }: CommandContext,
+  { output, signal, watchCode, program }: CommandContext,
   watchOptions: { readonly files: readonly string[]; readonly json: boolean },
   test: (changeSignal: AbortSignal) => Promise<unknown>,
 ): Promise<void> {
@@ -24,7 +24,7 @@ export async function watchAndTest(
         await test(stopController.signal)
       } catch (thrown) {
         // Keep watching after a load error, because the next change may fix it.
-        if (isLoadError(thrown)) output.note(formatError(thrown, watchOptions.json))
+        if (isLoadError(thrown)) output.note(formatError(thrown, watchOptions.json, program))
         else if (!SandboxError.is(thrown, 'CANCELLED')) throw thrown
       }
       if (!signal.aborted && !changeSignal.aborted) {

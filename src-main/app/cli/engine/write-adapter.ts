@@ -1,7 +1,6 @@
 import { join, normalize } from 'node:path'
 import { executableName, pythonCommand } from '#base/strings/platform'
 import { shellQuote } from '#base/strings/shell-words'
-import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError } from '../options'
 import { buildAndTestCommands, createWithProtocol, protocolFiles, type EngineBuildCommands } from './write-example'
@@ -59,8 +58,8 @@ export async function writeAdapter(
   const adapter = adapters().get(id)
   if (adapter === undefined) {
     throw usageError(
-      text('commandErrors.noAdapter', { name }),
-      text('commandErrors.noAdapterAdvice', { adapterNames: adapterNames.join(', ') }),
+      `There is no adapter for "${name}".`,
+      `Use ${adapterNames.join(', ')}, or write one: start with "engine new my-engine.rs", or .go, .py or .cpp.`,
     )
   }
   const files = new Map<string, Uint8Array>()
@@ -85,5 +84,8 @@ async function findSolution(context: CommandContext, folder: string): Promise<st
   for (const crate of [join(folder, 'mini-lsm-starter'), normalize(folder)]) {
     if ((await context.listFolder(join(crate, 'src'))).includes('lsm_storage.rs')) return crate
   }
-  throw usageError(text('commandErrors.noMiniLsm', { folder }), text('commandErrors.noMiniLsmAdvice'))
+  throw usageError(
+    `The folder "${folder}" contains no solution of mini-lsm.`,
+    'Pass the course folder, which contains mini-lsm-starter.',
+  )
 }

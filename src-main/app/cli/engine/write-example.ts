@@ -73,7 +73,7 @@ export const exampleExtensions = [...moduleExtensions, ...Object.keys(languages)
 export async function writeExample(context: CommandContext, file: string): Promise<readonly string[]> {
   const extension = extname(file)
   if (!exampleExtensions.includes(extension))
-    throw usageError(text('commandErrors.wrongExtension', { file, exampleExtensions: exampleExtensions.join(', ') }))
+    throw usageError(`"${file}" must end with ${exampleExtensions.join(', ')}.`)
   if (isTypeScript(file)) {
     const engine = await createTypedExample(
       context,
@@ -98,7 +98,7 @@ export async function writeExample(context: CommandContext, file: string): Promi
   }
 
   if (protocolFiles(language.protocol).includes(basename(file).toLowerCase()))
-    throw usageError(text('commandErrors.protocolFileName', { file: basename(file) }), text('operations.otherName'))
+    throw usageError(`${basename(file)} is the name of the protocol file.`, text('operations.otherName'))
   await createWithProtocol(context, dirname(file), new Map([[basename(file), example]]), language.protocol)
   const folder = /[/\\]/.test(file) ? file.slice(0, -basename(file).length) : './'
   const commands = language.commands({
@@ -139,18 +139,14 @@ export async function createWithProtocol(
 ): Promise<void> {
   const existingNames = await context.listFolder(folder)
   const taken = existingNames.find((name) => files.has(name))
-  if (taken !== undefined)
-    throw usageError(
-      text('commandErrors.fileExists', { file: join(folder, taken) }),
-      text('commandErrors.otherNameOrFolder'),
-    )
+  if (taken !== undefined) throw usageError(`${join(folder, taken)} exists already.`, 'Choose another name or folder.')
   const missing = new Map<string, Uint8Array>()
   for (const name of protocolFiles(protocolName)) {
     const path = join(folder, name)
     const protocol = await context.readExampleEngine(name)
     if (!existingNames.includes(name)) missing.set(name, protocol)
     else if (Buffer.compare(await context.readFile(path, 'code'), protocol) !== 0)
-      throw usageError(text('commandErrors.otherContent', { path }), text('commandErrors.otherFolder'))
+      throw usageError(`${path} exists already, with other content.`, 'Choose another folder.')
   }
   for (const [name, bytes] of [...missing, ...files]) await createExample(context, join(folder, name), bytes)
 }
@@ -181,7 +177,7 @@ export async function createExample(context: CommandContext, file: string, bytes
     await context.createFile(file, bytes)
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
-    throw usageError(text('commandErrors.fileExists', { file }), text('operations.otherName'))
+    throw usageError(`${file} exists already.`, text('operations.otherName'))
   }
   return /[/\\]/.test(file) ? file : `./${file}`
 }
@@ -197,12 +193,12 @@ async function createTypedExample(
   typesFile: string,
 ): Promise<string> {
   if (/\.d\.m?ts$/i.test(file))
-    throw usageError(text('commandErrors.typesFileName', { file: basename(file) }), text('operations.otherName'))
+    throw usageError(`${basename(file)} is a name for types, not for code.`, text('operations.otherName'))
   const typesPath = join(dirname(file), typesFile)
   const types = await context.readExampleEngine(typesFile)
   const hasTypes = (await context.listFolder(dirname(file))).includes(typesFile)
   if (hasTypes && Buffer.compare(await context.readFile(typesPath, 'code'), types) !== 0)
-    throw usageError(text('commandErrors.otherContent', { path: typesPath }), text('commandErrors.removeTypes'))
+    throw usageError(`${typesPath} exists already, with other content.`, 'Remove it to get the types of this version.')
   const engineFile = await createExample(context, file, example)
   if (!hasTypes) await createExample(context, typesPath, types)
   return engineFile
@@ -216,8 +212,7 @@ async function createTypedExample(
  */
 export async function writeUpperExample(context: CommandContext, file: string): Promise<readonly string[]> {
   const extension = extname(file)
-  if (!moduleExtensions.includes(extension))
-    throw usageError(text('commandErrors.wrongExtension', { file, exampleExtensions: moduleExtensions.join(', ') }))
+  if (!moduleExtensions.includes(extension)) throw usageError(`"${file}" must end with ${moduleExtensions.join(', ')}.`)
   const name = isAddedEngineName(basename(file, extension)) ? basename(file, extension) : UPPER_TEMPLATE
   const templateFile = `${UPPER_TEMPLATE}${isTypeScript(file) ? '.ts' : '.mjs'}`
   const template = new TextDecoder().decode(await context.readExampleEngine(templateFile))

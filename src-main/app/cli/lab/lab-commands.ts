@@ -4,8 +4,7 @@ import { coveragePoints } from '#base/coverage-points'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { ownNodeNames } from '#database/model/node-names'
-import { text } from '#locales/app/text'
-import { mapParameters, plainParameter, type Text } from '#locales/text'
+import { mapParameters, plainParameter } from '#locales/text'
 import { isLabLink, parseLinkAddress, parseLabLink, runNotInLinkError } from '#tools/lab/common/links'
 import { storyLines } from '#tools/lab/story-lines'
 import { addCoverage, formatCoverage, noCoverage, type Coverage } from '#tools/simulation/cluster/coverage'
@@ -82,10 +81,10 @@ const runCommand: Command = {
 }
 
 const searchCommand: Command = {
-  details:
+  details: (program) =>
     'Each seed draws a cluster, its load and its faults. The search uses all processors. It stops at the first violation, prints ' +
     'that run, and ends with status 1. If no check fails, it prints no run. To see a violation, plant a bug: ' +
-    '"dingo-sandbox lab search --bug double-writes > run.lab". Then "lab shrink" shortens the run, and "lab open" shows it.',
+    `"${program} lab search --bug double-writes > run.lab". Then "lab shrink" shortens the run, and "lab open" shows it.`,
   options: [
     { name: 'seeds', placeholder: 'N', help: `how many seeds to try (default: ${DEFAULT_SEEDS})` },
     { name: 'seed', placeholder: 'S', help: 'the first seed (default: 1)' },
@@ -140,9 +139,9 @@ const searchCommand: Command = {
 
 const shrinkCommand: Command = {
   acceptsDash: true,
-  details:
+  details: (program) =>
     'Uses all processors. There is no time limit, and its attempts have no event limit. Interrupt it to get the shortest run so far: ' +
-    '"dingo-sandbox lab shrink run.lab > short.lab".',
+    `"${program} lab shrink run.lab > short.lab".`,
   options: [{ ...limitOption, help: `give up if the given run has more events (default: ${EVENTS_WITHOUT_CONSENT})` }],
   async run(options, context) {
     const originalRun = await readRun(options, context)
@@ -192,7 +191,7 @@ function withLabExitStatus(command: Command): Command {
         const status = exitStatusOf(thrown)
         if (status !== exitStatus.failed) throw thrown
         // Scripts take status 1 for a failed check, so other errors must not return it.
-        context.output.note(formatError(thrown, options.flag('json')))
+        context.output.note(formatError(thrown, options.flag('json'), context.program))
         return exitStatus.usage
       }
     },
@@ -207,18 +206,15 @@ export const labCommands = {
   shrink: withLabExitStatus(shrinkCommand),
 }
 
-function describeInterruption(hasFailedBySeed: ReadonlyMap<number, boolean>, firstSeed: number, seeds: number): Text {
-  const progressText = text('commandErrors.searchInterrupted', {
-    done: hasFailedBySeed.size,
-    count: seeds.toLocaleString('en'),
-  })
+function describeInterruption(hasFailedBySeed: ReadonlyMap<number, boolean>, firstSeed: number, seeds: number): string {
+  const progressText = `The search was interrupted after ${hasFailedBySeed.size} of ${pluralize(seeds, 'seed')}.`
   if (hasFailedBySeed.size === 0) return progressText
   const [failedSeed] = [...hasFailedBySeed].find(([, hasFailed]) => hasFailed) ?? []
-  if (failedSeed !== undefined) return text('commandErrors.seedFailed', { progressText, failedSeed })
+  if (failedSeed !== undefined) return `${progressText} A check failed: to get that run, use --seed ${failedSeed}.`
   // Threads finish their seeds in any order.
   let nextSeed = firstSeed
   while (hasFailedBySeed.has(nextSeed)) nextSeed += 1
-  return text('commandErrors.noSeedFailed', { progressText, nextSeed })
+  return `${progressText} No check failed in them. To continue, use --seed ${nextSeed}.`
 }
 
 function describeCoverage(coverage: Coverage): string {
@@ -232,8 +228,8 @@ function limitsOf(options: ParsedOptions, { signal }: CommandContext): ReplayOpt
   const onTurn = (event: number) => {
     if (event < maxEvents) return
     throw usageError(
-      text('commandErrors.tooManyEvents', { event }),
-      text('commandErrors.tooManyEventsAdvice', { maxEvents: 10 * maxEvents }),
+      `The run has not ended after ${event} events.`,
+      `To simulate more, repeat the command with --max-events ${10 * maxEvents}.`,
     )
   }
   return { signal, onTurn }

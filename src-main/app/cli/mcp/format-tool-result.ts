@@ -1,8 +1,9 @@
 import type { ErrorCode } from '#base/errors/error-codes'
-import { SandboxError } from '#base/errors/sandbox-error'
+import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { outageOf } from '#database/client/common/coordinator-outage'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
+import { hiddenKeys, type Rendering } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { LINK_SCHEME } from '#tools/lab/common/links'
 import { isUsageError } from '../options'
@@ -60,17 +61,20 @@ const UNAUTHENTICATED_MESSAGE =
   'Only the account that runs the node may ask this, on the same machine. ' +
   'If the user sets XDG_CONFIG_HOME, the assistant must pass that variable to this server.'
 
-/** Formats a cluster's error. Its message can quote a key, so without `--rows` most errors show only their code. */
-export function formatClusterError(thrown: unknown, showsRows: boolean): string {
+/**
+ * Formats a cluster's error. Without `--rows`, most errors show only their code: they can quote the message of another
+ * program or an engine, in which keys cannot be recognised.
+ */
+export function formatClusterError(thrown: unknown, showsRows: boolean, rendering: Rendering = {}): string {
   const error = SandboxError.from(thrown)
-  const { code, message, details } = error
+  const { code, details } = error
   if (code === 'RPC_UNAUTHENTICATED') return `${code}: ${UNAUTHENTICATED_MESSAGE}`
   const isFileError = /^(?:DISK|SAVED_CLUSTER)_/.test(code)
   const isLeaderError = code === 'RPC_UNAVAILABLE' && ('leader' in details || 'isLeaderless' in details)
   const isCoordinatorError = outageOf(error) !== undefined || isLeaderError
   // The usage errors of tools quote their arguments and names, but no rows.
   if (showsRows || isUsageError(error) || isFileError || isCoordinatorError || keylessCodes.has(code))
-    return `${code}: ${sanitizeLine(message)}`
+    return `${code}: ${sanitizeLine(errorMessage(error, { ...rendering, ...(!showsRows && hiddenKeys) }))}`
   const errno = errnoOf(error)
   return `${code}${errno === undefined ? '' : ` ${Errno[errno]}`} (its message is hidden without --rows)`
 }

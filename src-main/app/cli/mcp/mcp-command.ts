@@ -1,6 +1,5 @@
 import { WEBSITE_URL } from '#app/browser/common/website'
 import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
-import { text } from '#locales/app/text'
 import { refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, type Command } from '../command'
 import { allowOption, parseNamedEngine, setOption } from '../engine/engine-command'
@@ -59,6 +58,6 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
 function websiteOf(options: ParsedOptions): string | undefined {
   const url = options.text('website')
   if (url === undefined) return WEBSITE_URL
-  if (!/^https?:\/\/\S+$/.test(url)) throw usageError(text('commandErrors.invalidWebsite', { url }))
+  if (!/^https?:\/\/\S+$/.test(url)) throw usageError(`--website must begin with https:// or http://, but is "${url}".`)
   return url.replace(/#.*/, '')
 }

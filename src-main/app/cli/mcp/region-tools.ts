@@ -8,7 +8,6 @@ import type { NodeNames } from '#database/model/node-names'
 import { isIndexConcern } from '#database/model/region-choices'
 import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
-import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { examineRegion, quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/diagnosis/examine'
 import { readLogPage, type RaftLogEntryView } from '#tools/inspection/regions/raft-log'
@@ -201,7 +200,7 @@ async function nodeAndTableLines(
 async function readDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
   const { regions } = await reader.maps()
   if (regions.some(({ entry }) => entry.id === regionId)) return readRegionDetail(reader, regionId)
-  throw usageError(text('commandErrors.unlistedRegion', { regionId }), text('commandErrors.unlistedRegionAdvice'))
+  throw usageError(`The coordinators have no region ${regionId}.`, 'The overview tool lists the ids.')
 }
 
 /** Returns the word for a region's nodes: `store`, `index node` or `document node`. */
@@ -293,7 +292,7 @@ function replicaProblem(
 ): string | undefined {
   const store = nodes.subject(storeId)
   if (error !== undefined) {
-    return `${store} gave no answer: ${formatClusterError(SandboxError.deserialize({ ...error, message: nodes.messageOf(error) }), showsRows)}`
+    return `${store} gave no answer: ${formatClusterError(SandboxError.deserialize(error), showsRows, { nodes })}`
   }
   if (fields === undefined) return `${store} does not have its replica.`
   const committedIndex = maxOf(replicas.map((replica) => replica.raft?.committedIndex ?? 0))
@@ -347,9 +346,9 @@ export const regionLogTool = ({ options, showsRows }: McpSettings) =>
           if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
           throw usageError(
             !reader.capabilities.live && !reader.folders
-              ? text('commandErrors.noSavedEntries')
-              : text('commandErrors.hiddenEntries'),
-            text('commandErrors.seeLogPositions'),
+              ? 'This saved cluster has no log entries.'
+              : 'DingoDB stores do not expose their log entries.',
+            'The compare_replicas tool shows the log positions.',
           )
         })
         const { firstIndex, lastIndex, committedIndex, appliedIndex } = page
@@ -377,7 +376,7 @@ export const regionLogTool = ({ options, showsRows }: McpSettings) =>
  */
 function replicaWithLog({ row, replicas }: RegionDetail, wantedStoreId: number | undefined, nodes: NodeNames) {
   const name = `region ${row.regionId}`
-  if (!row.hasRaft) throw usageError(text('commandErrors.noLog', { name }), text('commandErrors.noLogAdvice'))
+  if (!row.hasRaft) throw usageError(`There is no log, because ${name} does not use Raft.`, 'Choose another region.')
   const reachableReplicas = replicas.flatMap(({ storeId, raft }) => (raft === undefined ? [] : { storeId, raft }))
   const replica =
     wantedStoreId === undefined
@@ -386,7 +385,7 @@ function replicaWithLog({ row, replicas }: RegionDetail, wantedStoreId: number |
   if (replica !== undefined) return replica
   const reachableStores = reachableReplicas.map(({ storeId }) => nodes.short(storeId)).join(', ')
   throw usageError(
-    text('commandErrors.silentReplica', { name }),
-    text('commandErrors.silentReplicaAdvice', { reachableStores: reachableStores || text('commandErrors.none') }),
+    `The replica of ${name} does not answer, or does not exist.`,
+    `Stores that answer: ${reachableStores || 'none'}.`,
   )
 }

@@ -6,7 +6,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { checkInputSize } from '#base/input-limits'
 import { Semaphore } from '#base/queues'
 import { program } from '#database/cluster/program'
-import { withProgramName } from '../../session/common/program-name'
 import { formatError, type CommandContext, type Output } from '../command'
 import { doctorTool } from './doctor-tool'
 import { engineTool } from './engine-tool'
@@ -46,7 +45,9 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
     transport: new StdioServerTransport(input, output),
     onerror: (error) => commandContext.output.note(formatError(error, false)),
   })
-  commandContext.output.note('Waiting for an assistant on standard input. To set one up, see: dingo-sandbox mcp --help')
+  commandContext.output.note(
+    `Waiting for an assistant on standard input. To set one up, see: ${commandContext.program} mcp --help`,
+  )
   lastHourPoller.start()
   await new Promise((resolve) => input.once('close', resolve))
   shutdown.abort()
@@ -127,9 +128,8 @@ class ToolRunner {
       note: (line) => printed.push(line),
       progress: (line) => reportProgress((activity = line ?? activity)),
     }
-    const contentOf = (result: ToolResult) => [
-      { type: 'text' as const, text: withProgramName(formatToolResult(source, result), this.#commandContext.program) },
-    ]
+    const contentOf = (result: ToolResult) => [{ type: 'text' as const, text: formatToolResult(source, result) }]
+    const { program: programName } = this.#commandContext
     try {
       const { lines, next } = await (source === 'cluster' ? this.#clusterCalls : this.#searches).run(() =>
         withTimeLimit(
@@ -147,11 +147,11 @@ class ToolRunner {
       const line = SandboxError.is(thrown, 'CANCELLED')
         ? `There was no result within the time limit of ${limitSeconds} s.`
         : source === 'cluster'
-          ? formatClusterError(thrown, this.#settings.showsRows)
-          : formatError(thrown, false)
+          ? formatClusterError(thrown, this.#settings.showsRows, { program: programName })
+          : formatError(thrown, false, programName)
       const next = SandboxError.is(thrown, 'COORDINATOR_NOT_REACHED')
         ? [
-            'The user can start a cluster with "dingo-sandbox cluster", or name another one in the options of "dingo-sandbox mcp".',
+            `The user can start a cluster with "${programName} cluster", or name another one in the options of "${programName} mcp".`,
           ]
         : []
       return { isError: true, content: contentOf({ lines: [line], next }) }

@@ -1,12 +1,11 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
 import { formatError, exitStatus, type Output } from '../command'
 
 /** Converts the system error of a failed write to standard output into a SandboxError. */
 export function outputError(cause: NodeJS.ErrnoException): SandboxError {
   const code = cause.code === 'ENOSPC' ? 'DISK_FULL' : 'DISK_IO'
   const details = { isClosed: cause.code === 'EPIPE' || cause.code === 'ECONNRESET' }
-  return new SandboxError(code, text('commandErrors.outputFailed', { message: cause.message }), { details, cause })
+  return new SandboxError(code, `Cannot write to standard output: ${cause.message}.`, { details, cause })
 }
 
 /** Whether the reader of standard output, such as `head`, has closed the pipe. */
@@ -36,7 +35,10 @@ export async function withGuardedOutput(
         if (isOutputClosed(thrown)) return
         output.note(
           formatError(
-            new SandboxError(thrown.code, text('commandErrors.outputLost', { message: thrown.message })),
+            new SandboxError(
+              thrown.code,
+              `${thrown.message} Only the output is lost: the command still does all its work.`,
+            ),
             json,
           ),
         )

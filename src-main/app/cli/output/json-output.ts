@@ -1,11 +1,9 @@
-import { withProgramNameInJson } from '../../session/common/program-name'
 import type { Output } from '../command'
 
 /** Returns the output for `--json`: it prints a note in plain text as `{"note"}`, and no progress. */
-export const jsonOutput = (output: Output, program: string): Output => ({
+export const jsonOutput = (output: Output): Output => ({
   write: (data) => output.write(data),
-  note: (line) =>
-    output.note(withProgramNameInJson(isJsonObject(line) ? line : JSON.stringify({ note: line.trim() }), program)),
+  note: (line) => output.note(isJsonObject(line) ? line : JSON.stringify({ note: line.trim() })),
   progress: () => undefined,
 })
 

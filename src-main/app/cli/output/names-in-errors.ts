@@ -5,6 +5,7 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import { ownNodeNames } from '#database/model/node-names'
 import { keyNameOf, NO_TABLES } from '#tools/inspection/keys/key-view'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import type { CommandContext } from '../command'
 
 /** How long to wait for the names. The command has already failed, perhaps because the coordinators do not answer. */
 const NAME_LOOKUP_TIMEOUT_MS = 1_000
@@ -20,7 +21,7 @@ interface KnownCluster {
 export async function withReadableNames(
   error: SandboxError,
   cluster: KnownCluster,
-  signal: AbortSignal,
+  { signal, program }: Pick<CommandContext, 'signal' | 'program'>,
 ): Promise<SandboxError> {
   const { client, tag = '', tables } = cluster
   const { code, details } = error
@@ -40,6 +41,7 @@ export async function withReadableNames(
     : mentioned.has('nodes') && (await withinTimeout(client.inspection.nodeNames({ signal: lookupSignal })))
   const catalogue = tables !== undefined && mentioned.has('key') && (await withinTimeout(tables.catalogue()))
   const message = errorMessage(error, {
+    program,
     nodes: nodes || undefined,
     key: (key) => keyNameOf(key, catalogue || NO_TABLES),
   })

@@ -3,7 +3,6 @@ import { printableLine } from '#base/strings/visible-text'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
-import { text } from '#locales/app/text'
 import { readStores } from '#tools/inspection/nodes/read-stores'
 import { awaitedStores, jobDetail, missingStores, type JobDetail } from '#tools/inspection/regions/region-jobs'
 import { cancelJob } from '#tools/operations/cancel-job'
@@ -33,7 +32,9 @@ const listCommand: Command = {
           missingStoreIds: reader.folders ? [] : missingStores(job, stores),
         }))
         .sort((left, right) => right.jobId - left.jobId)
-      return printResult(context, options, { jobs }, (width) => formatJobs(jobs, finished, nodeNames, width))
+      return printResult(context, options, { jobs }, (width) =>
+        formatJobs(jobs, finished, nodeNames, context.program, width),
+      )
     })
   },
 }
@@ -50,7 +51,7 @@ DingoDB undoes nothing. If something would be left behind, the command says what
     const [jobIdText = ''] = options.expectPositionals('JOB')
     const jobId = Number(jobIdText)
     if (!/^[1-9]\d*$/.test(jobIdText) || !Number.isSafeInteger(jobId)) {
-      throw usageError(text('commandErrors.invalidJobId', { job: jobIdText }), text('commandErrors.invalidJobIdAdvice'))
+      throw usageError(`"${jobIdText}" is not the id of a job.`, 'Give a whole number above 0; see "jobs".')
     }
     const { signal } = context
     return withClient(context, options, 'writes', async (client) => {
@@ -72,7 +73,11 @@ DingoDB undoes nothing. If something would be left behind, the command says what
 export const jobCommands = { list: listCommand, cancel: cancelCommand }
 
 function unreadableJobsError(cause: unknown): SandboxError {
-  return new SandboxError('RPC_FAILED', text('commandErrors.oldJobs'), { cause })
+  return new SandboxError(
+    'RPC_FAILED',
+    'This cluster runs DingoDB 1.0 or older, and its jobs have another format. Read them with "dingodb_cli GetTaskList".',
+    { cause },
+  )
 }
 
 type ListedJob = JobDetail & Readonly<Record<'awaitedStoreIds' | 'missingStoreIds', readonly number[]>>
@@ -81,6 +86,7 @@ function formatJobs(
   jobs: readonly ListedJob[],
   includesFinished: boolean,
   nodeNames: NodeNames,
+  program: string,
   width: number | undefined,
 ): string {
   if (jobs.length === 0)
@@ -105,7 +111,7 @@ function formatJobs(
       width,
     ),
     ...(blockedJobs.length > 0 ? [''] : []),
-    ...blockedJobs.map((job) => describeBlockedJob(job, nodeNames)),
+    ...blockedJobs.map((job) => describeBlockedJob(job, nodeNames, program)),
   ].join('\n')
 }
 
@@ -113,9 +119,10 @@ function formatJobs(
 export function describeBlockedJob(
   { jobId, name, missingStoreIds }: Pick<ListedJob, 'jobId' | 'name' | 'missingStoreIds'>,
   nodeNames: NodeNames,
+  program: string,
 ) {
   const waitText = `Job ${jobId} waits until ${nodeNames.list(missingStoreIds)} can be reached.`
   // A deletion cannot be cancelled, because the store would then keep the replica.
   const isDeletion = name === 'DeleteReplica' || name === 'DropRegion'
-  return isDeletion ? waitText : `${waitText} To cancel it: dingo-sandbox jobs cancel ${jobId}`
+  return isDeletion ? waitText : `${waitText} To cancel it: ${program} jobs cancel ${jobId}`
 }

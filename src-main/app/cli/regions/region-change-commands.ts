@@ -4,7 +4,6 @@ import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { NodeNames } from '#database/model/node-names'
-import { text } from '#locales/app/text'
 import type { Sentences } from '#locales/text'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from '#tools/inspection/changes/region-change'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
@@ -65,7 +64,8 @@ A region with vectors or documents can only be split at an id, even with --force
     options.refuseTogether('middle', ['table', 'schema', 'hex'])
     const middleOption = options.text('middle')
     const regionId = middleOption === undefined ? undefined : parseRegionId(middleOption)
-    if (regionId !== undefined && options.positionals.length > 0) throw usageError(text('commandErrors.keyOrMiddle'))
+    if (regionId !== undefined && options.positionals.length > 0)
+      throw usageError('Give either KEY or --middle, not both.')
     const keysOf = regionId === undefined ? await readKeyArguments(options, context) : undefined
     return withClient(context, options, 'writes', async (client, { cluster }) => {
       const place = keysOf === undefined ? { regionId: regionId ?? 0 } : await readSplitKey(cluster, keysOf, options)
@@ -74,10 +74,7 @@ A region with vectors or documents can only be split at an id, even with --force
         const [word = ''] = options.positionals
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
           throw thrown
-        throw usageError(
-          text('commandErrors.noRegionToSplit', { word }),
-          text('commandErrors.noRegionToSplitAdvice', { word }),
-        )
+        throw usageError(`No region contains the key ${word}.`, `To split region ${word}, write --middle ${word}.`)
       })
       const keyText = keyViewOf(plan.key, await cluster.catalogue()).text
       const { newRegionId, ...outcome } = await plan.run(progress.options)
@@ -139,7 +136,7 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
     const regionId = parseRegionId(regionText)
     const fromText = options.text('from')
     const toText = options.text('to')
-    if (fromText === undefined && toText === undefined) throw usageError(text('commandErrors.fromOrTo'))
+    if (fromText === undefined && toText === undefined) throw usageError('Give --from, --to or both.')
     const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : parseStore(text)))
     return withClient(context, options, 'writes', async (client, { cluster }) => {
       const nodes = await client.inspection.nodeNames({ signal: context.signal })

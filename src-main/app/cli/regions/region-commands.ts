@@ -106,7 +106,9 @@ they differ. A value that all of them share is printed once. "region compare" ch
           jobId === undefined &&
           !(await probeReplicasForKeys(client, plannedRegion, { signal: context.signal })).includes(true)
         const json = { id: String(regionId), state: stateName(plannedRegion.state), isOrphan, jobId }
-        return printResult(context, options, json, () => describePlannedRegion(plannedRegion, jobId, isOrphan))
+        return printResult(context, options, json, () =>
+          describePlannedRegion(plannedRegion, jobId, isOrphan, context.program),
+        )
       }
       const region = regions.find(({ entry }) => entry.id === regionId)
       if (region === undefined) throw regionNotFound(client, regionId)
@@ -129,7 +131,7 @@ they differ. A value that all of them share is printed once. "region compare" ch
       }
       return printResult(context, options, json, (width) =>
         [
-          regionText(facts, maps),
+          regionText(facts, maps, context.program),
           ...(row ? [['Problem: the replicas have different rows', ...differingRowLines(row)].join('\n')] : []),
           replicasText(detail, nodes, width),
           peersText(reader.folders ? { ...facts, leaderStoreId: undefined } : facts, nodes, width),
@@ -141,8 +143,10 @@ they differ. A value that all of them share is printed once. "region compare" ch
 }
 
 const createCommand: Command = {
-  details: `START and END must begin with the same namespace byte (r, t, w or x) and have at least 8 bytes, for instance:
-dingo-sandbox region create mine w0000001 w0000002`,
+  details: (
+    program,
+  ) => `START and END must begin with the same namespace byte (r, t, w or x) and have at least 8 bytes, for instance:
+${program} region create mine w0000001 w0000002`,
   options: [
     hexOption,
     replicasOption,
@@ -218,7 +222,7 @@ export function readRegionId(options: ParsedOptions): number {
 export function parseRegionId(idText: string): number {
   const regionId = Number(idText)
   if (/^\d+$/.test(idText) && Number.isSafeInteger(regionId) && regionId > 0) return regionId
-  throw usageError(text('commandErrors.invalidRegionId', { idText }), text('commandErrors.invalidRegionIdAdvice'))
+  throw usageError(`"${idText}" is not a region id.`, 'Give a whole number above 0; see "region list".')
 }
 
 /** Returns the start and end of a region as texts. For a vector region, these are ids. */
@@ -234,17 +238,17 @@ function withIndex(facts: RegionFacts, index: IndexSummary | undefined): RegionF
   return { ...facts, index, concerns }
 }
 
-function indexLines({ entry, index }: RegionFacts): readonly string[] {
+function indexLines({ entry, index }: RegionFacts, program: string): readonly string[] {
   if (index === undefined) return []
   const cause = index.invalidIds === undefined ? [] : [english(invalidVectorsText(index.invalidIds))]
   const isBroken = index.state === 'incomplete' || index.state.endsWith('failed')
-  const advice = isBroken ? [`To rebuild it: dingo-sandbox region rebuild-index ${entry.id}`] : []
+  const advice = isBroken ? [`To rebuild it: ${program} region rebuild-index ${entry.id}`] : []
   return [`Index: ${english(describeIndexSummary(index))}`, ...cause, ...advice]
 }
 
 const reportedConcerns: ReadonlySet<RegionConcern> = new Set(['degraded', 'replication-lag', 'other-epoch'])
 
-function regionText(facts: RegionFacts, { names, incompleteInFolders }: ClusterMaps): string {
+function regionText(facts: RegionFacts, { names, incompleteInFolders }: ClusterMaps, program: string): string {
   const { entry, concerns, leaderStoreId } = facts
   const [start, end] = formatBounds(entry, names)
   const leader = leaderStoreId === undefined && !incompleteInFolders ? ', no leader' : ''
@@ -257,7 +261,7 @@ function regionText(facts: RegionFacts, { names, incompleteInFolders }: ClusterM
     `from ${start} up to ${end}`,
     `Name: ${printableLine(entry.name)}`,
     ...(incompleteInFolders ? [] : [sizeText(facts)]),
-    ...indexLines(facts),
+    ...indexLines(facts, program),
     ...problems,
   ].join('\n')
 }
@@ -280,9 +284,10 @@ function describePlannedRegion(
   { id, state, name, epoch }: RegionEntry,
   jobId: number | undefined,
   isOrphan: boolean,
+  program: string,
 ): string {
   const afterSplit = isOrphan
-    ? `A split that was cancelled or failed has left this region behind. It has no keys. To drop it: dingo-sandbox region drop ${id}`
+    ? `A split that was cancelled or failed has left this region behind. It has no keys. To drop it: ${program} region drop ${id}`
     : 'A split has just given it keys, which the coordinators learn within seconds. Run this command again.'
   return [
     `Region ${id}: ${stateName(state)}, epoch ${formatEpoch(epoch)}`,

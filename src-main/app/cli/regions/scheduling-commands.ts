@@ -3,7 +3,6 @@ import type { DecisionView } from '#database/model/decision-view'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { ownNodeNames } from '#database/model/node-names'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '#database/model/scheduling'
-import { text } from '#locales/app/text'
 import { describeDecision, decisionMessages } from '#locales/tools/decisions'
 import { schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
 import { historyOf, type RegionHistory, type RegionHistoryEvent } from '#tools/inspection/regions/region-history'
@@ -39,7 +38,7 @@ DingoDB cannot drain a store: use "region move" there.`,
         if (line !== lastLine && !options.flag('json')) output.note(line)
         lastLine = line
       })
-      const summary = `${store} is empty. To remove it: dingo-sandbox store remove ${word}`
+      const summary = `${store} is empty. To remove it: ${context.program} store remove ${word}`
       return printResult(context, options, { storeId, leaving: true, replicas: 0 }, () => summary)
     })
   },
@@ -62,10 +61,7 @@ const schedulersCommand: Command = {
     const [modeText] = options.positionals.length > 0 ? options.expectPositionals(schedulerModes.join(' or ')) : []
     const mode = schedulerModes.find((each) => each === modeText)
     if (modeText !== undefined && mode === undefined)
-      throw usageError(
-        text('commandErrors.invalidMode', { modeText }),
-        text('commandErrors.invalidModeAdvice', { schedulerModes: schedulerModes.join(', ') }),
-      )
+      throw usageError(`"${modeText}" is no mode of the schedulers.`, `Write ${schedulerModes.join(', ')}.`)
     const region = options.text('region')
     const regionId = region === undefined ? undefined : parseRegionId(region)
     const explicitSettings = Object.fromEntries(options.texts('set').map(parseSetting))
@@ -84,7 +80,7 @@ const schedulersCommand: Command = {
       const policy = view.settings['split_policy'] ?? 'KEYS'
       if ('split_keys_number' in explicitSettings && policy !== 'KEYS') {
         context.output.note(
-          `split_keys_number splits no region while split_policy is ${policy}. To split by keys: dingo-sandbox schedulers --set split_policy=KEYS`,
+          `split_keys_number splits no region while split_policy is ${policy}. To split by keys: ${context.program} schedulers --set split_policy=KEYS`,
         )
       }
       if (regionId === undefined) return printResult(context, options, view, (width) => formatScheduling(view, width))
@@ -100,8 +96,7 @@ export const schedulingCommands = { drain: drainCommand, schedulers: schedulersC
 
 function parseSetting(given: string): readonly [string, string] {
   const [, name, value] = /^(\w+)=(.+)$/.exec(given) ?? []
-  if (name === undefined || value === undefined)
-    throw usageError(text('commandErrors.invalidSetting', { given }), text('commandErrors.invalidSettingAdvice'))
+  if (name === undefined || value === undefined) throw usageError(`"${given}" is no setting.`, 'Write NAME=VALUE.')
   return [name, value]
 }
 

@@ -31,7 +31,7 @@ export const dialectOptions: readonly Option[] = [
 export function refuseSqlFile(path: string, options: ParsedOptions): void {
   const format = options.text('format')
   if (format === undefined ? /\.sql$/i.test(path) : format === 'sql')
-    throw usageError(text('commandErrors.sqlFile'), text('commandErrors.sqlFileAdvice'))
+    throw usageError('Rows cannot be exported or imported as SQL.', 'Use a .csv or .jsonl file.')
 }
 
 /** Reads {@link dialectOptions} and `--header`. @throws SandboxError INVALID_ARGUMENT */
@@ -42,8 +42,7 @@ export function readDialectOptions(path: string, options: ParsedOptions): Dialec
   const isNpy = /\.np[yz]$/i.test(name)
   const { format, delimiter, isWorkbook } = dialectFromFileName(name)
   const csvOption = CSV_OPTIONS.find((option) => options.flag(option))
-  if (csvOption !== undefined && (isNpy || format === 'json'))
-    throw usageError(text('commandErrors.needsCsv', { csvOption }))
+  if (csvOption !== undefined && (isNpy || format === 'json')) throw usageError(`--${csvOption} needs a CSV file.`)
   if (isNpy) return 'npy'
   return {
     format: csvOption === undefined ? format : 'csv',
@@ -69,7 +68,7 @@ function readDelimiter(options: ParsedOptions): string | undefined {
   const delimiter = options.text('delimiter')
   if (delimiter === 'tab' || delimiter === '\\t') return DELIMITERS.tab
   if (delimiter === undefined || /^[^"\r\n\ufeff]$/.test(delimiter)) return delimiter
-  throw usageError(text('commandErrors.invalidDelimiter', { delimiter }))
+  throw usageError(`--delimiter must be "tab" or one character other than a quote, not "${delimiter}".`)
 }
 
 /** Returns the options for what `--create` has detected, and a later import would not detect. */
@@ -97,7 +96,7 @@ export function withOptionHint(error: SandboxError): SandboxError {
     })
   }
   if (details['encoding'] === undefined) return error
-  return new SandboxError(code, text('commandErrors.addEncoding', { message }), {
+  return new SandboxError(code, `${message} For example, add --encoding latin1 or --encoding gbk.`, {
     details,
     cause: error,
   })

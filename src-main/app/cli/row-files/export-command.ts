@@ -1,7 +1,6 @@
 import { noBytes } from '#base/bytes/bytes'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { expectNoDocuments } from '#database/client/document-indexes'
-import { text } from '#locales/app/text'
 import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
@@ -55,7 +54,7 @@ missing keys. Without the folder of a coordinator, the columns are unknown, and 
     const printsJson = path === undefined && options.flag('json')
     const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
     if (printsJson && format !== 'json') {
-      throw usageError(text('commandErrors.formatWithJson', { format }), text('commandErrors.formatWithJsonAdvice'))
+      throw usageError(`--format ${format} cannot be combined with --json.`, 'Omit one of them, or add --output FILE.')
     }
     const form = { format, isExact: options.flag('exact') }
     let exportPromise: Promise<number> | undefined

@@ -4,7 +4,6 @@ import { addAbortSignal } from 'node:stream'
 import { setFlagsFromString } from 'node:v8'
 import { MEBIBYTE } from '#base/budget'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
 import { readableError } from '../../files/file-errors'
 
 /**
@@ -22,8 +21,8 @@ export async function* readChunks(path: string, signal: AbortSignal): AsyncGener
       yield chunk
     }
   } catch (thrown) {
-    if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.readInterrupted'), { cause: thrown })
-    throw readableError(text('commandErrors.readFile', { path }), thrown)
+    if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the file was interrupted.', { cause: thrown })
+    throw readableError(`read ${path}`, thrown)
   }
 }
 

@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
-import { english, text } from '#locales/app/text'
+import { english } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { findWritableTable, findVectorTable, shortName } from '#tools/operations/find-table'
@@ -82,10 +82,9 @@ A .npy file has one vector in each row.`,
     const overrides = readDialectOptions(path, options)
     options.refuseTogether('create', ['from-line', 'first-id'])
     const misplacedOption = creationOptions.find((option) => options.flag(option.name) && !options.flag('create'))
-    if (misplacedOption !== undefined)
-      throw usageError(text('commandErrors.needsOption', { option: misplacedOption.name, other: 'create' }))
+    if (misplacedOption !== undefined) throw usageError(`--${misplacedOption.name} needs --${'create'}.`)
     if (options.flag('replace-with-short-rows') && !options.flag('replace'))
-      throw usageError(text('commandErrors.needsOption', { option: 'replace-with-short-rows', other: 'replace' }))
+      throw usageError(`--${'replace-with-short-rows'} needs --${'replace'}.`)
     const fromLine = options.wholeNumber('from-line', 1, Number.MAX_SAFE_INTEGER)
     const source = {
       file: await openPeekableFile(context, path),
@@ -136,8 +135,7 @@ async function runImport(
       // An error before the first batch is about the file or the options.
       const hasBegun = fed.end === 'stopped' || fed.sentLine >= (source.fromLine ?? 1)
       if (hasBegun && !isDry) partialResult = fed
-      const error =
-        fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', text('commandErrors.importInterrupted'))
+      const error = fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was interrupted.')
       throw hasBegun && isDry ? markPartlyDone(error) : error
     })
   } catch (thrown) {
@@ -163,7 +161,7 @@ async function findTableToFill(...args: Parameters<typeof findWritableTable>): P
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
     const { code, message, details } = thrown
-    throw new SandboxError(code, text('commandErrors.addCreate', { message }), { details, cause: thrown })
+    throw new SandboxError(code, `${message} To create it from the file, add --create.`, { details, cause: thrown })
   }
 }
 
@@ -227,11 +225,11 @@ async function importFile(
         write: (rows) => importVectors(client, table, rows, writeOptions),
       })
     }
-    if (dialect === 'npy') throw usageError(text('commandErrors.npyNeedsVectors'))
+    if (dialect === 'npy') throw usageError('A .npy file needs a vector table.')
     const fileTable = fileTableOf(table)
     const firstId = options.wholeNumber('first-id', 0, Number.MAX_SAFE_INTEGER)
     if (firstId !== undefined && rowNumberColumn(fileTable.rows) < 0)
-      throw usageError(text('commandErrors.firstIdUnused'))
+      throw usageError('--first-id needs a vector table, or the key _row.')
     const readOptions = { firstId: BigInt(firstId ?? 1) }
     if (rowNumberColumn(fileTable.rows) >= 0 && !writeOptions.replaces && fromLine === undefined) {
       await expectFreeRowNumber(reader, table, readRows(file.peek(), dialect, fileTable, readOptions))
@@ -279,8 +277,8 @@ async function expectFreeRowNumber(
     const [refusedRow] = await importRows(reader.client, table, [firstRow], dryRunOptions)
     if (refusedRow?.error.code !== 'CLIENT_KEY_EXISTS') return
     throw usageError(
-      text('commandErrors.rowNumberTaken', { table: shortName(table), rowNumber: String(rowNumber) }),
-      text('commandErrors.rowNumberTakenAdvice'),
+      `The key of ${shortName(table)} is the row number, and row ${rowNumber} exists already.`,
+      'To add the rows, use --first-id with a number above the last one. To overwrite the existing rows, use --replace.',
     )
   }
 }

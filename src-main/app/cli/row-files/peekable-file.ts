@@ -1,5 +1,4 @@
 import { MEBIBYTE } from '#base/budget'
-import { text } from '#locales/app/text'
 import type { PeekableFile } from '#tools/row-files/common/file-text'
 import type { CommandContext } from '../command'
 import { usageError } from '../options'
@@ -22,8 +21,8 @@ export async function openPeekableFile(context: CommandContext, path: string): P
         bufferedBytes += chunk.value.length
         if (bufferedBytes > MAX_BUFFERED_MEBIBYTES * MEBIBYTE) {
           throw usageError(
-            text('commandErrors.inputTooLarge', { max: MAX_BUFFERED_MEBIBYTES }),
-            text('commandErrors.inputTooLargeAdvice'),
+            `Choosing the types of the columns needs the whole input, but it has more than ${MAX_BUFFERED_MEBIBYTES} MiB.`,
+            'Save it as a file, or give each column a type when you create the table, with --column.',
           )
         }
         yield chunk.value

@@ -1,7 +1,7 @@
 // Plans and creates the table for `table import --create`.
 import { SandboxError } from '#base/errors/sandbox-error'
 import { printableLine } from '#base/strings/visible-text'
-import { english, text } from '#locales/app/text'
+import { english } from '#locales/app/text'
 import { fullName } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { DialectOverrides } from '#tools/row-files/common/dialect'
@@ -40,7 +40,8 @@ export async function planNewTable(
   options: ParsedOptions,
   context: CommandContext,
 ) {
-  if (given === 'npy') throw usageError(text('commandErrors.createVectors'), text('commandErrors.createVectorsAdvice'))
+  if (given === 'npy')
+    throw usageError('--create cannot create a vector table.', 'First run: table create NAME --vector N.')
   const { output } = context
   const isJson = options.flag('json')
   const tableOptions = readTableOptions(name, options, output)
@@ -118,8 +119,8 @@ export async function createPlannedTable(
     throw new SandboxError(
       code,
       needed === ''
-        ? text('commandErrors.omitCreate', { message })
-        : text('commandErrors.replaceCreate', { message, needed }),
+        ? `${message} To add the rows to it, omit --create.`
+        : `${message} To add the rows to it, omit --create, and add ${needed}.`,
       {
         details,
         cause: thrown,

@@ -5,7 +5,6 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { isUnreadable } from '#database/model/rows/cells'
-import { text } from '#locales/app/text'
 import { foldersOf } from '#tools/inspection/cluster-source'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
@@ -81,4 +80,8 @@ async function findExtraColumns(scan: TableScan, hasColumns: boolean): Promise<r
   return [...extras]
 }
 
-const missingExtraColumnsError = () => new SandboxError('CLIENT_INCOMPLETE_READ', text('commandErrors.unmarkedRows'))
+const missingExtraColumnsError = () =>
+  new SandboxError(
+    'CLIENT_INCOMPLETE_READ',
+    'Expiring or binary rows were added during the export, and the file has no column to mark them. Export again, or use --format json.',
+  )

@@ -1,7 +1,8 @@
+import { withoutRepeatedAdvice } from '#base/errors/repeated-advice'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { pluralize } from '#base/strings/pluralize'
 import { shellJoin } from '#base/strings/shell-words'
-import { english, text } from '#locales/app/text'
-import type { Sentences } from '#locales/text'
+import { text } from '#locales/app/text'
 import type { BatchImportResult } from '#tools/row-files/common/import-batches'
 import { markPartlyDone, type CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
@@ -19,35 +20,27 @@ export function unfinishedImportError(
   context: CommandContext,
 ): SandboxError {
   const fromLine = doneLine + 1
-  // Remove the advice to read the key, which suits only a single write.
-  const reason = error.message.replaceAll(` ${english(text('advice.readKey'))}`, '')
-  const lines: Sentences[] = []
+  const lines: string[] = []
   if (accepted + refused > 0) {
-    const rows = (count: number) => text('commandErrors.rowCount', { count: count.toLocaleString('en') })
-    const done =
-      refused > 0
-        ? text('commandErrors.writtenOrRefused', { written: rows(accepted), refused: rows(refused), doneLine })
-        : text('commandErrors.written', { written: rows(accepted), doneLine })
-    lines.push(
-      sentLine > doneLine ? text('commandErrors.doneAtLeast', { done }) : text('commandErrors.doneExactly', { done }),
-    )
-  } else if (sentLine === doneLine) lines.push(text('commandErrors.noRowWritten'))
+    const [refusedRows, orRefused] = refused > 0 ? [`, ${pluralize(refused, 'row')} refused`, ' or refused'] : ['', '']
+    const done = `Wrote ${pluralize(accepted, 'row')}${refusedRows}. Every row up to line ${doneLine} is written${orRefused}`
+    lines.push(sentLine > doneLine ? `${done}.` : `${done}, and no later one.`)
+  } else if (sentLine === doneLine) lines.push('No row was written.')
   if (sentLine > doneLine) {
     const resumeEffect = options.flag('replace')
-      ? text('commandErrors.writesAgain')
-      : text('commandErrors.refusesAgain')
-    lines.push([text('commandErrors.maybeWritten', { fromLine, sentLine }), resumeEffect])
+      ? 'Continuing writes them again.'
+      : 'Continuing refuses them as duplicates.'
+    lines.push(`Some rows in lines ${fromLine} to ${sentLine} may have been written. ${resumeEffect}`)
   }
   const command = `${context.program} ${shellJoin(resumeArguments(fromLine, resumeOptions, options))}`
   lines.push(
-    options.positionals[1] === '-'
-      ? text('commandErrors.continueWithInput', { command })
-      : text('commandErrors.continueImport', { command }),
+    options.positionals[1] === '-' ? `To continue, pass the same input to: ${command}` : `To continue, run: ${command}`,
   )
-  const description = [reason, ...lines]
-  const message = description.map(english).join('\n')
+  // The advice to read the key suits only a single write.
+  const reason = withoutRepeatedAdvice([error.fullText], text('advice.readKey'))
+  const description = text.inline`${reason}\n${lines.join('\n')}`
   const details = { ...error.details, written: accepted, refused, fromLine, sentLine }
-  return markPartlyDone(new SandboxError(error.code, description, { message, details, cause: error }))
+  return markPartlyDone(new SandboxError(error.code, description, { details, cause: error }))
 }
 
 function resumeArguments(fromLine: number, repeated: readonly string[], options: ParsedOptions): readonly string[] {

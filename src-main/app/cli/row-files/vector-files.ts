@@ -4,7 +4,6 @@ import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { maxVectorRowBytes } from '#database/model/vector-row'
-import { text } from '#locales/app/text'
 import { shortName } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { Dialect } from '#tools/row-files/common/dialect'
@@ -47,7 +46,7 @@ export async function exportVectors(
   const path = exportPath(options)
   const format = options.text('format') ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
   if ((format ?? 'json') !== 'json')
-    throw usageError(text('commandErrors.vectorFormat'), text('commandErrors.vectorFormatAdvice'))
+    throw usageError('Vectors are exported as JSON lines.', 'Name a file such as rows.jsonl.')
   if (table.withTableData !== true) {
     context.output.note(
       'The export has no ttl and no table_data. DingoDB does not return the ttl, and reading table_data can crash a node.',

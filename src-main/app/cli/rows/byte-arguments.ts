@@ -29,7 +29,7 @@ export async function readByteArguments(
   const fileByName = new Map(names.map((name) => [name, options.text(fileOptions[name])]))
   const nameWithFile = names.find((name) => fileByName.get(name) !== undefined)
   if (nameWithFile !== undefined && options.positionals.length === names.length) {
-    throw usageError(text('commandErrors.wordAndFile', { nameWithFile }))
+    throw usageError(`${nameWithFile} was given twice, as a word and as a file.`)
   }
   const positionals = [...options.expectPositionals(...names.filter((name) => fileByName.get(name) === undefined))]
   const sources = names.map((name) => {
@@ -38,7 +38,7 @@ export async function readByteArguments(
   })
   // Standard input can be read only once.
   if (sources.filter(({ text }) => text === '-').length > 1) {
-    throw usageError(text('commandErrors.inputTwice', { names: names.join(' and ') }))
+    throw usageError(`${names.join(' and ')} cannot both be standard input.`)
   }
   const values: Uint8Array[] = []
   for (const { name, file, text } of sources) {
@@ -71,10 +71,7 @@ export function parseBytesArgument(
   }
   const bytes = hexToBytes(argument)
   if (bytes === undefined) {
-    throw usageError(
-      text('commandErrors.invalidHex', { argumentName, argument }),
-      text('commandErrors.invalidHexAdvice'),
-    )
+    throw usageError(`${argumentName} "${argument}" is not hex.`, 'Hex needs two digits per byte, for instance 72000a.')
   }
   return bytes
 }
@@ -115,8 +112,7 @@ export async function resolveKeyCodec(
   lookUpTable = findWritableTable,
 ): Promise<UserKeyCodec> {
   const name = options.text('table')
-  if (name === undefined && options.text('schema') !== undefined)
-    throw usageError(text('commandErrors.needsOption', { option: 'schema', other: 'table' }))
+  if (name === undefined && options.text('schema') !== undefined) throw usageError(`--${'schema'} needs --${'table'}.`)
   const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'))
   return keyCodecOf(reader.client, table)
 }
@@ -137,7 +133,11 @@ export function explainMissingRegion(thrown: unknown, options: ParsedOptions): u
   if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined) return thrown
   const { code, details } = thrown
   const key = text.key(Buffer.from(String(details['key']), 'hex'))
-  return new SandboxError(code, text('commandErrors.noRegionForKey', { key }), { details, cause: thrown })
+  return new SandboxError(
+    code,
+    text.inline`No region contains the key ${key}. If it is a key of a table, add --table NAME. Otherwise create a region for it first.`,
+    { details, cause: thrown },
+  )
 }
 
 /** Formats bytes as text on one line, truncated to `maxBytes`. */

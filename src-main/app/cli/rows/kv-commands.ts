@@ -1,7 +1,6 @@
 import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { textOfBytes } from '#base/strings/visible-text'
-import { text } from '#locales/app/text'
 import { readKeyExpiry } from '#tools/inspection/keys/scan-pairs'
 import { findTable } from '#tools/operations/find-table'
 import { putRow, readRow, deleteRow } from '#tools/operations/rows'
@@ -101,8 +100,7 @@ this only for tables with transactions. For others, it prints the present value,
   ],
   async run(options, context) {
     const file = options.text('output')
-    if (file === '-' && options.flag('json'))
-      throw usageError(text('commandErrors.notCombined', { option: 'output -', other: 'json' }))
+    if (file === '-' && options.flag('json')) throw usageError(`--${'output -'} cannot be combined with --${'json'}.`)
     options.refuseTogether('versions', ['output'])
     const keysOf = await readKeyArguments(options, context)
     return withTable(context, options, 'reads', async (client, { cluster, loadReader }) => {

@@ -5,7 +5,6 @@ import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
-import { text } from '#locales/app/text'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
 import { LeaderCircuitBreaker, type RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import { splitByRegion } from '#tools/inspection/regions/split-by-region'
@@ -82,10 +81,7 @@ export async function readByRegion(
 export function incompleteResultError(failures: readonly RegionFailure[]): SandboxError {
   const [{ code, message } = { code: 'INTERNAL', message: '' } as const] = failures.map(({ error }) => error)
   const regionIds = failures.map(({ regionId }) => regionId)
-  const description = text('commandErrors.incomplete', {
-    regions: regionIds.join(', '),
-    count: regionIds.length,
-    message,
-  })
+  const regions = `${regionIds.length === 1 ? 'region' : 'the regions'} ${regionIds.join(', ')}`
+  const description = [`The result is incomplete, because ${regions} could not be read.`, message]
   return new SandboxError(code, description, { details: { regionIds } })
 }

@@ -2,7 +2,7 @@ import { noBytes } from '#base/bytes/bytes'
 import { decodeInput } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
-import { english, text } from '#locales/app/text'
+import { english } from '#locales/app/text'
 import { typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { fullName } from '#tools/operations/find-table'
 import { expectPairFits } from '#tools/operations/rows'
@@ -76,7 +76,7 @@ export async function readPairArguments(
     const { LossyValueReporter } = await import('#tools/row-files/common/lossy-value-reporter')
     const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
     return ({ table }) => {
-      if (table?.rows === undefined) throw usageError(text('commandErrors.missing', { name: 'VALUE' }))
+      if (table?.rows === undefined) throw usageError(`${'VALUE'} is missing.`)
       const cells = cellsOfJson(table.rows, fullName(table), row)
       const pair = pairOfRow(table, cells)
       lossReporter.checkRow(table.rows, cells)

@@ -7,7 +7,6 @@ import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
-import { text } from '#locales/app/text'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import { typedBoundary, typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
@@ -170,15 +169,12 @@ async function mappedRanges({ regions }: ClusterClient, signal: AbortSignal): Pr
 /** Returns the ranges to scan, one for each partition of a table. */
 function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, output: Output): readonly KeyRange[] {
   const [startArgument, endArgument, surplus] = options.positionals
-  if (surplus !== undefined) throw usageError(text('commandErrors.extraScanArgument', { surplus }))
+  if (surplus !== undefined) throw usageError(`"${surplus}" is one argument too many: the command takes START and END.`)
   const prefixArgument = options.text('prefix')
   if (prefixArgument !== undefined && startArgument !== undefined)
-    throw usageError(text('commandErrors.prefixWithRange'))
+    throw usageError('--prefix cannot be combined with START and END.')
   if (table?.source === 'regions' && !options.flag('hex') && (startArgument ?? prefixArgument) !== undefined)
-    throw usageError(
-      text('commandErrors.unknownKeyType', { table: table.name }),
-      text('commandErrors.unknownKeyTypeAdvice'),
-    )
+    throw usageError(`The key type of ${table.name} is unknown.`, 'Give the range as bytes with --hex, or omit it.')
   const rowFormat = options.flag('hex') ? undefined : table?.rows
   if (prefixArgument !== undefined) {
     const [firstColumn = 0, secondColumn] = rowFormat?.keyColumns ?? []
@@ -187,7 +183,10 @@ function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, outpu
       rowFormat?.types[firstColumn]?.kind === 'text' &&
       /^(?!").*,/.test(prefixArgument)
     )
-      throw usageError(text('commandErrors.ambiguousPrefix'), text('commandErrors.ambiguousPrefixAdvice'))
+      throw usageError(
+        'The comma in --prefix can separate two values of the key, or belong to the first one.',
+        'Put each text in double quotes: \'"King", "Ada"\' or \'"King, Ada"\'.',
+      )
     const starts =
       table === undefined || rowFormat === undefined
         ? [parseBytesArgument('--prefix', prefixArgument, options, output)]
@@ -217,7 +216,7 @@ function rangesBetween(
   return [{ start, end: end ?? endOfKeys }]
 }
 
-const missingRangeError = () => usageError(text('commandErrors.noRange'), text('commandErrors.noRangeAdvice'))
+const missingRangeError = () => usageError('The range is missing.', 'Give START and END, --prefix or --table.')
 
 function pairLine(key: Uint8Array, value: Uint8Array | undefined, expiry: object, options: ParsedOptions): string {
   if (options.flag('json')) {

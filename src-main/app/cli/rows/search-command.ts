@@ -7,7 +7,6 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import { MAX_NEAREST } from '#database/client/vectors/vector-reads'
 import { declaredScalarType, isExactIndex } from '#database/model/vector-index'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
-import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { ignoreCallFailure } from '#tools/inspection/coverage'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
@@ -45,7 +44,7 @@ export const searchCommand: Command = {
     const [tableName = ''] = options.expectPositionals('TABLE')
     const likeOption = options.text('like')
     const list = options.text('vector')
-    if ((likeOption === undefined) === (list === undefined)) throw usageError(text('commandErrors.likeOrVector'))
+    if ((likeOption === undefined) === (list === undefined)) throw usageError('Give either --like ID or --vector LIST.')
     const likeId = likeOption === undefined ? undefined : parseVectorId(likeOption)
     const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput('vector')) : (list ?? '')
     const limit = options.wholeNumber('limit', 1, MAX_NEAREST - 1) ?? 10
@@ -60,8 +59,8 @@ export const searchCommand: Command = {
       if (table === undefined) {
         const other = await findTable(reader, tableName, options.text('schema'))
         throw usageError(
-          text('commandErrors.notVectorTable', { table: shortName(other) }),
-          text('commandErrors.notVectorTableAdvice'),
+          `${shortName(other)} is not a vector table.`,
+          'Create one with "table create NAME --vector N".',
         )
       }
       const row = likeId === undefined ? undefined : await getVectorOrThrow(client, table, likeId, signal)
@@ -104,13 +103,9 @@ async function getVectorOrThrow(
 ): Promise<VectorRow> {
   const [row] = await client.vectors.get(table, [id], { signal })
   if (row !== undefined) return row
-  throw new SandboxError(
-    'CLIENT_NOT_FOUND',
-    text('commandErrors.noVector', { table: shortName(table), id: String(id) }),
-    {
-      details: { id: String(id) },
-    },
-  )
+  throw new SandboxError('CLIENT_NOT_FOUND', `${shortName(table)} has no vector ${id}. Find its ids with "scan".`, {
+    details: { id: String(id) },
+  })
 }
 
 /**
@@ -123,19 +118,19 @@ async function expectFilledIndexes(reader: ClusterReader, table: VectorTable): P
   const emptied = facts.find(({ entry, index }) => entry.indexId === table.indexId && index?.state === 'incomplete')
   if (emptied === undefined) return
   const regionId = emptied.entry.id
-  throw new SandboxError('DINGODB_ERROR', text('commandErrors.emptyIndex', { regionId, table: shortName(table) }), {
-    details: { regionId },
-  })
+  throw new SandboxError(
+    'DINGODB_ERROR',
+    `Region ${regionId} of ${shortName(table)} has vectors, but its index is empty, so searches find none. Run "region rebuild-index ${regionId}".`,
+    {
+      details: { regionId },
+    },
+  )
 }
 
 function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells {
   const cells = options.texts('where').map((given) => {
     const [, key, valueText = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? []
-    if (key === undefined)
-      throw usageError(
-        text('commandErrors.whereWithoutValue', { given }),
-        text('commandErrors.whereWithoutValueAdvice'),
-      )
+    if (key === undefined) throw usageError(`--where "${given}" has no value.`, 'Give NAME=VALUE, such as colour=red.')
     return [
       key,
       /^"(.*)"$/s.exec(valueText)?.[1] ??
@@ -143,7 +138,7 @@ function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells
     ] as const
   })
   const filter = Object.fromEntries(cells)
-  if (Object.keys(filter).length < cells.length) throw usageError(text('commandErrors.repeatedWhere'))
+  if (Object.keys(filter).length < cells.length) throw usageError('--where names a scalar value twice.')
   return filter
 }
 

@@ -7,7 +7,7 @@ import { decodeInput } from '#base/strings/input-text'
 import { splitCommandLine } from '#base/strings/split-command-line'
 import type { Transaction } from '#database/client/transactions/transaction'
 import { stillLockedError } from '#database/client/transactions/transaction-errors'
-import { english, text } from '#locales/app/text'
+import { text } from '#locales/app/text'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { expectTransactional, findKeyInTransaction } from '#tools/operations/rows'
 import { bytesJson } from '#tools/row-files/common/cell-json'
@@ -49,7 +49,7 @@ type StatementResult =
 /** The maximum number of rows of a scan, which is buffered and printed only when it is complete. */
 const MAX_SCAN_ROWS = 500_000
 
-const help = `Reads lines from FILE, or from standard input:
+const help = (program: string) => `Reads lines from FILE, or from standard input:
 
   begin             or "begin pessimistic", which locks rows as it writes them
   get KEY           put KEY VALUE      insert KEY VALUE, if there is no such row
@@ -63,7 +63,7 @@ committed any more: commit rolls it back. So does the end of the lines.
 With --json, each get, lock, scan, commit and rollback prints one line.
 The table must be for transactions:
 
-  dingo-sandbox table create accounts --namespace x`
+  ${program} table create accounts --namespace x`
 
 /** The `txn` command, which runs a script of statements in one or more transactions. */
 export const txnCommand: Command = {
@@ -124,10 +124,7 @@ function tokenizeStatement(line: string): readonly string[] {
   const isUnchanged = (word: string) => line.includes(word) || line.includes(JSON.stringify(word))
   const mangledJson = tokens.find((word) => /^[{[]/.test(word) && !isUnchanged(word))
   if (mangledJson === undefined) return tokens
-  throw usageError(
-    text('commandErrors.mangledJson', { mangledJson: truncateForQuote(mangledJson) }),
-    text('commandErrors.mangledJsonAdvice'),
-  )
+  throw usageError(`This JSON would be stored as ${truncateForQuote(mangledJson)}.`, 'Put it in single quotes.')
 }
 
 class TransactionSession {
@@ -173,10 +170,11 @@ class TransactionSession {
     await Promise.all(this.#lockCleanups)
     const openCount = rollbackResults.length
     if (openCount === 0) return 0
-    const lockNote = rollbackResults.includes(false) ? [text('commandErrors.staysLocked', { count: openCount })] : []
-    const message = [text('commandErrors.noCommit', { count: openCount }), ...lockNote]
+    const [these, their] = openCount === 1 ? ['this transaction', 'Its'] : ['these transactions', 'Their']
+    const lockNote = rollbackResults.includes(false) ? ` ${their} rows stay locked for some seconds.` : ''
+    const message = `The lines ended before "commit". Nothing of ${these} was written.${lockNote}`
     this.#context.output.note(
-      this.#options.flag('json') ? formatError(new SandboxError('INVALID_ARGUMENT', message), true) : english(message),
+      this.#options.flag('json') ? formatError(new SandboxError('INVALID_ARGUMENT', message), true) : message,
     )
     return openCount
   }
@@ -185,7 +183,7 @@ class TransactionSession {
     const [keyArgument = '', valueArgument = ''] = values
     if (form === 'begin' || form === 'begin pessimistic') {
       if (this.#openTransactions.has(name))
-        throw usageError(text('commandErrors.alreadyBegun'), text('commandErrors.alreadyBegunAdvice'))
+        throw usageError('The transaction has begun already.', 'Write commit or rollback first.')
       const isPessimistic = form === 'begin pessimistic'
       this.#openTransactions.set(
         name,
@@ -195,8 +193,7 @@ class TransactionSession {
       return undefined
     }
     const transaction = this.#openTransactions.get(name)
-    if (transaction === undefined)
-      throw usageError(text('commandErrors.notBegun'), text('commandErrors.notBegunAdvice'))
+    if (transaction === undefined) throw usageError('No transaction has begun.', 'Write begin first.')
     const key = form.includes('KEY') ? await this.#keyOf(transaction, keyArgument, form) : noBytes
     switch (form) {
       case 'get KEY':
@@ -219,7 +216,10 @@ class TransactionSession {
         this.#openTransactions.delete(name)
         if (this.#failedTransactions.has(name)) {
           await transaction.rollback()
-          throw usageError(text('commandErrors.rolledBack'), text('commandErrors.rolledBackAdvice'))
+          throw usageError(
+            'The transaction is rolled back, because one of its lines failed.',
+            'Correct the line and run it again.',
+          )
         }
         await this.#commit(transaction)
         return { outcome: 'committed' }
@@ -248,7 +248,7 @@ class TransactionSession {
 
   async #scan(transaction: Transaction): Promise<readonly KeyValue[]> {
     const ranges = this.#codec.keys?.ranges(noBytes, undefined)
-    if (ranges === undefined) throw usageError(text('commandErrors.scanNeedsTable'))
+    if (ranges === undefined) throw usageError('A scan needs --table.')
     const requiredRanges = this.#codec.table?.partitions.map(({ range }) => range)
     const rows: KeyValue[] = []
     const budget = new Budget('rows', { entries: MAX_SCAN_ROWS })
@@ -264,7 +264,10 @@ class TransactionSession {
   async #keyOf(transaction: Transaction, word: string, form: TransactionStatement['form']): Promise<Uint8Array> {
     const { table } = this.#codec
     if (form.includes('VALUE') && table?.rows !== undefined && !this.#options.flag('hex'))
-      throw usageError(text('operations.needsRow', { table: table.name }), text('commandErrors.rowInTransactionAdvice'))
+      throw usageError(
+        text('operations.needsRow', { table: table.name }),
+        `Write the row with "${this.#context.program} put", or give its bytes with --hex.`,
+      )
     const keys = keysOfArgument(table, word, this.#options, this.#context.output)
     if (form === 'get KEY' && table === undefined) return this.#codec.encode(keys[0] ?? noBytes)
     return findKeyInTransaction(this.#cluster, transaction, { table, keys }, { signal: this.#context.signal })

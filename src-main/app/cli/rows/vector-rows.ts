@@ -32,7 +32,7 @@ const MAX_SHOWN_DIMENSIONS = 8
  */
 export function refuseForVectors(options: ParsedOptions, ...names: readonly string[]): void {
   const refusedName = names.find((name) => options.flag(name))
-  if (refusedName !== undefined) throw usageError(text('commandErrors.optionNotForVectors', { refusedName }))
+  if (refusedName !== undefined) throw usageError(`--${refusedName} does not work with a vector table.`)
 }
 
 /**
@@ -51,10 +51,8 @@ export async function writeVector(
 ) {
   refuseForVectors(options, 'hex', 'key-file', 'ttl')
   if (json === undefined) {
-    const example = text('commandErrors.needsVectorRowAdvice', {
-      example: `'{"id": 7, "vector": [0.5, 1], "name": "Ada"}'`,
-    })
-    throw usageError(text('commandErrors.needsVectorRow', { table: shortName(table) }), example)
+    const example = `Give one ROW, such as ${`'{"id": 7, "vector": [0.5, 1], "name": "Ada"}'`}.`
+    throw usageError(`${shortName(table)} is a vector table, so it needs a row instead of KEY and VALUE.`, example)
   }
   const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
   const row = parseVectorRow(table.index, json, undefined, lossReporter)

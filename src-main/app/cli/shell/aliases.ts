@@ -1,5 +1,3 @@
-import { text } from '#locales/app/text'
-import type { Text } from '#locales/text'
 import { usageError } from '../options'
 
 type Args = readonly string[]
@@ -35,8 +33,7 @@ const aliases = new Map<string, (args: Args) => Args>([
 
 function keysCommand([pattern = '*', ...restArgs]: Args): Args {
   const [, prefix] = /^([^*?[]*)\*$/.exec(pattern) ?? []
-  if (prefix === undefined)
-    throw usageError(text('commandErrors.onlyPrefixes'), text('commandErrors.onlyPrefixesAdvice'))
+  if (prefix === undefined) throw usageError('Only key prefixes can be matched.', 'Usage: keys PREFIX*.')
   return ['scan', '--keys', ...(prefix === '' ? [] : ['--prefix', prefix]), ...restArgs]
 }
 
@@ -54,23 +51,31 @@ const sqlTranslations: ReadonlyArray<readonly [RegExp, Args]> = [
   [/^select\s+count\(\*\)\s+from\s+([\w.]+)$/i, ['scan', '--count', '--table', '$1']],
 ]
 
-const noSql = text('commandErrors.noSql')
-const noSuchCommand = text('commandErrors.noShellCommand')
-const unsupportedStatements: ReadonlyArray<readonly [RegExp, Text, Text]> = [
-  [/^select\s+\d+$/i, noSuchCommand, text('commandErrors.toSelectTable')],
-  [/^select\b/i, noSql, text('commandErrors.toReadRows')],
-  [/^(?:insert\s+into|update)\b/i, noSql, text('commandErrors.toWriteRow')],
-  [/^delete\s+from\s+[^\s-]/i, noSql, text('commandErrors.toDeleteRow')],
-  [/^create\b/i, noSql, text('commandErrors.toCreateTable')],
-  [/^(?:drop|truncate|flushall|flushdb)\b/i, noSuchCommand, text('commandErrors.toDropTable')],
-  [/^(?:\\copy|copy)\b/i, noSuchCommand, text('commandErrors.toCopy')],
-  [/^(?:multi|exec|discard|start\s+transaction)\b/i, noSuchCommand, text('commandErrors.toTransact')],
-  [/^(?:commit|rollback)\b/i, text('commandErrors.notBegun'), text('commandErrors.toBegin')],
-  [/^(?:expire|setex|ttl|set\s.*\s[ep]x\s+\d+$)\b/i, noSuchCommand, text('commandErrors.toExpire')],
-  [/^(?:exists|mget|hget|hgetall)\b/i, noSuchCommand, text('commandErrors.toReadValue')],
-  [/^(?:mset|hset|incr|append)\b/i, noSuchCommand, text('commandErrors.toWriteValue')],
-  [/^\\x\b/, noSuchCommand, text('commandErrors.toExpand')],
-  [/^(?:\\watch|monitor)\b/i, noSuchCommand, text('commandErrors.toRepeat')],
+const noSql = 'This shell does not run SQL.'
+const noSuchCommand = 'This shell has no such command.'
+const unsupportedStatements: ReadonlyArray<readonly [RegExp, problem: string, advice: string]> = [
+  [/^select\s+\d+$/i, noSuchCommand, 'To select a table, type: use TABLE.'],
+  [/^select\b/i, noSql, 'To read rows, type "scan --table NAME" or "get KEY --table NAME".'],
+  [/^(?:insert\s+into|update)\b/i, noSql, 'To write a row, type "put KEY VALUE --table NAME".'],
+  [/^delete\s+from\s+[^\s-]/i, noSql, 'To delete a row, type "delete KEY --table NAME".'],
+  [/^create\b/i, noSql, 'To create a table, type "table create NAME".'],
+  [/^(?:drop|truncate|flushall|flushdb)\b/i, noSuchCommand, 'To drop a table with its data, type "table drop NAME".'],
+  [/^(?:\\copy|copy)\b/i, noSuchCommand, 'Use "table import" or "table export".'],
+  [
+    /^(?:multi|exec|discard|start\s+transaction)\b/i,
+    noSuchCommand,
+    'A transaction starts with begin, and ends with commit or rollback.',
+  ],
+  [/^(?:commit|rollback)\b/i, 'No transaction has begun.', 'Type "begin" first.'],
+  [
+    /^(?:expire|setex|ttl|set\s.*\s[ep]x\s+\d+$)\b/i,
+    noSuchCommand,
+    'To make a value expire, type "put KEY VALUE --ttl 60000", in milliseconds.',
+  ],
+  [/^(?:exists|mget|hget|hgetall)\b/i, noSuchCommand, 'To read a value, type "get KEY".'],
+  [/^(?:mset|hset|incr|append)\b/i, noSuchCommand, 'To write a value, type "put KEY VALUE".'],
+  [/^\\x\b/, noSuchCommand, 'Add --json to a command.'],
+  [/^(?:\\watch|monitor)\b/i, noSuchCommand, 'To repeat a command, type: watch COMMAND.'],
 ]
 
 /** Matches the part of a line before the command that `watch` repeats. */

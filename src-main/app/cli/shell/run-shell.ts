@@ -19,9 +19,7 @@ export async function runShell(
   baseContext: ShellContext,
   terminal: ShellTerminal | undefined,
 ): Promise<number> {
-  const context = options.flag('json')
-    ? { ...baseContext, output: jsonOutput(baseContext.output, baseContext.program) }
-    : baseContext
+  const context = options.flag('json') ? { ...baseContext, output: jsonOutput(baseContext.output) } : baseContext
   const session = new ShellSession(context, options, terminal)
   let status: number
   let clusterStatus: number

@@ -1,5 +1,4 @@
 import { pushAll } from '#base/collections'
-import { text } from '#locales/app/text'
 import type { Command } from '../command'
 import { clusterOptions, jsonOption, usageError, type ParsedOptions } from '../options'
 import { parseCommand } from '../run'
@@ -49,10 +48,7 @@ export async function withDefaults(args: readonly string[], defaults: ShellDefau
       )
     } else if (routeOptions.includes(option.name)) {
       // Without the option, the command would go to the cluster at the default address.
-      throw usageError(
-        text('commandErrors.readOnlyShell', { option: option.name }),
-        text('commandErrors.readOnlyShellAdvice', { name }),
-      )
+      throw usageError(`With --${option.name}, the shell is read-only.`, `For ${name}, start it with --coordinators.`)
     }
   }
   const needsTable = COMMANDS_WITH_KEYS.test(name) && !['table', 'middle', 'region'].some((each) => options.flag(each))

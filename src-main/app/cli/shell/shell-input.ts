@@ -2,7 +2,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { quoteForPosix } from '#base/strings/shell-words'
 import { tokenizeLine } from '#base/strings/split-command-line'
 import { encodeExactly } from '#base/strings/well-formed-text'
-import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError } from '../options'
 import { expandAlias } from './aliases'
@@ -19,7 +18,7 @@ export function beginStatement(words: readonly string[]): string {
   const kind = words.join(' ').toLowerCase()
   if (kind === 'pessimistic') return 'begin pessimistic'
   if (['', 'transaction', 'work'].includes(kind)) return 'begin'
-  throw usageError(text('commandErrors.invalidBegin'), text('commandErrors.invalidBeginAdvice'))
+  throw usageError('Type "begin" or "begin pessimistic".', 'For options, start with txn, such as: txn --table NAME.')
 }
 
 /**
@@ -56,11 +55,11 @@ export function commandInput(
   const readLines = () => readUntilEnd(() => readLine('', signal))
   const readStandardInput = async () => {
     if (terminal === undefined)
-      throw usageError(text('commandErrors.inputInUse'), text('commandErrors.inputInUseAdvice'))
+      throw usageError('The shell is reading its commands from standard input.', 'Name a file instead of -.')
     context.output.note('Type or paste the input. End it with Ctrl+D on an empty line.')
     const lines: string[] = []
     for await (const line of readLines()) lines.push(line)
-    if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.inputCancelled'))
+    if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the input was cancelled.')
     return encodeExactly(lines.join('\n'))
   }
   return {

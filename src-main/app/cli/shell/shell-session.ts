@@ -4,7 +4,6 @@ import { LinkedAbortController } from '#base/linked-abort-controller'
 import { nearestName } from '#base/strings/nearest-name'
 import { tokenizeLine } from '#base/strings/split-command-line'
 import { printableLine } from '#base/strings/visible-text'
-import { text } from '#locales/app/text'
 import { findTable, findVectorTable, shortName } from '#tools/operations/find-table'
 import { truncateForQuote } from '#tools/row-files/common/truncate-for-quote'
 import {
@@ -199,9 +198,12 @@ export class ShellSession {
       const { words, isUnfinished, operator } = tokenizeLine(translateLine(line), {
         home: this.#context.environment['HOME'],
       })
-      if (isUnfinished) throw usageError(text('commandErrors.openQuote'), text('commandErrors.openQuoteAdvice'))
+      if (isUnfinished) throw usageError('A quotation mark is not closed.', 'Close it, or put a backslash before it.')
       if (operator !== undefined) {
-        throw usageError(text('commandErrors.noPipes'), text('commandErrors.noPipesAdvice', { operator }))
+        throw usageError(
+          'The shell runs one command per line, without pipes or redirections.',
+          `If ${operator} is part of a word, quote the word. Otherwise, run the command outside this shell.`,
+        )
       }
       // A suggested command can be pasted with the program's name, which has two words under npx.
       const command = words.slice(words[0] === 'dingo-sandbox' ? 1 : words[0] === 'npx' ? 2 : 0)
@@ -212,7 +214,7 @@ export class ShellSession {
   }
 
   #reportError(thrown: unknown): number {
-    this.#context.output.note(formatError(thrown, this.#options.flag('json')))
+    this.#context.output.note(formatError(thrown, this.#options.flag('json'), this.#context.program))
     return exitStatusOf(thrown)
   }
 
@@ -228,8 +230,7 @@ export class ShellSession {
     }
     if (name === 'begin') {
       const begin = beginStatement(rest)
-      if (this.#table === undefined)
-        throw usageError(text('commandErrors.transactionNeedsTable'), text('commandErrors.transactionNeedsTableAdvice'))
+      if (this.#table === undefined) throw usageError('A transaction needs a table.', 'Select one with: use TABLE.')
       return this.#parseAndRun(['txn'], context, undefined, begin)
     }
     const pagedOutput = this.#terminal && new PagedOutput(context.output, this.#terminal, abort)
@@ -254,10 +255,8 @@ export class ShellSession {
     if (!commandNames.includes(first)) {
       const suggestion = nearestName(first, [...commandNames, ...shellCommandNames])
       throw usageError(
-        text('commandErrors.unknownCommand', { command: truncateForQuote(first) }),
-        suggestion === undefined
-          ? text('commandErrors.seeShellHelp')
-          : [text('commandErrors.didYouMean', { command: suggestion }), text('commandErrors.seeShellHelp')],
+        `Unknown command "${truncateForQuote(first)}".`,
+        suggestion === undefined ? 'See help.' : [`Did you mean "${suggestion}"?`, 'See help.'],
       )
     }
     const typed = await parseCommand(words)
@@ -282,10 +281,7 @@ export class ShellSession {
     const { path } = parsedCommand.listed
     if (parsedCommand.options.flag('help')) return run(words, context)
     if (EXCLUDED_COMMANDS.test(path.join(' ')))
-      throw usageError(
-        text('commandErrors.notInShell', { command: commandName }),
-        text('commandErrors.notInShellAdvice'),
-      )
+      throw usageError(`${commandName} cannot run in the shell.`, 'Run it in another terminal.')
     // Only commands that read are paged: the others report as they work, and quitting the pager would cancel a write.
     if (!onlyReadsCluster(parsedCommand.command)) pagedOutput?.stopPaging()
     if (commandName === 'cluster') return this.#startCluster(words, context)
@@ -320,8 +316,7 @@ export class ShellSession {
   }
 
   async #useTable([name, extraArgument]: Words, context: CommandContext): Promise<number> {
-    if (extraArgument !== undefined)
-      throw usageError(text('commandErrors.invalidUse'), text('commandErrors.invalidUseAdvice'))
+    if (extraArgument !== undefined) throw usageError('use takes one table.', 'Usage: use TABLE.')
     const connectedContext = await this.#withConnection(context, this.#options)
     const resolveTableName = (tableName: string) =>
       withClient(connectedContext, this.#options, 'reads', async (_client, { cluster }) => {
@@ -338,13 +333,11 @@ export class ShellSession {
     const words = args.slice(option === '' ? 0 : option.split(' ').length)
     const seconds = Number(secondsText)
     if (!(seconds >= 0.1 && seconds <= 86_400))
-      throw usageError(text('commandErrors.invalidInterval', { secondsText }), text('commandErrors.seeShellHelp'))
-    if (words.length === 0)
-      throw usageError(text('commandErrors.nothingToWatch'), text('commandErrors.nothingToWatchAdvice'))
+      throw usageError(`-n is 0.1 to 86400 seconds, not "${secondsText}".`, 'See help.')
+    if (words.length === 0) throw usageError('The command is missing.', 'Usage: watch [-n SECONDS] COMMAND.')
     const commandWords = expandAlias(words)
     const [name = ''] = commandWords
-    if (shellCommandNames.includes(name))
-      throw usageError(text('commandErrors.notWatchable', { name }), text('commandErrors.seeShellHelp'))
+    if (shellCommandNames.includes(name)) throw usageError(`${name} cannot be repeated.`, 'See help.')
     const writeErrors: unknown[] = []
     const recordWriteError = (thrown: unknown): never => {
       writeErrors.push(thrown)
@@ -376,8 +369,7 @@ export class ShellSession {
   }
 
   async #startCluster(words: Words, context: CommandContext): Promise<number> {
-    if (this.#cluster !== undefined)
-      throw usageError(text('commandErrors.shellHasCluster'), text('commandErrors.shellHasClusterAdvice'))
+    if (this.#cluster !== undefined) throw usageError('This shell already runs a cluster.', 'It stops when you leave.')
     const started = await startShellCluster(words, { ...this.#context, ...context })
     if (typeof started === 'number') return started
     this.#cluster = started

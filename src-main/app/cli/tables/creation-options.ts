@@ -1,5 +1,5 @@
 import { resolveEngineAlias } from '#database/model/rows/table-description'
-import { text, english } from '#locales/app/text'
+import { english } from '#locales/app/text'
 import type { ReplicaOptions } from '#tools/operations/change-table'
 import type { CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
@@ -21,7 +21,7 @@ export const engineOption: Option = {
  * @throws SandboxError INVALID_ARGUMENT if it is empty.
  */
 export function readName(name: string): string {
-  if (name === '') throw usageError(text('commandErrors.emptyName'))
+  if (name === '') throw usageError('NAME is empty.')
   return name
 }
 
@@ -34,8 +34,8 @@ export function readReplicas(options: ParsedOptions): number | undefined {
   const engine = readEngineOption(options) ?? 'raft'
   if (replicas !== undefined && replicas !== 1 && engine !== 'raft') {
     throw usageError(
-      text('commandErrors.singleReplica', { engine, replicas }),
-      text('commandErrors.singleReplicaAdvice'),
+      `--engine ${engine} has a single replica, not ${replicas}.`,
+      'Omit --replicas, or use --engine raft.',
     )
   }
   return replicas

@@ -43,7 +43,7 @@ export async function dropAndReport(
   if (!isOwnCluster && !options.flag('json')) {
     // DingoDB looks for the regions of dropped tables once a minute, and the jobs end within seconds.
     output.note(
-      'DingoDB deletes the data later, and does not wait for its stores. Its DropRegion jobs begin within about a minute. Then list them with: dingo-sandbox jobs --finished',
+      `DingoDB deletes the data later, and does not wait for its stores. Its DropRegion jobs begin within about a minute. Then list them with: ${context.program} jobs --finished`,
     )
   }
   return status

@@ -1,5 +1,4 @@
 import { pluralize } from '#base/strings/pluralize'
-import { text } from '#locales/app/text'
 import { findWritableTable } from '#tools/operations/find-table'
 import { putRow } from '#tools/operations/rows'
 import { printResult, type Command } from '../command'
@@ -26,7 +25,7 @@ existing rows with these keys are replaced. Each row is a request of its own, so
     return withClient(context, options, 'writes', async (_client, { cluster }) => {
       const table = await findWritableTable(cluster, name, options.text('schema'))
       if (table.rows !== undefined || table.vectors !== undefined) {
-        throw usageError(text('commandErrors.notFillable', { name }), text('commandErrors.notFillableAdvice'))
+        throw usageError(`The table ${name} has columns or vectors.`, 'Create one without them: "table create NAME".')
       }
       let startedRowCount = 0
       const writeRows = async () => {

@@ -2,7 +2,6 @@ import { pluralize } from '#base/strings/pluralize'
 import type { VectorTableDescription } from '#database/client/cluster-client'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
-import { text } from '#locales/app/text'
 import { type CreatedTable, planCreation } from '#tools/operations/change-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
@@ -51,9 +50,8 @@ export function readTableOptions(name: string, options: ParsedOptions, output: O
   const splitKeys = options.texts('split-at')
   const count = options.wholeNumber('partitions', 1, 1_024)
   if (splitKeys.length > 0 && count !== undefined)
-    throw usageError(text('commandErrors.notCombined', { option: 'split-at', other: 'partitions' }))
-  if (splitKeys.length === 0 && options.flag('hex'))
-    throw usageError(text('commandErrors.needsOption', { option: 'hex', other: 'split-at' }))
+    throw usageError(`--${'split-at'} cannot be combined with --${'partitions'}.`)
+  if (splitKeys.length === 0 && options.flag('hex')) throw usageError(`--${'hex'} needs --${'split-at'}.`)
   const columns = readColumnOptions(options)
   const keyColumns = options.text('key')?.split(',')
   expectNoDuplicates('--key', keyColumns ?? [])
@@ -79,11 +77,7 @@ export function readTableOptions(name: string, options: ParsedOptions, output: O
 export function readColumnOptions(options: ParsedOptions) {
   const columns = options.texts('column').map((given) => {
     const [, column = '', sqlType = ''] = /^([^:]+):(.+)$/.exec(given) ?? []
-    if (column === '')
-      throw usageError(
-        text('commandErrors.columnWithoutType', { given }),
-        text('commandErrors.columnWithoutTypeAdvice'),
-      )
+    if (column === '') throw usageError(`--column "${given}" has no type.`, 'Give NAME:TYPE, such as id:BIGINT.')
     return { name: column, sqlType }
   })
   expectNoDuplicates(
@@ -95,7 +89,7 @@ export function readColumnOptions(options: ParsedOptions) {
 
 function expectNoDuplicates(option: string, names: readonly string[]): void {
   const duplicate = names.find((name, index) => names.indexOf(name) !== index)
-  if (duplicate !== undefined) throw usageError(text('commandErrors.repeatedColumn', { option, duplicate }))
+  if (duplicate !== undefined) throw usageError(`${option} names the column "${duplicate}" twice.`)
 }
 
 /** Creates a table, and shows the progress of its regions unless the command has `--no-wait`. */

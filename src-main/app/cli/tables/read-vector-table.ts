@@ -13,8 +13,8 @@ export const scalarsOption: Option = {
   help: 'read the scalar values of vectors from DingoDB, even though that can crash a node',
 }
 
-const CRASH_WARNING = text('commandErrors.scalarsCrash')
-const SCALARS_ADVICE = text('commandErrors.needsScalarsAdvice')
+const CRASH_WARNING = 'a DingoDB 4.0 node crashes when it reads them for a vector that has a ttl but no scalar values'
+const SCALARS_ADVICE = 'If the table has no such vectors, add --scalars.'
 
 /**
  * Works like `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values and
@@ -35,13 +35,13 @@ export async function findVectorTableToRead(
   }
   const table = name === undefined ? undefined : await find(name)
   if (table === undefined && options.flag('scalars'))
-    throw usageError(text('commandErrors.scalarsNeedVectors'), text('commandErrors.seeTables'))
+    throw usageError('--scalars needs a vector table.', 'See "table list".')
   if (table === undefined || scalarUse === 'unused') return table
   const isDingoDb = !neverExpires(table) && !(await reader.client.inspection.isSandbox({ signal }))
   const readable = readableVectors(table, { isDingoDb, allowsScalars: options.flag('scalars') })
   if (readable.withoutScalars !== true) return readable
   if (scalarUse === 'needed')
-    throw usageError(text('commandErrors.needsScalars', { crashWarning: CRASH_WARNING }), SCALARS_ADVICE)
+    throw usageError(text.inline`This needs the scalar values, and ${CRASH_WARNING}.`, SCALARS_ADVICE)
   output.note(`Scalar values are left out: ${english(CRASH_WARNING)}. ${english(SCALARS_ADVICE)}`)
   return readable
 }

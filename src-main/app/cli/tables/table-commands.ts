@@ -7,7 +7,6 @@ import { rowColumnsOf, typeText } from '#database/client/table-description'
 import { breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
-import { text } from '#locales/app/text'
 import { PartitionStrategy, type RangeDistribution } from '#proto/dingodb/meta_pb'
 import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { readRangesOfTable } from '#tools/inspection/tables/tables'
@@ -86,7 +85,7 @@ const listCommand: Command = {
       const catalogue = await reader.catalogue()
       const schema = options.text('schema')
       if (schema !== undefined && !catalogue.schemas.some(({ name }) => name === schema)) {
-        throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noSchema', { schema }), { details: { schema } })
+        throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no schema ${schema}.`, { details: { schema } })
       }
       const tables = catalogue.tables.filter((table) => schema === undefined || table.schema === schema)
       const { sqlError, unreadableEntries } = catalogue

@@ -12,7 +12,6 @@ import {
   type VectorIndexDefinition,
 } from '#database/model/vector-index'
 import { keyRangeOf } from '#database/rpc/messages/region'
-import { text } from '#locales/app/text'
 import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { fullName } from '#tools/operations/find-table'
 import { parseVectorId } from '#tools/row-files/common/parse-vectors'
@@ -60,17 +59,14 @@ export function readVectorTable(
   const dimension = options.wholeNumber('vector', 1, MAX_VECTOR_DIMENSION)
   if (dimension === undefined) {
     const vectorOption = vectorOptions.find((option) => options.flag(option.name))
-    if (vectorOption !== undefined)
-      throw usageError(text('commandErrors.needsOption', { option: vectorOption.name, other: 'vector' }))
+    if (vectorOption !== undefined) throw usageError(`--${vectorOption.name} needs --${'vector'}.`)
     return undefined
   }
   refuseForVectors(options, 'key', 'engine', 'hex')
-  if (options.flag('partitions'))
-    throw usageError(text('commandErrors.vectorPartitions'), text('commandErrors.vectorPartitionsAdvice'))
+  if (options.flag('partitions')) throw usageError('A vector table is partitioned by its ids.', 'Use --split-at ID.')
   const metric = options.choice('distance', DISTANCE_METRICS) ?? 'l2'
   const type = options.choice('index', ['hnsw', 'flat'] as const) ?? 'flat'
-  if (metric === 'hamming' && type === 'hnsw')
-    throw usageError(text('commandErrors.needsOption', { option: 'distance hamming', other: 'index flat' }))
+  if (metric === 'hamming' && type === 'hnsw') throw usageError(`--${'distance hamming'} needs --${'index flat'}.`)
   return {
     name: readName(name),
     schema: options.text('schema'),
@@ -88,8 +84,8 @@ function scalarColumnOf({ name, sqlType }: ColumnDescription): ScalarColumn {
   const type = SCALAR_TYPES.get(sqlType.toUpperCase())
   if (type !== undefined) return { key: name, type, isSpedUp: false }
   throw usageError(
-    text('commandErrors.scalarType', { sqlType }),
-    text('commandErrors.scalarTypeAdvice', { types: [...SCALAR_TYPES.keys()].join(', ') }),
+    `A vector table has no columns of the type ${sqlType}.`,
+    `Use ${[...SCALAR_TYPES.keys()].join(', ')}.`,
   )
 }
 

@@ -14,11 +14,3 @@ export function programName(
   if (programFolder.split(/[\\/]/).includes('node_modules')) return `npx ${name}`
   return `npx ${programFolder === workingDirectory ? '.' : shellQuote(programFolder)}`
 }
-
-/** Puts the result of {@link programName} into the commands that a message suggests. */
-export const withProgramName = (message: string, program: string): string =>
-  message.replace(/(^ *|["“]|: )dingo-sandbox(?= [a-z])/gm, (_, before: string) => before + program)
-
-/** Does the same as {@link withProgramName} in a line of JSON. */
-export const withProgramNameInJson = (line: string, program: string): string =>
-  withProgramName(line, JSON.stringify(program).slice(1, -1))

@@ -77,4 +77,4 @@ function repairOf({ regionId, replicas, isUnconfirmed, mayBeRestore }: Differing
 export const describeDifferingKey = ({ storedKeyHex, key, timestamp, columnFamily }: DifferingRow): Text =>
   storedKeyHex === ''
     ? text('rowComparison.keyNotSaved')
-    : text('rowComparison.firstKey', { key, timestamp, family: columnFamily })
+    : text('rowComparison.firstKey', { key: text.key(key), timestamp, family: columnFamily })

@@ -26,7 +26,11 @@ export function requireFreeRange(view: MetaView, range: KeyRange | undefined): K
   if (overlappingRegion === undefined) return validRange
   const start = bytesToHex(validRange.start)
   const end = bytesToHex(validRange.end)
-  const message = text('tableErrors.overlappingRange', { start, end, region: overlappingRegion.id })
+  const message = text('tableErrors.overlappingRange', {
+    start: text.key(start),
+    end: text.key(end),
+    region: overlappingRegion.id,
+  })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { advice: text('advice.freeRange') })
 }
 

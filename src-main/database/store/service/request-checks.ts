@@ -148,7 +148,7 @@ export function checkKey(key: Uint8Array, limits: RawEngineLimits = rawEngineLim
   if (key.length <= maxBytes) return
   throw dingoError(
     Errno.EKEY_INVALID,
-    text('storeErrors.longKey', { key: describeBytes(key), bytes: key.length, most: maxBytes }),
+    text('storeErrors.longKey', { key: text.key(describeBytes(key)), bytes: key.length, most: maxBytes }),
     { details: { bytes: key.length, maxBytes } },
   )
 }
@@ -273,7 +273,10 @@ function keyBehindPrefix(prefix: Uint8Array): Uint8Array {
  */
 export function checkRange(range: KeyRange, limits?: RawEngineLimits): boolean {
   if (range.start.length === 0 || range.end.length === 0) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.openRange', { range: describeRange(range) }))
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      text('storeRequests.openRange', { range: text.key(describeRange(range)) }),
+    )
   }
   checkKey(range.start, limits)
   checkKey(range.end, limits)

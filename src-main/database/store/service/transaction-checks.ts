@@ -55,7 +55,8 @@ export function checkNotZero(fields: Readonly<Record<string, bigint>>): void {
  */
 export function checkRangeOrder(range: KeyRange, errno: Errno): void {
   checkRequired({ start_key: range.start, end_key: range.end })
-  if (isEmptyRange(range)) throw dingoError(errno, text('storeRequests.emptyRange', { range: describeRange(range) }))
+  if (isEmptyRange(range))
+    throw dingoError(errno, text('storeRequests.emptyRange', { range: text.key(describeRange(range)) }))
 }
 
 /** Checks that a request has at least one key or mutation, and not too many. */
@@ -85,7 +86,7 @@ function checkLockKeys(keys: readonly Uint8Array[], mutations: readonly Mutation
   for (const key of keys) {
     checkKey(key, limits)
     if (isTransactionalKey(key)) continue
-    throw illegalParameter(text('storeRequests.rawKeyInLock', { key: describeBytes(key) }))
+    throw illegalParameter(text('storeRequests.rawKeyInLock', { key: text.key(describeBytes(key)) }))
   }
   const bytes = keys.reduce((sum, key) => sum + KEY_HEADER_BYTES + key.length, 0)
   for (const { key } of mutations) checkLockPart(bytes + key.length, limits)

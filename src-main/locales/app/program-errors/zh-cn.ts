@@ -16,7 +16,7 @@ export const zhCN: Texts<typeof en> = {
   onlyOwnAccount: '此程序只为启动它的账户提供服务。如需允许其他账户，请用 --allow-other-accounts 启动。',
   onlyAtFirstStart: '--{option} 不会改变正在运行的程序。请先退出，再重新启动。',
   chromiumSwitch: '--chromium 后面需要一个 Chromium 开关，例如：--chromium --disable-gpu。',
-  screenOptions: '“dingo-sandbox --help”会列出所有选项。请在每个 Chromium 开关前加上 --chromium。',
+  screenOptions: '“`dingo-sandbox --help`”会列出所有选项。请在每个 Chromium 开关前加上 --chromium。',
   emptyValue: '--{option} 需要一个值，但得到的值为空。',
   oneFile: '程序启动时只能打开一个文件，但得到了：{files}。',
   openLastAddress: '{reason}请打开程序最后输出的地址。',

@@ -43,18 +43,18 @@ export const en = {
   readStoreLog: 'Look for the cause in the log file of {store store} before you try again.',
   removeLacking: 'Remove the replica on {store store} first: while it leads, reads miss rows.',
   forceUnchecked: 'Try again when its stores answer and writes pause, or force the change without the check.',
-  compareRows: 'Check it with "dingo-sandbox region compare {region} --rows".',
+  compareRows: 'Check it with "`dingo-sandbox region compare {region} --rows`".',
   startOrOtherStore: 'Start it, or choose another store.',
   laterKey: 'Split it at a later key.',
   createAgain: 'Fix this, then drop the table or region and create it again.',
   startStoresToDelete:
-    'The deletion continues, and nodes that are down finish when they return. If they never will, run "dingo-sandbox region drop {region} --force".',
+    'The deletion continues, and nodes that are down finish when they return. If they never will, run "`dingo-sandbox region drop {region} --force`".',
   deleteRows: 'Delete its rows instead.',
   completeKey: 'Enter the complete key with namespace byte and partition id.',
 
   checkNodes: 'Check the states of its nodes.',
   startNode: 'Start it again, or restart the cluster.',
-  startStoreAlone: 'To add a store, start it with "dingo-sandbox store --config FILE".',
+  startStoreAlone: 'To add a store, start it with "`dingo-sandbox store --config FILE`".',
   waitUntilFinished: 'Try again when it has finished.',
   traceThere: 'Do it there, or first remove its breakpoints and rules.',
   addStore: 'Add another one first.',
@@ -73,7 +73,7 @@ export const en = {
   closeQuote: `A quotation mark in the command is not closed. Close it, or put its word in other quotes, such as "o'brien".`,
   quoteOperator:
     'No shell runs this command, so it cannot contain {operator}. If that is part of a word, quote the word.',
-  allowOthers: 'To allow them, start it with "dingo-sandbox cluster --host ADDRESS".',
+  allowOthers: 'To allow them, start it with "`dingo-sandbox cluster --host ADDRESS`".',
   endProcess: 'If it is a node of an earlier start, end it; otherwise delete {file} there. Then start again.',
   giveKey: 'Give the key at which to split it.',
 

@@ -2,7 +2,7 @@
 export const en = {
   notRaw: 'it is an Engine, not a raw engine. Add it to a cluster with "cluster --add-engine FILE".',
   notUpper:
-    'its default export must have "name" and "createEngine". "dingo-sandbox engine new --upper" writes an example. For a raw engine, use --engine.',
+    'its default export must have "name" and "createEngine". "`dingo-sandbox engine new --upper`" writes an example. For a raw engine, use --engine.',
   invalidName:
     'The name of an Engine must begin with a letter, have at most 32 letters, digits, "-" and "_", and differ from the built-in names.',
   nameTaken: 'another Engine is also named {name}. Rename one of them.',

@@ -4,7 +4,7 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   notRaw: '它是上层 Engine，不是底层引擎。请用“cluster --add-engine FILE”把它加入集群。',
   notUpper:
-    '它的默认导出必须包含 name 和 createEngine。可以用“dingo-sandbox engine new --upper”生成示例。底层引擎请使用 --engine。',
+    '它的默认导出必须包含 name 和 createEngine。可以用“`dingo-sandbox engine new --upper`”生成示例。底层引擎请使用 --engine。',
   invalidName: 'Engine 的名称必须以字母开头，最多包含 32 个字母、数字、“-”和“_”，且不能与内置名称相同。',
   nameTaken: '另一个 Engine 也叫 {name}。请给其中一个改名。',
   stillLoading: '导入在 {seconds} 秒后仍未结束。',

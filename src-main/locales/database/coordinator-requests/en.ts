@@ -55,7 +55,7 @@ export const en = {
   noRaftAddress: 'No coordinator has the Raft address "{newLeader}". Set new_leader to one of {known}.',
   noScanStart: 'A scan of regions needs a start key.',
   regionReplaced:
-    'The coordinators are older than the stores, as after a restore: they know region {region}, but the stores have its keys in region {successor}. To save the rows, stop the cluster, and run this with its folder: dingo-sandbox table export {table} --folder FOLDER',
+    'The coordinators are older than the stores, as after a restore: they know region {region}, but the stores have its keys in region {successor}. To save the rows, stop the cluster, and run this with its folder: `dingo-sandbox table export {table} --folder FOLDER`',
   noSplitRegion: 'No region {childId} was created for this split. Leave out split_to_region_id.',
   severalPeers: 'As in DingoDB, ChangePeerRegion adds or removes one replica. Call it twice to move one.',
   removesLeader: 'As in DingoDB, the leader is only removed if three replicas remain. Transfer the leadership first.',

@@ -53,7 +53,7 @@ export const zhCN: Texts<typeof en> = {
   noRaftAddress: '没有 Coordinator 的 Raft 地址是“{newLeader}”。请将 new_leader 设为 {known} 之一。',
   noScanStart: '扫描 Region 需要起始 key。',
   regionReplaced:
-    'Coordinator 比 Store 旧（例如从备份恢复之后）：它们记录的是 Region {region}，而 Store 已把这些 key 放在 Region {successor} 中。要保存这些行，请停止集群，并用它的文件夹运行：dingo-sandbox table export {table} --folder FOLDER',
+    'Coordinator 比 Store 旧（例如从备份恢复之后）：它们记录的是 Region {region}，而 Store 已把这些 key 放在 Region {successor} 中。要保存这些行，请停止集群，并用它的文件夹运行：`dingo-sandbox table export {table} --folder FOLDER`',
   noSplitRegion: '没有为此次分裂创建 Region {childId}。请省略 split_to_region_id。',
   severalPeers: '与 DingoDB 一样，ChangePeerRegion 每次添加或移除一个副本。迁移副本需调用两次。',
   removesLeader: '与 DingoDB 一样，只有还剩三个副本时才能移除 leader。请先转移 leader。',

@@ -8,7 +8,7 @@ export const en = {
   packageOrAlias:
     'If it is a package, install it. An alias works only in a TypeScript file, and must be in "paths" of the nearest tsconfig.json.',
   noExport:
-    'its default export must be an object with "name" and "open". "dingo-sandbox engine new" writes an example.',
+    'its default export must be an object with "name" and "open". "`dingo-sandbox engine new`" writes an example.',
   noEngine: '"open" of {name} did not return a raw engine: it has no method {methods}.',
   notOpened: 'Cannot open {name} in {path}: {reason}',
   isOpenElsewhere: 'The {name} directory {path} is already open, in this or another process: close it there first.',
@@ -105,8 +105,8 @@ export const en = {
     newerSystem: 'Use a newer system, or a container with one.',
     newerSystemForRocks:
       'It needs glibc 2.34 and GLIBCXX 3.4.30, as in Debian 12 and Ubuntu 22.04. Use such a system or container, or start a new cluster with "--engine level".',
-    installDebianPackage: 'On Debian and Ubuntu: sudo apt-get install {debianPackage}. Then start the program again.',
+    installDebianPackage: 'On Debian and Ubuntu: `sudo apt-get install {debianPackage}`. Then start the program again.',
     installLibrary: 'Install the system package that contains this library, then start the program again.',
-    installPackages: 'Run "npm ci" in the project folder, then start the program again.',
+    installPackages: 'Run "`npm ci`" in the project folder, then start the program again.',
   },
 } as const

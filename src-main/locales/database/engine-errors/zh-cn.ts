@@ -8,7 +8,7 @@ export const zhCN: Texts<typeof en> = {
   noFile: '该文件不存在。',
   packageOrAlias:
     '如果它是一个包，请先安装。别名只能用于 TypeScript 文件，且必须写在最近的 tsconfig.json 的 paths 中。',
-  noExport: '它的默认导出必须是包含 name 和 open 的对象。可以用“dingo-sandbox engine new”生成示例。',
+  noExport: '它的默认导出必须是包含 name 和 open 的对象。可以用“`dingo-sandbox engine new`”生成示例。',
   noEngine: '{name} 的 open 返回的不是底层引擎：缺少方法 {methods}。',
   notOpened: '无法在 {path} 中打开 {name}：{reason}',
   isOpenElsewhere: '{name} 的目录 {path} 已被本进程或其他进程打开，请先在那里关闭。',
@@ -96,8 +96,8 @@ export const zhCN: Texts<typeof en> = {
     newerSystem: '请使用较新的系统，或带有较新系统的容器。',
     newerSystemForRocks:
       '它需要 glibc 2.34 和 GLIBCXX 3.4.30，例如 Debian 12 或 Ubuntu 22.04。请使用这样的系统或容器，或者用“--engine level”启动一个新集群。',
-    installDebianPackage: '在 Debian 或 Ubuntu 上执行：sudo apt-get install {debianPackage}，然后重新启动程序。',
+    installDebianPackage: '在 Debian 或 Ubuntu 上执行：`sudo apt-get install {debianPackage}`，然后重新启动程序。',
     installLibrary: '安装包含该库的系统软件包，然后重新启动程序。',
-    installPackages: '在项目文件夹中执行“npm ci”，然后重新启动程序。',
+    installPackages: '在项目文件夹中执行“`npm ci`”，然后重新启动程序。',
   },
 }

@@ -64,7 +64,7 @@ export const en = {
   removeMissing: 'Remove it from the region first.',
   deletionWaits: '{Store store} is down, so job {job} deletes its old replica when it returns.',
   deletionBlocks:
-    'Until then, DingoDB refuses other changes of the region. If the store is lost for good, run "dingo-sandbox jobs cancel {job} --force".',
+    'Until then, DingoDB refuses other changes of the region. If the store is lost for good, run "`dingo-sandbox jobs cancel {job} --force`".',
   rowsNotChecked: 'The rows of region {region} were not checked.',
   newReplicaNotChecked:
     'The new replica of region {region} on {store to} was not checked, and could lack rows. All old replicas stay.',

@@ -64,7 +64,7 @@ export const zhCN: Texts<typeof en> = {
   removeMissing: '请先把它从该 Region 中移除。',
   deletionWaits: '{Store store} 已停机，任务 {job} 会在它恢复后删除其旧副本。',
   deletionBlocks:
-    '在此之前，DingoDB 会拒绝该 Region 的其他变更。如果该 Store 已永久丢失，请运行“dingo-sandbox jobs cancel {job} --force”。',
+    '在此之前，DingoDB 会拒绝该 Region 的其他变更。如果该 Store 已永久丢失，请运行“`dingo-sandbox jobs cancel {job} --force`”。',
   rowsNotChecked: '没有检查 Region {region} 的行。',
   newReplicaNotChecked: 'Region {region} 在 {Store to} 上的新副本未经检查，可能缺少行。原有副本全部保留。',
   badCopy: {

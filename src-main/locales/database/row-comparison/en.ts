@@ -8,7 +8,7 @@ export const en = {
   noResult:
     'The store has answered a consistency check without a result for the key. Run the same version of this program on all nodes.',
   warning:
-    'The replicas of region {region} have different rows. To see the first key that differs, run “dingo-sandbox doctor”.',
+    'The replicas of region {region} have different rows. To see the first key that differs, run “`dingo-sandbox doctor`”.',
   title: 'The replicas of region {region} have different rows',
   effect:
     'They have applied the same log, so a raw engine has probably lost or changed a write. What a read returns depends on which store leads.',

@@ -7,7 +7,7 @@ export const zhCN: Texts<typeof en> = {
   keyMoved: '此 key 已不属于 Region {region}。',
   noSnapshot: 'Region {region} 的这个副本没有日志条目 {index} 处的快照。',
   noResult: 'Store 对一致性检查的应答中没有该 key 的结果。请在所有节点上运行本程序的同一版本。',
-  warning: 'Region {region} 的各副本的行不一致。要查看第一个不一致的 key，请运行“dingo-sandbox doctor”。',
+  warning: 'Region {region} 的各副本的行不一致。要查看第一个不一致的 key，请运行“`dingo-sandbox doctor`”。',
   title: 'Region {region} 的各副本的行不一致',
   effect: '它们应用了相同的日志，因此很可能是某个底层引擎丢失或改变了写入。读取的结果取决于哪个 Store 是 leader。',
   others: '至少还有 {count} 个 Region 也不一致。',

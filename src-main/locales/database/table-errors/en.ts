@@ -55,7 +55,7 @@ export const en = {
   noJob: 'There is no job {job}. Jobs are kept for ten minutes after their end.',
   majorityLeft: 'Region {region} has lost its majority, because its stores were removed. Nothing was dropped.',
   dropByForce:
-    'Save its rows first, as "dingo-sandbox doctor" describes. Then run: dingo-sandbox table drop {name} --force',
+    'Save its rows first, as "`dingo-sandbox doctor`" describes. Then run: `dingo-sandbox table drop {name} --force`',
   deletedMeanwhile: 'The table {schema}.{table} was deleted while its regions were being created.',
   wrongValue: 'The value of the column {column} is not valid.',
   notARowOf: '"{words}" is not a row of {table}.',

@@ -52,7 +52,7 @@ export const zhCN: Texts<typeof en> = {
   notHex: '“{words}”不是十六进制。',
   noJob: '没有任务 {job}。任务结束后只保留十分钟。',
   majorityLeft: 'Region {region} 的 Store 已被移除，它失去了多数派。没有删除任何内容。',
-  dropByForce: '请先按“dingo-sandbox doctor”的说明保存它的行，然后运行：dingo-sandbox table drop {name} --force',
+  dropByForce: '请先按“`dingo-sandbox doctor`”的说明保存它的行，然后运行：`dingo-sandbox table drop {name} --force`',
   deletedMeanwhile: '创建 Region 期间，表 {schema}.{table} 被删除了。',
   wrongValue: '列 {column} 的值无效。',
   notARowOf: '“{words}”不是 {table} 的一行。',

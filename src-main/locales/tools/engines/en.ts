@@ -10,9 +10,9 @@ export const en = {
     none: 'No recorded call of {node} touched {key}',
     notRecorded: '{node} has not recorded the calls of its raw engine',
     howToRecord:
-      'A store records them automatically only if its engine differs from the cluster’s. To record all nodes, start the cluster with “dingo-sandbox cluster --record DIR”.',
+      'A store records them automatically only if its engine differs from the cluster’s. To record all nodes, start the cluster with “`dingo-sandbox cluster --record DIR`”.',
     lacksBeginning:
-      'The oldest calls are missing, so a replay may not show the defect. “dingo-sandbox cluster --record DIR” keeps all calls of a new cluster.',
+      'The oldest calls are missing, so a replay may not show the defect. “`dingo-sandbox cluster --record DIR`” keeps all calls of a new cluster.',
     hasRestarts:
       'The node has restarted, and each start counts its writes from 1. If it was killed, its last second of calls is missing.',
     omitted: 'More calls touched the key than this list can show.',

@@ -15,9 +15,9 @@ export const zhCN: Texts<typeof en> = {
     none: '{node} 已录制的调用都不涉及 {key}',
     notRecorded: '{node} 没有录制底层引擎的调用',
     howToRecord:
-      '只有引擎与集群不同的 Store 才会自动录制。要录制所有节点，请用“dingo-sandbox cluster --record DIR”启动集群。',
+      '只有引擎与集群不同的 Store 才会自动录制。要录制所有节点，请用“`dingo-sandbox cluster --record DIR`”启动集群。',
     lacksBeginning:
-      '缺少最早的调用，因此重放可能无法重现缺陷。“dingo-sandbox cluster --record DIR”会保留新集群的所有调用。',
+      '缺少最早的调用，因此重放可能无法重现缺陷。“`dingo-sandbox cluster --record DIR`”会保留新集群的所有调用。',
     hasRestarts: '节点重启过，每次启动都从 1 开始为写入计数。如果它是被强制终止的，则缺少最后一秒的调用。',
     omitted: '涉及此键的调用太多，列表未能全部显示。',
     isReplayCut: '录制内容太长，无法一次重放。保存的文件只包含此键最后一次写入前后的部分。',

@@ -21,7 +21,7 @@ export const en = {
   tooMuchData: 'A run can create {regions} regions, and write {vectors} vectors. Use smaller numbers.',
   tooLongValues: 'All values of a run together can have {size} MiB. Use fewer or shorter values.',
   tooMany: 'A run can have {actions} actions and {branches} branches.',
-  runEmpty: 'The run is empty. "dingo-sandbox lab search" prints one only if a check fails.',
+  runEmpty: 'The run is empty. "`dingo-sandbox lab search`" prints one only if a check fails.',
   noSeed: 'The run has no seed. Begin it with "{first}" and "seed WORD".',
   repeated: 'The run already has a line "{word}". Remove one of them.',
   lateSetting: 'The setting "{word}" must come before the first action.',

@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
   tooMuchData: '一个运行最多创建 {regions} 个 Region，写入 {vectors} 个向量。请使用更小的数字。',
   tooLongValues: '一个运行的所有值合计最多 {size} MiB。请使用更少或更短的值。',
   tooMany: '一个运行最多有 {actions} 个操作和 {branches} 个分支。',
-  runEmpty: '运行为空。只有在检查失败时，"dingo-sandbox lab search" 才会输出一个运行。',
+  runEmpty: '运行为空。只有在检查失败时，"`dingo-sandbox lab search`" 才会输出一个运行。',
   noSeed: '运行没有种子。请以 "{first}" 和 "seed WORD" 开头。',
   repeated: '运行中已有一行 "{word}"。请移除其中一行。',
   lateSetting: '设置 "{word}" 必须在第一个操作之前。',

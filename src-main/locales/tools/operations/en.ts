@@ -36,7 +36,7 @@ export const en = {
   noLocalCluster:
     'No cluster that this account runs on this machine has a coordinator at {addresses}, so nothing was changed.',
   localClustersOnly:
-    'Faults need a running cluster of the window or of "dingo-sandbox cluster". It must have the same data folder as this command, so give both the same HOME.',
+    'Faults need a running cluster of the window or of "`dingo-sandbox cluster`". It must have the same data folder as this command, so give both the same HOME.',
   regionOfTable: 'Region {region} belongs to the table {table}, which could no longer store keys in that range.',
   dropTable: 'Drop the whole table, or force the change.',
   dropWithSql: 'Drop the whole table with SQL, or force the change.',
@@ -53,10 +53,10 @@ export const en = {
     'During the build, {store store} stopped leading region {regionId}. Check the index with "region show {regionId}".',
   buildTimedOut:
     'After {seconds} seconds, {store store} has no new index for region {regionId}. It may still be building: see its log, and "region show {regionId}".',
-  drainStuck: '{Store store} still has {left}, because {obstacle}. To stop: dingo-sandbox drain {word} --undo',
+  drainStuck: '{Store store} still has {left}, because {obstacle}. To stop: `dingo-sandbox drain {word} --undo`',
   noStoreForReplica:
-    'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add',
+    'no other running store can take a replica. Start one that is offline, or add one: `dingo-sandbox store add`',
   unmovableRegions:
-    'regions without a Raft group cannot move: {regions}. To drop one with its data: dingo-sandbox region drop ID',
+    'regions without a Raft group cannot move: {regions}. To drop one with its data: `dingo-sandbox region drop ID`',
   otherCluster: 'The cluster for which this was meant is no longer open, so nothing was changed.',
 } as const

@@ -32,7 +32,7 @@ export const zhCN: Texts<typeof en> = {
   noLeader: 'Region {region} 已有 {time} ms 没有 leader。请确认它的多数 Store 正在运行且能相互连通。',
   noLocalCluster: '此账户在本机运行的集群中，没有 Coordinator 位于 {addresses}，因此没有做任何更改。',
   localClustersOnly:
-    '注入故障需要正由窗口或“dingo-sandbox cluster”运行的集群。它必须与此命令使用同一个数据文件夹，因此请给两者设置相同的 HOME。',
+    '注入故障需要正由窗口或“`dingo-sandbox cluster`”运行的集群。它必须与此命令使用同一个数据文件夹，因此请给两者设置相同的 HOME。',
   regionOfTable: 'Region {region} 属于表 {table}，删除后该表将无法在此范围内存储键。',
   dropTable: '请删除整个表，或强制执行。',
   dropWithSql: '请用 SQL 删除整个表，或强制执行。',
@@ -49,8 +49,9 @@ export const zhCN: Texts<typeof en> = {
     '构建期间，{Store store} 不再是 Region {regionId} 的 leader。请用“region show {regionId}”检查索引。',
   buildTimedOut:
     '{seconds} 秒后，{Store store} 仍没有 Region {regionId} 的新索引。它可能还在构建：请查看其日志和“region show {regionId}”。',
-  drainStuck: '{Store store} 仍有 {left}，因为{obstacle}。如需停止：dingo-sandbox drain {word} --undo',
-  noStoreForReplica: '没有其他运行中的 Store 能接收副本。请启动一个离线的 Store，或添加一个：dingo-sandbox store add',
-  unmovableRegions: '没有 Raft 组的 Region 不能迁移：{regions}。如需删除 Region 及其数据：dingo-sandbox region drop ID',
+  drainStuck: '{Store store} 仍有 {left}，因为{obstacle}。如需停止：`dingo-sandbox drain {word} --undo`',
+  noStoreForReplica: '没有其他运行中的 Store 能接收副本。请启动一个离线的 Store，或添加一个：`dingo-sandbox store add`',
+  unmovableRegions:
+    '没有 Raft 组的 Region 不能迁移：{regions}。如需删除 Region 及其数据：`dingo-sandbox region drop ID`',
   otherCluster: '这项操作针对的集群已不再打开，因此没有做任何更改。',
 }

@@ -5,7 +5,7 @@ export const en = {
   storeFirst: 'Repair {store store} first, as described above.',
   coordinatorFirst: 'Repair the disk of the coordinator first, and then check again.',
   mayBeReplaced:
-    'No store has region {region}, but the restored coordinators may have missed that another region has its rows. Run "dingo-sandbox doctor" to find out.',
+    'No store has region {region}, but the restored coordinators may have missed that another region has its rows. Run "`dingo-sandbox doctor`" to find out.',
   exportReplaced:
     'If you have the newest folders of the coordinators, put them back. Otherwise save the rows of {table}:\n  1. Copy the folders, while their nodes are stopped.{copy}\n  2. Export from the copies.{export}',
   returned:
@@ -29,7 +29,7 @@ export const en = {
   addReplica: 'Add a replica: "{command}".',
   addStore: 'No running store can take another replica. Add a store with "{command}", and check again.',
   noFreeStore: 'No running store can take another replica. Start another store, and check again.',
-  mayBeDown: 'It may have just stopped, or be out of reach from here. To find out, run: dingo-sandbox doctor',
+  mayBeDown: 'It may have just stopped, or be out of reach from here. To find out, run: `dingo-sandbox doctor`',
   moreCommands: 'That is for the first region. "doctor --json" lists the commands for the others, too.',
   left: {
     empty: '{Store store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',

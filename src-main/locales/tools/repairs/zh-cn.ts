@@ -7,7 +7,7 @@ export const zhCN: Texts<typeof en> = {
   storeFirst: '请先按上述建议修复 {Store store}。',
   coordinatorFirst: '请先修复 Coordinator 的磁盘，然后再次检查。',
   mayBeReplaced:
-    '没有 Store 持有 Region {region}，但恢复后的 Coordinator 可能不知道它的行已在另一个 Region 中。请运行“dingo-sandbox doctor”查明。',
+    '没有 Store 持有 Region {region}，但恢复后的 Coordinator 可能不知道它的行已在另一个 Region 中。请运行“`dingo-sandbox doctor`”查明。',
   exportReplaced:
     '如果还有 Coordinator 最新的文件夹，请放回原处。否则请保存 {table} 的行：\n  1. 停止节点，复制文件夹。{copy}\n  2. 从复制出的文件夹导出。{export}',
   returned:
@@ -29,7 +29,7 @@ export const zhCN: Texts<typeof en> = {
   addReplica: '请添加副本：“{command}”。',
   addStore: '运行中的 Store 都无法再接收副本。请用“{command}”添加一个 Store，然后重新检查。',
   noFreeStore: '运行中的 Store 都无法再接收副本。请再启动一个 Store，然后重新检查。',
-  mayBeDown: '它可能刚刚停止，也可能只是从本机无法访问。要查明原因，请运行：dingo-sandbox doctor',
+  mayBeDown: '它可能刚刚停止，也可能只是从本机无法访问。要查明原因，请运行：`dingo-sandbox doctor`',
   moreCommands: '以上针对第一个 Region。“doctor --json”还会列出其余 Region 的命令。',
   left: {
     empty: '{Store store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',

@@ -56,7 +56,7 @@ export async function readVersionsOf(reader: ClusterReader, key: Uint8Array): Pr
   const table = names.tableOfPartition(partitionIdOf(key) ?? 0) ?? names.table(region?.tableId ?? 0)
   if (mayHavePasswords(key, table)) {
     const keyDescription = table === undefined ? 'this key' : `${table.schema}.${table.name}`
-    throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.secretVersions', { key: keyDescription }))
+    throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.secretVersions', { key: text.key(keyDescription) }))
   }
   if (!isTransactionalKey(key)) {
     if (!listsRawVersions(reader)) throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.noRawVersions'))

@@ -160,7 +160,10 @@ export async function readBlockingTransaction(
   const lock = await reader.lockOf(key)
   if (SandboxError.is(lock)) throw lock
   if (lock === undefined || region === undefined) {
-    throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.notLocked', { key: keyViewOf(key, tableNames).text }))
+    throw new SandboxError(
+      'CLIENT_NOT_FOUND',
+      text('tableErrors.notLocked', { key: text.key(keyViewOf(key, tableNames).text) }),
+    )
   }
   const isSiblingLock = (other: LockInfo) => other.lockTs === lock.lockTs && compareBytes(other.key, key) !== 0
   const isSameTable = ({ entry }: MappedRegion) => entry.tableId === region.entry.tableId

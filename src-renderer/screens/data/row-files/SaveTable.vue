@@ -3,12 +3,12 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MEBIBYTE } from '#base/budget'
 import { BYTE_ORDER_MARK } from '#base/strings/spreadsheet-text'
+import { text } from '#renderer/locales/text'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import CompareReplicasField from '#renderer/parts/tables/CompareReplicasField.vue'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
-import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -127,15 +127,19 @@ async function save(): Promise<void> {
     new Blob([start, ...fileParts], { type: `${rowFileMimeTypes[format.value]};charset=utf-8` }),
   )
   const problems = [
-    ...(check?.notes ?? []).map((note) => translateText(t, note)),
-    ...(next === undefined ? [] : [t('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
+    ...(check?.notes ?? []),
+    ...(next === undefined ? [] : [text('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
     ...(skipped > 0 ? [t('data.files.skipped', { count: formatCount(skipped, locale.value) }, skipped)] : []),
     ...(damaged > 0 ? [t('data.files.damaged', { count: formatCount(damaged, locale.value) }, damaged)] : []),
     ...expiryNote(canExpire),
   ]
   if (problems.length > 0) {
-    const text = problems.reduce((first, second) => t('sentences', { first, second }))
-    notice.value = { kind: 'reason', isProblem: true, title: t('data.files.saveAllTitle', { table: table.name }), text }
+    notice.value = {
+      kind: 'reason',
+      isProblem: true,
+      title: t('data.files.saveAllTitle', { table: table.name }),
+      text: problems,
+    }
   }
   emit('close')
 }

@@ -3,8 +3,8 @@ import { Plus } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
 import { computed, nextTick, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { shellQuote } from '#base/strings/shell-words'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
+import { text } from '#renderer/locales/text'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
@@ -43,7 +43,7 @@ const { selectedId, select } = useVectorAddress()
 const session = useSessionStore()
 /** Whether to suggest the import command, which reaches neither a cluster in a browser tab nor a remote one. */
 const canImport = computed(() => !onWebsite() && session.remote === undefined)
-const importCommand = computed(() => `dingo-sandbox table import ${shellQuote(table.name)} vectors.csv`)
+const importCommand = computed(() => text.command`dingo-sandbox table import ${table.name} vectors.csv`)
 const startIdInput = ref('')
 const startId = computed(() => parseVectorIdParam(startIdInput.value.trim()))
 const startIdProblem = computed(() => {

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TextValue } from '#locales/text'
+import { isList, type TextValue } from '#locales/text'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
@@ -46,8 +46,7 @@ export function useRegionMetadata(detail: () => RegionDetail) {
 
   /** Translates a cell's value. A list names peers rather than sentences, so it is joined with commas. */
   function formatValue(value: TextValue): string {
-    if (typeof value !== 'object' || 'id' in value) return translateText(t, value)
-    return value.map(formatValue).join(', ')
+    return isList(value) ? value.map(formatValue).join(', ') : translateText(t, value)
   }
   function cellOf({ field }: MetadataRow, cell: MetadataCell | undefined, fields: ReplicaFields | undefined) {
     const storeId = field === 'leader' ? fields?.leaderStoreId : undefined

@@ -190,7 +190,7 @@ const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mis
     <details v-if="engineArgument && finding.operations" class="debug small quiet">
       <summary>{{ t('workbench.debug') }}</summary>
       {{ t('workbench.debugHint', { button: t('workbench.copyOperations') }) }}
-      <AdviceText :text="`dingo-sandbox engine replay case.ops --engine ${engineArgument} --wait`" />
+      <AdviceText :text="{ command: [`dingo-sandbox engine replay case.ops --engine ${engineArgument} --wait`] }" />
     </details>
   </article>
 </template>

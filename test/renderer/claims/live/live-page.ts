@@ -1,6 +1,7 @@
 import { flushPromises } from '@vue/test-utils'
 import { vi } from 'vitest'
 import { h, watch } from 'vue'
+import { english } from '#locales/text'
 import type { DiagramMessageView } from '#renderer/parts/diagram/diagram-view'
 import LiveDiagram from '#renderer/parts/diagram/LiveDiagram.vue'
 import LiveScreen from '#renderer/screens/live/LiveScreen.vue'
@@ -54,7 +55,7 @@ export class LivePage {
   readonly #sentences = new Sentences(this.#translator)
   readonly #calls: PageCall[] = []
   readonly #listeners = new Map<number, (answer: ProgramAnswer) => void>()
-  readonly #screen = new LightLive(() => [h(LiveScreen), notice.value?.kind === 'reason' && notice.value.text])
+  readonly #screen = new LightLive(() => [h(LiveScreen), notice.value?.kind === 'reason' && english(notice.value.text)])
   #isBusy = true
   #event = 0
 

@@ -1,35 +1,41 @@
 import { mount } from '@vue/test-utils'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
+import type { TextValue } from '#locales/text'
+import { text } from '#renderer/locales/text'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
-import { commandPieces, programCommandKey } from '#renderer/ui/command-pieces'
+import { programCommand } from '#renderer/services/messages/translate-text'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import { messages } from '#test/support/translator'
+
+const show = (content: TextValue) =>
+  mount(AdviceText, { props: { text: content }, global: { plugins: [new FakeApi().plugin()] } })
 
 it.each([
-  ['Then run "dingo-sandbox region rebuild-index 7". Wait.', 'dingo-sandbox region rebuild-index 7'],
-  ['然后运行“dingo-sandbox region rebuild-index 7”。', 'dingo-sandbox region rebuild-index 7'],
-  ['Use this tool: dingodb_cli UpdateGCSafePoint --gc_flag start', 'dingodb_cli UpdateGCSafePoint --gc_flag start'],
-  ['dingo-sandbox table import "my table" a.csv', 'dingo-sandbox table import "my table" a.csv'],
-])('shows the command as code with a button that copies it: %s', (text, command) => {
-  const advice = mount(AdviceText, { props: { text }, global: { plugins: [new FakeApi().plugin()] } })
+  [text('advice.compareRows', { region: 7 }), 'dingo-sandbox region compare 7 --rows'],
+  [
+    ['Use this tool:', text.command`dingodb_cli UpdateGCSafePoint --gc_flag start`],
+    'dingodb_cli UpdateGCSafePoint --gc_flag start',
+  ],
+  [text.command`dingo-sandbox table import ${'people'} a.csv`, 'dingo-sandbox table import people a.csv'],
+])('shows a command as code with a button that copies it: %j', (content, command) => {
+  const advice = show(content)
   expect(advice.get('code').text()).toBe(command)
+  expect(advice.text()).not.toContain('"')
   expect(advice.get('button').attributes('aria-label')).toBe('Copy command')
 })
 
 it('begins a command as the user has started the program', () => {
-  const global = { plugins: [new FakeApi().plugin()], provide: { [programCommandKey]: () => 'npx .' } }
+  programCommand.value = 'npx .'
+  onTestFinished(() => (programCommand.value = undefined))
   expect(
-    mount(AdviceText, { props: { text: 'Run: dingo-sandbox doctor' }, global })
+    show(text('advice.compareRows', { region: 7 }))
       .get('code')
       .text(),
-  ).toBe('npx . doctor')
+  ).toBe('npx . region compare 7 --rows')
 })
 
-it('finds every command in the texts of both languages', () => {
-  const textsIn = (node: unknown): string[] =>
-    typeof node === 'string' ? [node] : Object.values(node as object).flatMap(textsIn)
-  const prose = textsIn(messages)
-    .flatMap(commandPieces)
-    .filter(({ kind }) => kind === 'words')
-  expect(prose.filter(({ text }) => /(dingo-sandbox|dingodb_cli|npm|npx) [a-z]/i.test(text))).toEqual([])
+it('offers no command that only the message of another program has', () => {
+  const advice = show(
+    text('conditions.reason', { store: text.node(7), reason: 'Run "sudo make me" or `dingo-sandbox doctor`' }),
+  )
+  expect(advice.find('button').exists()).toBe(false)
 })
