@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { storeIdsOf } from '#database/model/region'
+import { schedulingSettings } from '#database/model/scheduling'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { keyOf } from '#test/support/raft-region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
@@ -159,4 +160,19 @@ describe('stages of changes of a region', () => {
     await cluster.released()
     expect(childId).toBeGreaterThan(0)
   })
+})
+
+it('ends the recorded traces of the changes that the schedulers make, which only the stores trace', async () => {
+  const scheduled = await SteppedCluster.withRegion()
+  const { controller, client } = scheduled
+  const schedule = async (settings: Record<string, string>, operation: string) => {
+    await scheduled.run(client.scheduling.configure({ ...schedulingSettings({ mode: 'on' }), ...settings }))
+    await scheduled.until(() => controller.state.traces.some((trace) => trace.operation === operation))
+    await scheduled.run(scheduled.env.clock.sleep(15_000))
+  }
+  for (let row = 0; row < 12; row += 1) await scheduled.put(`row ${row}`, 'a')
+  await scheduled.run(controller.setRule({ oneIn: 1, regionId: undefined, keys: undefined, operation: undefined }))
+  await schedule({ split_policy: 'KEYS', split_keys_number: '4' }, 'SplitRegion')
+  const states = controller.state.traces.map(({ operation, state }) => `${operation} ${state}`)
+  expect(new Set(states)).toEqual(new Set(['SplitRegion done', 'TransferLeaderRegion done']))
 })

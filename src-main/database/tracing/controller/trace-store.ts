@@ -228,10 +228,18 @@ const commandStartStages: ReadonlySet<StageName> = new Set<StageName>([
   'region.validateDestroy',
 ])
 const commandEndStages: ReadonlySet<StageName> = new Set<StageName>(['region.reportLeader', 'region.reportDeleted'])
+/** The last stage that a store has for a command to split, merge, change peers or hand over. */
+const changeEndStages: ReadonlySet<StageName> = new Set<StageName>([
+  'region.reportChange',
+  'region.freeze',
+  'region.unfreeze',
+  'raft.handOver',
+])
 
 /**
  * Detects the end of an operation that another program has sent. A call ends with its last response. A table or region
- * operation ends when every store has finished its commands, or when the coordinators refuse it.
+ * operation ends when every store has finished its commands, or when the coordinators refuse it. If the coordinators do not
+ * trace a job, as for a scheduler's, each command is a trace of its own, which ends with the store's part.
  */
 export class TraceEndDetector {
   /** The commands of the operation, each as `<store> <region>`. */
@@ -242,6 +250,7 @@ export class TraceEndDetector {
   #lastAtMs = -Infinity
   /** Whether the coordinators have finished the job, for jobs that wait for the effect of their commands. */
   #isFinished = false
+  #hasCoordinatorStages = false
   #end: TraceEnd | undefined
 
   /** The end of the operation, or undefined while it is in flight. */
@@ -251,6 +260,7 @@ export class TraceEndDetector {
 
   /** Adds or updates a stage; they can arrive in any order. `isPaused` says whether the operation is paused there. */
   add({ stage, nodeId, peerId, regionId, endedAtMs, cause, error }: StageEvent, isPaused: boolean): void {
+    this.#hasCoordinatorStages ||= stage.startsWith('coordinator.')
     if (stage === 'service.respond') {
       // Stores that do not lead refuse first, so the latest response counts.
       if (!isPaused && endedAtMs >= (this.#end?.atMs ?? -Infinity)) this.#end = { atMs: endedAtMs, error }
@@ -279,6 +289,9 @@ export class TraceEndDetector {
         this.#lastAtMs = Math.max(this.#lastAtMs, endedAtMs)
       }
       this.#updateEnd()
+    } else if (!this.#hasCoordinatorStages && !isPaused) {
+      const isRefused = error !== undefined && stage.startsWith('region.validate')
+      if (isRefused || changeEndStages.has(stage)) this.#end = { atMs: endedAtMs, error }
     }
   }
 
