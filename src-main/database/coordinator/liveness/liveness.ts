@@ -5,7 +5,8 @@ const SELF_PAUSE_FRACTION = 0.1
 
 interface LastHeartbeat {
   readonly monotonicMs: number
-  readonly wallTimeMs: number
+  /** It is undefined if the timeout runs from the start of the detector, and not from a heartbeat. */
+  readonly wallTimeMs: number | undefined
   /** The monotonic time at which the silence is reported. */
   readonly dueAtMs: number
 }
@@ -34,7 +35,7 @@ export class Liveness {
   start(ids: readonly number[]): void {
     this.stop()
     this.#isWatching = true
-    for (const id of ids) this.recordHeartbeat(id)
+    for (const id of ids) this.#restartTimeout(id, undefined)
   }
 
   stop(): void {
@@ -46,10 +47,13 @@ export class Liveness {
 
   /** Records a heartbeat, which restarts the timeout. It does nothing unless the detector is running. */
   recordHeartbeat(id: number): void {
-    if (!this.#isWatching) return
+    if (this.#isWatching) this.#restartTimeout(id, this.#clock.wallTimeMs())
+  }
+
+  #restartTimeout(id: number, wallTimeMs: number | undefined): void {
     const monotonicMs = this.#clock.monotonicMs()
     const dueAtMs = monotonicMs + this.#timeoutMs
-    this.#lastHeartbeats.set(id, { monotonicMs, wallTimeMs: this.#clock.wallTimeMs(), dueAtMs })
+    this.#lastHeartbeats.set(id, { monotonicMs, wallTimeMs, dueAtMs })
     if (this.#timer === undefined) this.#schedule()
   }
 

@@ -60,5 +60,5 @@ const isLate = (store: Store, nowMs: number): boolean =>
   store.state === 'STORE_NORMAL' && (heartbeatAgeMs(store, nowMs) ?? 0) > HEARTBEAT_LATE_MS
 
 /** Returns the time since a store's last heartbeat, or undefined before the first. It is never negative, even with clock skew. */
-export const heartbeatAgeMs = ({ lastSeenAtMs }: Store, nowMs: number): number | undefined =>
+export const heartbeatAgeMs = ({ lastSeenAtMs }: Pick<Store, 'lastSeenAtMs'>, nowMs: number): number | undefined =>
   lastSeenAtMs > 0 ? Math.max(0, nowMs - lastSeenAtMs) : undefined

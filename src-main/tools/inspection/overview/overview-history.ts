@@ -26,6 +26,8 @@ export interface HistoryFacts {
   readonly conditions: readonly SeenCondition[]
   /** The last answers of stores that do not answer now but did before, by store id. */
   readonly lastAnswers: ReadonlyMap<number, LastResponse>
+  /** The time of each store's latest known heartbeat, by store id. A new leader of the coordinators knows no earlier ones. */
+  readonly heartbeatsMs: ReadonlyMap<number, number>
   /** The `host:port` of the last known leader of the coordinators, if it no longer responds. */
   readonly lostLeader: string | undefined
 }
@@ -46,6 +48,7 @@ export class OverviewHistory {
   readonly switches = new SwitchReader()
   #conditions = new Map<ConditionKind, SeenCondition>()
   #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
+  readonly #heartbeatsMs = new Map<number, number>()
   #trackedStores = new Map<number, TrackedStore>()
   /** The times of the last heartbeats of stores that seemed to be down, by store id. */
   #downStoreHeartbeats = new Map<number, number>()
@@ -77,6 +80,7 @@ export class OverviewHistory {
     return {
       conditions: this.#updateConditions(found, nowMs),
       lastAnswers: this.#updateStores(clusterFacts, checks, nowMs),
+      heartbeatsMs: this.#heartbeatsMs,
       lostLeader: this.#lostLeaderAddress,
     }
   }
@@ -107,7 +111,9 @@ export class OverviewHistory {
     const stores = new Map<number, TrackedStore>()
     const silentStores = new Map<number, LastResponse>()
     this.#downStoreHeartbeats = new Map()
-    for (const { id: storeId, state, lastSeenAtMs } of maps.stores) {
+    for (const { id: storeId, state, lastSeenAtMs: reportedMs } of maps.stores) {
+      const lastSeenAtMs = reportedMs || (this.#heartbeatsMs.get(storeId) ?? 0)
+      this.#heartbeatsMs.set(storeId, lastSeenAtMs)
       const trackedStore = this.#trackedStores.get(storeId)
       if (respondingNodes.stores.has(storeId)) {
         const { leaders = 0, firstLed = [] } = shares.get(storeId) ?? {}

@@ -372,7 +372,7 @@ function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewS
       lastAnswer: remembered.lastAnswers.get(storeId),
       ...(store.addedEngines && { addedEngines: store.addedEngines }),
       isLeaving: store.inState === 'STORE_OUT',
-      heartbeatAgeMs: heartbeatAgeMs(store, nowMs),
+      heartbeatAgeMs: heartbeatAgeMs({ lastSeenAtMs: remembered.heartbeatsMs.get(storeId) ?? 0 }, nowMs),
       regionCount: shares.get(storeId)?.copies ?? 0,
       leaderCount: shares.get(storeId)?.leaders ?? 0,
       totalBytes,
