@@ -34,6 +34,8 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
 
   /** Whether a stepped change is being started. The user is about to leave the screen, so it need not reload. */
   const isOpeningLive = ref(false)
+  /** The number of changes that have been accepted. Each makes the notices of earlier refusals out of date. */
+  const successCount = ref(0)
   const polling = useIntervalFn(() => void poll(), POLL_INTERVAL_MS, { immediate: false })
 
   /** Requests a change. If it is refused, a notice with `failureTitle` says so, and offers to force it if possible. */
@@ -42,8 +44,10 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
     send: (forceOption: ForceOption) => Promise<void>,
     forceOption: ForceOption = {},
   ): Promise<void> {
+    const successesBefore = successCount.value
     try {
       await send(forceOption)
+      successCount.value += 1
     } catch (thrown) {
       const error = toApiError(thrown)
       const force = () => void attempt(failureTitle, send, { force: true })
@@ -51,6 +55,7 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
         kind: 'error',
         title: failureTitle,
         error,
+        isOutdated: () => successCount.value > successesBefore,
         ...(error.details['needsForce'] === true && { force }),
       }
     }

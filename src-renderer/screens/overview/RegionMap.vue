@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { useElementSize, useMutationObserver } from '@vueuse/core'
 import { computed, ref, useTemplateRef, watch } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { isIndexConcern, regionSquareStates } from '#database/model/region-choices'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { useRowProblems } from '#renderer/parts/regions/region-problems'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatList } from '#renderer/ui/format'
 import type { RemoteOverview, TableSquares } from '#tools/inspection/overview/remote-overview'
@@ -42,7 +42,7 @@ const CLEAR_PITCH = 10
 /** The width of a character in the names of tables. */
 const CHARACTER_PX = 7.5
 
-const { t, locale } = useI18n()
+const { t, locale } = useClusterI18n()
 const router = useRouter()
 const comparison = useComparisonStore()
 const session = useSessionStore()

@@ -329,6 +329,16 @@ describe('screen Overview', () => {
     expect(useLastHourStore(api.pinia).hour).toBeUndefined()
   })
 
+  it('names a store of this program in the legend as the other screens do', async () => {
+    const degraded = { count: 1, replicasLeft: 2, storeId: 20_003 }
+    const { api, page } = await open({ ...healthy, degraded, states: new Uint8Array([0, 1, 0]) }, 20_003)
+    expect(page.get('figcaption').text()).toContain('the missing one is on store 20003')
+    const overview = useOverviewStore(api.pinia)
+    overview.receive({ ...overview.overview!, hasOwnNodes: true })
+    await flushPromises()
+    expect(page.get('figcaption').text()).toContain('the missing one is on S3')
+  })
+
   it('lists what needs attention, worst first, with links to the regions', async () => {
     const { page } = await open(
       {

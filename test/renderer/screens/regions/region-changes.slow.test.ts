@@ -184,11 +184,16 @@ it('offers to add a store when all have a replica, and then moves a follower the
   expect(lastCall('regions')?.input).toEqual({ regionId: 80_001, from: 20_003, to: 20_004 })
 })
 
-it('reports why the cluster refuses a change', async () => {
+it('reports why the cluster refuses a change, until it accepts one', async () => {
   await open()
+  const notices = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
   await choose(/^Split/)
   await click('[role=dialog] button', /^Split$/)
-  expect(notice.value).toMatchObject({ kind: 'error', title: 'The region was not split' })
+  expect(notices.text()).toContain('The region was not split')
+  api.answers.set('regions.split', () => someChange({}))
+  await choose(/^Split/)
+  await click('[role=dialog] button', /^Split$/)
+  expect(notices.text()).not.toContain('The region was not split')
 })
 
 it('offers no changes while a cluster is read-only', async () => {
