@@ -9,7 +9,7 @@ import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { KeyView } from '#tools/inspection/keys/key-view'
-import type { KeyInput, RestoreView, ExpiryOptions } from '#tools/inspection/keys/keyspace'
+import type { KeyInput, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable, RowView } from '#tools/inspection/keys/row-view'
 import { useRowsStore } from './rows-store'
@@ -245,10 +245,10 @@ export const useRowStore = defineStore('row', () => {
     const { timestamp, copy } = await client.keyspace.delete.mutate({ key: rawKey(key) })
     rowList.remove(key)
     if (isSelected(key)) clear()
-    const restore = async (): Promise<RestoreView> => {
+    const restore = async () => {
       if (copy === undefined) return client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
       const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), value: copy })
-      return { result: isSet ? 'restored' : 'rewritten' }
+      return { result: isSet ? 'restored' : 'rewritten' } as const
     }
     const putBack = async () => {
       const { result } = await restore()

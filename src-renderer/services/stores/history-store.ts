@@ -44,6 +44,7 @@ export const useHistoryStore = defineStore('history', () => {
       clear()
       void history.load()
     },
+    { flush: 'sync' },
   )
 
   return { events, revision, receive, load: history.load, clear }

@@ -12,7 +12,6 @@ import { formatCount } from '#renderer/ui/format'
 import { useInView } from '#renderer/ui/in-view'
 import { keyInSentence } from '#renderer/ui/values/key-parts'
 import type { KeyView } from '#tools/inspection/keys/key-view'
-import type { RestoreView } from '#tools/inspection/keys/keyspace'
 import type { TableChoice } from '../data-route'
 import { usePendingCells } from '../grid/pending-cells'
 
@@ -22,7 +21,7 @@ const BATCH_SIZE = 8
 /** The addition, edit or deletion of a row, which `putBack` undoes. */
 export interface RowChange {
   readonly key: KeyView
-  readonly putBack: () => Promise<RestoreView['result'] | 'changed'>
+  readonly putBack: () => Promise<'restored' | 'rewritten' | 'expired' | 'changed'>
   readonly isAddition?: boolean
   readonly losesExpiry?: boolean
 }
