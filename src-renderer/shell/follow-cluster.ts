@@ -1,4 +1,6 @@
 import { watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { notice } from '../services/notice'
 import { useMetricsStore } from '../services/stores/metrics-store'
 import { useOverviewStore } from '../services/stores/overview-store'
 import { useSessionStore } from '../services/stores/session-store'
@@ -8,6 +10,7 @@ import { useTracingStore } from '../services/stores/tracing-store'
 
 /** Loads the shell's data for each new cluster. Events update it. */
 export function followCluster(): void {
+  const { t } = useI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const metrics = useMetricsStore()
@@ -29,6 +32,17 @@ export function followCluster(): void {
       jobs.load().catch(() => undefined)
     },
     { immediate: true },
+  )
+  // The program has closed the folders by itself, and the screens now show another cluster.
+  let noticedAtMs: number | undefined
+  watch(
+    () => session.folders,
+    (_folders, earlierFolders) => {
+      const { atMs, warning: error } = session.view?.warnings.at(-1) ?? {}
+      if (earlierFolders === undefined || error?.code !== 'FOLDER_CHANGED' || atMs === noticedAtMs) return
+      noticedAtMs = atMs
+      notice.value = { kind: 'error', title: t('openFolders.title'), error }
+    },
   )
   // Another program may have created or deleted a table.
   watch(

@@ -65,14 +65,17 @@ export const procedure = trpc.procedure.use(async (call) => {
 /**
  * The base of the procedures that work on the shown cluster, which they get as `ctx.cluster`. It rejects a change that was
  * meant for another cluster, because clusters have the same ids.
- * @throws SandboxError CLUSTER_NOT_RUNNING
+ * @throws SandboxError CLUSTER_NOT_RUNNING, FOLDER_CHANGED
  */
-export const clusterProcedure = procedure.use(({ ctx, type, meta, next }) => {
+export const clusterProcedure = procedure.use(async ({ ctx, type, meta, next }) => {
   if (type === 'mutation' && ctx.shownCluster !== undefined && ctx.shownCluster !== clusterKeyOf(ctx.session.view))
     throw new SandboxError('CLUSTER_NOT_RUNNING', text('operations.otherCluster'))
   if (type === 'mutation' && meta?.isHarmless !== true) ctx.lessons.clusterChangedByUser()
   const cluster = ctx.session.requireShown()
-  return next({ ctx: { cluster, reader: cluster.reader } })
+  const result = await next({ ctx: { cluster, reader: cluster.reader } })
+  // Readers take the error of one store for its silence.
+  cluster.reader.folders?.changed.throwIfAborted()
+  return result
 })
 
 /** The base of the procedures that need the nodes of a local cluster, as `ctx.local`. @throws SandboxError CLUSTER_IS_REMOTE */

@@ -210,8 +210,10 @@ async function runWithClient<Result>(
       const tables = named === undefined ? await loadReader() : { client, catalogue: () => Promise.resolve(named) }
       tableReader = tables
       const act = () => action(client, { connection, loadReader, cluster: interruptible(tables, signal), reconnect })
-      if (folderNotes === undefined || subject === 'health') return act()
-      return folderNotes.withFolderNotes(await loadReader(), context.output, act)
+      if (folderNotes === undefined) return act()
+      const acting = subject === 'health' ? act() : folderNotes.withFolderNotes(await loadReader(), context.output, act)
+      // Readers take the error of one store for its silence.
+      return acting.finally(() => savedCluster?.client.folders?.changed.throwIfAborted())
     }
     try {
       // An interrupted write must report whether it took effect.

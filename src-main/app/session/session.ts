@@ -152,9 +152,18 @@ export class Session {
     this.#publishView()
   }
 
-  /** Shows a past cluster until {@link closeOverlay} closes it. */
+  /** Shows a past cluster until {@link closeOverlay} closes it, or a file in its folders changes. */
   showOverlay(past: PastCluster): Promise<void> {
-    return this.#replaceOverlay(this.#entryOf(past))
+    const entry = this.#entryOf(past)
+    const changed = past.client.folders?.changed
+    changed?.addEventListener('abort', () => {
+      if (this.#overlay !== entry) return
+      const error = SandboxError.from(changed.reason)
+      if (this.#own === undefined) this.#lastError = error.serialize()
+      else this.warn(error)
+      void this.#replaceOverlay(undefined)
+    })
+    return this.#replaceOverlay(entry)
   }
 
   /** Shows the cluster behind the overlay again. */

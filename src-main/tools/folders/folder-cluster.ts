@@ -52,6 +52,8 @@ export class FolderCluster implements FolderSource {
   /** The source of each known key, in the order of keys. */
   parts: KeyPart[] = []
   isVerified = false
+  readonly #change = new AbortController()
+  readonly changed = this.#change.signal
   readonly pathsWithoutLogs = new Set<string>()
   readonly metLocks: LockInfo[] = []
   readonly #damage = new Map<string, Promise<FolderDamage>>()
@@ -237,7 +239,17 @@ export class FolderCluster implements FolderSource {
     }
   }
 
-  async verify(signal?: AbortSignal, onProgress?: (share: number) => void): Promise<void> {
+  /** Throws the error of a read again. If it says that a file has changed, it first aborts {@link changed}. */
+  readonly noteFailure = (thrown: unknown): never => {
+    if (SandboxError.is(thrown, 'FOLDER_CHANGED')) this.#change.abort(thrown)
+    throw thrown
+  }
+
+  verify(signal?: AbortSignal, onProgress?: (share: number) => void): Promise<void> {
+    return this.#verify(signal, onProgress).catch(this.noteFailure)
+  }
+
+  async #verify(signal?: AbortSignal, onProgress?: (share: number) => void): Promise<void> {
     const totalBytes = this.nodeFolders.reduce((sum, { database }) => sum + database.tableBytes, 1)
     let readBytes = 0
     const onRead = (bytes: number) => {
@@ -265,7 +277,7 @@ export class FolderCluster implements FolderSource {
   }
 
   async expectUnchanged(): Promise<void> {
-    for (const { directory } of this.nodeFolders) await directory.expectUnchanged()
+    for (const { directory } of this.nodeFolders) await directory.expectUnchanged().catch(this.noteFailure)
   }
 
   #replicasIn(folder: NodeFolder): readonly FolderReplica[] {

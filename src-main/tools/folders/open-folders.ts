@@ -53,7 +53,7 @@ export async function openFolders(
       return create(method.output, response as MessageInitShape<Output>)
     }
   const channels: RpcChannels = {
-    to: (address) => ({ address, unary: unary(address) }),
+    to: (address) => ({ address, unary: (...call) => unary(address)(...call).catch(cluster.noteFailure) }),
     close: () => Promise.resolve(),
   }
   return {

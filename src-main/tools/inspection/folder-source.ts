@@ -52,6 +52,8 @@ export interface FolderSource {
   readonly tornFiles: readonly Text[]
   /** The folders in which {@link verify} has found no Raft files. DingoDB can keep them elsewhere. */
   readonly pathsWithoutLogs: ReadonlySet<string>
+  /** Aborts with FOLDER_CHANGED when a read has found that a file has changed. No answer counts from then on. */
+  readonly changed: AbortSignal
   /** Whether {@link verify} has ended. */
   readonly isVerified: boolean
   /** Checks all files. `onProgress` gets the share that is done, from 0 to 1. @throws SandboxError CANCELLED */

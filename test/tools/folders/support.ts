@@ -85,7 +85,8 @@ export function accessTo(files: Files, reads: string[] = []): FolderAccess {
     },
     read(path, position, length) {
       reads.push(path)
-      const bytes = files.get(path)!
+      const bytes = files.get(path)
+      if (bytes === undefined) return Promise.reject(new SandboxError('DISK_NOT_FOUND', `${path} does not exist.`))
       return Promise.resolve({ ...entryOf(bytes), bytes: new Uint8Array(bytes.subarray(position, position + length)) })
     },
     isLocked: () => Promise.resolve(false),
