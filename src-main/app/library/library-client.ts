@@ -1,3 +1,4 @@
+import * as z from 'zod/mini'
 import type { Env, NodeSecrets } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
@@ -7,7 +8,7 @@ import { connectToCluster, connectWithGuards } from '#database/client/connect'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import type { Transaction as ClientTransaction } from '#database/client/transactions/transaction'
 import { hostEnv } from '#database/cluster/host-env'
-import { PlainData } from '#database/cluster/plain-data'
+import { integer, nonEmptyString, stringRecord, validate } from '#database/cluster/validation'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import { resolveEngineAlias, type TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
@@ -26,7 +27,7 @@ import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/tra
 import { probeCoordinators, discoverCoordinators } from '../cli/probe-coordinators'
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
 import type { Client, Table, Transaction, Bytes, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
-import { readOptions, readTimeoutOption, readBytes } from './read-options'
+import { readOptions, timeoutSchema, readBytes } from './read-options'
 import { cellOf, keysOf, keysOfRow, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
 
 type ClientEnv = Pick<Env, 'clock' | 'random'> & { readonly secrets?: Pick<NodeSecrets, 'find'> | undefined }
@@ -36,7 +37,11 @@ type Connection = Pick<ClusterClientOptions, 'coordinators' | 'timeoutMs' | 'rea
 
 /** Opens the client of `connect`, once a coordinator has answered. */
 export async function connectLibraryClient(given: string | readonly string[], options: unknown): Promise<Client> {
-  const data = readOptions(options, 'connect', ['allowChanges', 'timeoutMs', 'addresses'])
+  const {
+    allowChanges,
+    timeoutMs,
+    addresses = {},
+  } = readOptions(options, 'connect', { allowChanges: z.boolean(), timeoutMs: timeoutSchema, addresses: stringRecord })
   const coordinators = [given]
     .flat()
     .flatMap((list) => String(list).split(','))
@@ -47,12 +52,12 @@ export async function connectLibraryClient(given: string | readonly string[], op
       advice: text('commandErrors.invalidAddressAdvice'),
     })
   }
-  const rules = Object.entries(data.optional('addresses')?.texts() ?? {}).map(([from, to]) => ({ from, to }))
+  const rules = Object.entries(addresses).map(([from, to]) => ({ from, to }))
   const connection = {
     coordinators,
     addressMap: new AddressMap(rules, { coordinators }),
-    timeoutMs: readTimeoutOption(data),
-    readOnly: data.optional('allowChanges')?.boolean() !== true,
+    timeoutMs,
+    readOnly: allowChanges !== true,
   }
   const env = hostEnv()
   const client = connectWithGuards(env, connection)
@@ -117,21 +122,30 @@ export function openLibraryClient(
 
 /** Reads the arguments of `createTable`. @throws SandboxError INVALID_ARGUMENT */
 function readTableDescription(name: string, options: unknown): TableDescription {
-  const data = readOptions(options, 'createTable', ['splitAt', 'replicas', 'transactional', 'engine', 'columns', 'key'])
-  const engine = data.optional('engine')?.text()
-  const types = data.optional('columns')?.texts()
+  const {
+    splitAt = [],
+    replicas,
+    transactional,
+    engine,
+    columns: types,
+    key,
+  } = readOptions(options, 'createTable', {
+    splitAt: z.array(z.unknown()),
+    replicas: integer(1),
+    transactional: z.boolean(),
+    engine: nonEmptyString,
+    columns: stringRecord,
+    key: z.array(nonEmptyString),
+  })
   const table: TableDescription = {
-    name: new PlainData({ name }, 'createTable()').field('name').text(),
+    ...validate(z.object({ name: nonEmptyString }), { name }, 'createTable()'),
     columns: types && Object.entries(types).map(([column, sqlType]) => ({ name: column, sqlType })),
-    keyColumns: data
-      .optional('key')
-      ?.list()
-      .map((column) => column.text()),
-    replicas: data.optional('replicas')?.integer(1),
-    namespace: data.optional('transactional')?.boolean() === true ? 'x' : undefined,
+    keyColumns: key,
+    replicas,
+    namespace: transactional === true ? 'x' : undefined,
     engine: engine && resolveEngineAlias(engine),
   }
-  const boundaries = (data.optional('splitAt')?.list() ?? []).map(({ value }) =>
+  const boundaries = splitAt.map((value) =>
     types === undefined ? readBytes(value as Bytes) : partitionBoundary(table, cellOf('splitAt', value)),
   )
   return boundaries.length === 0 ? table : { ...table, partitions: { boundaries } }

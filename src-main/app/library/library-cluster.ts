@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import * as z from 'zod/mini'
 import { realEnv } from '#base/env/real/real-env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterHost } from '#database/cluster/cluster-host'
@@ -101,7 +102,7 @@ function clusterOf(host: ClusterHost, client: Cluster['client']): Cluster {
     pause: onNode('pause', (nodeId) => host.pauseNode(nodeId)),
     resume: onNode('resume', (nodeId) => host.resumeNode(nodeId)),
     async disconnect(node, other, options = {}) {
-      const oneWay = readOptions(options, 'disconnect', ['oneWay']).optional('oneWay')?.boolean() ?? false
+      const { oneWay = false } = readOptions(options, 'disconnect', { oneWay: z.boolean() })
       if (other === undefined && !oneWay) return host.isolateNode(readNode(node))
       return faults.disconnectLink(readNode(node), readNode(other ?? ''), oneWay ? 'one-way' : 'both')
     },

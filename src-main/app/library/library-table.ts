@@ -1,3 +1,4 @@
+import * as z from 'zod/mini'
 import { type KeyValue, areSameBytes, largerKey, noBytes, compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
@@ -5,6 +6,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
+import { integer } from '#database/cluster/validation'
 import type { KeyRange } from '#database/model/key-range'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { ownNodeNames } from '#database/model/node-names'
@@ -47,7 +49,7 @@ import type {
   Trace,
   TypedRow,
 } from './library-types'
-import { readOptions, readBytes, readNode } from './read-options'
+import { readOptions, readBytes, readNode, scanOptions } from './read-options'
 import {
   boundaryOf,
   isRowKey,
@@ -301,7 +303,7 @@ export class LibraryTable implements Table {
     regionId: number,
     stores: { readonly from?: NodeName | undefined; readonly to?: NodeName | undefined },
   ): Promise<void> {
-    readOptions(stores, 'move', ['from', 'to'])
+    readOptions(stores, 'move', { from: z.unknown(), to: z.unknown() })
     const [from, to] = [stores.from, stores.to].map((node) => (node === undefined ? undefined : readNode(node)))
     const regions = await readTableRegions(this.#reader.client, await this.#current())
     if (!regions.some(({ entry }) => entry.id === regionId))
@@ -350,7 +352,7 @@ export class LibraryTable implements Table {
   }
 
   #rangesToScan(options: ScanOptions = {}): readonly KeyRange[] {
-    readOptions(options, 'scan', ['start', 'end', 'compareReplicas']).optional('compareReplicas')?.boolean()
+    readOptions(options, 'scan', scanOptions)
     const [start, end] = [options.start, options.end].map((key) =>
       typeof key === 'string' ? typedBoundary(this.#definition, key) : key === undefined ? undefined : readBytes(key),
     )
@@ -403,8 +405,7 @@ export class LibraryTable implements Table {
   }
 }
 
-const readTtl = (method: string, options: unknown) =>
-  readOptions(options, method, ['ttlMs']).optional('ttlMs')?.integer(1)
+const readTtl = (method: string, options: unknown) => readOptions(options, method, { ttlMs: integer(1) }).ttlMs
 
 /** Collects the warnings of a change. A library cannot show them, so missing rows become an error. */
 function checkedChange() {

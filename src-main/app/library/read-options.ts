@@ -1,71 +1,69 @@
 // Checks what users pass to the library. JavaScript has no types, and a misspelt option must not be ignored.
 
 import { fileURLToPath } from 'node:url'
+import * as z from 'zod/mini'
+import { omitUndefined } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
-import { PlainData } from '#database/cluster/plain-data'
+import { integer, nonEmptyString, stringRecord, validate } from '#database/cluster/validation'
 import { parseNodeName } from '#database/model/node-number'
 import { text } from '#locales/app/text'
 import type { Bytes, NodeName } from './library-types'
 
-/** Reads an object of options. @throws SandboxError INVALID_ARGUMENT if it has another one than `names` */
-export function readOptions(options: unknown, method: string, names: readonly string[]): PlainData {
-  const advice = text('advice.oneOf', { names: names.join(', ') })
+/**
+ * Reads an object of options, each of which may be missing.
+ * @throws SandboxError INVALID_ARGUMENT if one is invalid, or is not in `shape`
+ */
+export function readOptions<Shape extends Record<string, z.ZodMiniType>>(
+  options: unknown,
+  method: string,
+  shape: Shape,
+) {
+  const advice = text('advice.oneOf', { names: Object.keys(shape).join(', ') })
   if (typeof options !== 'object' || options === null || Array.isArray(options))
     throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.notOptions', { method }), { advice })
-  const data = new PlainData(options, `${method}()`)
-  const unknown = data.fieldNames().find((name) => !names.includes(name))
-  if (unknown === undefined) return data
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(shape, name))
+  if (unknown === undefined) return validate(z.partial(z.object(shape)), options, `${method}()`)
   throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.unknownOption', { method, option: unknown }), {
     advice,
     details: { field: unknown },
   })
 }
 
+/** The option `timeoutMs`, up to the largest delay that a timer can have. */
+export const timeoutSchema = integer(1, 2 ** 31 - 1)
+
+/** The options of `scan` and `scanRows`. Their table decides which boundaries are valid. */
+export const scanOptions = { start: z.unknown(), end: z.unknown(), compareReplicas: z.boolean() }
+
+/** A path, or a URL as an object or a string. */
+const pathSchema = z.pipe(
+  z.union([z.instanceof(URL), nonEmptyString]),
+  z.transform((path) => (String(path).startsWith('file:') ? fileURLToPath(String(path)) : String(path))),
+)
+const rawEngineSchema = z.pipe(
+  z.union([z.object({ engine: pathSchema, settings: z.optional(stringRecord) }), pathSchema]),
+  z.transform((given) =>
+    typeof given === 'string' ? { name: given, settings: {} } : { name: given.engine, settings: given.settings ?? {} },
+  ),
+)
+
 /** Reads the options of `startCluster`, without looking at files. @throws SandboxError INVALID_ARGUMENT */
 export function readClusterOptions(options: unknown) {
-  const names = [
-    'stores',
-    'coordinators',
-    'engine',
-    'storeEngines',
-    'addedEngines',
-    'directory',
-    'schedulers',
-    'allowOtherAccounts',
-    'timeoutMs',
-  ]
-  const data = readOptions(options, 'startCluster', names)
-  const stores = data.optional('stores')?.integer(1, TOPOLOGY_LIMITS.stores)
-  const coordinators = data.optional('coordinators')?.integer(1, TOPOLOGY_LIMITS.coordinators)
-  const engine = data.optional('engine')
-  return {
-    topology: { ...(stores !== undefined && { stores }), ...(coordinators !== undefined && { coordinators }) },
-    engine: engine && readRawEngine(engine),
-    storeEngines: data.optional('storeEngines')?.list().map(readRawEngine) ?? [],
-    addedEngines: data.optional('addedEngines')?.list().map(readPath) ?? [],
-    directory: data.optional('directory')?.text(),
-    schedulers: data.optional('schedulers')?.boolean() ?? false,
-    allowOtherAccounts: data.optional('allowOtherAccounts')?.boolean(),
-    timeoutMs: readTimeoutOption(data),
-  }
-}
-
-/** The largest delay that a timer can have. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1
-
-/** Reads the option `timeoutMs`. */
-export const readTimeoutOption = (data: PlainData) => data.optional('timeoutMs')?.integer(1, MAX_TIMEOUT_MS)
-
-function readRawEngine(data: PlainData) {
-  if (data.isText || data.value instanceof URL) return { name: readPath(data), settings: {} }
-  return { name: readPath(data.field('engine')), settings: data.optional('settings')?.texts() ?? {} }
-}
-
-function readPath(data: PlainData): string {
-  const path = data.value instanceof URL ? data.value.href : data.text()
-  return path.startsWith('file:') ? fileURLToPath(path) : path
+  const { stores, coordinators, ...others } = readOptions(options, 'startCluster', {
+    stores: integer(1, TOPOLOGY_LIMITS.stores),
+    coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
+    engine: rawEngineSchema,
+    storeEngines: z.array(rawEngineSchema),
+    addedEngines: z.array(pathSchema),
+    directory: nonEmptyString,
+    schedulers: z.boolean(),
+    allowOtherAccounts: z.boolean(),
+    timeoutMs: timeoutSchema,
+  })
+  const { storeEngines = [], addedEngines = [], schedulers = false } = others
+  return { ...others, topology: omitUndefined({ stores, coordinators }), storeEngines, addedEngines, schedulers }
 }
 
 /** Returns the id of a node. @throws SandboxError INVALID_ARGUMENT */
@@ -84,7 +82,7 @@ export function expectNoNodes(method: string, extraArguments: readonly unknown[]
 
 /** Reads the milliseconds of a fault. @throws SandboxError INVALID_ARGUMENT */
 export const readDelay = (method: string, ms: unknown): number =>
-  new PlainData({ ms }, `${method}()`).field('ms').integer(0)
+  validate(z.object({ ms: integer(0) }), { ms }, `${method}()`).ms
 
 /** Returns a copy of a key or value, because the caller may reuse its buffer. @throws SandboxError INVALID_ARGUMENT */
 export function readBytes(given: Bytes): Uint8Array {

@@ -13,7 +13,7 @@ import { duplicateNameError, findColumnIndex } from '#tools/row-files/common/row
 import { withZone } from '#tools/row-files/common/write-rows'
 import { pairOfRow } from '#tools/row-files/row-files'
 import type { Bytes, Row, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
-import { readBytes, readOptions } from './read-options'
+import { readBytes, readOptions, scanOptions } from './read-options'
 
 // Encodes the keys, values and rows that users pass to a table, and decodes its rows. All throw INVALID_ARGUMENT.
 
@@ -79,7 +79,7 @@ export async function* scanRows(
   options: RowScanOptions = {},
   scan: (range: ScanOptions) => AsyncIterable<Row>,
 ): AsyncIterableIterator<TypedRow> {
-  readOptions(options, 'scanRows', ['start', 'end', 'compareReplicas'])
+  readOptions(options, 'scanRows', scanOptions)
   formatOf(table)
   const [start, end] = [options.start, options.end].map((key) =>
     key === undefined ? undefined : boundaryOf(table, key),

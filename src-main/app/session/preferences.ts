@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
@@ -19,9 +20,9 @@ export interface Preferences {
   /** The ids of the finished lessons, in the order of their first completion. */
   readonly finishedLessons: readonly string[]
   /** The numbers of the statements that the user has seen in the tour. */
-  readonly seenStatements?: readonly number[]
+  readonly seenStatements?: readonly number[] | undefined
   /** The columns that the user has resized, with the latest last. */
-  readonly columnWidths?: readonly ColumnWidth[]
+  readonly columnWidths?: readonly ColumnWidth[] | undefined
 }
 
 export const defaultPreferences: Preferences = { theme: 'system', language: 'system', finishedLessons: [] }
@@ -57,7 +58,7 @@ type PreferenceDisk = Pick<Disk, 'readFile' | 'replaceFile'>
  */
 export async function openPreferences(disk: PreferenceDisk, path: string): Promise<PreferenceFile> {
   const stored = await readFields(disk, path)
-  let current = parsePreferences(stored ?? {})
+  let current: Preferences = storedPreferences.parse(stored ?? {})
   const changes = new Emitter<Preferences>()
   const writeQueue = new SerialQueue()
 
@@ -93,7 +94,7 @@ async function readFields(disk: PreferenceDisk, path: string): Promise<Fields | 
   const bytes = await disk.readFile(path).catch(ignoreNotFound)
   if (bytes === undefined) return {}
   try {
-    return Object(JSON.parse(new TextDecoder().decode(bytes))) as Fields
+    return { ...(JSON.parse(new TextDecoder().decode(bytes)) as Fields) }
   } catch {
     return undefined
   }
@@ -106,20 +107,17 @@ function serializePreferences(stored: Fields | undefined, preferences: Preferenc
   return new TextEncoder().encode(`${JSON.stringify(fields, null, 2)}\n`)
 }
 
-/** Returns the preferences in a file's fields, with defaults for invalid ones. */
-function parsePreferences({ theme, language, finishedLessons, seenStatements, columnWidths }: Fields): Preferences {
-  return {
-    theme: themePreferences.find((option) => option === theme) ?? defaultPreferences.theme,
-    language: languagePreferences.find((option) => option === language) ?? defaultPreferences.language,
-    finishedLessons: Array.isArray(finishedLessons) ? finishedLessons.filter((id) => typeof id === 'string') : [],
-    ...(Array.isArray(seenStatements) && {
-      seenStatements: seenStatements.filter((number) => typeof number === 'number'),
-    }),
-    ...(Array.isArray(columnWidths) && { columnWidths: columnWidths.filter(isColumnWidth) }),
-  }
-}
+/** A list without its invalid items. */
+const validItems = <Item>(item: z.ZodType<Item>) =>
+  z.array(z.unknown()).transform((items) => items.flatMap((each) => item.safeParse(each).data ?? []))
 
-function isColumnWidth(value: unknown): value is ColumnWidth {
-  const { table, column, widthPx } = Object(value) as Record<string, unknown>
-  return typeof table === 'string' && typeof column === 'string' && typeof widthPx === 'number' && widthPx > 0
-}
+/** The preferences in the file. An invalid one gets its default, so that it does not cost the user the others. */
+const storedPreferences = z.object({
+  theme: z.enum(themePreferences).catch(defaultPreferences.theme),
+  language: z.enum(languagePreferences).catch(defaultPreferences.language),
+  finishedLessons: validItems(z.string()).catch([]),
+  seenStatements: validItems(z.number()).optional().catch(undefined),
+  columnWidths: validItems(z.object({ table: z.string(), column: z.string(), widthPx: z.number().positive() }))
+    .optional()
+    .catch(undefined),
+})

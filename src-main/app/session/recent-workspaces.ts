@@ -1,9 +1,10 @@
 import { isAbsolute, join, posix, resolve } from 'node:path'
+import * as z from 'zod/mini'
 import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { readClusterRecord } from '#database/cluster/cluster-record'
-import { PlainData } from '#database/cluster/plain-data'
+import { nonEmptyString, parseJson } from '#database/cluster/validation'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import type { Machine } from './machine'
 import type { OpenRequest, RecentWorkspace } from './session-view'
@@ -79,8 +80,13 @@ export class RecentWorkspaces {
 
   async #readFile(): Promise<readonly string[]> {
     try {
-      const text = new TextDecoder().decode(await this.#disk.readFile(this.#path))
-      const directories = parseDirectories(PlainData.parse(text, FILE_NAME, 'WORKSPACE_DAMAGED'))
+      const { workspaces } = parseJson(
+        fileSchema,
+        await this.#disk.readFile(this.#path),
+        FILE_NAME,
+        'WORKSPACE_DAMAGED',
+      )
+      const directories = workspaces.map(({ directory }) => requireAbsolutePath(directory))
       this.#reportedDamage = undefined
       return directories
     } catch (error) {
@@ -114,13 +120,10 @@ export function workspaceName(directory: string): string {
   return posix.basename(toDiskPath(directory))
 }
 
-function parseDirectories(data: PlainData): readonly string[] {
-  data.field('version').integer(FILE_VERSION, FILE_VERSION)
-  return data
-    .field('workspaces')
-    .list()
-    .map((workspace) => requireAbsolutePath(workspace.field('directory').text()))
-}
+const fileSchema = z.object({
+  version: z.literal(FILE_VERSION),
+  workspaces: z.array(z.object({ directory: nonEmptyString })),
+})
 
 function requireAbsolutePath(directory: string): string {
   try {

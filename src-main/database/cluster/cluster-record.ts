@@ -1,3 +1,4 @@
+import * as z from 'zod/mini'
 import { maxOf } from '#base/collections'
 import type { Disk } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
@@ -6,14 +7,14 @@ import { text } from '#locales/database/text'
 import { nodeNameOf } from '../model/node-number'
 import type { NodePorts } from './cluster-ports'
 import { TOPOLOGY_LIMITS, topologyNodes, type ClusterTopology, type TopologyNode } from './cluster-topology'
-import { readStoreEngines, type StoreEngineChoice } from './engines/store-engines'
-import { readRawEngineSpec, type RawEngineSpec } from './engines/user-engine'
-import { readNodeSettings, type NodeSettings } from './node/node-settings'
-import { PlainData } from './plain-data'
+import type { StoreEngineChoice } from './engines/store-engines'
+import { rawEngineSpecSchema, type RawEngineSpec } from './engines/user-engine'
+import { nodeSettingsSchema, type NodeSettings } from './node/node-settings'
 import { program } from './program'
+import { integer, nonEmptyString, parseJson, validate } from './validation'
 import { joinDiskPath } from './workspace/disk-path'
 import type { FolderRecord } from './workspace/folder-generations'
-import { readWrittenBy, stepsFrom, WORKSPACE_VERSION } from './workspace/formats'
+import { writtenBySchema, stepsFrom, WORKSPACE_VERSION } from './workspace/formats'
 
 /** The content of `workspace.json`. */
 export interface ClusterRecord {
@@ -101,54 +102,36 @@ export async function readStoredCluster(
 ): Promise<{ readonly version: number; readonly record: ClusterRecord } | undefined> {
   const bytes = await disk.readFile(joinDiskPath(directory, CLUSTER_RECORD_NAME)).catch(ignoreNotFound)
   if (bytes === undefined) return undefined
-  let data = PlainData.parse(new TextDecoder().decode(bytes), CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED')
-  const version = data.field('version').integer(1)
-  for (const step of stepsFrom({ version, writtenBy: readWrittenBy(data) }, directory))
-    data = new PlainData(
-      { ...(data.value as object), ...step.record?.(data) },
-      CLUSTER_RECORD_NAME,
-      'WORKSPACE_DAMAGED',
-    )
-  return { version, record: parseRecord(data) }
+  let fields = parseJson(formatSchema, bytes, CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED')
+  const { version } = fields
+  for (const step of stepsFrom(fields, directory)) fields = { ...fields, ...step.record?.(fields) }
+  return { version, record: validate(recordSchema, fields, CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED') }
 }
 
-function parseRecord(data: PlainData): ClusterRecord {
-  const topology = data.field('topology')
-  return {
-    clusterId: data.field('clusterId').integer(1),
-    topology: {
-      coordinators: topology.field('coordinators').integer(1, TOPOLOGY_LIMITS.coordinators),
-      stores: topology.field('stores').integer(1, TOPOLOGY_LIMITS.stores),
-    },
-    initialStores: data.field('initialStores').integer(1),
-    removedStores: readNodeIds(data.field('removedStores')),
-    undeletedStores: readNodeIds(data.field('undeletedStores')),
-    engine: readRawEngineSpec(data.field('engine')),
-    storeEngines: readStoreEngines(data.field('storeEngines')),
-    addedEngines: data
-      .field('addedEngines')
-      .list()
-      .map((path) => path.text()),
-    host: data.field('host').text(),
-    settings: readNodeSettings(data.field('settings')),
-    ports: data
-      .field('ports')
-      .list()
-      .map((ports) => ({
-        nodeId: ports.field('nodeId').integer(1),
-        serverPort: ports.field('serverPort').integer(1, 65_535),
-        raftPort: ports.field('raftPort').integer(1, 65_535),
-      })),
-    startedNodes: data
-      .field('startedNodes')
-      .list()
-      .map((node) => ({
-        nodeId: node.field('nodeId').integer(1),
-        generation: node.field('generation').integer(1),
-        stamp: node.optional('stamp')?.text(),
-        isRunning: node.optional('isRunning')?.boolean(),
-      })),
-  }
-}
-
-const readNodeIds = (data: PlainData): readonly number[] => data.list().map((nodeId) => nodeId.integer(1))
+const formatSchema = z.looseObject({ version: integer(1), writtenBy: writtenBySchema })
+const id = integer(1)
+const port = integer(1, 65_535)
+const recordSchema = z.object({
+  clusterId: id,
+  topology: z.object({
+    coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
+    stores: integer(1, TOPOLOGY_LIMITS.stores),
+  }),
+  initialStores: integer(1),
+  removedStores: z.array(id),
+  undeletedStores: z.array(id),
+  engine: rawEngineSpecSchema,
+  storeEngines: z.array(z.object({ storeId: id, engine: rawEngineSpecSchema })),
+  addedEngines: z.array(nonEmptyString),
+  host: nonEmptyString,
+  settings: nodeSettingsSchema,
+  ports: z.array(z.object({ nodeId: id, serverPort: port, raftPort: port })),
+  startedNodes: z.array(
+    z.object({
+      nodeId: id,
+      generation: integer(1),
+      stamp: z.optional(nonEmptyString),
+      isRunning: z.optional(z.boolean()),
+    }),
+  ),
+})

@@ -1,4 +1,5 @@
 import { create } from '@bufbuild/protobuf'
+import * as z from 'zod/mini'
 import { compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { Clock, Random } from '#base/env'
@@ -6,8 +7,8 @@ import { FreezableClock } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient, type ClusterClientOptions, type VectorTable } from '#database/client/cluster-client'
 import { keyOfVector } from '#database/client/vectors/vector-table'
-import { PlainData } from '#database/cluster/plain-data'
 import type { TraceableNodes } from '#database/cluster/traceable-nodes'
+import { integer, nonEmptyString, parseJson } from '#database/cluster/validation'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { resolveEngineAlias, MAX_PARTITIONS, MAX_REPLICAS } from '#database/model/rows/table-description'
 import type { VectorRow } from '#database/model/vector-row'
@@ -242,14 +243,17 @@ export interface TableOperation {
  */
 export function parseTableOperation({ operation, json }: ComposedRequest): TableOperation | undefined {
   if (operation !== 'CreateTable' && operation !== 'DropTable') return undefined
-  const data = PlainData.parse(json, operation)
-  const name = data.field('name').text()
-  const schema = data.optional('schema')?.text()
+  const { name, schema, partitions, replicas, engine: alias } = parseJson(tableOperationSchema, json, operation)
   if (operation === 'DropTable')
     return { name, plan: async (cluster) => planDrop(cluster, await findTableToDrop(cluster, name, schema)) }
-  const partitions = data.optional('partitions')?.integer(1, MAX_PARTITIONS)
-  const replicas = data.optional('replicas')?.integer(1, MAX_REPLICAS)
-  const engineField = data.field('engine')
-  const engine = engineField.exists ? resolveEngineAlias(engineField.text()) : undefined
+  const engine = alias && resolveEngineAlias(alias)
   return { name, plan: (cluster) => planCreation(cluster, { name, schema, replicas, partitions, engine }) }
 }
+
+const tableOperationSchema = z.object({
+  name: nonEmptyString,
+  schema: z.optional(nonEmptyString),
+  partitions: z.optional(integer(1, MAX_PARTITIONS)),
+  replicas: z.optional(integer(1, MAX_REPLICAS)),
+  engine: z.optional(nonEmptyString),
+})

@@ -1,10 +1,10 @@
+import * as z from 'zod/mini'
 import type { Disk, Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import type { Fingerprint } from '#database/client/cluster-fingerprint'
-import { PlainData } from '#database/cluster/plain-data'
+import { integer, nonEmptyString, orUndefined, parseJson } from '#database/cluster/validation'
 import type { KnownStore } from '#database/model/store'
-import type { AddressRule } from '#database/rpc/address-map'
 import { text } from '#locales/app/text'
 import { connectionColours, type ConnectionSettings, type SavedConnection } from './connection'
 import { MAX_TIMEOUT_MS } from './connection-settings'
@@ -141,8 +141,7 @@ export class SavedConnections {
   async #readFile(): Promise<readonly KnownConnection[] | undefined> {
     const { disk, path, onDamage } = this.#parts
     try {
-      const text = new TextDecoder().decode(await disk.readFile(path))
-      return parseConnections(PlainData.parse(text, FILE_NAME, 'CONNECTIONS_DAMAGED'))
+      return parseJson(fileSchema, await disk.readFile(path), FILE_NAME, 'CONNECTIONS_DAMAGED').connections
     } catch (error) {
       if (SandboxError.is(error, 'DISK_NOT_FOUND')) return []
       if (!SandboxError.is(error, 'CONNECTIONS_DAMAGED')) throw error
@@ -165,34 +164,22 @@ export function knownStoresFor(
 const withoutConnection = (connections: readonly KnownConnection[], connectionId: string) =>
   connections.filter((connection) => connection.connectionId !== connectionId)
 
-function parseConnections(data: PlainData): readonly KnownConnection[] {
-  data.field('version').integer(FILE_VERSION, FILE_VERSION)
-  return data
-    .field('connections')
-    .list()
-    .map((connection) => ({
-      connectionId: connection.field('connectionId').text(),
-      name: connection.field('name').text(),
-      colour: connection.field('colour').oneOf(connectionColours),
-      coordinators: textsOf(connection.field('coordinators')),
-      addressRules: connection.field('addressRules').list().map(ruleOf),
-      sshHost: connection.optional('sshHost')?.text(),
-      secretFile: connection.optional('secretFile')?.text(),
-      timeoutMs: timeoutOf(connection.optional('timeoutMs')),
-      timeZone: connection.optional('timeZone')?.text(),
-      fingerprint: textsOf(connection.field('fingerprint')),
-      knownStores: connection.optional('knownStores')?.list().map(knownStoreOf) ?? [],
-      readsRequests: connection.optional('readsRequests')?.boolean() ?? false,
-    }))
-}
-
-const textsOf = (data: PlainData): readonly string[] => data.list().map((text) => text.text())
-
-const ruleOf = (data: PlainData): AddressRule => ({ from: data.field('from').text(), to: data.field('to').text() })
-
-const knownStoreOf = (data: PlainData): KnownStore => ({
-  id: data.field('id').integer(Number.MIN_SAFE_INTEGER),
-  address: data.field('address').text(),
+const limitedTimeout = z.pipe(
+  integer(1),
+  z.transform((timeoutMs) => Math.min(timeoutMs, MAX_TIMEOUT_MS)),
+)
+const connectionSchema = z.object({
+  connectionId: nonEmptyString,
+  name: nonEmptyString,
+  colour: z.enum(connectionColours),
+  coordinators: z.array(nonEmptyString),
+  addressRules: z.array(z.object({ from: nonEmptyString, to: nonEmptyString })),
+  sshHost: orUndefined(nonEmptyString),
+  secretFile: orUndefined(nonEmptyString),
+  timeoutMs: orUndefined(limitedTimeout),
+  timeZone: orUndefined(nonEmptyString),
+  fingerprint: z.array(nonEmptyString),
+  knownStores: z.prefault(z.array(z.object({ id: integer(Number.MIN_SAFE_INTEGER), address: nonEmptyString })), []),
+  readsRequests: z.prefault(z.boolean(), false),
 })
-
-const timeoutOf = (data: PlainData | undefined) => data && Math.min(data.integer(1), MAX_TIMEOUT_MS)
+const fileSchema = z.object({ version: z.literal(FILE_VERSION), connections: z.array(connectionSchema) })

@@ -1,10 +1,9 @@
+import * as z from 'zod/mini'
 import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
-import { readRawEngineSpec, type UserEngine } from '#database/cluster/engines/user-engine'
-import { PlainData } from '#database/cluster/plain-data'
-import { text } from '#locales/app/text'
+import { userEngineSchema, type UserEngine } from '#database/cluster/engines/user-engine'
+import { parseJson } from '#database/cluster/validation'
 
 export interface TrustedCodeParts {
   readonly disk: Pick<Disk, 'readFile' | 'replaceFile'>
@@ -77,11 +76,5 @@ const identityOf = (engine: UserEngine): string =>
   JSON.stringify(['command' in engine ? engine.command : engine.module, Object.entries(engine.settings ?? {}).sort()])
 
 async function readTrustedEngines({ disk, path }: TrustedCodeParts): Promise<readonly UserEngine[]> {
-  const json = new TextDecoder().decode(await disk.readFile(path))
-  const engines = PlainData.parse(json, 'engines.json').field('engines').list()
-  return engines.map((engine) => {
-    const spec = readRawEngineSpec(engine)
-    if (typeof spec === 'object') return spec
-    throw new SandboxError('INVALID_ARGUMENT', text('programErrors.notUserEngine', { spec }))
-  })
+  return parseJson(z.object({ engines: z.array(userEngineSchema) }), await disk.readFile(path), 'engines.json').engines
 }

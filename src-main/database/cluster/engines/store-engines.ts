@@ -1,8 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { topologyNodes, type ClusterTopology } from '../cluster-topology'
-import type { PlainData } from '../plain-data'
-import { isSameRawEngine, readRawEngineSpec, type RawEngineSpec } from './user-engine'
+import { isSameRawEngine, type RawEngineSpec } from './user-engine'
 
 /** A store whose raw engine differs from the cluster's. */
 export interface StoreEngineChoice {
@@ -41,10 +40,3 @@ export function assignStoreEngines(
     role === 'store' ? storeEngineChoice(nodeId, engines[index - firstStoreIndex], clusterEngine) : [],
   )
 }
-
-/** Reads the choices of `workspace.json`. */
-export const readStoreEngines = (data: PlainData): readonly StoreEngineChoice[] =>
-  data.list().map((choice) => ({
-    storeId: choice.field('storeId').integer(1),
-    engine: readRawEngineSpec(choice.field('engine')),
-  }))

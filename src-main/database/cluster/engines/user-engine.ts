@@ -1,9 +1,10 @@
 import { basename, resolve } from 'node:path'
+import * as z from 'zod/mini'
 import { nameOfCommand } from '#base/strings/command-name'
 import { isWindows, pythonCommand } from '#base/strings/platform'
 import { execLine } from '#base/strings/shell-words'
 import { splitCommandLine } from '#base/strings/split-command-line'
-import type { PlainData } from '../plain-data'
+import { nonEmptyString, stringRecord } from '../validation'
 import { rawEngineNames, type RawEngineName } from './raw-engine-registry'
 
 /** A user's engine. It runs with the user's rights: never take it from a page. */
@@ -75,12 +76,9 @@ function codeOf(engine: RawEngineSpec): string {
 const comparablePath = (path: string): string =>
   isWindows() ? path.replaceAll('/', '\\').replace(/[A-Z]/g, (letter) => letter.toLowerCase()) : path
 
-export function readRawEngineSpec(data: PlainData): RawEngineSpec {
-  if (data.isText) return data.oneOf(rawEngineNames)
-  const command = data.field('command')
-  const settings = data.field('settings')
-  const code = command.exists
-    ? { command: command.list().map((word) => word.string()) }
-    : { module: data.field('module').text() }
-  return { ...code, ...(settings.exists && { settings: settings.texts() }) }
-}
+const settings = z.exactOptional(stringRecord)
+export const userEngineSchema = z.union([
+  z.object({ command: z.array(z.string()), settings }),
+  z.object({ module: nonEmptyString, settings }),
+])
+export const rawEngineSpecSchema = z.union([userEngineSchema, z.enum(rawEngineNames)])

@@ -1,10 +1,11 @@
+import * as z from 'zod/mini'
 import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
-import { PlainData } from '../plain-data'
 import { program } from '../program'
+import { integer, parseJson } from '../validation'
 import { joinDiskPath } from '../workspace/disk-path'
-import { readWrittenBy, stepsFrom, WORKSPACE_VERSION, type FormatStep, type StoredFormat } from '../workspace/formats'
+import { writtenBySchema, stepsFrom, WORKSPACE_VERSION, type FormatStep, type StoredFormat } from '../workspace/formats'
 import type { NodeConfig } from './node-config'
 
 /** The name of the file that says which node of which cluster a folder belongs to. */
@@ -52,16 +53,17 @@ export function writeOwner(
   return disk.replaceFile(joinDiskPath(directory, OWNER_FILE_NAME), new TextEncoder().encode(`${record}\n`))
 }
 
+const ownerSchema = z.object({
+  version: z._default(integer(1), 0),
+  writtenBy: writtenBySchema,
+  clusterId: integer(1),
+  nodeId: integer(1),
+})
+
 /** Parses the record of a folder's owner. @throws SandboxError NODE_FOLDER_MISMATCH if it is damaged */
 export function parseOwner(bytes: Uint8Array, path: string): StoredFormat & Omit<OwnedFolder, 'directory'> {
   try {
-    const owner = PlainData.parse(new TextDecoder().decode(bytes), path)
-    return {
-      version: owner.optional('version')?.integer(1) ?? 0,
-      writtenBy: readWrittenBy(owner),
-      clusterId: owner.field('clusterId').integer(1),
-      nodeId: owner.field('nodeId').integer(1),
-    }
+    return parseJson(ownerSchema, bytes, path)
   } catch (cause) {
     throw new SandboxError('NODE_FOLDER_MISMATCH', SandboxError.from(cause).fullText, {
       advice: text('advice.damagedOwner'),

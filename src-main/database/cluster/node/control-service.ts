@@ -8,8 +8,8 @@ import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlService, GetStatusResponseSchema, Link } from '#proto/sandbox/control_pb'
 import * as control from '#proto/sandbox/control_pb'
-import { readRawEngineSpec } from '../engines/user-engine'
-import { PlainData } from '../plain-data'
+import { rawEngineSpecSchema } from '../engines/user-engine'
+import { parseJson } from '../validation'
 import type { LinkRule } from './containers/node-link'
 import type { NodeStatus } from './node-status'
 import type { OnStoreRequest, StoreRequestResult, StoreRequest } from './store-request'
@@ -56,7 +56,7 @@ export function controlHandlers(node: ControlledNode): ServiceHandlers<typeof Co
       return {}
     },
     async addStore({ engineJson }) {
-      const engine = engineJson === '' ? undefined : readRawEngineSpec(PlainData.parse(engineJson, 'engine_json'))
+      const engine = engineJson === '' ? undefined : parseJson(rawEngineSpecSchema, engineJson, 'engine_json')
       const addedStore = await changeStores(node, { kind: 'add', engine })
       if (addedStore === undefined) return {}
       const { nodeId, name, serverAddress } = addedStore

@@ -1,3 +1,4 @@
+import * as z from 'zod/mini'
 import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
@@ -5,7 +6,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import type { NodeFault } from '#database/model/node-fault'
 import { english, text } from '#locales/database/text'
-import { PlainData } from '../plain-data'
+import { integer, parseJson } from '../validation'
 import { joinDiskPath } from '../workspace/disk-path'
 import { describeGroups } from './known-faults'
 
@@ -37,10 +38,14 @@ export class DivergedReplicas {
   async load(): Promise<void> {
     const bytes = await this.#disk.readFile(this.#path).catch(ignoreNotFound)
     if (bytes === undefined) return
-    const data = PlainData.parse(new TextDecoder().decode(bytes), this.#path, 'WORKSPACE_DAMAGED')
-    const ids = data.field('regionIds').list()
-    for (const id of ids) this.#regionIds.add(id.integer(0))
-    this.#savedCount = ids.length
+    const { regionIds } = parseJson(
+      z.object({ regionIds: z.array(integer(0)) }),
+      bytes,
+      this.#path,
+      'WORKSPACE_DAMAGED',
+    )
+    for (const id of regionIds) this.#regionIds.add(id)
+    this.#savedCount = regionIds.length
   }
 
   has(regionId: number): boolean {

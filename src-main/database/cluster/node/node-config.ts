@@ -1,13 +1,14 @@
+import * as z from 'zod/mini'
 import { joinPath, parentPath } from '#base/env/disk-path'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import { remotePermissions, type RemotePermission } from '#database/rpc/node-access'
 import { text } from '#locales/database/text'
-import { readRawEngineSpec, type RawEngineSpec } from '../engines/user-engine'
-import { PlainData } from '../plain-data'
+import { rawEngineSpecSchema, type RawEngineSpec } from '../engines/user-engine'
+import { integer, nonEmptyString, parseJson, stringRecord } from '../validation'
 import type { Watched } from './node-events'
-import { readNodeSettings, type NodeSettings } from './node-settings'
+import { nodeSettingsSchema, type NodeSettings } from './node-settings'
 
 export type NodeRole = 'store' | 'coordinator'
 export const nodeRoles: readonly NodeRole[] = ['store', 'coordinator']
@@ -96,73 +97,42 @@ export const usedIdsNameOf = (clusterId: number): string => `${USED_IDS_PREFIX}$
 export const recordPathOf = ({ recordDirectory, directory }: NodeConfig, name: string): string =>
   joinPath(recordDirectory ?? parentPath(directory), name)
 
+const endpointSchema = z.object({ host: nonEmptyString, port: integer(1, 65_535) })
+const membersSchema = z.array(z.object({ nodeId: integer(1), server: endpointSchema, raft: endpointSchema }))
+const nodeConfigSchema = z.object({
+  clusterId: integer(1),
+  usedIdsFile: z.exactOptional(z.unknown()),
+  nodeId: integer(1),
+  role: z.enum(nodeRoles),
+  name: nonEmptyString,
+  directory: nonEmptyString,
+  server: endpointSchema,
+  raft: endpointSchema,
+  engine: rawEngineSpecSchema,
+  coordinators: membersSchema,
+  stores: z.prefault(membersSchema, []),
+  settings: nodeSettingsSchema,
+  checksRows: z.exactOptional(z.boolean()),
+  addedEngines: z.exactOptional(z.array(nonEmptyString)),
+  addedEngineSettings: z.exactOptional(stringRecord),
+  startsWithAll: z.exactOptional(z.boolean()),
+  hasLostData: z.exactOptional(z.boolean()),
+  recordDirectory: z.exactOptional(nonEmptyString),
+  sharesSecret: z.exactOptional(z.boolean()),
+  allowOtherAccounts: z.exactOptional(z.boolean()),
+  remoteAccess: z.exactOptional(z.array(z.enum(remotePermissions))),
+  recording: z.exactOptional(z.object({ path: nonEmptyString, hidesValues: z.boolean() })),
+  diskDelayMs: z.exactOptional(integer(0)),
+})
+
 /**
  * Parses and validates the JSON of `node.json`.
  * @throws SandboxError INVALID_ARGUMENT, naming the field
  */
 export function parseNodeConfig(json: string): NodeConfig {
-  return readNodeConfig(PlainData.parse(json, 'node.json'))
-}
-
-/**
- * Reads and validates a node's configuration from untrusted data.
- * @throws SandboxError INVALID_ARGUMENT, naming the field
- */
-export function readNodeConfig(data: PlainData): NodeConfig {
+  const { usedIdsFile, ...config } = parseJson(nodeConfigSchema, json, 'node.json')
+  if (usedIdsFile === undefined) return config
   // Without its used ids, a restored coordinator would hand them out again.
-  if (data.field('usedIdsFile').exists) {
-    const name = usedIdsNameOf(data.field('clusterId').integer(1))
-    throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.usedIdsFile', { name }))
-  }
-  return {
-    clusterId: data.field('clusterId').integer(1),
-    nodeId: data.field('nodeId').integer(1),
-    role: data.field('role').oneOf(nodeRoles),
-    name: data.field('name').text(),
-    directory: data.field('directory').text(),
-    server: readEndpoint(data.field('server')),
-    raft: readEndpoint(data.field('raft')),
-    engine: readRawEngineSpec(data.field('engine')),
-    coordinators: readMembers(data.field('coordinators')),
-    stores: data.field('stores').exists ? readMembers(data.field('stores')) : [],
-    settings: readNodeSettings(data.field('settings')),
-    ...(data.field('checksRows').exists && { checksRows: data.field('checksRows').boolean() }),
-    ...(data.field('addedEngines').exists && {
-      addedEngines: data
-        .field('addedEngines')
-        .list()
-        .map((path) => path.text()),
-    }),
-    ...(data.field('addedEngineSettings').exists && { addedEngineSettings: data.field('addedEngineSettings').texts() }),
-    ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').boolean() }),
-    ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').boolean() }),
-    ...(data.field('recordDirectory').exists && { recordDirectory: data.field('recordDirectory').text() }),
-    ...(data.optional('sharesSecret')?.boolean() === false && { sharesSecret: false }),
-    ...(data.optional('allowOtherAccounts')?.boolean() === true && { allowOtherAccounts: true }),
-    ...(data.field('remoteAccess').exists && {
-      remoteAccess: data
-        .field('remoteAccess')
-        .list()
-        .map((access) => access.oneOf(remotePermissions)),
-    }),
-    ...(data.field('recording').exists && { recording: readRecording(data.field('recording')) }),
-    ...(data.field('diskDelayMs').exists && { diskDelayMs: data.field('diskDelayMs').integer(0) }),
-  }
-}
-
-const readRecording = (data: PlainData) => ({
-  path: data.field('path').text(),
-  hidesValues: data.field('hidesValues').boolean(),
-})
-
-function readMembers(data: PlainData): readonly NodeMember[] {
-  return data.list().map((member) => ({
-    nodeId: member.field('nodeId').integer(1),
-    server: readEndpoint(member.field('server')),
-    raft: readEndpoint(member.field('raft')),
-  }))
-}
-
-function readEndpoint(data: PlainData): NodeLocation {
-  return { host: data.field('host').text(), port: data.field('port').integer(1, 65_535) }
+  const name = usedIdsNameOf(config.clusterId)
+  throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.usedIdsFile', { name }))
 }

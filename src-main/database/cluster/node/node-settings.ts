@@ -1,7 +1,8 @@
+import * as z from 'zod/mini'
 import { readModes, type ReadMode } from '#database/engine/engine-context'
 import { schedulerModes, type SchedulerMode } from '#database/model/scheduling'
 import type { RaftTiming } from '#database/raft/node/raft-node-manager'
-import type { PlainData } from '../plain-data'
+import { integer } from '../validation'
 import { KEEP_VERSIONS_LIMITS } from './keep-versions'
 
 /** The settings that all nodes of a cluster share. Times are in ms, sizes in bytes. */
@@ -46,33 +47,29 @@ export const DEFAULT_NODE_SETTINGS: NodeSettings = {
 const ONE_HOUR_MS = 60 * 60 * 1000
 const ONE_GIBIBYTE = 1024 * 1024 * 1024
 
-/**
- * Reads the settings; missing ones get their defaults.
- * @throws SandboxError with the code of `data`
- */
-export function readNodeSettings(data: PlainData): NodeSettings {
-  if (!data.exists) return DEFAULT_NODE_SETTINGS
-  const readMs = (field: PlainData, defaultMs: number) => (field.exists ? field.integer(1, ONE_HOUR_MS) : defaultMs)
-  const { raft, ...defaults } = DEFAULT_NODE_SETTINGS
-  const raftData = data.field('raft')
-  const readRaftTime = (name: keyof RaftTiming) =>
-    raftData.exists ? readMs(raftData.field(name), raft[name]) : raft[name]
-  const readTime = (name: 'storeHeartbeatMs' | 'storeOfflineMs' | 'jobIntervalMs' | 'stopGraceMs') =>
-    readMs(data.field(name), defaults[name])
-  return {
-    raft: {
-      tickMs: readRaftTime('tickMs'),
-      electionTimeoutMs: readRaftTime('electionTimeoutMs'),
-      heartbeatMs: readRaftTime('heartbeatMs'),
-    },
-    readMode: data.optional('readMode')?.oneOf(readModes) ?? defaults.readMode,
-    storeHeartbeatMs: readTime('storeHeartbeatMs'),
-    storeOfflineMs: readTime('storeOfflineMs'),
-    jobIntervalMs: readTime('jobIntervalMs'),
-    keepVersionsMs: data.optional('keepVersionsMs')?.integer(0, KEEP_VERSIONS_LIMITS.max) ?? defaults.keepVersionsMs,
-    schedulers: data.optional('schedulers')?.oneOf(schedulerModes) ?? defaults.schedulers,
-    maxMessageBytes: data.optional('maxMessageBytes')?.integer(1024, ONE_GIBIBYTE) ?? defaults.maxMessageBytes,
-    stopGraceMs: readTime('stopGraceMs'),
-    consistencyCheckMs: data.optional('consistencyCheckMs')?.integer(0, ONE_HOUR_MS) ?? defaults.consistencyCheckMs,
-  }
-}
+const duration = (defaultMs: number) => z.prefault(integer(1, ONE_HOUR_MS), defaultMs)
+const defaults = DEFAULT_NODE_SETTINGS
+
+/** The settings in a file. Missing ones get their defaults. */
+export const nodeSettingsSchema = z.prefault(
+  z.object({
+    raft: z.prefault(
+      z.object({
+        tickMs: duration(defaults.raft.tickMs),
+        electionTimeoutMs: duration(defaults.raft.electionTimeoutMs),
+        heartbeatMs: duration(defaults.raft.heartbeatMs),
+      }),
+      {},
+    ),
+    readMode: z.prefault(z.enum(readModes), defaults.readMode),
+    storeHeartbeatMs: duration(defaults.storeHeartbeatMs),
+    storeOfflineMs: duration(defaults.storeOfflineMs),
+    jobIntervalMs: duration(defaults.jobIntervalMs),
+    keepVersionsMs: z.prefault(integer(0, KEEP_VERSIONS_LIMITS.max), defaults.keepVersionsMs),
+    schedulers: z.prefault(z.enum(schedulerModes), defaults.schedulers),
+    maxMessageBytes: z.prefault(integer(1024, ONE_GIBIBYTE), defaults.maxMessageBytes),
+    stopGraceMs: duration(defaults.stopGraceMs),
+    consistencyCheckMs: z.prefault(integer(0, ONE_HOUR_MS), defaults.consistencyCheckMs),
+  }),
+  {},
+)

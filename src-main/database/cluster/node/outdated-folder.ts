@@ -8,6 +8,7 @@
 //
 // The node copies its files to `outdated-1` before it opens them. `outdated.json` lists the groups that still wait.
 
+import * as z from 'zod/mini'
 import { groupBy } from '#base/collections'
 import { markCovered } from '#base/coverage-points'
 import type { Disk } from '#base/env'
@@ -21,7 +22,7 @@ import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { messageOf, plainOf } from '#database/rpc/messages/plain'
 import { english, text } from '#locales/database/text'
 import { ContactService } from '#proto/sandbox/contact_pb'
-import { PlainData } from '../plain-data'
+import { integer, nonEmptyString, parseJson } from '../validation'
 import { joinDiskPath } from '../workspace/disk-path'
 import type { DivergedReplicas } from './diverged-replicas'
 import { describeGroups } from './known-faults'
@@ -32,6 +33,13 @@ import { copyDataAside } from './set-data-aside'
 /** The name of the file that keeps the members of a restored node from voting. */
 export const OUTDATED_FILE_NAME = 'outdated.json'
 const CALL_TIMEOUT_MS = 2_000
+
+const regionIdsSchema = z.optional(z.array(integer(0)))
+const recordSchema = z.object({
+  copy: z.optional(nonEmptyString),
+  waiting: regionIdsSchema,
+  continued: regionIdsSchema,
+})
 
 interface OutdatedRecord {
   /** The name of the folder with the copy of the old files, once that is complete. */
@@ -64,15 +72,9 @@ export async function prepareOutdatedFolder(disk: Disk, directory: string): Prom
   const path = joinDiskPath(directory, OUTDATED_FILE_NAME)
   const bytes = await disk.readFile(path).catch(ignoreNotFound)
   if (bytes === undefined) return undefined
-  const data = PlainData.parse(new TextDecoder().decode(bytes), path, 'WORKSPACE_DAMAGED')
-  const idsOf = (name: string) =>
-    data
-      .optional(name)
-      ?.list()
-      .map((id) => id.integer(0))
-  const earlierCopy = data.optional('copy')?.text()
+  const { copy: earlierCopy, waiting, continued = [] } = parseJson(recordSchema, bytes, path, 'WORKSPACE_DAMAGED')
   const copy = earlierCopy ?? (await copyDataAside(disk, directory))
-  const record = { copy, waiting: idsOf('waiting'), continued: idsOf('continued') ?? [] }
+  const record = { copy, waiting, continued }
   if (earlierCopy === undefined) await writeRecord(disk, directory, record)
   if (record.waiting?.length !== 0 || (await disk.status(joinDiskPath(directory, copy))) !== undefined) return record
   await disk.remove(path)

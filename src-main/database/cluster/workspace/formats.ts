@@ -4,16 +4,17 @@
 // `workspace.json` gets the new number first, which keeps older programs out. Each node then migrates its own folder at its
 // next start, and raises the number in its `owner.json` last. After a kill it repeats the steps, so they must be idempotent.
 
+import * as z from 'zod/mini'
 import { joinPath, type Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { markExpiryBySafePoint } from '#database/engine/command/command-codec'
 import { text } from '#locales/database/text'
-import type { PlainData } from '../plain-data'
+import { integer, orUndefined, validate } from '../validation'
 
 /** The changes from one format to the next. */
 export interface FormatStep {
   /** Returns the fields of `workspace.json` that change. */
-  readonly record?: (record: PlainData) => object
+  readonly record?: (record: Readonly<Record<string, unknown>>) => object
   /** Changes a node's folder before its generation is read. The older program may still run there, and must not notice. */
   readonly folder?: (disk: Disk, directory: string) => Promise<void>
   /** Returns a command of a store's Raft log in a form that keeps its effect, or the same array if nothing changes. */
@@ -26,12 +27,11 @@ const OLDEST_VERSION = 6
 const STEPS: readonly FormatStep[] = [
   // 6 to 7: the folders of nodes have generations.
   {
-    record: (record) => ({
-      startedNodes: record
-        .field('startedNodes')
-        .list()
-        .map((nodeId) => ({ nodeId: nodeId.integer(1), generation: 1 })),
-    }),
+    record(record) {
+      const schema = z.object({ startedNodes: z.array(integer(1)) })
+      const { startedNodes } = validate(schema, record, 'workspace.json', 'WORKSPACE_DAMAGED')
+      return { startedNodes: startedNodes.map((nodeId) => ({ nodeId, generation: 1 })) }
+    },
     async folder(disk, directory) {
       // An empty file meant that the node has run. It now means that the folder was wiped, which leaves no log.
       const path = joinPath(directory, 'started')
@@ -54,11 +54,8 @@ export interface StoredFormat {
   readonly writtenBy: string | undefined
 }
 
-/** Returns the version of the program that wrote a file. Other programs may store anything there. */
-export function readWrittenBy(file: PlainData): string | undefined {
-  const { value } = file.field('writtenBy')
-  return typeof value === 'string' && /^[ -~]{1,100}$/.test(value) ? value : undefined
-}
+/** The version of the program that wrote a file. Other programs may store anything there. */
+export const writtenBySchema = z.catch(orUndefined(z.string().check(z.regex(/^[ -~]{1,100}$/))), undefined)
 
 /** For each format from before the first release, a late commit that opens it and has the command `table export`. */
 const EXPORTING_COMMITS = [undefined, '4241db3b6', 'ac3438249', 'ac3438249', '20eab7a6b', '570e3fd5b']

@@ -23,7 +23,6 @@ export const en = {
   stoppedEarly: 'The program was stopped before it served its page.',
   noExample: 'There is no such example run. Choose one from the list.',
   pageChangesCode: 'A page must not change code that runs on this machine.',
-  notUserEngine: '{spec} is no engine of the user.',
   noToken: 'The page has no valid token: the program was restarted, or this browser has never opened its address.',
   addressUsed: 'This address has already been used.',
 } as const

@@ -23,7 +23,6 @@ export const zhCN: Texts<typeof en> = {
   stoppedEarly: '程序在提供页面之前就被停止了。',
   noExample: '没有这个示例运行。请从列表中选择。',
   pageChangesCode: '页面不得修改在本机运行的代码。',
-  notUserEngine: '{spec} 不是用户的引擎。',
   noToken: '页面没有有效的令牌：程序已重启，或此浏览器从未打开过它的地址。',
   addressUsed: '此地址已被使用过。',
 }
