@@ -143,7 +143,7 @@ async function runWithClient<Result>(
       paths,
     ])
     const cachedNodes = context.knownNodes?.get(cacheKey)
-    client.knownCoordinators = cachedNodes?.coordinators ?? []
+    client.knownCoordinators = cachedNodes?.coordinators ?? knownConnection?.knownCoordinators ?? []
     let knownStores = cachedNodes?.stores ?? knownConnection?.knownStores ?? []
     const discoveryTimer = client.clock.setTimer(
       DISCOVER_COORDINATORS_AFTER_MS,

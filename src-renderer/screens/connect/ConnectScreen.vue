@@ -89,6 +89,9 @@ async function connect(): Promise<void> {
     const { connectionId: id } = await connections.save(settings.value, saved.value?.connectionId)
     unsavedInput.markSaved()
     if (await connections.open(id, isReplacementAccepted.value)) await router.replace('/overview')
+    // These settings were saved before. The test of that connection offers to accept the other cluster.
+    else if (connections.error?.code === 'CLUSTER_NOT_THE_SAME' && id !== connectionId.value)
+      await router.replace({ path: '/connect', query: { connection: id } })
     else error.value = connections.error
   } catch (thrown) {
     error.value = toApiError(thrown)

@@ -112,6 +112,28 @@ describe('connections', () => {
     expect(shown).toHaveLength(3)
   })
 
+  it('opens a saved connection through another coordinator if the entered one is down', async () => {
+    const { connectionId } = await save()
+    await call('open', { connectionId })
+    await cluster.stop(cluster.coordinators[0]!)
+    Object.assign(cluster.leaders, { tso: 1, autoIncrement: 1 })
+    const steps = await test({ connectionId })
+    expect(steps.findLast(({ step }) => step === 'coordinator')).toMatchObject({
+      state: 'done',
+      address: expect.any(String) as string,
+    })
+    await call('open', { connectionId })
+    expect(shown[1]?.view.state).toBe('connected')
+    expect(await shown[1]?.client.inspection.stores()).toHaveLength(3)
+  })
+
+  it('saves the same settings once, and other settings beside them', async () => {
+    const { connectionId } = await save({ timeZone: 'Asia/Shanghai' })
+    expect(await save({ timeZone: 'Asia/Shanghai', colour: 'blue' })).toMatchObject({ connectionId, colour: 'blue' })
+    await save()
+    expect(await call('list')).toMatchObject([{ colour: 'red' }, { connectionId, timeZone: 'Asia/Shanghai' }])
+  })
+
   it('warns when the secrets of nodes travel unencrypted', async () => {
     const { connectionId } = await save({ secretFile: '/home/secrets' })
     await call('open', { connectionId })

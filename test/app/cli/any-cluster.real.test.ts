@@ -310,6 +310,10 @@ describe('connections of the command line', () => {
     expect([hosts, closed, line.connections[0]?.coordinators]).toEqual([['bastion'], 1, ['10.0.0.1:22001']])
     expect(await run('put', 'a', 'b', '--connection', 'prod')).toMatchObject({ status: 2 })
     expect((await run('status', '--connection', 'test')).stderr).toContain('Saved connections: "prod"')
+    line.connect = (options) => cluster.client(options)
+    const knownCoordinators = cluster.coordinators.map(({ address }) => address)
+    line.savedConnections = [{ ...saved, coordinators: ['10.0.0.99:22001'], knownCoordinators }]
+    expect(await run('status', '--connection', 'prod')).toMatchObject({ status: 0, stderr: '' })
     line.savedConnections = [{ ...saved, fingerprint: ['20001@1'] }]
     expect((await run('status', '--connection', 'prod')).stderr).toMatch(
       /^CLUSTER_NOT_THE_SAME: prod had other stores before/,

@@ -7,12 +7,11 @@ import { explainOutage } from '#tools/inspection/nodes/explain-outage'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import { ClusterRoute, type RouteParts } from './cluster-route'
 import type { ConnectionSettings, ConnectionTestStep, NodeProblem } from './connection'
-import { contactCoordinators } from './contact-coordinators'
+import { contactCoordinators, contactWithFallback } from './contact-coordinators'
 import { differentClusterError } from './explain-no-contact'
-import { fallBackToStores, knownStoresOf } from './fall-back-to-stores'
+import { fallBackToStores, knownNodesOf, knownStoresOf, type RememberedNodes } from './fall-back-to-stores'
 import { checkNode, leaderProblem } from './node-check'
 import { coordinatorsOf, requireStores, readVersion } from './reach-cluster'
-import type { KnownConnection } from './saved-connections'
 
 /** The timeout for counting the regions, which can take long. The test only counts them, because the full map is too large. */
 const REGIONS_TIMEOUT_MS = 30_000
@@ -26,7 +25,7 @@ const MAX_CONCURRENT_CHECKS = 8
  */
 export async function* testConnection(
   parts: RouteParts,
-  settings: ConnectionSettings & Pick<KnownConnection, 'knownStores'>,
+  settings: ConnectionSettings & RememberedNodes,
   expectedFingerprint: Fingerprint,
   signal?: AbortSignal,
 ): AsyncGenerator<ConnectionTestStep, void, void> {
@@ -43,11 +42,13 @@ export async function* testConnection(
       })
       if (isOpen === undefined) return
     }
-    const known = { coordinators: [], stores: settings.knownStores ?? [] }
+    const known = knownNodesOf(settings)
     let client = route.openClient(settings.coordinators)
     const contact = yield* runStep(clock, 'coordinator', async () => {
       try {
-        const firstContact = await contactCoordinators(route, settings.coordinators, clock)
+        const firstContact = await contactWithFallback(settings.coordinators, known.coordinators, (addresses) =>
+          contactCoordinators(route, addresses, clock),
+        )
         client = route.openClient(coordinatorsOf(settings, firstContact.address))
         return [firstContact, { address: firstContact.address }]
       } catch (thrown) {

@@ -8,7 +8,7 @@ import type { ConnectionSettings, ConnectionTestStep, SavedConnection } from './
 import { checkSettings } from './connection-settings'
 import { createTestStep, testConnection } from './connection-test'
 import { RemoteCluster } from './remote-cluster'
-import { knownStoresFor, type KnownConnection, type SavedConnections } from './saved-connections'
+import { rememberedNodesFor, type KnownConnection, type SavedConnections } from './saved-connections'
 
 export interface ConnectionsParts extends RouteParts {
   readonly saved: SavedConnections
@@ -32,7 +32,7 @@ export class Connections {
   }
 
   /**
-   * Validates and saves a connection. Without `connectionId`, it adds a new one.
+   * Validates and saves a connection. Without `connectionId`, it adds a new one, unless it is already saved.
    * @throws SandboxError INVALID_ARGUMENT, DISK_*
    */
   async save(settings: ConnectionSettings, connectionId: string | undefined): Promise<SavedConnection> {
@@ -58,8 +58,8 @@ export class Connections {
       checkSettings(settings)
       checkNotLocalCluster(settings, this.#parts.session)
       const saved = connectionId === undefined ? undefined : await this.#parts.saved.find(connectionId)
-      const knownStores = knownStoresFor(settings, saved)
-      yield* testConnection(this.#parts, { ...settings, knownStores }, saved?.fingerprint ?? [], signal)
+      const remembered = rememberedNodesFor(settings, saved)
+      yield* testConnection(this.#parts, { ...settings, ...remembered }, saved?.fingerprint ?? [], signal)
     } catch (thrown) {
       // Report the error as a failed step, because pages would subscribe again after a failed stream.
       const error = SandboxError.from(thrown).serialize()
@@ -78,7 +78,9 @@ export class Connections {
     const connection = await saved.find(connectionId)
     // The open local cluster cannot be shown as a remote one, because the session would close it first.
     checkNotLocalCluster(connection, session)
-    const connectionToOpen = acceptsOtherCluster ? { ...connection, fingerprint: [], knownStores: [] } : connection
+    const connectionToOpen = acceptsOtherCluster
+      ? { ...connection, fingerprint: [], knownCoordinators: [], knownStores: [] }
+      : connection
     const cluster = await RemoteCluster.connect(this.#parts, connectionToOpen)
     await session.show(cluster)
     if (connection.secretFile !== undefined && connection.sshHost === undefined) {
@@ -86,7 +88,7 @@ export class Connections {
         new SandboxError('SECRETS_NOT_ENCRYPTED', text('sessionErrors.unencrypted', { name: connection.name })),
       )
     }
-    await saved.markOpened(connectionId, cluster.fingerprint, cluster.knownNodes.stores)
+    await saved.markOpened(connectionId, cluster.fingerprint, cluster.knownNodes)
   }
 
   /**
@@ -143,6 +145,7 @@ function normalizeAddress(address: string): string {
 
 const withoutFingerprint = ({
   fingerprint: _,
+  knownCoordinators: _coordinators,
   knownStores: _stores,
   readsRequests: _reads,
   ...connection

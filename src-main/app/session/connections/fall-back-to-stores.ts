@@ -12,6 +12,17 @@ export interface KnownNodes {
   readonly stores: readonly KnownStore[]
 }
 
+/** The {@link KnownNodes} of the last contact, as a saved connection keeps them. Each list is empty by default. */
+export interface RememberedNodes {
+  readonly knownCoordinators?: readonly string[]
+  readonly knownStores?: readonly KnownStore[]
+}
+
+export const knownNodesOf = ({ knownCoordinators = [], knownStores = [] }: RememberedNodes = {}): KnownNodes => ({
+  coordinators: knownCoordinators,
+  stores: knownStores,
+})
+
 /** Returns the stores to remember. It leaves out those that have never started, and so have no address. */
 export const knownStoresOf = (stores: readonly Store[]): readonly KnownStore[] =>
   stores

@@ -21,16 +21,14 @@ import { explainOutage } from '#tools/inspection/nodes/explain-outage'
 import type { ClusterRoute, RouteParts } from './cluster-route'
 import type { ConnectionSettings, RemoteClusterView } from './connection'
 import { differentClusterError } from './explain-no-contact'
-import { knownStoresOf, planFallback, type KnownNodes } from './fall-back-to-stores'
+import { knownNodesOf, knownStoresOf, planFallback, type KnownNodes, type RememberedNodes } from './fall-back-to-stores'
 import { METRICS_PATH, readNodeRequests } from './node-requests'
 import { reachCluster, reachCoordinators, requireStores, type ReachedCluster } from './reach-cluster'
 
-export interface RemoteConnection extends ConnectionSettings {
+export interface RemoteConnection extends ConnectionSettings, RememberedNodes {
   readonly connectionId: string
   /** The fingerprint of the cluster that is expected; empty if any will do. */
   readonly fingerprint: Fingerprint
-  /** The stores of the last time, which are read if no coordinator answers. */
-  readonly knownStores?: readonly KnownStore[]
   /** Whether to read the nodes' request metrics from the start. Default: false. */
   readonly readsRequests?: boolean
 }
@@ -85,7 +83,7 @@ export class RemoteCluster implements RemoteSource {
    * @throws the errors of reachCluster; CLUSTER_NOT_THE_SAME
    */
   static async connect(parts: RouteParts, settings: RemoteConnection): Promise<RemoteCluster> {
-    const contact = await reachCluster(parts, settings, { coordinators: [], stores: settings.knownStores ?? [] })
+    const contact = await reachCluster(parts, settings, knownNodesOf(settings))
     if (mayBeSameCluster(settings.fingerprint, fingerprintOf(contact.stores)))
       return new RemoteCluster(parts, settings, contact)
     await contact.route.close()
@@ -121,6 +119,7 @@ export class RemoteCluster implements RemoteSource {
       timeoutMs: contact.route.timeoutMs,
       readOnly: true,
     })
+    this.client.knownCoordinators = contact.members
     this.#setFallback(contact.fallback)
     void this.#probeInspection(contact.stores)
   }

@@ -1,19 +1,18 @@
 import * as z from 'zod/mini'
 import type { Disk, Random } from '#base/env'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import type { Fingerprint } from '#database/client/cluster-fingerprint'
 import { integer, nonEmptyString, orUndefined, parseJson } from '#database/cluster/validation'
-import type { KnownStore } from '#database/model/store'
 import { text } from '#locales/app/text'
 import { connectionColours, type ConnectionSettings, type SavedConnection } from './connection'
 import { MAX_TIMEOUT_MS } from './connection-settings'
+import { knownNodesOf, type KnownNodes, type RememberedNodes } from './fall-back-to-stores'
 
 /** A saved connection with the fingerprint of the cluster that it last led to, which is empty if unknown. */
-export interface KnownConnection extends SavedConnection {
+export interface KnownConnection extends SavedConnection, RememberedNodes {
   readonly fingerprint: Fingerprint
-  /** The stores that the cluster had when it was last opened. They are read if no coordinator answers. */
-  readonly knownStores?: readonly KnownStore[]
   /** Whether to read the nodes' request metrics when the cluster is opened. */
   readonly readsRequests: boolean
 }
@@ -62,18 +61,26 @@ export class SavedConnections {
   }
 
   /**
-   * Saves a connection's settings, and moves it to the front. Without `connectionId`, it adds a new one.
+   * Saves a connection's settings, and moves it to the front. Without `connectionId`, it adds a new one, unless one differs in
+   * nothing but its colour.
    * @throws SandboxError DISK_*
    */
   async save(settings: ConnectionSettings, connectionId: string | undefined): Promise<KnownConnection> {
-    const id = connectionId ?? this.#newId()
-    return this.#upsert(id, (oldConnection) => ({
-      connectionId: id,
-      ...settings,
-      fingerprint: oldConnection?.fingerprint ?? [],
-      knownStores: knownStoresFor(settings, oldConnection),
-      readsRequests: oldConnection?.readsRequests ?? false,
-    }))
+    const isSaved = (each: KnownConnection) =>
+      connectionId === undefined ? identityOf(each) === identityOf(settings) : each.connectionId === connectionId
+    const [saved] = await this.#updateFile((connections) => {
+      const old = connections.find(isSaved)
+      const connection = {
+        connectionId: connectionId ?? old?.connectionId ?? this.#newId(),
+        ...settings,
+        fingerprint: old?.fingerprint ?? [],
+        ...rememberedNodesFor(settings, old),
+        readsRequests: old?.readsRequests ?? false,
+      }
+      return [connection, ...withoutConnection(connections, connection.connectionId)]
+    })
+    assert(saved !== undefined, 'the saved connection is the first')
+    return saved
   }
 
   /**
@@ -83,12 +90,13 @@ export class SavedConnections {
   async markOpened(
     connectionId: string,
     fingerprint: Fingerprint,
-    knownStores: readonly KnownStore[] = [],
+    { coordinators, stores }: KnownNodes = knownNodesOf(),
   ): Promise<void> {
     await this.#updateFile((connections) => {
       const oldConnection = connections.find((connection) => connection.connectionId === connectionId)
       if (oldConnection === undefined) return connections
-      return [{ ...oldConnection, fingerprint, knownStores }, ...withoutConnection(connections, connectionId)]
+      const opened = { ...oldConnection, fingerprint, knownCoordinators: coordinators, knownStores: stores }
+      return [opened, ...withoutConnection(connections, connectionId)]
     })
   }
 
@@ -96,8 +104,8 @@ export class SavedConnections {
    * Saves whether a connection reads request metrics, unless it was removed meanwhile.
    * @throws SandboxError DISK_*
    */
-  setReadsRequests(connectionId: string, isOn: boolean): Promise<void> {
-    return this.#updateFile((connections) =>
+  async setReadsRequests(connectionId: string, isOn: boolean): Promise<void> {
+    await this.#updateFile((connections) =>
       connections.map((each) => (each.connectionId === connectionId ? { ...each, readsRequests: isOn } : each)),
     )
   }
@@ -106,20 +114,8 @@ export class SavedConnections {
    * Removes a connection, if it exists.
    * @throws SandboxError DISK_*
    */
-  remove(connectionId: string): Promise<void> {
-    return this.#updateFile((connections) => withoutConnection(connections, connectionId))
-  }
-
-  async #upsert(
-    connectionId: string,
-    update: (oldConnection: KnownConnection | undefined) => KnownConnection,
-  ): Promise<KnownConnection> {
-    let savedConnection: KnownConnection | undefined
-    await this.#updateFile((connections) => {
-      savedConnection = update(connections.find((connection) => connection.connectionId === connectionId))
-      return [savedConnection, ...withoutConnection(connections, connectionId)]
-    })
-    return savedConnection ?? update(undefined)
+  async remove(connectionId: string): Promise<void> {
+    await this.#updateFile((connections) => withoutConnection(connections, connectionId))
   }
 
   #newId(): string {
@@ -127,13 +123,18 @@ export class SavedConnections {
     return `${random.uint32().toString(36)}${random.uint32().toString(36)}`
   }
 
-  #updateFile(update: (connections: readonly KnownConnection[]) => readonly KnownConnection[]): Promise<void> {
+  /** Changes the file, and returns its new connections. */
+  #updateFile(
+    update: (connections: readonly KnownConnection[]) => readonly KnownConnection[],
+  ): Promise<readonly KnownConnection[]> {
     const { disk, path } = this.#parts
     return this.#writeQueue.run(async () => {
       const connections = await this.#readFile()
       if (connections === undefined) await disk.rename(path, `${path}.damaged`)
-      const text = `${JSON.stringify({ version: FILE_VERSION, connections: update(connections ?? []) }, null, 2)}\n`
+      const updated = update(connections ?? [])
+      const text = `${JSON.stringify({ version: FILE_VERSION, connections: updated }, null, 2)}\n`
       await disk.replaceFile(path, new TextEncoder().encode(text))
+      return updated
     })
   }
 
@@ -152,13 +153,17 @@ export class SavedConnections {
   }
 }
 
-/** Returns a saved connection's stores, unless the settings were changed in a way that can lead to another cluster. */
-export function knownStoresFor(
-  settings: ConnectionSettings,
-  saved: KnownConnection | undefined,
-): readonly KnownStore[] {
+/** Returns a saved connection's nodes, unless the settings were changed in a way that can lead to another cluster. */
+export function rememberedNodesFor(settings: ConnectionSettings, saved: KnownConnection | undefined): RememberedNodes {
   const routeOf = ({ coordinators, sshHost }: ConnectionSettings) => JSON.stringify([coordinators, sshHost])
-  return saved !== undefined && routeOf(saved) === routeOf(settings) ? (saved.knownStores ?? []) : []
+  const { coordinators, stores } = knownNodesOf(saved && routeOf(saved) === routeOf(settings) ? saved : {})
+  return { knownCoordinators: coordinators, knownStores: stores }
+}
+
+function identityOf(settings: ConnectionSettings): string {
+  const { name, coordinators, addressRules, sshHost, secretFile, timeoutMs, timeZone } = settings
+  const rules = addressRules.map(({ from, to }) => [from, to])
+  return JSON.stringify([name, coordinators.toSorted(), rules, sshHost, secretFile, timeoutMs, timeZone])
 }
 
 const withoutConnection = (connections: readonly KnownConnection[], connectionId: string) =>
@@ -179,6 +184,7 @@ const connectionSchema = z.object({
   timeoutMs: orUndefined(limitedTimeout),
   timeZone: orUndefined(nonEmptyString),
   fingerprint: z.array(nonEmptyString),
+  knownCoordinators: z.prefault(z.array(nonEmptyString), []),
   knownStores: z.prefault(z.array(z.object({ id: integer(Number.MIN_SAFE_INTEGER), address: nonEmptyString })), []),
   readsRequests: z.prefault(z.boolean(), false),
 })

@@ -85,7 +85,8 @@ describe('tables and keys of a cluster', () => {
       expect(await keyspace.expiry(key('henry'))).toBeNull()
 
       const large = new Uint8Array(9 * 1024 * 1024).fill(7)
-      await keyspace.put(key('zoe'), large, 3_600_000)
+      // A page cannot write so large a value, but it can delete and restore one.
+      await cluster.client.kv.put((await keyspace.resolve(key('zoe'))).bytes, large, { ttlMs: 3_600_000 })
       const expiresAtMs = (await keyspace.expiry(key('zoe'))) ?? NaN
       const { timestamp } = await keyspace.delete(key('zoe'))
       expect(await keyspace.restore(key('zoe'), timestamp)).toMatchObject({ result: 'restored' })
