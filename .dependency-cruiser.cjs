@@ -92,6 +92,7 @@ const table = {
     lessons: { mayImport: ['rpc', 'tracing', 'cluster', 'stepping'], mayImportTypes: ['client', 'lab'] },
   },
   app: {
+    options: { mayImport: ['cluster'] },
     session: {
       mayImport: [
         'rpc',
@@ -107,13 +108,13 @@ const table = {
         'lessons',
         'lab',
       ],
-      mayImportTypes: ['tracing', 'simulation'],
+      mayImportTypes: ['tracing', 'simulation', 'options'],
     },
     api: {
       mayImport: ['tracing', 'inspection', 'row-files', 'operations/*', 'cluster', 'lessons', 'session'],
       mayImportTypes: ['simulation'],
     },
-    launcher: {},
+    launcher: { mayImport: ['options'] },
     files: {},
     cli: {
       mayImport: [
@@ -129,6 +130,7 @@ const table = {
         'simulation',
         'lab',
         'workbench',
+        'options',
         'launcher',
         'files',
         'session/connections',
@@ -139,8 +141,8 @@ const table = {
       mayImport: ['rpc', 'client', 'inspection', 'row-files', 'operations/*', 'cluster', 'stepping', 'cli'],
       mayImportTypes: ['tracing'],
     },
-    server: { mayImport: ['cluster', 'session', 'api'] },
-    electron: { mayImport: ['cluster', 'session', 'api', 'files'] },
+    server: { mayImport: ['cluster', 'options', 'session', 'api'] },
+    electron: { mayImport: ['cluster', 'options', 'session', 'api', 'files'] },
     browser: {
       mayImport: ['rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'session', 'api'],
     },

@@ -35,7 +35,7 @@ export default {
     // The command line is English only, so its own errors need no catalogue.
     {
       files: ['src-{main,renderer}/**/*.ts'],
-      excludeFiles: ['src-main/app/cli/**'],
+      excludeFiles: ['src-main/app/{cli,options}/**'],
       rules: { 'local/error-texts': 'error' },
     },
     {

@@ -1,4 +1,4 @@
-import { zhCN as commandErrors } from '#locales/app/command-errors/zh-cn'
+import { zhCN as fileErrors } from '#locales/app/file-errors/zh-cn'
 import { zhCN as indexState } from '#locales/app/index-state/zh-cn'
 import { zhCN as libraryErrors } from '#locales/app/library-errors/zh-cn'
 import { zhCN as programErrors } from '#locales/app/program-errors/zh-cn'
@@ -166,7 +166,7 @@ export const zhCN: Messages = {
   coordinatorRequests,
   nodeErrors,
   argumentErrors,
-  commandErrors,
+  fileErrors,
   programErrors,
   libraryErrors,
   engines,

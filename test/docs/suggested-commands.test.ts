@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { CommandContext } from '#app/cli/command'
 import { commands } from '#app/cli/command-list'
 import { parseCommand, run } from '#app/cli/run'
+import { screenOptions } from '#app/options/start-options.mjs'
 import { parseCommandLine } from '#app/server/command-line'
-import { startOptionTypes } from '#app/session/start-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { documents, linesOf, programCall, shellWords } from './support/documents'
 import { sourceTexts } from './support/source-texts'
@@ -16,6 +16,7 @@ const samples: ReadonlyArray<readonly [placeholder: RegExp, value: string]> = [
   [/\bENGINE\b|\{\w*(?:engine|words|otherName)\w*\}/g, './my-engine.mjs'],
   [/\bCOMMAND\b/g, 'status'],
   [/(?<=--bug )NAME/g, 'double-writes'],
+  [/(?<=--threads )N/g, '2'],
   [/\bSTORE\b/g, 'store-4'],
   [/…/g, 'key value'],
   [/ ?\[options\]/g, ''],
@@ -110,11 +111,11 @@ describe('texts of the program, in all languages', () => {
     const loaded = await Promise.all(commands.map((listed) => listed.load()))
     const known = new Set([
       ...loaded.flatMap(({ options }) => options.map(({ name }) => `--${name}`)),
-      ...Object.keys(startOptionTypes).map((name) => `--${name}`),
+      ...Object.keys(screenOptions).map((name) => `--${name}`),
       ...launcherOptions,
-      ...['--help', '--version', '--port', '--test-engine', '--user-data-dir', '--open'],
-      // For Chromium, and of Chromium.
-      ...['--chromium', '--disable-gpu'],
+      ...['--help', '--version', '--open'],
+      // Of Chromium.
+      '--disable-gpu',
       // Of npm.
       ...['--include', '--no-audit', '--no-fund', '--loglevel'],
       // Of Docker, and of an engine of the user.

@@ -3,7 +3,7 @@
 import { RealClock } from '#base/env'
 import { createApi } from '../api/api'
 import { openSandbox } from '../session/open-sandbox'
-import { openAtStart, readStartOptions } from '../session/start-options'
+import { openAtStart } from '../session/start-options'
 import type { RequestMessage, ResponseHead } from './messages'
 import { openBrowserDisk, type BrowserStorage } from './open-browser-disk'
 import { createTabMachine } from './tab-machine'
@@ -25,7 +25,7 @@ export async function serveCluster(): Promise<(request: RequestMessage) => void>
   const startContext = { environment: {}, workingDirectory: HOME, userDataDirectory: HOME }
   const startup =
     browserDisk.notKept === undefined
-      ? openAtStart(sandbox, readStartOptions({}), startContext, new AbortController().signal)
+      ? openAtStart(sandbox, {}, startContext, new AbortController().signal)
       : sandbox.session.open({
           where: { kind: 'ephemeral' },
           topology: undefined,

@@ -1,5 +1,6 @@
+import { listOptions, type Option } from '../options/option-table'
 import { commands } from './command-list'
-import { clusterOptions, helpOption, type Option } from './options'
+import { clusterOptions, helpOption } from './options'
 
 /**
  * Moves the name of the command before its options: `--json table list` becomes `table list --json`. A value can look
@@ -22,7 +23,7 @@ export async function commandFirst(args: readonly string[]): Promise<readonly st
 
 /** Returns the indexes of the arguments that are neither options nor values of the shared options. */
 export const wordIndexes = (args: readonly string[]): readonly number[] =>
-  [...args.keys()].filter((at) => !args[at]?.startsWith('-') && !takesValue(args[at - 1], clusterOptions))
+  [...args.keys()].filter((at) => !args[at]?.startsWith('-') && !takesValue(args[at - 1], listOptions(clusterOptions)))
 
 const takesValue = (arg: string | undefined, options: readonly Option[]): boolean =>
   options.some(({ name, placeholder }) => arg === `--${name}` && placeholder !== undefined)
@@ -36,7 +37,7 @@ function locateWords(args: readonly string[], path: readonly string[], options: 
     if (arg === path[indexes.length]) indexes.push(at)
     else if (!/^--?[^-]/.test(arg)) return undefined
     else if (takesValue(arg, options)) at += 1
-    else if (![...options, helpOption].some(({ name }) => arg.split('=')[0] === `--${name}`)) {
+    else if (![...options, ...listOptions(helpOption)].some(({ name }) => arg.split('=')[0] === `--${name}`)) {
       unknownCount += 1
       if (next !== path[indexes.length] && !next.startsWith('-')) at += 1
     }

@@ -13,9 +13,12 @@ import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remo
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import type { FileTree } from '#tools/workbench/recording/file-tree'
 import type { FileWriter } from '../files/file-writer'
+import { listOptions, type Option, type OptionTable } from '../options/option-table'
+import type { Options, ParsedOptions } from '../options/parse-options'
 import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
-import type { Option, ParsedOptions } from './options'
+import type { clusterOptions } from './options'
+import { type JsonOptions } from './options'
 
 export interface ConnectionOptions {
   /** The addresses of the coordinators, each as `host:port`. */
@@ -104,23 +107,30 @@ export interface CommandContext extends EngineRunner {
   /** The nodes of each cluster, which the shell and the MCP server cache for later commands. */
   readonly knownNodes?: Map<string, KnownNodes>
   /** Runs the shell and returns its exit status. It is injected, because it needs the command list, which imports `shell`. */
-  runShell(options: ParsedOptions): Promise<number>
+  runShell(options: Options<typeof clusterOptions>): Promise<number>
 }
 
 /** The code of a command. Its name and summary are in command-list.ts. */
-export interface Command {
+export interface Command<Declarations = readonly Option[], Parsed = ParsedOptions> {
   /** More text for `COMMAND --help`. Its examples begin with {@link CommandContext.program}. */
   readonly details?: string | ((program: string) => string)
   /** The explanation of the exit statuses in the command's help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
-  readonly options: readonly Option[]
+  readonly options: Declarations
   /** Whether its argument FILE may be `-`, for standard input or output. Otherwise, a dash is refused. */
   readonly acceptsDash?: true
   /** Whether the command only prints, perhaps for a long time, and so ends if standard output fails. By default, it finishes its work. */
-  readonly endsWithOutput?: (options: ParsedOptions) => boolean
+  readonly endsWithOutput?: (options: Parsed) => boolean
   /** Runs the command and returns its exit status. */
-  run(options: ParsedOptions, context: CommandContext): Promise<number>
+  run(options: Parsed, context: CommandContext): Promise<number>
 }
+
+/** A command whose code reads the options that it declares, with their types. */
+export type CommandDefinition<Table> = Command<Table, Options<Table>>
+
+/** Defines a command. */
+export const defineCommand = <const Table extends OptionTable>(command: CommandDefinition<Table>): Command =>
+  ({ ...command, options: listOptions(command.options) }) as Command
 
 /**
  * The output of a command. Results go to standard output, everything else to standard error. Control characters are
@@ -156,11 +166,11 @@ export const jsonLine = (value: unknown): string => `${jsonText(value)}\n`
 /** Prints a result as text, or as JSON with `--json`, and returns the exit status for success. */
 export async function printResult(
   context: CommandContext,
-  options: ParsedOptions,
+  options: JsonOptions,
   json: unknown,
   formatText: (terminalWidth: number | undefined) => string,
 ): Promise<number> {
-  await context.output.write(options.flag('json') ? jsonLine(json) : `${formatText(context.terminalColumns())}\n`)
+  await context.output.write(options.json ? jsonLine(json) : `${formatText(context.terminalColumns())}\n`)
   return exitStatus.ok
 }
 

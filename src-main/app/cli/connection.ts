@@ -12,11 +12,12 @@ import { isText, type Sentences, type TextId, type TextValue } from '#locales/te
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { usageError } from '../options/parse-options'
 import { differentClusterError } from '../session/connections/explain-no-contact'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
 import { commandInterrupted, unlessInterrupted, type CommandContext, type ConnectionOptions } from './command'
-import { readTimeoutMs, splitList, usageError, type ParsedOptions } from './options'
+import { splitList, type ReachOptions } from './options'
 import { withReadableNames } from './output/names-in-errors'
 import { arrivesSoon, probeCoordinators, discoverCoordinators, discoverStores } from './probe-coordinators'
 import { explainMissingRegion } from './rows/byte-arguments'
@@ -32,10 +33,10 @@ const STORES_ALONE_NOTE = [text('conditions.storesAlone.title'), text('condition
 
 /** Returns the coordinators that the options or the environment name. @throws SandboxError INVALID_ARGUMENT */
 export function givenCoordinators(
-  options: ParsedOptions,
+  options: ReachOptions,
   environment: CommandContext['environment'],
 ): readonly string[] {
-  const lists = [...options.texts('coordinators'), ...options.texts('node')]
+  const lists = [options.coordinators ?? [], options.node ?? []].flat()
   // An empty variable counts as unset, as is usual in shells.
   const given = lists.length > 0 ? lists.join(',') : environment[COORDINATORS_VARIABLE] || DEFAULT_COORDINATORS
   return splitList(given).map((address) => checkAddress(address))
@@ -46,21 +47,21 @@ export function givenCoordinators(
  * @throws SandboxError INVALID_ARGUMENT
  */
 function connectionOptions(
-  options: ParsedOptions,
+  options: ReachOptions,
   environment: CommandContext['environment'],
   knownConnection: KnownConnection | undefined,
   tunnel: Tunnel | undefined,
 ): Omit<ConnectionOptions, 'readOnly'> {
   const coordinators = knownConnection?.coordinators ?? givenCoordinators(options, environment)
-  const rules = options.texts('address').map((pair) => {
+  const rules = (options.address ?? []).map((pair) => {
     const [from = '', to = '', ...extraParts] = pair.split('=')
     if (extraParts.length > 0) throw usageError(`--address takes one pair of addresses, not "${pair}".`)
     return { from, to }
   })
   const allRules = [...rules, ...(knownConnection?.addressRules ?? [])]
   const addressMap = new AddressMap(allRules, { coordinators, tunnel })
-  const timeoutMs = readTimeoutMs(options) ?? knownConnection?.timeoutMs
-  return { coordinators, addressMap, timeoutMs, retryUnknown: options.flag('retry-unknown') }
+  const timeoutMs = options.timeout ?? knownConnection?.timeoutMs
+  return { coordinators, addressMap, timeoutMs, retryUnknown: options.has('retry-unknown') }
 }
 
 /** The cluster to which a command is connected. */
@@ -78,7 +79,7 @@ type TableCluster = Omit<CommandCluster, 'reader'> & { readonly loadReader: () =
 
 type WithClientArguments<Result, Cluster = CommandCluster> = readonly [
   world: CommandContext,
-  options: ParsedOptions,
+  options: ReachOptions,
   access: 'reads' | 'writes',
   step: (client: ClusterClient, cluster: Cluster) => Promise<Result>,
 ]
@@ -113,9 +114,9 @@ async function runWithClient<Result>(
 ): Promise<Result> {
   options.refuseTogether('saved', ['coordinators', 'node', 'connection', 'ssh', 'address', 'folder'])
   options.refuseTogether('folder', ['coordinators', 'node', 'connection', 'ssh', 'address'])
-  const name = options.text('connection')
+  const name = options.connection
   const knownConnection = name === undefined ? undefined : await findSavedConnection(context, options, name)
-  const sshHost = options.text('ssh') ?? knownConnection?.sshHost
+  const sshHost = options.ssh ?? knownConnection?.sshHost
   const tunnel =
     sshHost === undefined
       ? undefined
@@ -123,8 +124,8 @@ async function runWithClient<Result>(
   try {
     const readOnly = access === 'reads'
     const connection = { ...connectionOptions(options, context.environment, knownConnection, tunnel), readOnly }
-    const savedFile = options.text('saved')
-    const paths = options.texts('folder')
+    const savedFile = options.saved
+    const paths = options.folder ?? []
     const opening = savedFile === undefined ? undefined : openSavedFile(context, savedFile)
     const folderNotes = paths.length === 0 ? undefined : await import('./cluster/folder-notes')
     await folderNotes?.expectOutputElsewhere(options)
@@ -134,14 +135,7 @@ async function runWithClient<Result>(
       if (!client.isConnected) context.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })
     const ended = new AbortController()
-    const cacheKey = JSON.stringify([
-      connection.coordinators,
-      name,
-      sshHost,
-      options.texts('address'),
-      savedFile,
-      paths,
-    ])
+    const cacheKey = JSON.stringify([connection.coordinators, name, sshHost, options.address, savedFile, paths])
     const cachedNodes = context.knownNodes?.get(cacheKey)
     client.knownCoordinators = cachedNodes?.coordinators ?? knownConnection?.knownCoordinators ?? []
     let knownStores = cachedNodes?.stores ?? knownConnection?.knownStores ?? []
@@ -151,7 +145,7 @@ async function runWithClient<Result>(
     )
     const isDiagnostic = subject === 'health' && savedCluster === undefined
     const hasOtherWayIn = () =>
-      readOnly && savedCluster === undefined && (options.flag('node') || knownStores.length > 0)
+      readOnly && savedCluster === undefined && (options.has('node') || knownStores.length > 0)
     const { signal } = context
     let tag: string | undefined
     let tableReader: OperatedCluster | undefined
@@ -204,7 +198,7 @@ async function runWithClient<Result>(
         // A coordinator that has sent the table was not asked for its version.
         if (named !== undefined) tag ??= await client.inspection.versionTag({ signal })
         const source = savedCluster ?? { kind: 'remote', client, version: parseVersionTag(tag ?? '') }
-        const settings = { timeZone: knownConnection?.timeZone, readTimeoutMs: readTimeoutMs(options) }
+        const settings = { timeZone: knownConnection?.timeZone, readTimeoutMs: options.timeout }
         return (reader ??= new readers.ClusterReader({ ...source, ...settings }))
       }
       const tables = named === undefined ? await loadReader() : { client, catalogue: () => Promise.resolve(named) }
@@ -224,7 +218,7 @@ async function runWithClient<Result>(
         isDiagnostic && thrown instanceof SandboxError
           ? await explainDiagnosticFailure(client, thrown, context.signal)
           : explainMissingRegion(explainConnectionFailure(thrown), options)
-      if (options.flag('json') || !(explainedError instanceof SandboxError)) throw explainedError
+      if (options.json || !(explainedError instanceof SandboxError)) throw explainedError
       throw await withReadableNames(explainedError, { client, tag, tables: tableReader }, context)
     } finally {
       ended.abort()
@@ -284,7 +278,7 @@ function isBareCancellation(thrown: unknown): boolean {
  */
 async function findSavedConnection(
   context: CommandContext,
-  options: ParsedOptions,
+  options: ReachOptions,
   name: string,
 ): Promise<KnownConnection> {
   options.refuseTogether('connection', ['coordinators', 'node'])

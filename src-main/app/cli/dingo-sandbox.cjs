@@ -11,17 +11,20 @@ const { join } = require('node:path')
 
 const args = process.argv.slice(2)
 const [first] = args
-/** Matches the options of the screens that take a value. This file runs before a build, so it cannot import their list. */
-const TAKES_VALUE =
-  /^--(?:workspace|coordinators|stores|(?:add-|test-)?engine|(?:base-)?port|keep-versions|isolation|user-data-dir|host|chromium)$/
 // Names of files and links have one of these characters, those of commands have none.
 const FILE_OR_LINK = /[.:/\\]/
-const namesCommand = args.some(
-  (arg, at) => /^[^-]/.test(arg) && !FILE_OR_LINK.test(arg) && !TAKES_VALUE.test(args[at - 1] || ''),
-)
-// Node 12 must be able to parse this file, so it has no `?.`.
-const isOption = first !== undefined && first.startsWith('--') && first !== '--help' && first !== '--version'
-const opensScreens = first === undefined || (isOption ? !namesCommand : FILE_OR_LINK.test(first))
+
+/** Whether the line has no command. Node 12 must be able to parse this file, so it has no `?.`. */
+async function opensScreens() {
+  if (first === undefined) return true
+  if (!first.startsWith('--') || first === '--help' || first === '--version') return FILE_OR_LINK.test(first)
+  const { screenOptions } = await import('../options/start-options.mjs')
+  const takesValue = (arg) =>
+    Object.entries(screenOptions).some(
+      ([name, { placeholder, choices }]) => arg === `--${name}` && (placeholder || choices),
+    )
+  return !args.some((arg, at) => /^[^-]/.test(arg) && !FILE_OR_LINK.test(arg) && !takesValue(args[at - 1]))
+}
 
 async function openScreens() {
   const { launch } = await import('../launcher/launch.mjs')
@@ -41,5 +44,6 @@ async function runCommand() {
   require(program)
 }
 
-const completion = opensScreens ? openScreens() : runCommand()
-completion.catch((error) => import('../launcher/print.mjs').then(({ printFailure }) => printFailure(error)))
+opensScreens()
+  .then((isScreens) => (isScreens ? openScreens() : runCommand()))
+  .catch((error) => import('../launcher/print.mjs').then(({ printFailure }) => printFailure(error)))

@@ -1,11 +1,11 @@
 import { pathToFileURL } from 'node:url'
 import { program } from '#database/cluster/program'
+import { listOptions } from '../options/option-table'
+import { screenOptions } from '../options/start-options.mjs'
 import { DOCUMENT_INDEX, type DocumentPath } from '../session/common/documents'
 import type { Command, CommandContext } from './command'
 import { commands, commandGroups, pageOfCommand, type ListedCommand } from './command-list'
 import { helpColumns, helpParagraphs, optionsHelp, MAX_NAME_WIDTH, wrapHelp } from './common/help-layout'
-import { serverOptionsUsage, startOptionsUsage } from './common/start-options-usage'
-import type { Option } from './options'
 
 type Installation = Pick<CommandContext, 'program' | 'programFolder'>
 
@@ -24,18 +24,6 @@ const isHelp = (word: string | undefined): boolean => word === '--help' || word 
 export const subcommandsOf = (firstWord: string | undefined): readonly ListedCommand[] =>
   commands.filter(({ path }) => path.length > 1 && path[0] === firstWord)
 
-/** The options of the program without a command, when it opens the screens. */
-export const screenOptions: readonly Option[] = [
-  { name: 'headless', help: 'serve the screens and print their address, but open nothing' },
-  ...startOptionsUsage,
-  ...serverOptionsUsage,
-  {
-    name: 'chromium',
-    placeholder: 'SWITCH',
-    help: 'in a window: a switch for Chromium, as in --chromium --disable-gpu; repeatable',
-  },
-]
-
 function programHelp({ program: programName, programFolder }: Installation): string {
   return `A distributed key-value store in one program: clusters on this machine, and a
 client for any that speak its protocol.
@@ -46,7 +34,7 @@ ${wrapHelp(`${programName} COMMAND [options]`, '       ')}
 ${commandOverview(commands)}
 
 Without a command, it opens the screens in a window or a browser:
-${optionsHelp(screenOptions)}
+${optionsHelp(listOptions(screenOptions))}
 
 ${helpColumns([
   ['-v, --version', 'print the version'],

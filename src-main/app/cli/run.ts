@@ -1,12 +1,14 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { nearestName } from '#base/strings/nearest-name'
 import { isWellFormed } from '#base/strings/well-formed-text'
+import { listOptions } from '../options/option-table'
+import { parseOptions, refuseDash, usageError, type Options } from '../options/parse-options'
 import { pageOfError } from '../session/common/error-pages'
 import { COMPLETE_COMMAND, formatError, exitStatus, exitStatusOf, type Command, type CommandContext } from './command'
 import { commandFirst } from './command-first'
 import { matchCommand, commands, type ListedCommand } from './command-list'
 import { commandHelp, subcommandsOf, helpOrVersion, documentationLine } from './help'
-import { helpOption, ParsedOptions, usageError, type Option } from './options'
+import { helpOption, type ReachOptions } from './options'
 import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { jsonOutput } from './output/json-output'
 import { withOutputFiles } from './output/output-files'
@@ -53,42 +55,31 @@ async function runCommand(args: readonly string[], context: CommandContext): Pro
     return exitStatus.ok
   }
   const { listed, command, options } = await parseCommand(args)
-  if (options.flag('help')) {
+  if (options.help) {
     await context.output.write(
-      `${commandHelp(listed, { ...command, options: [...command.options, helpOption] }, context)}\n`,
+      `${commandHelp(listed, { ...command, options: [...command.options, ...listOptions(helpOption)] }, context)}\n`,
     )
     return exitStatus.ok
   }
-  refuseDashes(listed, command, options)
+  if (options.positionals.includes('-')) refuseDash('FILE', { ...command, placeholder: listed.words })
   if (command.endsWithOutput?.(options) === true) return command.run(options, context)
   // For these commands, status 1 means that they have found a defect.
   const failedStatus = ['lab', 'engine'].includes(listed.task) ? exitStatus.usage : exitStatus.failed
-  return withGuardedOutput(context.output, { json: options.flag('json'), failedStatus }, (output) =>
+  return withGuardedOutput(context.output, { json: options.json === true, failedStatus }, (output) =>
     command.run(options, { ...context, output }),
   )
 }
 
-/** Refuses `-` where the command would take it for the name of a file or folder. */
-function refuseDashes({ words }: ListedCommand, command: Command, options: ParsedOptions): void {
-  const needsPath = ({ placeholder = '', acceptsDash }: Pick<Option, 'placeholder' | 'acceptsDash'>) =>
-    acceptsDash !== true && /FILE|DIR|PATH|MODULE/.test(placeholder)
-  const option = command.options.filter(needsPath).find(({ name }) => options.texts(name).includes('-'))
-  if (option === undefined && !(needsPath({ ...command, placeholder: words }) && options.positionals.includes('-')))
-    return
-  const name = option === undefined ? 'FILE' : `--${option.name}`
-  throw usageError(
-    `${name} needs a path here, and cannot be standard input or output.`,
-    'If the name really is a dash, write "./-".',
-  )
-}
+/** The options that the shell looks for in the line of any command. */
+export type AnyOptions = ReachOptions & Options<unknown, typeof helpOption & Record<'middle' | 'region', unknown>>
 
 /**
- * Finds and loads a command, and parses its options. The command itself validates their values.
+ * Finds and loads a command, and parses its options.
  * @throws SandboxError INVALID_ARGUMENT
  */
 export async function parseCommand(
   args: readonly string[],
-): Promise<{ readonly listed: ListedCommand; readonly command: Command; readonly options: ParsedOptions }> {
+): Promise<{ readonly listed: ListedCommand; readonly command: Command; readonly options: AnyOptions }> {
   const malformedIndex = args.findIndex((word) => !isWellFormed(word))
   if (malformedIndex >= 0) {
     throw usageError(
@@ -98,8 +89,11 @@ export async function parseCommand(
   }
   const listed = findCommand(args)
   const command = await listed.load()
-  const known = [...command.options, helpOption]
-  return { listed, command, options: ParsedOptions.parse(args.slice(listed.path.length), known, listed.words !== '') }
+  const known = [...command.options, ...listOptions(helpOption)]
+  const options = parseOptions<unknown>(args.slice(listed.path.length), known, {
+    takesPositionals: listed.words !== '',
+  })
+  return { listed, command, options }
 }
 
 /**

@@ -47,7 +47,7 @@ async function saveDownload(item: DownloadItem, dialogs: SaveDialogs): Promise<v
     if (path === undefined) return
     await expectOutsideFolders(path, dialogs.readFolders())
     if (state !== 'completed')
-      throw new SandboxError('DISK_IO', text('commandErrors.downloadFailed', { folder: tmpdir() }))
+      throw new SandboxError('DISK_IO', text('fileErrors.downloadFailed', { folder: tmpdir() }))
     await writeWhole(await openWriter(path), createReadStream(downloadPath))
   } finally {
     process.off('exit', removeFolder)

@@ -12,12 +12,13 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { createApi } from '../api/api'
 import { assetsOnDisk, type Assets } from '../api/assets'
 import { developmentContentSecurityPolicy } from '../api/security-headers'
+import type { StartOptions } from '../options/screen-arguments'
 import { createNativeMachine } from '../session/native-machine'
 import { openSandbox, type Sandbox } from '../session/open-sandbox'
 import { logDefect } from '../session/program-log'
 import { openItem } from '../session/second-instance'
 import { closeLogWithDeadline, FatalErrorHandler, describeFatalError, closeWithDeadline } from '../session/shutdown'
-import { openAtStart, type StartOptions } from '../session/start-options'
+import { openAtStart } from '../session/start-options'
 import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, chooseSavePath, showError } from './dialogs'
 import { saveOwnDownloads } from './downloads'
 import { GracefulQuit } from './graceful-quit'
@@ -101,7 +102,7 @@ async function start(options: StartOptions, fatalErrors: FatalErrorHandler, item
   const userDataDirectory = app.getPath('userData')
   const env = hostEnv()
   let markPageUsable: () => void = () => undefined
-  const { allowOtherAccounts } = options
+  const allowOtherAccounts = options['allow-other-accounts']
   const machine = createNativeMachine({ host: 'electron', env, built: __dirname, allowOtherAccounts })
   const opening: Promise<Sandbox> = openSandbox(machine, {
     userDataDirectory,

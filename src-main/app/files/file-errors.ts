@@ -25,8 +25,8 @@ export async function withReadableError<Result>(action: TextValue, work: Promise
 export function readableError(action: TextValue, thrown: unknown): SandboxError {
   if (SandboxError.is(thrown)) return thrown
   const { code = '', message } = thrown as NodeJS.ErrnoException
-  const reason = code === 'ENOENT' ? text('commandErrors.noSuchFile') : message
-  return new SandboxError(codes[code] ?? 'DISK_IO', text('commandErrors.fileFailed', { action, reason }), {
+  const reason = code === 'ENOENT' ? text('fileErrors.noSuchFile') : message
+  return new SandboxError(codes[code] ?? 'DISK_IO', text('fileErrors.fileFailed', { action, reason }), {
     cause: thrown,
   })
 }

@@ -36,8 +36,8 @@ const MAX_STEM_BYTES = 240
  * @throws SandboxError INVALID_ARGUMENT for an empty path, DISK_NOT_FOUND for a missing folder, DISK_FULL, DISK_IO, CANCELLED
  */
 export async function openWriter(path: string, signal?: AbortSignal): Promise<FileWriter> {
-  if (path === '') throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.emptyPath'))
-  const action = text('commandErrors.writeFile', { path })
+  if (path === '') throw new SandboxError('INVALID_ARGUMENT', text('fileErrors.emptyPath'))
+  const action = text('fileErrors.writeFile', { path })
   const writer = await withReadableError(action, openTarget(path, signal))
   return {
     isStandardOutput: writer.isStandardOutput,
@@ -114,7 +114,7 @@ async function pollWhile<Result>(
     } catch (thrown) {
       if (systemErrorName(thrown) !== errorName) throw thrown
     }
-    if (signal?.aborted === true) throw new SandboxError('CANCELLED', text('commandErrors.interrupted'))
+    if (signal?.aborted === true) throw new SandboxError('CANCELLED', text('fileErrors.interrupted'))
     await sleep(pauseMs)
   }
 }

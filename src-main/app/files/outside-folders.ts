@@ -12,8 +12,8 @@ export async function expectOutsideFolders(path: string, folders: readonly strin
   for (const folder of folders) {
     const way = relative((await resolveRealPath(folder)) ?? folder, target)
     if (!isAbsolute(way) && way.split(sep)[0] !== '..') {
-      const advice = text('commandErrors.outputElsewhere')
-      throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.outputInFolder', { path, folder }), { advice })
+      const advice = text('fileErrors.outputElsewhere')
+      throw new SandboxError('INVALID_ARGUMENT', text('fileErrors.outputInFolder', { path, folder }), { advice })
     }
   }
 }

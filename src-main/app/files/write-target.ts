@@ -49,7 +49,7 @@ async function ownDescriptorTarget(path: string, stats: Stats): Promise<WriteTar
   // If the caller has not passed this number, it may be a pipe that Node itself reads, and the bytes would be lost.
   for (const name of stats.isFIFO() ? await readdir(dirname(path)) : [basename(path)]) {
     if (await isReaderOf(dirname(path) + sep + name, stats))
-      throw new SandboxError('DISK_IO', text('commandErrors.notAnOutput', { path }))
+      throw new SandboxError('DISK_IO', text('fileErrors.notAnOutput', { path }))
   }
   // Opening the path again fails if the number belongs to a connection of this program.
   return { kind: 'stream', path }

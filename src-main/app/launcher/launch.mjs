@@ -1,3 +1,4 @@
+import { startOptions } from '../options/start-options.mjs'
 import { buildWhenStale, ensurePackages, generate, UserError } from './build.mjs'
 import { findElectron, hasDisplay, hasElectron } from './electron.mjs'
 import { developInBrowser, developInWindow, openWindow, runServer } from './run.mjs'
@@ -18,18 +19,9 @@ More: ${new URL('../../../docs/reference/launcher.md', import.meta.url).href}`
 
 const launcherOptions = ['--dev', '--headless']
 /** The options that would be lost without an error. npm takes `--workspace` and `--engine` for its own, which fails. */
-const optionsThatNpmKeeps = [
-  'ephemeral',
-  'headless',
-  'no-cluster',
-  'coordinators',
-  'stores',
-  'add-engine',
-  'isolation',
-  'base-port',
-  'keep-versions',
-  'allow-other-accounts',
-]
+const optionsThatNpmKeeps = ['headless', ...Object.keys(startOptions)].filter(
+  (name) => !/^(?:workspace|engine)$/.test(name),
+)
 
 /**
  * Opens the window, or serves the same screens to a browser if that is not possible.

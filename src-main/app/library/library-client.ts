@@ -48,8 +48,8 @@ export async function connectLibraryClient(given: string | readonly string[], op
     .map((address) => address.trim())
   const invalid = coordinators.length === 0 ? '' : coordinators.find((address) => !isHostPort(address))
   if (invalid !== undefined) {
-    throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.invalidAddress', { address: invalid }), {
-      advice: text('commandErrors.invalidAddressAdvice'),
+    throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.invalidAddress', { address: invalid }), {
+      advice: text('libraryErrors.invalidAddressAdvice'),
     })
   }
   const rules = Object.entries(addresses).map(([from, to]) => ({ from, to }))

@@ -4,32 +4,25 @@ import { exitAtOnce, onHangUp, escapeOutput } from '#base/env/real'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isLoopback } from '#base/strings/host-port'
-import { rawEngineTitle } from '#database/cluster/engines/user-engine'
+import { parseUserEngine, rawEngineTitle } from '#database/cluster/engines/user-engine'
 import { hostEnv } from '#database/cluster/host-env'
 import { program } from '#database/cluster/program'
 import { userDataDirectory } from '#database/cluster/workspace/user-data-directory'
 import { createSignalHandler } from '../cli/common/signal-handler'
 import { createNativeMachine } from '../session/native-machine'
 import { FatalErrorHandler } from '../session/shutdown'
-import { parseCommandLine, usage, type HeadlessCommand } from './command-line'
+import { parseCommandLine, usage, type ServeArguments } from './command-line'
 import { openBrowser } from './open-browser'
 import { serve, type HeadlessServer, type ServeOptions } from './serve'
 
 async function main(args: readonly string[]): Promise<void> {
   const command = parseCommandLine(args)
-  switch (command.kind) {
-    case 'help':
-      console.log(usage)
-      break
-    case 'version':
-      console.log(`${program.title} ${program.build}`)
-      break
-    case 'serve':
-      await serveUntilStopped(command)
-  }
+  if (command.help) console.log(usage)
+  else if (command.version) console.log(`${program.title} ${program.build}`)
+  else await serveUntilStopped(command)
 }
 
-async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serve' }>): Promise<never> {
+async function serveUntilStopped(command: ServeArguments): Promise<never> {
   const stopping = stopOnSignal()
   const fatalErrorHandler = new FatalErrorHandler({
     clock: hostEnv().clock,
@@ -38,19 +31,19 @@ async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serv
     exit: () => process.exit(1),
   }).install()
   const userData =
-    command.userDataDirectory === undefined
+    command['user-data-dir'] === undefined
       ? userDataDirectory({ operatingSystem: process.platform, environment: process.env, homeDirectory: homedir() })
-      : resolve(command.userDataDirectory)
-  const { allowOtherAccounts } = command.start
+      : resolve(command['user-data-dir'])
+  const allowOtherAccounts = command['allow-other-accounts']
   const options: ServeOptions = {
-    bindHost: command.bindHost,
-    port: command.port,
+    bindHost: command.host ?? '127.0.0.1',
+    port: command.port ?? 0,
     allowOtherAccounts,
-    isAddressExposed: command.openBrowser,
-    start: command.start,
+    isAddressExposed: command.open,
+    start: command,
     startContext: { environment: process.env, workingDirectory: process.cwd(), userDataDirectory: userData },
     rendererDirectory: join(__dirname, '..', 'renderer'),
-    testEngines: command.testEngines,
+    testEngines: command['test-engine'].map(parseUserEngine),
     report: (error, where) => console.error(`${where}:`, error),
     onLog: (log) => fatalErrorHandler.logTo(log),
     onNewAddress: (address) =>
@@ -66,28 +59,27 @@ async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serv
     throw thrown
   }
   const shutdown = untilAborted(stopping).then(() => server.stop())
-  await Promise.race([shutdown, announceServer(command, server)])
+  await Promise.race([shutdown, announceServer(command, options, server)])
   await shutdown
   process.exit(0)
 }
 
 /** Prints the address of the page and any security warnings, and opens a browser if asked to. */
 async function announceServer(
-  command: Extract<HeadlessCommand, { kind: 'serve' }>,
+  command: ServeArguments,
+  { bindHost, testEngines }: ServeOptions,
   { address, port, workspaceDirectory }: HeadlessServer,
 ): Promise<void> {
   const note = (line: string) => console.error(command.json ? JSON.stringify({ note: line }) : line)
   if (command.json) console.log(JSON.stringify({ address, port, workspaceDirectory, processId: process.pid }))
   else console.log(`${program.title} ${program.version}: open ${address} in a browser. Ctrl+C ends it.`)
-  for (const engine of command.testEngines) {
+  for (const engine of testEngines) {
     note(`${rawEngineTitle(engine)} runs with your permissions: it can read and change all your files.`)
   }
-  if (!isLoopback(command.bindHost)) {
-    note(
-      `Other machines can open the screens at ${command.bindHost}. Everyone with the printed address has full access.`,
-    )
+  if (!isLoopback(bindHost)) {
+    note(`Other machines can open the screens at ${bindHost}. Everyone with the printed address has full access.`)
   }
-  if (!command.openBrowser) return
+  if (!command.open) return
   const problem = await openBrowser(address)
   if (problem !== undefined) note(problem)
 }

@@ -4,11 +4,12 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { createApi, type Api } from '../api/api'
 import { assetsOnDisk } from '../api/assets'
+import type { StartOptions } from '../options/screen-arguments'
 import type { Machine } from '../session/machine'
 import { openSandbox, type Sandbox } from '../session/open-sandbox'
 import { logDefect, type ProgramLog } from '../session/program-log'
 import { closeWithDeadline } from '../session/shutdown'
-import { openAtStart, type StartOptions, type StartContext } from '../session/start-options'
+import { openAtStart, type StartContext } from '../session/start-options'
 import { listenHttp, type HttpOptions, type HttpServer } from './http-server'
 
 export interface ServeOptions extends HttpOptions {

@@ -2,8 +2,9 @@ import { resolve } from 'node:path'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
 import { isLink } from '#tools/lab/common/links'
+import type { StartOptions } from '../options/screen-arguments'
 import type { Sandbox } from './open-sandbox'
-import { resolveItem, openAtStart, buildOpenRequest, type StartOptions, type StartContext } from './start-options'
+import { resolveItem, openAtStart, buildOpenRequest, type StartContext } from './start-options'
 
 const FOCUSED_MESSAGE = 'Its window was brought to the front.'
 
@@ -29,11 +30,11 @@ export async function openForSecondInstance(
   startContext: StartContext,
   program: PrimaryInstance,
 ): Promise<string> {
-  const { item, workspace, isEphemeral, opensCluster } = options
+  const { item, workspace, ephemeral, shapesCluster } = options
   const { session } = sandbox
   if (program.stopping.aborted)
     throw new SandboxError('CANCELLED', text('sessionErrors.isQuitting'), { advice: text('advice.soon') })
-  if (options.allowOtherAccounts === true)
+  if (options['allow-other-accounts'])
     throw new SandboxError(
       'INVALID_ARGUMENT',
       text('programErrors.onlyAtFirstStart', { option: 'allow-other-accounts' }),
@@ -43,10 +44,10 @@ export async function openForSecondInstance(
     await openItem(sandbox, pathOrLink, program)
     return `It has opened ${isLink(item) ? 'the link' : pathOrLink}.`
   }
-  if (!opensCluster || (workspace === undefined && !isEphemeral && !hasClusterOptions(options))) return FOCUSED_MESSAGE
+  if (options['no-cluster'] || (workspace === undefined && !ephemeral && !shapesCluster)) return FOCUSED_MESSAGE
   const { where } = await buildOpenRequest(session, options, startContext)
   const directory = where.kind === 'directory' ? resolve(where.directory) : undefined
-  if (directory !== undefined && (await session.hasOpen(directory)) && !hasClusterOptions(options)) {
+  if (directory !== undefined && (await session.hasOpen(directory)) && !shapesCluster) {
     return `Its window shows the cluster in ${directory}.`
   }
   if (session.view.remote?.lab !== undefined || session.view.phase === 'closed') await confirmClusterChange(program)
@@ -77,7 +78,3 @@ async function confirmClusterChange({ mayChangeCluster }: PrimaryInstance): Prom
     advice: text('advice.saveChanges'),
   })
 }
-
-const hasClusterOptions = ({ topology, engine, addedEngines, basePort, keepVersionsMs }: StartOptions): boolean =>
-  Object.keys(topology ?? {}).length > 0 ||
-  [engine, addedEngines, basePort, keepVersionsMs].some((value) => value !== undefined)

@@ -1,7 +1,7 @@
 import { typedParameters } from '../database/parameters'
 import { loadTexts, type IdsIn } from '../text'
 import { toolsTexts } from '../tools/text'
-import { en as commandErrors } from './command-errors/en'
+import { en as fileErrors } from './file-errors/en'
 import { en as indexState } from './index-state/en'
 import { en as libraryErrors } from './library-errors/en'
 import { en as programErrors } from './program-errors/en'
@@ -14,7 +14,7 @@ export const appTexts = {
   indexState,
   programErrors,
   libraryErrors,
-  commandErrors,
+  fileErrors,
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */

@@ -4,8 +4,8 @@ import { onTestFinished, describe, expect, it } from 'vitest'
 import { commandFirst } from '#app/cli/command-first'
 import { commands } from '#app/cli/command-list'
 import { completeWords } from '#app/cli/completion/complete-words'
-import { screenOptions } from '#app/cli/help'
-import type { Option } from '#app/cli/options'
+import { listOptions, type Option } from '#app/options/option-table'
+import { screenOptions } from '#app/options/start-options.mjs'
 import { ClusterClient } from '#database/client/cluster-client'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { TestCluster } from '#test/support/test-cluster'
@@ -33,15 +33,15 @@ describe('options before the command', () => {
   const source = readFileSync(BIN, 'utf8').replaceAll('import(', 'load(')
 
   /** Runs the program's entry, without loading the launcher or the commands. */
-  function opensScreens(args: readonly string[]): boolean {
-    let loadsLauncher = false
-    runInNewContext(source, {
+  async function opensScreens(args: readonly string[]): Promise<boolean> {
+    let isLaunched = false
+    await runInNewContext(source, {
       __dirname: '',
       process: { argv: ['node', BIN, ...args] },
       require: () => ({ existsSync: () => true, join: () => '' }),
-      load: () => ({ launch: () => 0, isLoaded: (loadsLauncher = true) }),
+      load: () => ({ screenOptions, launch: () => (isLaunched = true) }),
     })
-    return loadsLauncher
+    return isLaunched
   }
 
   const spellings = ({ name, placeholder }: Option) =>
@@ -49,15 +49,15 @@ describe('options before the command', () => {
 
   it.each(allCommands)('accepts each option of $name before each of its words', async ({ path, options }) => {
     for (const option of options.flatMap(spellings)) {
-      expect(opensScreens([...option, ...path]), option[0]).toBe(false)
+      expect(await opensScreens([...option, ...path]), option[0]).toBe(false)
       for (const at of path.keys())
         expect(await commandFirst([...path.toSpliced(at, 0, ...option), 'get'])).toEqual([...path, ...option, 'get'])
     }
   })
 
-  it('opens the screens with each of their options', () => {
-    for (const option of screenOptions.flatMap(spellings))
-      expect([opensScreens(option), opensScreens([...option, 'run.lab'])], option[0]).toEqual([true, true])
+  it('opens the screens with each of their options', async () => {
+    for (const option of listOptions(screenOptions).flatMap(spellings))
+      expect([await opensScreens(option), await opensScreens([...option, 'run.lab'])], option[0]).toEqual([true, true])
   })
 
   it.each([

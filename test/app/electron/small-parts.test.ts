@@ -21,10 +21,10 @@ import { needsUnix } from '#test/support/skip'
 describe('parseWindowCommandLine', () => {
   it("finds the program's own options among those of Chromium", () => {
     const args = ['--no-sandbox', '--workspace', '/w', '--user-data-dir=/u', '--lang=zh-CN']
-    expect(parseWindowCommandLine(args)).toMatchObject({ workspace: '/w', opensCluster: true })
+    expect(parseWindowCommandLine(args)).toMatchObject({ workspace: '/w', 'no-cluster': false })
     expect(parseWindowCommandLine(['--workspace=/w'])).toMatchObject({ workspace: '/w' })
-    expect(parseWindowCommandLine(['--no-cluster'])).toMatchObject({ opensCluster: false })
-    expect(parseWindowCommandLine(['--stores=1'])).toMatchObject({ topology: { stores: 1 } })
+    expect(parseWindowCommandLine(['--no-cluster'])).toMatchObject({ 'no-cluster': true })
+    expect(parseWindowCommandLine(['--stores=1'])).toMatchObject({ stores: 1 })
     expect(() => parseWindowCommandLine(['--no-cluster', '--stores=1'])).toThrow('cannot be combined with --stores')
     expect(() => parseWindowCommandLine(['a.lab', '--stores=1'])).toThrow('--stores is an option of a cluster')
     expect(() => parseWindowCommandLine(['--workspace', '-'])).toThrow('needs a path')
@@ -48,7 +48,7 @@ describe('parseWindowCommandLine', () => {
 
   it('leaves each switch after --chromium to Chromium', () => {
     const args = ['--chromium', '--disable-gpu', '--ephemeral', '--chromium', '--force-device-scale-factor=2']
-    expect(parseWindowCommandLine(args)).toMatchObject({ isEphemeral: true, item: undefined })
+    expect(parseWindowCommandLine(args)).toMatchObject({ ephemeral: true, item: undefined })
   })
 })
 
@@ -69,11 +69,7 @@ describe('what the desktop opens', () => {
 
   it('is only the link if there is one, without options that another program has added', () => {
     const link = 'dingodb-sandbox://lab?run=abc'
-    expect(parseWindowCommandLine(['--workspace', '/w', '/a.lab', link, '--engine=x'])).toMatchObject({
-      item: link,
-      workspace: undefined,
-      engine: undefined,
-    })
+    expect(parseWindowCommandLine(['--workspace', '/w', '/a.lab', link, '--engine=x'])).toEqual({ item: link })
   })
 })
 

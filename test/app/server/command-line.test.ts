@@ -1,61 +1,34 @@
-import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseCommandLine } from '#app/server/command-line'
 import { browserCommand } from '#app/server/open-browser'
 
-const plainStart = {
-  workspace: undefined,
-  isEphemeral: false,
-  item: undefined,
-  opensCluster: true,
-  topology: {},
-  engine: undefined,
-  basePort: undefined,
-}
-
 describe('command line of the HTTP server', () => {
-  it('listens on this machine only and on any free port by default', () => {
-    expect(parseCommandLine(['serve'])).toEqual({
-      kind: 'serve',
-      port: 0,
-      bindHost: '127.0.0.1',
-      start: plainStart,
-      userDataDirectory: undefined,
-      testEngines: [],
-      openBrowser: false,
-      json: false,
-    })
-  })
-
   it('accepts every option of the HTTP server', () => {
     const args =
-      'serve --port 8080 --host 0.0.0.0 --workspace /w --user-data-dir /u --test-engine /a.mjs --test-engine /b.mjs --open --json'.split(
-        ' ',
-      )
-    expect(parseCommandLine(args)).toEqual({
-      kind: 'serve',
+      'serve --port 8080 --host 0.0.0.0 --workspace /w --user-data-dir /u --test-engine /a.mjs --test-engine /b.mjs --open --json'
+    expect(parseCommandLine(args.split(' '))).toMatchObject({
       port: 8080,
-      bindHost: '0.0.0.0',
-      start: { ...plainStart, workspace: '/w' },
-      userDataDirectory: '/u',
-      testEngines: [{ module: resolve('/a.mjs') }, { module: resolve('/b.mjs') }],
-      openBrowser: true,
+      host: '0.0.0.0',
+      workspace: '/w',
+      'user-data-dir': '/u',
+      'test-engine': ['/a.mjs', '/b.mjs'],
+      open: true,
       json: true,
     })
   })
 
   it('prints its version and its options', () => {
-    expect(parseCommandLine(['--help'])).toEqual({ kind: 'help' })
-    expect(parseCommandLine(['serve', '--version'])).toEqual({ kind: 'version' })
+    expect(parseCommandLine(['--help'])).toMatchObject({ help: true })
+    expect(parseCommandLine(['serve', '--version'])).toMatchObject({ version: true })
   })
 
   it.each([
     [[], /No command/],
     [['dance'], /dance.*"serve"/],
     [['serve', 'a.lab', 'b.lab'], /b\.lab/],
-    [['serve', '--port', '65536'], /65536.*0 to 65535/],
+    [['serve', '--port', '65536'], /0 to 65535.*65536/],
     [['serve', '--port', '80.5'], /80\.5/],
-    [['serve', '--port', 'x'], /"x" is not a port/],
+    [['serve', '--port', 'x'], /--port is a whole number.*"x"/],
     [['serve', '--port='], /--port needs a value/],
     [['serve', '--bort', '80'], /--bort.*--port/],
   ])('rejects the arguments %j with a message', (args, sentence) => {

@@ -22,14 +22,13 @@ const workspace = () => join(directory, 'workspace')
 
 function serveHere(env: Env, stopping: AbortSignal) {
   const command = parseCommandLine(['serve', '--base-port', '0', '--workspace', workspace()])
-  if (command.kind !== 'serve') throw new Error('That was not the command to serve.')
   const nowhere = join(directory, 'nowhere')
   return serve(
     createNativeMachine({ host: 'headless', env, built: nowhere }),
     {
       bindHost: '127.0.0.1',
       port: 0,
-      start: command.start,
+      start: command,
       startContext: { environment: {}, workingDirectory: directory, userDataDirectory: join(directory, 'user') },
       rendererDirectory: nowhere,
       testEngines: [],

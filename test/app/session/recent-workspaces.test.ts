@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { buildOpenRequest, readStartOptions } from '#app/session/start-options'
+import { parseWindowCommandLine } from '#app/electron/window-command-line'
+import { buildOpenRequest } from '#app/session/start-options'
 import { SessionWorld } from './session-world'
 
 let world: SessionWorld
@@ -77,7 +78,10 @@ describe('RecentWorkspaces', () => {
 
 describe('buildOpenRequest', () => {
   const surroundings = { environment: {}, workingDirectory: '/here', userDataDirectory: '/data' }
-  const options = (values: Record<string, unknown> = {}) => readStartOptions(values)
+  const options = (values: Record<string, unknown> = {}) =>
+    parseWindowCommandLine(
+      Object.entries(values).map(([name, value]) => (value === true ? `--${name}` : `--${name}=${String(value)}`)),
+    )
   const whereOf = async (values: Record<string, unknown> = {}, environment: Record<string, string> = {}) =>
     (await buildOpenRequest(world.session, options(values), { ...surroundings, environment })).where
 
@@ -119,7 +123,7 @@ describe('buildOpenRequest', () => {
   it.each([
     [{ stores: '10' }, /--stores is a whole number from 1 to 9/],
     [{ coordinators: '1.5' }, /--coordinators/],
-    [{ engine: 'sqlite' }, /--engine is one of rocksdb, level, memory/],
+    [{ engine: 'sqlite' }, /--engine is rocksdb, level or memory/],
     [{ 'base-port': '65300' }, /--base-port/],
     [{ ephemeral: true, workspace: '/w' }, /--ephemeral cannot be combined/],
   ])('rejects the start options %j with a message', (values, sentence) => {

@@ -95,4 +95,12 @@ describe('a second start', () => {
     await expect(startAgain('--ephemeral')).rejects.toMatchObject(refused)
     expect(world.session.view.workspace?.directory).toBe(resolve('/there/w'))
   })
+
+  it('refuses --isolation while a cluster is open, instead of ignoring it', async () => {
+    await startAgain('--workspace', 'w')
+    for (const args of [[], ['--workspace', 'w']])
+      await expect(startAgain(...args, '--isolation', 'process')).rejects.toMatchObject({
+        code: 'CLUSTER_ALREADY_OPEN',
+      })
+  })
 })

@@ -1,8 +1,9 @@
 import { posix } from 'node:path'
 import { commands, commandGroups, pageOfCommand, type ListedCommand } from '#app/cli/command-list'
 import { helpParagraphs, optionsHelp, wrapHelp } from '#app/cli/common/help-layout'
-import { screenOptions } from '#app/cli/help'
-import { clusterOptions } from '#app/cli/options'
+import { clusterOptions, isClusterOption } from '#app/cli/options'
+import { listOptions } from '#app/options/option-table'
+import { screenOptions } from '#app/options/start-options.mjs'
 
 const block = (text: string) => `\`\`\`text\n${text}\n\`\`\``
 const nameOf = ({ path }: ListedCommand) => path.join(' ')
@@ -11,8 +12,8 @@ const linkTo = (listed: ListedCommand) => `[\`${nameOf(listed)}\`](#${listed.pat
 /** Returns the help of a command, in which the options that many commands share are only named. */
 async function sectionOf(listed: ListedCommand): Promise<string> {
   const { options, details, exitStatusHelp } = await listed.load()
-  const own = options.filter((option) => !clusterOptions.includes(option))
-  const shared = options.filter((option) => clusterOptions.includes(option)).map(({ name }) => `\`--${name}\``)
+  const own = options.filter((option) => !isClusterOption(option))
+  const shared = options.filter(isClusterOption).map(({ name }) => `\`--${name}\``)
   const page = posix.relative('docs/reference', pageOfCommand(listed))
   const help = [
     wrapHelp(`dingo-sandbox ${nameOf(listed)} ${listed.words} [options]`, 'Usage: '),
@@ -42,9 +43,9 @@ export async function commandReference(): Promise<string> {
     groups.map(({ heading, listed }) => `- **${heading}**: ${listed.map(linkTo).join(', ')}`).join('\n'),
     '## Without a command',
     'The program opens its screens in a window or a browser. More: [launcher.md](launcher.md).',
-    block(optionsHelp(screenOptions)),
+    block(optionsHelp(listOptions(screenOptions))),
     '## Shared options',
-    block(optionsHelp(clusterOptions)),
+    block(optionsHelp(listOptions(clusterOptions))),
   ]
   for (const { heading, listed } of groups) parts.push(`## ${heading}`, ...(await Promise.all(listed.map(sectionOf))))
   return `${parts.join('\n\n')}\n`

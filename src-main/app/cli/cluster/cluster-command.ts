@@ -1,4 +1,7 @@
 import { resolve } from 'node:path'
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
+import { startOptions } from '#app/options/start-options.mjs'
 import { untilAborted } from '#base/env/until-aborted'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -6,10 +9,8 @@ import { LinkedAbortController } from '#base/linked-abort-controller'
 import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterEvent, ClusterNodeInfo, ClusterStartReport } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
-import { MAX_BASE_PORT } from '#database/cluster/cluster-ports'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { hostEnv, secretsPath } from '#database/cluster/host-env'
-import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
 import { readNodeConfigFile, readyLine, runNode } from '#database/cluster/node/containers/node-process'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
@@ -26,10 +27,8 @@ import { text } from '#locales/app/text'
 import { serveFaults } from '#tools/faults/fault-service'
 import { offersFolders } from '#tools/inspection/folder-source'
 import { configureSchedulers } from '#tools/operations/schedulers'
-import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
-import { isolationOption, keepVersionsOption, basePortOption, otherAccountsOption } from '../common/start-options-usage'
+import { defineCommand, exitStatus, formatError, jsonLine, type Command, type CommandContext } from '../command'
 import { DEFAULT_COORDINATORS } from '../connection'
-import { usageError, type ParsedOptions } from '../options'
 import { parseEngineSettings, parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
 import { UserCodeConsole } from './user-code-console'
 import { watchParent } from './watch-parent'
@@ -45,119 +44,106 @@ const endedStates: ReadonlySet<ClusterNodeInfo['state']> = new Set(['stopped', '
 /** The maximum of `--threads`: one thread for each node of the largest cluster. */
 const MAX_THREADS = 14
 
+const commandOptions = {
+  coordinators: { ...startOptions.coordinators, help: 'number of coordinators, 1 to 5 (default: 3)' },
+  stores: { ...startOptions.stores, help: 'number of stores, 1 to 9 (default: 3)' },
+  engine: {
+    placeholder: `${rawEngineNames.join('|')}|MODULE`,
+    help: 'the raw engine in which the nodes store their data (default: rocksdb), or the path of your own: see "engine new"',
+  },
+  'store-engine': {
+    placeholder: 'ENGINE',
+    repeatable: true,
+    help: 'run only the last store on this raw engine, and compare its rows with the other replicas; repeat it for more stores',
+  },
+  'add-engine': {
+    placeholder: 'MODULE',
+    repeatable: true,
+    help: 'add an Engine of your own to all stores, for "table create TABLE --engine NAME": see "engine new --upper". Name it at each start',
+  },
+  set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine or Engine' },
+  wait: { help: 'let each node that loads a module of yours wait at its start, so that you can attach a debugger' },
+  'data-dir': {
+    placeholder: 'DIR',
+    help: `where the cluster keeps its data between starts (default: ./${DEFAULT_DIRECTORY})`,
+  },
+  ephemeral: { help: 'delete all data when the cluster stops; replaces --data-dir' },
+  'base-port': startOptions['base-port'],
+  host: {
+    placeholder: 'ADDRESS',
+    help: 'the address on which the nodes listen (default: 127.0.0.1). Every machine that can connect to it can read and change all data',
+  },
+  'allow-other-accounts': startOptions['allow-other-accounts'],
+  'remote-access': {
+    choices: remotePermissions,
+    repeatable: true,
+    help: "also let other machines inspect or trace the nodes, with the nodes' secrets, for this start only",
+  },
+  record: {
+    placeholder: 'DIR',
+    help: 'write all calls of the raw engines to files in this folder, with the data in them: see "engine replay"',
+  },
+  'hide-values': { help: 'with --record: replace each value by other bytes of the same length' },
+  'keep-versions': startOptions['keep-versions'],
+  schedulers: {
+    choices: schedulerModes,
+    help: 'whether the cluster splits, merges and moves regions automatically (default: as before, or on for a new one); while it runs, use "schedulers"',
+  },
+  isolation: startOptions.isolation,
+  threads: {
+    placeholder: 'N',
+    range: [1, MAX_THREADS],
+    help: 'number of worker threads that the nodes share (default: one fewer than the machine has processors)',
+  },
+  json: { help: 'also report errors as JSON' },
+} as const satisfies OptionTable
+
 /** The `cluster` command, which runs a local cluster until it is interrupted. */
-export const clusterCommand: Command = {
+export const clusterCommand = defineCommand({
   details: `When the cluster is ready, the command prints one line of JSON with all addresses to standard output. SIGINT or
 SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
 and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
 WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY, unless "fault" was used, which can start them again.
 With --ephemeral, it also stops when its parent process ends, if standard output is a pipe or a socket.
 The output of your modules appears on standard error. When a file changes, the command offers to restart the nodes with it.`,
-  options: [
-    { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
-    { name: 'stores', placeholder: 'N', help: 'number of stores, 1 to 9 (default: 3)' },
-    {
-      name: 'engine',
-      placeholder: `${rawEngineNames.join('|')}|MODULE`,
-      help: 'the raw engine in which the nodes store their data (default: rocksdb), or the path of your own: see "engine new"',
-    },
-    {
-      name: 'store-engine',
-      placeholder: 'ENGINE',
-      repeatable: true,
-      help: 'run only the last store on this raw engine, and compare its rows with the other replicas; repeat it for more stores',
-    },
-    {
-      name: 'add-engine',
-      placeholder: 'MODULE',
-      repeatable: true,
-      help: 'add an Engine of your own to all stores, for "table create TABLE --engine NAME": see "engine new --upper". Name it at each start',
-    },
-    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine or Engine' },
-    {
-      name: 'wait',
-      help: 'let each node that loads a module of yours wait at its start, so that you can attach a debugger',
-    },
-    {
-      name: 'data-dir',
-      placeholder: 'DIR',
-      help: `where the cluster keeps its data between starts (default: ./${DEFAULT_DIRECTORY})`,
-    },
-    { name: 'ephemeral', help: 'delete all data when the cluster stops; replaces --data-dir' },
-    basePortOption,
-    {
-      name: 'host',
-      placeholder: 'ADDRESS',
-      help: 'the address on which the nodes listen (default: 127.0.0.1). Every machine that can connect to it can read and change all data',
-    },
-    otherAccountsOption,
-    {
-      name: 'remote-access',
-      placeholder: remotePermissions.join('|'),
-      repeatable: true,
-      help: "also let other machines inspect or trace the nodes, with the nodes' secrets, for this start only",
-    },
-    {
-      name: 'record',
-      placeholder: 'DIR',
-      help: 'write all calls of the raw engines to files in this folder, with the data in them: see "engine replay"',
-    },
-    { name: 'hide-values', help: 'with --record: replace each value by other bytes of the same length' },
-    keepVersionsOption,
-    {
-      name: 'schedulers',
-      placeholder: schedulerModes.join('|'),
-      help: 'whether the cluster splits, merges and moves regions automatically (default: as before, or on for a new one); while it runs, use "schedulers"',
-    },
-    isolationOption,
-    {
-      name: 'threads',
-      placeholder: 'N',
-      help: 'number of worker threads that the nodes share (default: one fewer than the machine has processors)',
-    },
-    { name: 'json', help: 'also report errors as JSON' },
-  ],
+  options: commandOptions,
   async run(options, context) {
-    if (!options.flag('ephemeral')) return openAndRun(options, context)
+    if (!options.ephemeral) return openAndRun(options, context)
     const ending = new LinkedAbortController(context.signal)
     const stopWatching = watchParent(context.clock, () => ending.abort())
     return openAndRun(options, { ...context, signal: ending.signal }).finally(stopWatching)
   },
-}
+})
 
-async function openAndRun(options: ParsedOptions, context: CommandContext): Promise<number> {
+async function openAndRun(options: Options<typeof commandOptions>, context: CommandContext): Promise<number> {
   options.expectPositionals()
-  const dataDirectory = options.text('data-dir')
-  if (options.flag('ephemeral') && dataDirectory !== undefined)
-    throw usageError(`--${'ephemeral'} cannot be combined with --${'data-dir'}.`)
-  const coordinators = options.wholeNumber('coordinators', 1, 5)
-  const stores = options.wholeNumber('stores', 1, 9)
-  const keepVersions = options.text('keep-versions')
-  const engineText = options.text('engine')
-  const engine = engineText === undefined ? undefined : parseRawEngine(engineText, options.texts('set'))
+  const dataDirectory = options['data-dir']
+  options.refuseTogether('ephemeral', ['data-dir'])
+  const coordinators = options.coordinators
+  const stores = options.stores
+  const keepVersions = options['keep-versions']
+  const engineText = options.engine
+  const engine = engineText === undefined ? undefined : parseRawEngine(engineText, options.set)
   const env = hostEnv()
-  const storeEngines = await Promise.all(
-    options.texts('store-engine').map((text) => resolveStoreEngine(text, options.texts('set'))),
-  )
-  const addedEngines = options.texts('add-engine').map((path) => resolve(path))
+  const storeEngines = await Promise.all(options['store-engine'].map((text) => resolveStoreEngine(text, options.set)))
+  const addedEngines = options['add-engine'].map((path) => resolve(path))
   const engines = [engine, ...storeEngines, ...addedEngines.map((module) => ({ module }))]
   refuseUnusedSettings(options, engines)
-  const isolation = options.choice('isolation', nodeIsolations)
-  if (options.flag('wait') && !engines.some((each) => typeof each === 'object' && 'module' in each))
-    throw usageError(`--${'wait'} needs --${'add-engine'}.`)
-  if (options.flag('wait') && (isolation ?? 'process') !== 'process')
-    throw usageError(`--${'wait'} needs --${'isolation process'}.`)
+  const isolation = options.isolation
+  if (options.wait && !engines.some((each) => typeof each === 'object' && 'module' in each))
+    throw usageError(`--wait needs --add-engine.`)
+  if (options.wait && (isolation ?? 'process') !== 'process') throw usageError(`--wait needs --isolation process.`)
   const userCodeConsole = new UserCodeConsole(context)
-  if (options.flag('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
-    throw usageError(`--${'threads'} needs --${'isolation worker'}.`)
-  const record = options.text('record')
-  const hidesValues = options.flag('hide-values')
-  const basePort = options.wholeNumber('base-port', 0, MAX_BASE_PORT)
+  if (options.has('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
+    throw usageError(`--threads needs --isolation worker.`)
+  const record = options.record
+  const hidesValues = options['hide-values']
+  const basePort = options['base-port']
   if (hidesValues && record === undefined) throw usageError('--hide-values is only for --record.')
-  const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
-  const schedulers = options.choice('schedulers', schedulerModes)
+  const directory = options.ephemeral ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
+  const schedulers = options.schedulers
   const offerFolders = (thrown: unknown): never => {
-    if (directory === undefined || !offersFolders(thrown) || options.flag('json')) throw thrown
+    if (directory === undefined || !offersFolders(thrown) || options.json) throw thrown
     const command = `${context.program} doctor --folder ${shellQuote(dataDirectory ?? DEFAULT_DIRECTORY)}`
     context.output.note(`To find damaged files and save the rows, read its folders: ${command}`)
     throw thrown
@@ -172,15 +158,15 @@ async function openAndRun(options: ParsedOptions, context: CommandContext): Prom
     engine,
     storeEngines,
     addedEngines,
-    addedEngineSettings: parseEngineSettings(options.texts('set')),
-    waitForDebugger: options.flag('wait') ? userCodeConsole.waitForDebugger : undefined,
+    addedEngineSettings: parseEngineSettings(options.set),
+    waitForDebugger: options.wait ? userCodeConsole.waitForDebugger : undefined,
     isolation,
-    threads: options.wholeNumber('threads', 1, MAX_THREADS),
+    threads: options.threads,
     basePort,
-    host: options.text('host'),
+    host: options.host,
     recording: record === undefined ? undefined : { directory: toDiskPath(resolve(record)), hidesValues },
-    allowOtherAccounts: options.flag('allow-other-accounts'),
-    remoteAccess: options.choices('remote-access', remotePermissions),
+    allowOtherAccounts: options['allow-other-accounts'],
+    remoteAccess: options['remote-access'],
     settings: {
       ...(keepVersions !== undefined && { keepVersionsMs: parseKeepVersions(keepVersions) }),
       ...(schedulers && { schedulers }),
@@ -188,7 +174,7 @@ async function openAndRun(options: ParsedOptions, context: CommandContext): Prom
     schedulers: 'on',
     entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
   }).catch(offerFolders)
-  const json = options.flag('json')
+  const json = options.json
   userCodeConsole.follow(host, json)
   let stopWatching = (): void => undefined
   const workspaceGone = new Promise<never>((_resolve, reject) => {
@@ -379,16 +365,16 @@ function problemLine(error: SerializedSandboxError, json: boolean, about?: strin
 
 /** Returns the command that runs a single node, for clusters on several machines. */
 export function nodeCommand(role: NodeRole): Command {
-  return {
+  return defineCommand({
     details: `When the node is ready, the command prints one line of JSON with its addresses to standard output.${role === 'store' ? ' To add a store to a cluster on this machine, use "store add".' : ''}`,
-    options: [
-      { name: 'config', placeholder: 'FILE', help: 'the configuration of the node, a JSON file' },
-      { name: 'json', help: 'also report errors as JSON' },
-    ],
+    options: {
+      config: { placeholder: 'FILE', help: 'the configuration of the node, a JSON file' },
+      json: { help: 'also report errors as JSON' },
+    },
     async run(options, { output, signal }) {
       options.expectPositionals()
-      const file = options.text('config')
-      if (file === undefined) throw usageError(`${'--config'} is missing.`)
+      const file = options.config
+      if (file === undefined) throw usageError(`--config is missing.`)
       const env = hostEnv()
       const config = await readNodeConfigFile(env, file)
       if (config.role !== role) {
@@ -398,7 +384,7 @@ export function nodeCommand(role: NodeRole): Command {
         )
       }
       const printError = (error: SandboxError): void => {
-        output.note(formatError(error, options.flag('json')))
+        output.note(formatError(error, options.json))
       }
       const node = await runNode(env, config, printError, printError)
       await output.write(`${readyLine(config)}\n`)
@@ -407,5 +393,5 @@ export function nodeCommand(role: NodeRole): Command {
       await node.stop()
       return exitStatus.ok
     },
-  }
+  })
 }

@@ -10,7 +10,7 @@ import {
   type RegionDifference,
 } from '#tools/inspection/comparison/common/region-differences'
 import { compareCluster, type ComparisonOptions } from '#tools/inspection/comparison/compare-cluster'
-import { exitStatus, printResult, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions } from '../options'
 import { textTable } from '../output/format'
@@ -22,7 +22,7 @@ import { parseStore } from './store-commands'
 const PROGRESS_DELAY_MS = 1_000
 
 /** The `region compare` command, which lists where the coordinators and the stores disagree. */
-export const compareCommand: Command = {
+export const compareCommand = defineCommand({
   details: `Lists missing and unexpected replicas, differences in epoch, range, state and leader, keys of tables without a region,
 and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
@@ -30,32 +30,31 @@ do about them. The exit status is 5 if there are differences, or if a store does
 With --rows, it compares the stored rows of all replicas instead, and names the first key that differs in each region. Writes continue
 meanwhile. The exit status is then 0 only if all replicas were compared, and are equal. In DingoDB, each store reads
 its whole replica, and only the numbers of stored versions and bytes are compared.`,
-  options: [
-    {
-      name: 'rows',
+  options: {
+    rows: {
       help: 'compare the rows of the replicas; except in DingoDB, adds one entry to the Raft log of each region',
     },
-    {
-      name: 'problem',
+    problem: {
       placeholder: 'KIND',
       choices: differenceKinds,
       repeatable: true,
       help: `only this kind: ${differenceKinds.join(', ')}`,
     },
-    { name: 'table', placeholder: 'NAME', help: 'only tables with this text in their name' },
-    { name: 'store', placeholder: 'STORE', help: 'only this store, such as S1 or 20001' },
-    { name: 'csv', help: 'print CSV instead of text' },
+    table: { placeholder: 'NAME', help: 'only tables with this text in their name' },
+    store: { placeholder: 'STORE', help: 'only this store, such as S1 or 20001' },
+    csv: { help: 'print CSV instead of text' },
     ...clusterOptions,
-  ],
+  },
   async run(options, context) {
     const regionId = options.positionals.length === 0 ? undefined : readRegionId(options)
-    const store = options.text('store')
+    const store = options.store
     const filter = {
-      kinds: options.choices('problem', differenceKinds),
-      text: options.text('table') ?? '',
+      kinds: options.problem,
+      text: options.table ?? '',
       storeId: store === undefined ? undefined : parseStore(store),
     }
-    if (options.flag('rows'))
+    options.refuseTogether('rows', ['problem', 'csv', 'saved', 'folder'])
+    if (options.rows)
       return runRowComparison(context, options, { regionId, storeId: filter.storeId, table: filter.text })
     options.refuseTogether('csv', ['json'])
     return withClient(context, options, 'reads', async (_client, { reader }) => {
@@ -80,7 +79,7 @@ its whole replica, and only the numbers of stored versions and bytes are compare
           ? reader.nodeNames.english(replicaCoverage)
           : undefined
       if (gap !== undefined) context.output.note(`The comparison is incomplete. ${gap}`)
-      if (options.flag('csv')) {
+      if (options.csv) {
         await context.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
       } else {
         const json = { ...facts, unread, differences, notChecked: gap }
@@ -93,7 +92,7 @@ its whole replica, and only the numbers of stored versions and bytes are compare
       return isComplete && !reader.folders ? exitStatus.ok : exitStatus.incomplete
     })
   },
-}
+})
 
 /** Runs an action that compares the replicas, and shows its progress on a terminal. */
 export async function withComparisonProgress<Result>(

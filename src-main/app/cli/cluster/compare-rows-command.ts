@@ -1,3 +1,4 @@
+import type { Options } from '#app/options/parse-options'
 import { groupBy } from '#base/collections'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
@@ -10,24 +11,23 @@ import {
 import { differingRowLines } from '#tools/inspection/comparison/differing-row-text'
 import { exitStatus, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import { readTimeoutMs, type ParsedOptions } from '../options'
+import type { clusterOptions } from '../options'
 
 const MAX_NAMED_REGIONS = 5
 
 /** Runs `region compare --rows`, and returns its exit status. */
 export function runRowComparison(
   context: CommandContext,
-  options: ParsedOptions,
+  options: Options<typeof clusterOptions>,
   selection: RowComparisonOptions,
 ): Promise<number> {
-  options.refuseTogether('rows', ['problem', 'csv', 'saved', 'folder'])
   return withClient(context, options, 'reads', async (client, { reader }) => {
     // DingoDB only counts, but our nodes add an entry to the Raft log. A saved connection stays read-only.
-    if (reader.capabilities.ownNodes && !options.flag('connection')) client.isReadOnly = false
+    if (reader.capabilities.ownNodes && !options.has('connection')) client.isReadOnly = false
     const regions = await compareReplicaRows(reader, {
       ...selection,
       signal: context.signal,
-      timeoutMs: readTimeoutMs(options),
+      timeoutMs: options.timeout,
       onProgress: (done, total) => {
         context.output.progress(`Comparing rows: ${done} of ${pluralize(total, 'region')}`)
       },

@@ -1,23 +1,25 @@
 import { resolve } from 'node:path'
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, parseUserEngine, type RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
-import { usageError, type Option, type ParsedOptions } from '../options'
 
 /** The option `--exec`, which names an engine that is an executable. */
-export const execOption: Option = {
-  name: 'exec',
-  placeholder: 'COMMAND',
-  help: `instead of ENGINE, an executable with its arguments: "./my-engine --flag"; elsewhere "${EXECUTABLE_PREFIX}./my-engine --flag"`,
-}
+export const execOption = {
+  exec: {
+    placeholder: 'COMMAND',
+    help: `instead of ENGINE, an executable with its arguments: "./my-engine --flag"; elsewhere "${EXECUTABLE_PREFIX}./my-engine --flag"`,
+  },
+} as const satisfies OptionTable
 
 /**
  * Returns the engine that the argument ENGINE or `--exec` names.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function readEngineArgument(options: ParsedOptions): string {
-  const command = options.text(execOption.name)
+export function readEngineArgument(options: Options<typeof execOption>): string {
+  const command = options.exec
   const [engine = ''] = command === undefined ? options.expectPositionals('ENGINE') : options.expectPositionals()
   return command === undefined ? engine : `${EXECUTABLE_PREFIX}${command}`
 }
@@ -26,12 +28,12 @@ export function readEngineArgument(options: ParsedOptions): string {
  * Returns the engine that `--engine` or `--exec` names.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function readRawEngineOption(options: ParsedOptions): string {
-  options.refuseTogether('engine', [execOption.name])
-  const command = options.text(execOption.name)
-  const engine = command === undefined ? options.text('engine') : `${EXECUTABLE_PREFIX}${command}`
+export function readRawEngineOption(options: Options<typeof execOption & { engine: { placeholder: string } }>): string {
+  options.refuseTogether('engine', ['exec'])
+  const command = options.exec
+  const engine = command === undefined ? options.engine : `${EXECUTABLE_PREFIX}${command}`
   if (engine !== undefined) return engine
-  throw usageError(`${'--engine'} is missing.`, 'Name the engine: --engine ./my-engine.ts, or --exec ./my-engine.')
+  throw usageError(`--engine is missing.`, 'Name the engine: --engine ./my-engine.ts, or --exec ./my-engine.')
 }
 
 /**
@@ -75,8 +77,11 @@ export async function resolveStoreEngine(given: string, settings: readonly strin
 }
 
 /** Refuses `--set` and `--allow` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
-export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
-  const option = ['set', 'allow'].find((name) => options.flag(name))
+export function refuseUnusedSettings(
+  options: Options<unknown, Record<'set' | 'allow', { placeholder: string; repeatable: true }>>,
+  engines: ReadonlyArray<RawEngineSpec | undefined>,
+): void {
+  const option = (['set', 'allow'] as const).find((name) => options.has(name))
   if (option !== undefined && !engines.some((engine) => typeof engine === 'object')) {
     throw usageError(`--${option} needs an engine of your own.`, 'Omit it, or name an engine such as ./my-engine.ts.')
   }

@@ -6,12 +6,12 @@ import { storeKeysOf, typedKeys } from '#tools/inspection/keys/typed-key'
 import { findLeader } from '#tools/operations/find-leader'
 import { findTableToChange } from '#tools/operations/find-table'
 import { formatStatement, LEADER_OF } from '#tools/simulation/common/statements'
-import { type Command, type CommandContext, printResult } from '../command'
+import { defineCommand, printResult, type CommandContext } from '../command'
 import { givenCoordinators, withClient } from '../connection'
-import { clusterOptions, type ParsedOptions } from '../options'
+import { clusterOptions, jsonOption, type ReachOptions } from '../options'
 
 /** The `fault` command, which kills, pauses or disconnects nodes of a running local cluster. */
-export const faultCommand: Command = {
+export const faultCommand = defineCommand({
   details: (program) => `FAULT has the words of the Lab's files:
 
   kill NODE      stop NODE       start NODE      restart NODE
@@ -25,7 +25,7 @@ export const faultCommand: Command = {
 NODE is S1, C1, an id, or "leader of TABLE/KEY", as in "${program} fault kill leader of people/ada".
 The command returns when the fault has taken effect, and works even while all nodes are down.
 Only for a cluster that your account runs on this machine, in the window or with "${program} cluster".`,
-  options: clusterOptions.filter(({ name }) => name === 'coordinators' || name === 'json'),
+  options: { coordinators: clusterOptions.coordinators, ...jsonOption },
   async run(options, context) {
     if (options.positionals.length === 0) options.expectPositionals('FAULT')
     // A single argument is a whole statement, as in: fault "pause S2"
@@ -38,10 +38,10 @@ Only for a cluster that your account runs on this machine, in the window or with
     const done = formatStatement({ form, values: fault.values.map(shortNodeName) })
     return printResult(context, options, { fault: done }, () => `Done: ${done}`)
   },
-}
+})
 
 /** Replaces `leader of TABLE/KEY` by the name of that store, and returns other values as they are. */
-async function replaceLeader(value: string, options: ParsedOptions, context: CommandContext): Promise<string> {
+async function replaceLeader(value: string, options: ReachOptions, context: CommandContext): Promise<string> {
   if (!value.startsWith(LEADER_OF)) return value
   const [, name = '', key = ''] = /^(.*?)\/(.*)$/s.exec(value.slice(LEADER_OF.length)) ?? []
   return withClient(context, options, 'reads', async (client, { cluster }) => {

@@ -5,13 +5,13 @@ import { describeMissingRows, lostWritesOf } from '#tools/inspection/folder-find
 import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { expectOutsideFolders } from '../../files/outside-folders'
 import { exitStatus, type Output } from '../command'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 import { checkedClients } from '../rows/read-check'
 
 /** @throws SandboxError INVALID_ARGUMENT if `--output` is in a folder of `--folder` */
-export async function expectOutputElsewhere(options: ParsedOptions): Promise<void> {
-  const path = options.text('output') ?? '-'
-  if (path !== '-') await expectOutsideFolders(path, options.texts('folder'))
+export async function expectOutputElsewhere(options: ReachOptions): Promise<void> {
+  const path = options.output ?? '-'
+  if (path !== '-') await expectOutsideFolders(path, options.folder ?? [])
 }
 
 /**

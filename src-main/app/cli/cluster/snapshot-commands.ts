@@ -1,4 +1,6 @@
 import { basename, resolve } from 'node:path'
+import { omitOptions } from '#app/options/option-table'
+import { usageError } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { formatWallTime } from '#database/model/keys/timestamp'
@@ -9,36 +11,40 @@ import { MAX_KEYS_PER_REGION } from '#tools/inspection/saved-cluster/file-limit'
 import { saveCluster, type MissingParts } from '#tools/inspection/saved-cluster/save-cluster'
 import { SAVED_CLUSTER_SUFFIX } from '#tools/inspection/saved-cluster/saved-file'
 import { writeWhole } from '../../files/file-writer'
-import { exitStatus, printResult, type Command } from '../command'
+import { defineCommand, exitStatus, printResult } from '../command'
 import { withClient } from '../connection'
-import { usageError, jsonOption, clusterOptions } from '../options'
+import { clusterOptions, jsonOption } from '../options'
 import { noCompareOption, readCheckJson, reportReadCheck } from '../rows/read-check'
 import { openSavedFile } from './saved-file'
 
-const saveCommand: Command = {
+const saveCommand = defineCommand({
   details: `The file has nodes, regions, replicas, jobs, metrics and tables. Keys and values are left out, except the boundaries of
 regions, which are keys: --hide-keys replaces them by their order. Locks, secrets and accounts are never saved,
 nor the vectors and documents of DingoDB's index nodes and document nodes.
 If --keys reaches the end of a region in DingoDB, its replicas are compared as in "table export".`,
-  options: [
-    { name: 'hide-keys', help: 'replace the boundaries of regions by their order' },
-    { name: 'keys', placeholder: 'N', help: 'also save the first N keys of each region, with their values' },
-    noCompareOption,
-    ...clusterOptions.filter(({ name }) => name !== 'saved' && name !== 'folder'),
-  ],
+  options: {
+    'hide-keys': { help: 'replace the boundaries of regions by their order' },
+    keys: {
+      placeholder: 'N',
+      range: [1, MAX_KEYS_PER_REGION],
+      help: 'also save the first N keys of each region, with their values',
+    },
+    ...noCompareOption,
+    ...omitOptions(clusterOptions, 'saved', 'folder'),
+  },
   acceptsDash: true,
   async run(options, context) {
     const [file = ''] = options.expectPositionals('FILE')
-    if (file === '-' && options.flag('json'))
+    if (file === '-' && options.json)
       throw usageError('The file and the result of --json cannot both go to standard output.')
-    const keysPerRegion = options.wholeNumber('keys', 1, MAX_KEYS_PER_REGION) ?? 0
+    const keysPerRegion = options.keys ?? 0
     const { bytes, missing, check, nodes } = await withClient(context, options, 'reads', async (client, { reader }) => {
       const nodeNames = reader.nodeNames
       const savedCluster = await saveCluster(client, context.env.clock, {
         name: file === '-' ? 'cluster' : basename(file, SAVED_CLUSTER_SUFFIX),
         keysPerRegion,
-        hideKeys: options.flag('hide-keys'),
-        skipsComparison: options.flag('no-compare'),
+        hideKeys: options['hide-keys'],
+        skipsComparison: options['no-compare'],
         signal: context.signal,
         onProgress: (part) => context.output.progress(`Reading ${part}`),
       })
@@ -56,22 +62,22 @@ If --keys reaches the end of a region in DingoDB, its replicas are compared as i
     )
     return reportReadCheck(check, context.output)
   },
-}
+})
 
-const openCommand: Command = {
-  options: [{ name: 'headless', help: 'always use a browser' }],
+const openCommand = defineCommand({
+  options: { headless: { help: 'always use a browser' } },
   async run(options, context) {
     const [file = ''] = options.expectPositionals('FILE')
     // Open the file first, so that an invalid one is reported before the program starts.
     await openSavedFile(context, file)
-    return context.startProgram([...(options.flag('headless') ? ['--headless'] : []), resolve(file)])
+    return context.startProgram([...(options.headless ? ['--headless'] : []), resolve(file)])
   },
-}
+})
 
-const diffCommand: Command = {
+const diffCommand = defineCommand({
   details:
     'The older one comes first. Ranges are not compared if one of the files hides keys. The exit status is 0 in any case.',
-  options: [jsonOption],
+  options: { ...jsonOption },
   async run(options, context) {
     const files = options.expectPositionals('FILE', 'FILE')
     const [before, after] = await Promise.all(files.map((file) => openSavedFile(context, file)))
@@ -88,7 +94,7 @@ const diffCommand: Command = {
       ].join('\n'),
     )
   },
-}
+})
 
 function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts, nodes: NodeNames): readonly string[] {
   return [

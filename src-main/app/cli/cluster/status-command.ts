@@ -10,7 +10,7 @@ import { formatDoctorFinding, outageFinding } from '#tools/inspection/diagnosis/
 import { verdictJson } from '#tools/inspection/diagnosis/verdict-text'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
-import { exitStatus, printResult, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
 import { withDiagnosticClient } from '../connection'
 import { clusterOptions } from '../options'
 import { stateName, textTable } from '../output/format'
@@ -18,7 +18,7 @@ import { describeBlockedJob } from '../regions/jobs-command'
 import { readRegions } from '../regions/read-regions'
 
 /** The `status` command, which prints the nodes, a summary of the regions, and obvious problems. */
-export const statusCommand: Command = {
+export const statusCommand = defineCommand({
   options: clusterOptions,
   async run(options, context) {
     options.expectPositionals()
@@ -34,7 +34,7 @@ export const statusCommand: Command = {
       return exitStatus.failed
     })
   },
-}
+})
 
 /** Reads the cluster's `status`, which `--json` prints, and in `named` the node names for the text output. */
 async function readStatus(client: ClusterClient, reader: ClusterReader, context: CommandContext) {

@@ -1,33 +1,33 @@
+import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ownNodeNames } from '#database/model/node-names'
 import { parseNodeName, shortNodeName } from '#database/model/node-number'
 import { text } from '#locales/app/text'
-import { printResult, type Command } from '../command'
+import { defineCommand, printResult } from '../command'
 import { withClient } from '../connection'
-import { usageError, writingOptions } from '../options'
+import { writingOptions } from '../options'
 import { refuseUnusedSettings, resolveStoreEngine } from './engine-option'
 
 const localOnlyNote = (program: string): string =>
   `Only for a cluster that this program runs on this machine, in the window or with "${program} cluster".`
 
-const addCommand: Command = {
+const addCommand = defineCommand({
   details: (program) => `${localOnlyNote(program)} New regions can use the store at once. If the
 schedulers are on, existing replicas move there, one after the other.
 ENGINE is rocksdb, level, memory, the path of your module, or "exec:COMMAND". Your own engine runs in a child process, with
 your permissions, in the working directory of the cluster. If it does not open, no store is added.`,
-  options: [
-    {
-      name: 'engine',
+  options: {
+    engine: {
       placeholder: 'ENGINE',
       help: 'run the store on this raw engine, and compare its rows with the other replicas (default: the engine of the cluster)',
     },
-    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
+    set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     options.expectPositionals()
-    const engineText = options.text('engine')
-    const engine = engineText === undefined ? undefined : await resolveStoreEngine(engineText, options.texts('set'))
+    const engineText = options.engine
+    const engine = engineText === undefined ? undefined : await resolveStoreEngine(engineText, options.set)
     refuseUnusedSettings(options, [engine])
     return withClient(context, options, 'writes', async ({ stores }) => {
       context.output.progress('Starting the store')
@@ -43,24 +43,24 @@ To give it one now, choose a region from "region list": ${context.program} regio
       )
     })
   },
-}
+})
 
-const removeCommand: Command = {
+const removeCommand = defineCommand({
   details: (program) => `STORE is a name or an id, such as S4, store-4 or 20004. ${localOnlyNote(program)}
 A store with replicas is not removed: use "drain" first. With --force, its replicas are lost.
 Regions with a majority of their replicas on other stores keep working.`,
-  options: [{ name: 'force', help: 'remove it even if regions have replicas there' }, ...writingOptions],
+  options: { force: { help: 'remove it even if regions have replicas there' }, ...writingOptions },
   async run(options, context) {
     const [storeName = ''] = options.expectPositionals('STORE')
     const storeId = parseStore(storeName)
     return withClient(context, options, 'writes', async ({ stores }) => {
       context.output.progress('Removing the store')
-      const removal = stores.remove(storeId, { force: options.flag('force'), signal: context.signal })
+      const removal = stores.remove(storeId, { force: options.force, signal: context.signal })
       await removal.catch(explainUnknownStore(storeId))
       return printResult(context, options, { storeId, removed: true }, () => `Removed ${ownNodeNames.phrase(storeId)}.`)
     })
   },
-}
+})
 
 /** The commands `store add` and `store remove`. */
 export const storeCommands = { add: addCommand, remove: removeCommand }

@@ -17,37 +17,36 @@ import { readStoreCommands, type StoreCommands } from '#tools/inspection/stores/
 import { readStoreRecords, type StoreRecord, type StoreRecords } from '#tools/inspection/stores/store-records'
 import { readStoreServer } from '#tools/inspection/stores/store-server'
 import { storeSource, type StoreSource } from '#tools/inspection/stores/store-source'
-import { printResult, type Command } from '../command'
+import { defineCommand, printResult } from '../command'
 import { withClient } from '../connection'
-import { clusterOptions, readTimeoutMs } from '../options'
+import { clusterOptions } from '../options'
 import { epochJson, rangeJson, rangeTexts, textTable } from '../output/format'
 import { parseStore } from './store-commands'
 
 const NEWEST_COMMANDS = 20
 
 /** The command `store show`, which prints the tabs Server, Regions and Commands of the Stores screen. */
-export const storeShowCommand: Command = {
+export const storeShowCommand = defineCommand({
   details: `STORE is a name, an id or an address, such as S1, 20001 or 10.0.0.7:20001. It can also be an index node or a document node.
 It asks the store itself, so it also prints tombstones, and records that the coordinators lack. Each split and merge has its timeline.
 FIRST and LAST are the indexes of the oldest and the newest entry in a replica's Raft log, and APPLIED is that of the last applied one.
 Earlier states are listed newest first. The status "from the log" means that the store got no command, but applied its leader's log entry.`,
-  options: [{ name: 'all', help: `print all commands, not only the newest ${NEWEST_COMMANDS}` }, ...clusterOptions],
+  options: { all: { help: `print all commands, not only the newest ${NEWEST_COMMANDS}` }, ...clusterOptions },
   async run(options, context) {
     const [storeName = ''] = options.expectPositionals('STORE')
     const storeId = storeName.includes(':') ? undefined : parseStore(storeName)
     return withClient(context, options, 'reads', async (_client, { reader }) => {
-      const callOptions = { signal: context.signal, timeoutMs: readTimeoutMs(options) }
+      const callOptions = { signal: context.signal, timeoutMs: options.timeout }
       const maps = await reader.maps()
       const source = storeSource(reader, { maps }, storeId ?? storeIdAt(storeName, maps.stores), callOptions)
       const server = await readStoreServer(source)
       if (server.error !== undefined) {
         // The addresses and the last heartbeat help most when the store is silent.
-        if (!options.flag('json'))
-          await context.output.write(`${serverText(server, source, context.terminalColumns())}\n`)
+        if (!options.json) await context.output.write(`${serverText(server, source, context.terminalColumns())}\n`)
         throw SandboxError.deserialize(server.error)
       }
       const records = await readStoreRecords(source, { offset: 0, limit: Infinity })
-      const commands = await readStoreCommands(source, { limit: options.flag('all') ? Infinity : NEWEST_COMMANDS })
+      const commands = await readStoreCommands(source, { limit: options.all ? Infinity : NEWEST_COMMANDS })
       const json = { ...serverJson(server), regions: records.records.map(recordJson), ...commandsJson(commands) }
       return printResult(context, options, json, (width) =>
         [
@@ -59,7 +58,7 @@ Earlier states are listed newest first. The status "from the log" means that the
       )
     })
   },
-}
+})
 
 function storeIdAt(address: string, stores: readonly Store[]): number {
   const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === address)

@@ -1,3 +1,4 @@
+import type { Option } from '#app/options/option-table'
 import { maxOf } from '#base/collections'
 import { wrapWords } from './wrap-words'
 
@@ -5,15 +6,6 @@ import { wrapWords } from './wrap-words'
 const HELP_COLUMNS = 80
 /** The maximum width of the name column. After a longer name, the explanation begins on the next line. */
 export const MAX_NAME_WIDTH = 24
-
-/** An option as the help shows it. */
-export interface OptionHelp {
-  /** The name of the option, without the dashes. */
-  readonly name: string
-  /** The word for the option's value in the help, such as `FILE`. An option without one is a flag. */
-  readonly placeholder?: string
-  readonly help: string
-}
 
 /** Wraps a text at spaces, except in short quotations. The first line gets `prefix`; the others are indented to match. */
 export function wrapHelp(text: string, prefix = ''): string {
@@ -46,7 +38,7 @@ export function helpColumns(rows: ReadonlyArray<readonly [name: string, explanat
 }
 
 /** Formats the list of options in a help text. */
-export const optionsHelp = (options: readonly OptionHelp[]): string =>
+export const optionsHelp = (options: readonly Option[]): string =>
   helpColumns(
     options.map(({ name, placeholder, help }) => [
       `--${name}${placeholder === undefined ? '' : ` ${placeholder}`}`,

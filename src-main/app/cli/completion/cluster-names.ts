@@ -53,7 +53,7 @@ async function tableNames(
   { typed, options }: NameQuery,
 ): Promise<readonly CompletionCandidate[]> {
   const { tables, vectorTables } = await reader.catalogue()
-  const schema = options.text('schema')
+  const schema = options.schema
   const toCandidates = (description: string) => (table: Pick<CatalogueTable, 'schema' | 'name'>) => {
     if (schema !== undefined) return table.schema === schema ? [{ word: table.name, description }] : []
     return [{ word: typed.includes('.') ? fullName(table) : shortName(table), description }]
@@ -93,7 +93,7 @@ async function keyNames(
   { typed, options }: NameQuery,
   signal: AbortSignal,
 ): Promise<readonly CompletionCandidate[]> {
-  const isHex = options.flag('hex')
+  const isHex = options.has('hex')
   const { keys, table, decode } = await resolveKeyCodec(reader, options, findTable)
   const tableWithColumns = isHex || table?.rows === undefined ? undefined : table
   const ranges = keyPrefixes(typed, isHex, tableWithColumns).flatMap((start): readonly KeyRange[] => {

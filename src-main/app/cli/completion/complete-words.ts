@@ -1,8 +1,10 @@
+import { listOptions, type Option } from '#app/options/option-table'
+import { parseOptions } from '#app/options/parse-options'
 import { printableLine } from '#base/strings/visible-text'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { commandFirst, wordIndexes } from '../command-first'
 import { matchCommand, commands, type ListedCommand } from '../command-list'
-import { helpOption, ParsedOptions, type Option } from '../options'
+import { helpOption, type ReachOptions } from '../options'
 
 /** A word that Tab can insert. Neither text has control characters, but a shell must still quote the word. */
 export interface CompletionCandidate {
@@ -25,7 +27,7 @@ export interface NameQuery {
   /** The prefix typed so far. */
   readonly typed: string
   /** The valid options of the line, such as `--table` and `--coordinators`. */
-  readonly options: ParsedOptions
+  readonly options: ReachOptions
   /** The REGION that the line names before the cursor, as typed. */
   readonly region?: string | undefined
 }
@@ -80,11 +82,14 @@ export async function completeArguments(
   wordsAfter: readonly string[],
   lookUp: NameLookup | undefined,
 ): Promise<WordCompletion> {
-  const known = [...(await command.load()).options, helpOption]
+  const known = [...(await command.load()).options, ...listOptions(helpOption)]
   const { words, waiting, hasEnded } = parsePartialArguments(args, known)
   const region = placeholdersOf(command)[0] === 'REGION' ? words[0] : undefined
   const { given } = parsePartialArguments([...args, typed, ...wordsAfter], known, args.length)
-  const options = ParsedOptions.parse(given, known, false)
+  const options = parseOptions(
+    given.filter((arg) => isValid(arg, known)),
+    known,
+  )
   const complete = async (value: ArgumentValues, prefix: string): Promise<WordCompletion> => {
     const query = value.kind && { kind: value.kind, typed: typed.slice(prefix.length), options, region }
     const names = (query && (await lookUp?.(query).catch(() => []))) ?? []
@@ -105,7 +110,7 @@ export async function completeArguments(
   }
   if (waiting !== undefined) return completeValue(waiting, '')
   const unusedOptions = known
-    .filter(({ name, repeatable }) => repeatable === true || !options.flag(name))
+    .filter((option) => option.repeatable === true || !options.has(option))
     .map(({ name, help }) => ({ word: `--${name}`, description: help }))
   const optionCandidates = matchingCandidates(unusedOptions, typed)
   if (!hasEnded && typed.startsWith('-')) {
@@ -147,6 +152,14 @@ function parsePartialArguments(args: readonly string[], knownOptions: readonly O
   return { given: [...optionArgs.values()], waiting, words, hasEnded }
 }
 
+function isValid(arg: string, known: readonly Option[]): boolean {
+  try {
+    return Boolean(parseOptions([arg], known))
+  } catch {
+    return false
+  }
+}
+
 interface ArgumentValues extends Pick<WordCompletion, 'paths'> {
   readonly choices?: readonly string[]
   readonly kind?: NameQuery['kind']
@@ -177,7 +190,7 @@ function valuesOfPlaceholder(placeholder: string): ArgumentValues {
   return { choices, ...valuesByPlaceholder[parts.at(-1) ?? ''] }
 }
 
-function valuesOfOption({ name, placeholder = '', choices }: Option): ArgumentValues {
+function valuesOfOption({ name, placeholder = '', suggestions, choices = suggestions }: Option): ArgumentValues {
   const kind = namedKinds.find((each) => each === name)
   return { ...valuesOfPlaceholder(placeholder), ...(kind && { kind }), ...(choices && { choices }) }
 }

@@ -1,5 +1,5 @@
-import { COMPLETE_COMMAND, exitStatus, type Command } from '../command'
-import { usageError } from '../options'
+import { usageError } from '#app/options/parse-options'
+import { COMPLETE_COMMAND, defineCommand, exitStatus } from '../command'
 
 // The scripts never evaluate the program's output, because it has names from a cluster. print-completions.ts describes
 // the format.
@@ -80,7 +80,7 @@ const shells = [
 ] as const
 
 /** The `completion` command, which prints the tab completion script for a shell. */
-export const completionCommand: Command = {
+export const completionCommand = defineCommand({
   details: `To turn it on, add a line to your shell's startup file, and open a new terminal:
 
 ${shells.map(({ file, line }) => `  ${file.padEnd(26)}  ${line}`).join('\n')}
@@ -88,7 +88,7 @@ ${shells.map(({ file, line }) => `  ${file.padEnd(26)}  ${line}`).join('\n')}
 Without an argument, the shell is taken from $SHELL. The command must be in your PATH; npx does not put it there.
 Tables, regions, stores and keys come from the cluster named on the command line, or else from the default one. Completion is read-only, and never uses SSH.`,
   exitStatusHelp: '0 done, 2 wrong usage.',
-  options: [],
+  options: {},
   async run(options, { environment, output, program }) {
     const [shellArgument] = options.positionals.length > 0 ? options.expectPositionals('SHELL') : []
     const name = shellArgument ?? /(\w+)(?:\.exe)?$/.exec(environment['SHELL'] ?? '')?.[1]
@@ -108,4 +108,4 @@ Tables, regions, stores and keys come from the cluster named on the command line
     }
     return exitStatus.ok
   },
-}
+})

@@ -1,6 +1,6 @@
 import { unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 import { clusterNames } from './cluster-names'
 import type { CompletionCandidate, NameQuery } from './complete-words'
 
@@ -13,7 +13,7 @@ const LOOKUP_TIMEOUT_MS = 1_000
  */
 export function lookUpNames(
   context: CommandContext,
-  options: ParsedOptions,
+  options: ReachOptions,
   query: NameQuery,
 ): Promise<readonly CompletionCandidate[]> {
   const timeout = new AbortController()

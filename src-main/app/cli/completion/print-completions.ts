@@ -1,7 +1,8 @@
+import { listOptions } from '#app/options/option-table'
+import { screenOptions } from '#app/options/start-options.mjs'
 import { maxOf } from '#base/collections'
 import { tokenizeLine, type TokenizedLine } from '#base/strings/split-command-line'
 import { exitStatus, type CommandContext } from '../command'
-import { screenOptions } from '../help'
 import {
   completeArguments,
   completeWords,
@@ -50,7 +51,7 @@ function completeCommandLine(
   wordsAfter: readonly string[],
 ): Promise<WordCompletion> {
   if (!/^-|[./~]/.test(words[0] ?? '')) return completeWords(words, lookUpName, wordsAfter)
-  const options = [...screenOptions, { name: 'version', help: 'print the version' }]
+  const options = listOptions({ ...screenOptions, version: { help: 'print the version' } })
   const launchSyntax = { path: [], words: '[FILE]', load: () => Promise.resolve({ options }) }
   return completeArguments(launchSyntax, words.slice(0, -1), words.at(-1) ?? '', wordsAfter, undefined)
 }

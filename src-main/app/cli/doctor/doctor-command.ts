@@ -1,4 +1,5 @@
-import { shellJoin, shellQuote } from '#base/strings/shell-words'
+import { listOptions, omitOptions } from '#app/options/option-table'
+import { shellJoin } from '#base/strings/shell-words'
 import { printableLine } from '#base/strings/visible-text'
 import type { NodeNames } from '#database/model/node-names'
 import { diagnoseCluster, diagnoseOutage, type Diagnosis } from '#tools/inspection/diagnosis/diagnose'
@@ -6,14 +7,14 @@ import { formatDoctorFinding, type DoctorFinding } from '#tools/inspection/diagn
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { fullName, shortName } from '#tools/operations/find-table'
 import { withComparisonProgress } from '../cluster/compare-command'
-import { exitStatus, printResult, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
 import { withDiagnosticClient } from '../connection'
-import { clusterOptions, type ParsedOptions } from '../options'
+import { clusterOptions, writingOptions, type ReachOptions } from '../options'
 
 const statusByOutcome = { healthy: exitStatus.ok, problems: exitStatus.findings, incomplete: exitStatus.incomplete }
 
 /** The `doctor` command, which examines a cluster and suggests a fix for each problem. */
-export const doctorCommand: Command = {
+export const doctorCommand = defineCommand({
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
 Compares what the coordinators and the stores say about every region. Also finds regions with too few replicas, jobs that keep failing or do not end,
 deadlocks, and transactions that have locked rows for more than ten minutes, or for 25 seconds with locks that have not expired. Changes nothing.
@@ -40,12 +41,12 @@ With --folder, it checks every block of every file, and names the damaged files 
     )
     return statusByOutcome[result.verdict]
   },
-}
+})
 
 /** Connects to the cluster that the options name, and returns its diagnosis and the names of its nodes. */
 export const connectAndDiagnose = (
   context: CommandContext,
-  options: ParsedOptions,
+  options: ReachOptions,
 ): Promise<{
   readonly diagnosis: Diagnosis
   readonly nodes?: NodeNames
@@ -66,15 +67,13 @@ export const connectAndDiagnose = (
   })).catch((thrown: unknown) => ({ diagnosis: diagnoseOutage(thrown, context.env.clock.wallTimeMs()) }))
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
-export function connectionHint(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
+export function connectionHint(findings: readonly DoctorFinding[], options: ReachOptions): readonly string[] {
   if (!findings.some(({ advice }) => /(?:"|\n +)(?:dingo-sandbox|jobs) /.test(advice))) return []
-  const given = ['coordinators', 'node', 'ssh', 'address'].flatMap((name) =>
-    options.texts(name).map((value) => `--${name} ${shellQuote(value)}`),
-  )
-  if (options.text('connection') !== undefined || options.text('saved') !== undefined) {
+  const given = options.argumentsFor(listOptions(omitOptions(writingOptions, 'timeout', 'json')))
+  if (options.connection !== undefined || options.saved !== undefined) {
     return ['To send the suggested commands to this cluster, name its coordinators with --coordinators.']
   }
-  return given.length === 0 ? [] : [`To send the suggested commands to this cluster, add: ${given.join(' ')}`]
+  return given.length === 0 ? [] : [`To send the suggested commands to this cluster, add: ${shellJoin(given)}`]
 }
 
 const MAX_EXPORT_HINTS = 20
@@ -84,8 +83,8 @@ const tableNamesOf = ({ tables, vectorTables }: Catalogue) =>
   [...tables, ...vectorTables].map((table) => (table.name.startsWith('-') ? fullName(table) : shortName(table)))
 
 /** Returns the commands that save the rows of folders. */
-function exportHint(tables: readonly string[], options: ParsedOptions): readonly string[] {
-  const folders = options.texts('folder').flatMap((path) => ['--folder', path])
+function exportHint(tables: readonly string[], options: ReachOptions): readonly string[] {
+  const folders = (options.folder ?? []).flatMap((path) => ['--folder', path])
   const line = (...words: readonly string[]) => `  ${printableLine(shellJoin(['dingo-sandbox', 'table', ...words]))}`
   const lines = tables.slice(0, MAX_EXPORT_HINTS).map((name) => {
     return line('export', name, ...folders, '--output', `${name.replace(/[^\p{L}\p{N}_.]|^\./gu, '_')}.jsonl`)

@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { hexToBytes } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
@@ -7,39 +8,34 @@ import type { KeyCall } from '#tools/inspection/engines/key-call-search'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
 import { writeWhole } from '../../files/file-writer'
 import { parseStore } from '../cluster/store-commands'
-import { exitStatus, printResult, programCommand, type Command } from '../command'
+import { defineCommand, exitStatus, printResult, programCommand } from '../command'
 import { withClient } from '../connection'
-import { usageError, writingOptions } from '../options'
+import { writingOptions } from '../options'
 
 /** The `engine calls` command, which lists the recorded calls of a store's engine that touched a key. */
-export const callsCommand: Command = {
+export const callsCommand = defineCommand({
   details: `STORE is a name or an id, such as S3. KEY_HEX is the key as the engine stores it: "region compare --rows" prints it.
 The command lists the writes and gets of the key, and the first sync, flush, compaction and restart after each write.
 A store records its calls if its engine differs from that of the cluster, or with "cluster --record DIR". Otherwise, the exit status is 1.`,
-  options: [
-    {
-      name: 'column-family',
-      placeholder: 'NAME',
-      help: 'the column family of the key (default: default)',
-    },
-    {
-      name: 'save',
+  options: {
+    'column-family': { placeholder: 'NAME', help: 'the column family of the key (default: default)' },
+    save: {
       placeholder: 'FILE',
       help: 'save the recorded writes with their data, and reads of the key, for "engine replay"',
     },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [store = '', hex = ''] = options.expectPositionals('STORE', 'KEY_HEX')
     const nodeId = parseStore(store)
     const key = hexToBytes(hex)
     if (key === undefined || key.length === 0)
       throw usageError(`"${hex}" is not a key in hex.`, 'Copy it from "region compare --rows".')
-    const columnFamily = options.text('column-family') ?? 'default'
+    const columnFamily = options['column-family'] ?? 'default'
     return withClient(context, options, 'reads', async (_client, { reader }) => {
       context.output.progress('Searching the recorded calls')
       const { view, replayText } = await readKeyCalls(reader, { nodeId, columnFamily, key }, context.signal)
-      const savedAs = view.isRecorded ? options.text('save') : undefined
+      const savedAs = view.isRecorded ? options.save : undefined
       if (savedAs !== undefined)
         await writeWhole(await context.openWriter(savedAs), [new TextEncoder().encode(replayText())])
       const values = view.values.map((value) => value && english(value))
@@ -66,7 +62,7 @@ A store records its calls if its engine differs from that of the cluster, or wit
       return view.isRecorded ? exitStatus.ok : exitStatus.failed
     })
   },
-}
+})
 
 function formatCall({ kind, atMs, write, operation, answer }: KeyCall): string {
   const number = write === undefined ? '' : `write ${write.toLocaleString('en')}`

@@ -1,4 +1,6 @@
 import { resolve } from 'node:path'
+import type { OptionTable } from '#app/options/option-table'
+import type { Options } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isPlainCommand } from '#base/strings/command-name'
 import { pluralize } from '#base/strings/pluralize'
@@ -6,33 +8,32 @@ import { shellQuote } from '#base/strings/shell-words'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, type RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { parseRawEngine } from '../cluster/engine-option'
-import { formatError, exitStatus, type Command, type Output } from '../command'
-import type { Option, ParsedOptions } from '../options'
+import { defineCommand, exitStatus, formatError, type Command, type CommandDefinition, type Output } from '../command'
 import { isOutputClosed } from '../output/guarded-output'
 
 /** The option `--set`, which passes a setting to a user's engine. */
-export const setOption: Option = {
-  name: 'set',
-  placeholder: 'NAME=VALUE',
-  repeatable: true,
-  help: 'a setting, passed to your engine when it opens',
-}
+export const setOption = {
+  set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting, passed to your engine when it opens' },
+} as const satisfies OptionTable
 /** The option `--allow`, which widens or ends the confinement of a module. */
-export const allowOption: Option = {
-  name: 'allow',
-  placeholder: 'PATH',
-  repeatable: true,
-  help: 'a file or folder that your module may read and change, or "all" for all your permissions',
-}
+export const allowOption = {
+  allow: {
+    placeholder: 'PATH',
+    repeatable: true,
+    help: 'a file or folder that your module may read and change, or "all" for all your permissions',
+  },
+} as const satisfies OptionTable
 /** The option `--time`, which limits each run of a test. */
-export const timeOption: Option = {
-  name: 'time',
-  placeholder: 'SECONDS',
-  help: 'the most for each run, without waits for a processor (default: 10 or 20, or until each workload was tried)',
-}
+export const timeOption = {
+  time: {
+    placeholder: 'SECONDS',
+    range: [1, 1_000_000],
+    help: 'the most for each run, without waits for a processor (default: 10 or 20, or until each workload was tried)',
+  },
+} as const satisfies OptionTable
 /** Returns the value of `--time` in ms. */
-export function readTimeLimitMs(options: ParsedOptions): number | undefined {
-  const seconds = options.wholeNumber('time', 1, 1_000_000)
+export function readTimeLimitMs(options: Options<typeof timeOption>): number | undefined {
+  const seconds = options.time
   return seconds && 1000 * seconds
 }
 
@@ -62,22 +63,24 @@ function withoutWorkflowCommands(output: Output, json: boolean): Output {
 }
 
 /** Wraps a command that runs an engine, to map its errors to exit statuses. */
-export const engineCommand = (command: Command): Command => ({
-  ...command,
-  exitStatusHelp:
-    '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load or needs --allow, 6 the test is incomplete, 130 interrupted.',
-  endsWithOutput: (options) => options.flag('watch'),
-  async run(options, context) {
-    const output = withoutWorkflowCommands(context.output, options.flag('json'))
-    try {
-      return await command.run(options, { ...context, output })
-    } catch (thrown) {
-      if (SandboxError.is(thrown, 'CANCELLED') || isOutputClosed(thrown)) throw thrown
-      output.note(formatError(thrown, options.flag('json'), context.program))
-      return isLoadError(thrown) ? LOAD_FAILURE_STATUS : exitStatus.usage
-    }
-  },
-})
+export const engineCommand = <const Table extends OptionTable>(command: CommandDefinition<Table>): Command =>
+  defineCommand<Table>({
+    ...command,
+    exitStatusHelp:
+      '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load or needs --allow, 6 the test is incomplete, 130 interrupted.',
+    endsWithOutput: (options) => 'watch' in options && options.watch === true,
+    async run(options, context) {
+      const isJson = 'json' in options && options.json === true
+      const output = withoutWorkflowCommands(context.output, isJson)
+      try {
+        return await command.run(options, { ...context, output })
+      } catch (thrown) {
+        if (SandboxError.is(thrown, 'CANCELLED') || isOutputClosed(thrown)) throw thrown
+        output.note(formatError(thrown, isJson, context.program))
+        return isLoadError(thrown) ? LOAD_FAILURE_STATUS : exitStatus.usage
+      }
+    },
+  })
 
 /**
  * Shortens a long line. Long keys and values first lose their middles, because they often differ only at their ends. If that is
@@ -109,12 +112,12 @@ export interface NamedEngine {
  * Parses the name of an engine together with its `--set` and `--allow` options.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function parseNamedEngine(text: string, options: ParsedOptions): NamedEngine {
-  const settings = options.texts('set')
+export function parseNamedEngine(text: string, options: Options<typeof setOption & typeof allowOption>): NamedEngine {
+  const settings = options.set
   const shellArguments = [text, ...settings.flatMap((setting) => ['--set', setting])].map(shellQuote).join(' ')
   const redactedName = redactedEngineName(text)
   const spec = parseRawEngine(text, settings)
-  const paths = options.texts('allow')
+  const paths = options.allow
   const allowed = paths.map((path) => (path === 'all' ? path : resolve(path)))
   return {
     spec: typeof spec === 'string' || allowed.length === 0 ? spec : { ...spec, allowed },

@@ -1,29 +1,25 @@
 import { extname, join } from 'node:path'
-import { exitStatus, type Command } from '../command'
+import { defineCommand, exitStatus } from '../command'
 import { adapterNames, writeAdapter } from './write-adapter'
 import { exampleExtensions, writeExample, writeUpperExample } from './write-example'
 
 const DEFAULT_FILE = 'my-engine.ts'
 
 /** The `engine new` command, which writes an example engine or an adapter for a well-known one. */
-export const newCommand: Command = {
+export const newCommand = defineCommand({
   details: `FILE ends with ${exampleExtensions.join(', ')} (default: ${DEFAULT_FILE}). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
-  options: [
-    {
-      name: 'upper',
-      help: 'write an Engine, the layer above the raw engine that serves regions; FILE is then a module',
-    },
-    {
-      name: 'for',
+  options: {
+    upper: { help: 'write an Engine, the layer above the raw engine that serves regions; FILE is then a module' },
+    for: {
       placeholder: 'NAME',
-      choices: adapterNames,
+      suggestions: adapterNames,
       help: `write the adapter for ${adapterNames.join(', ')}; FILE is then a folder (default: NAME-engine; for mini-lsm, the current folder)`,
     },
-  ],
+  },
   async run(options, context) {
     options.refuseTogether('upper', ['for'])
-    const write = options.flag('upper') ? writeUpperExample : writeExample
-    const adapter = options.text('for')
+    const write = options.upper ? writeUpperExample : writeExample
+    const adapter = options.for
     const [path] = options.positionals.length === 0 ? [] : options.expectPositionals('FILE')
     const lines = await (adapter === undefined
       ? write(context, exampleFile(path))
@@ -31,7 +27,7 @@ export const newCommand: Command = {
     await context.output.write(`${lines.join('\n')}\n`)
     return exitStatus.ok
   },
-}
+})
 
 /** Returns the file to write. A missing name or extension is that of the default file. */
 function exampleFile(path = DEFAULT_FILE): string {

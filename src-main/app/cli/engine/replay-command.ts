@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
@@ -8,33 +10,33 @@ import type { EngineTask } from '#tools/workbench/process/engine-job'
 import { isInconclusive } from '#tools/workbench/reproduce'
 import { resultInEnglish, type RunResult } from '#tools/workbench/run-events'
 import { readRawEngineOption, execOption, refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, jsonLine, programCommand, type Command, type CommandContext } from '../command'
-import { type ParsedOptions, jsonOption, usageError } from '../options'
+import { exitStatus, jsonLine, programCommand, type CommandContext } from '../command'
+import { jsonOption } from '../options'
 import { DEBUG_HINT } from './debugger'
 import { allowOption, engineCommand, ENGINE_ARGUMENT_HELP, parseNamedEngine, setOption } from './engine-command'
 import { formatFinding } from './findings'
 import { Replayer } from './replayer'
 
+const replayOptions = {
+  engine: { placeholder: 'ENGINE', help: 'the engine, which starts without data' },
+  ...execOption,
+  step: {
+    help: 'stop after each operation, and show its answer and the files that it has changed; there is no time limit',
+  },
+  wait: {
+    help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process. It implies --allow all",
+  },
+  ...setOption,
+  ...allowOption,
+  ...jsonOption,
+} as const satisfies OptionTable
+
 /** The `engine replay` command, which runs the operations of a file, optionally step by step. */
-export const replayCommand: Command = engineCommand({
+export const replayCommand = engineCommand({
   details:
     'FILE is a defect that "engine test" has saved, which is repeated as it was found, such as with a power loss. Or it is ' +
     `a recording of "cluster --record DIR", or written by hand. Operations that pass are repeated, because a defect can depend on timing. ${ENGINE_ARGUMENT_HELP}`,
-  options: [
-    { name: 'engine', placeholder: 'ENGINE', help: 'the engine, which starts without data' },
-    execOption,
-    {
-      name: 'step',
-      help: 'stop after each operation, and show its answer and the files that it has changed; there is no time limit',
-    },
-    {
-      name: 'wait',
-      help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process. It implies --allow all",
-    },
-    setOption,
-    allowOption,
-    jsonOption,
-  ],
+  options: replayOptions,
   async run(options, context) {
     const plan = await planReplay(options, context)
     const { engine, run, found, observed, stepping, waits } = plan
@@ -54,7 +56,7 @@ export const replayCommand: Command = engineCommand({
         if (replayer.hasQuit) return noteQuit(context)
       }
       await context.output.write(
-        options.flag('json') ? jsonLine(resultInEnglish(result)) : describeReplay(context, plan, result),
+        options.json ? jsonLine(resultInEnglish(result)) : describeReplay(context, plan, result),
       )
       if (finding !== undefined) return exitStatus.failed
       return result.gaps?.length ? exitStatus.incomplete : exitStatus.ok
@@ -74,22 +76,22 @@ function noteQuit({ output }: CommandContext): number {
 
 type ReplayPlan = Awaited<ReturnType<typeof planReplay>>
 
-async function planReplay(options: ParsedOptions, context: CommandContext) {
+async function planReplay(options: Options<typeof replayOptions>, context: CommandContext) {
   const [file = ''] = options.expectPositionals('FILE')
   const name = readRawEngineOption(options)
   const engine = parseNamedEngine(name, options)
   refuseUnusedSettings(options, [engine.spec])
   options.refuseTogether('step', ['json'])
   options.refuseTogether('wait', ['json'])
-  const waits = options.flag('wait')
+  const waits = options.wait
   const isOwn = typeof engine.spec !== 'string'
   if (waits && !isOwn) throw usageError(`--wait needs an engine of your own, not ${name}.`)
   const fileText = exactTextOfFile(await context.readFile(file, 'operations'))
   checkWordCount(fileText)
   const found = readFoundBy(fileText)
   // A finding without operations can only be repeated by the test that found it, so --step shows that test's recorded steps.
-  const usesRecordedSteps = options.flag('step') && found !== undefined && !hasOperations(fileText)
-  const stepping = options.flag('step') && !usesRecordedSteps
+  const usesRecordedSteps = options.step && found !== undefined && !hasOperations(fileText)
+  const stepping = options.step && !usesRecordedSteps
   const run: EngineTask = stepping ? { kind: 'replay', operations: fileText, stepping } : replayFileTask(fileText).run
   // The expected behaviour under a fault depends on the engine's capabilities.
   const observed =

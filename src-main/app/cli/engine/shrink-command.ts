@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
@@ -7,8 +8,7 @@ import { checkWordCount, fileSystemOf, replayFileTask, hasOperations, readFoundB
 import { countOperations, withFinalScans } from '#tools/workbench/operations/operations-text'
 import type { Finding, RunName, RunResult } from '#tools/workbench/run-events'
 import { readRawEngineOption, execOption, refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, programCommand, type Command, type CommandContext } from '../command'
-import { usageError } from '../options'
+import { exitStatus, programCommand, type CommandContext } from '../command'
 import {
   allowOption,
   engineCommand,
@@ -20,18 +20,18 @@ import {
 import { explainedFindingFile, formatFinding, saveFinding } from './findings'
 
 /** The `engine shrink` command, which minimizes a list of operations that shows a defect. */
-export const shrinkCommand: Command = {
+export const shrinkCommand = {
   ...engineCommand({
     details: (program) =>
       'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
       'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
       `"${program} engine shrink long.ops --engine ./my-engine.ts > short.ops". ${ENGINE_ARGUMENT_HELP}`,
-    options: [
-      { name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' },
-      execOption,
-      setOption,
-      allowOption,
-    ],
+    options: {
+      engine: { placeholder: 'ENGINE', help: 'the engine that has the defect' },
+      ...execOption,
+      ...setOption,
+      ...allowOption,
+    },
     async run(options, context) {
       const [file = ''] = options.expectPositionals('FILE')
       const name = readRawEngineOption(options)

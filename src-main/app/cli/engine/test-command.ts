@@ -1,3 +1,5 @@
+import { MAX_INTEGER } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { fileSystems, type FileSystem } from '#base/env/common/file-systems'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
@@ -21,8 +23,8 @@ import {
 } from '#tools/workbench/run-events'
 import { readSavedFailures } from '#tools/workbench/saved-failures'
 import { readEngineArgument, execOption, refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, jsonLine, reportInterruption, programCommand, type Command, type CommandContext } from '../command'
-import { splitList, usageError, type ParsedOptions } from '../options'
+import { exitStatus, jsonLine, reportInterruption, programCommand, type CommandContext } from '../command'
+import { splitList } from '../options'
 import { describeUncalledMethods, formatCapabilities } from './capabilities'
 import { DEBUG_HINT } from './debugger'
 import {
@@ -55,70 +57,67 @@ const SHRINK_HINT_THRESHOLD = 10
 const MAX_SHOWN_PLACES = 40
 
 /** The `engine test` command, which searches a raw engine for defects. */
-export const testCommand: Command = engineCommand({
+export const testCommand = engineCommand({
   details:
     `${ENGINE_ARGUMENT_HELP} It runs in a process of its own, and a module is confined to its project. Each defect is saved in engine-failures/, and the ` +
     'last line is a command that repeats it. The next test replays these files first.',
-  options: [
-    execOption,
-    { name: 'watch', help: 'test again whenever code in the folder of the engine changes, failed tests first' },
-    { name: 'only', placeholder: 'RUN,...', choices: runNames, help: `only some of: ${runNames.join(', ')}` },
-    {
-      name: 'skip',
+  options: {
+    ...execOption,
+    watch: { help: 'test again whenever code in the folder of the engine changes, failed tests first' },
+    only: { placeholder: 'RUN,...', suggestions: runNames, help: `only some of: ${runNames.join(', ')}` },
+    skip: {
       placeholder: 'RUN,...',
-      choices: runNames,
+      suggestions: runNames,
       help: 'leave out these runs, such as those that are incomplete on this machine',
     },
-    { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
-    {
-      name: 'first-seed',
+    seed: { placeholder: 'N', range: [0, MAX_INTEGER], help: 'only the random operations with this number' },
+    'first-seed': {
       placeholder: 'N',
+      range: [0, MAX_FIRST_SEED],
       help: `the seed from which each run counts upwards; also: ${FIRST_SEED_VARIABLE} (default: a random one)`,
     },
-    timeOption,
-    {
-      name: 'file-system',
+    ...timeOption,
+    'file-system': {
       placeholder: 'KIND',
       choices: fileSystems,
       help: 'ext4 (default), or strict, where a power loss can lose any file name whose directory was not synced',
     },
-    setOption,
-    allowOption,
-    { name: 'json', help: 'print a line of JSON for each run' },
-    { name: 'keep-going', help: 'start the other runs even if a basic one has failed' },
-  ],
+    ...setOption,
+    ...allowOption,
+    json: { help: 'print a line of JSON for each run' },
+    'keep-going': { help: 'start the other runs even if a basic one has failed' },
+  },
   async run(options, context) {
     const runs = readSelectedRuns(options)
     const engine = parseNamedEngine(readEngineArgument(options), options)
     refuseUnusedSettings(options, [engine.spec])
-    const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
+    const seed = options.seed
     options.refuseTogether('seed', ['first-seed'])
     const timeMs = readTimeLimitMs(options)
     if (seed !== undefined && timeMs !== undefined) {
       throw usageError('--time has no effect on a single seed.', 'Omit --time or --seed.')
     }
-    const fileSystem = options.choice('file-system', fileSystems)
+    const fileSystem = options['file-system']
     const runner = new ConsoleTestRunner(context, {
-      runsAll: options.flag('keep-going') || options.text('only') !== undefined,
+      runsAll: options['keep-going'] || options.only !== undefined,
       engine,
       runs,
       seed,
-      firstSeed: options.wholeNumber('first-seed', 0, MAX_FIRST_SEED),
+      firstSeed: options['first-seed'],
       timeMs,
       fileSystem,
-      json: options.flag('json'),
+      json: options.json,
     })
     const test = (signal?: AbortSignal) => runner.run(signal)
-    if (!options.flag('watch')) return test()
+    if (!options.watch) return test()
     if (typeof engine.spec === 'string') throw usageError(`--watch needs an engine of your own, not ${engine.spec}.`)
-    await watchAndTest(context, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
+    await watchAndTest(context, { files: codeFilesOf(engine.spec), json: options.json }, test)
     return exitStatus.ok
   },
 })
 
-function readSelectedRuns(options: ParsedOptions): readonly RunName[] {
-  const [only, skip] = ['only', 'skip'].map((option) => {
-    const optionValue = options.text(option)
+function readSelectedRuns(options: Options<Record<'only' | 'skip', { placeholder: string }>>): readonly RunName[] {
+  const [only, skip] = [options.only, options.skip].map((optionValue) => {
     const names = optionValue === undefined ? undefined : splitList(optionValue)
     const unknown = names?.find((name) => !runNames.some((run) => run === name))
     if (unknown !== undefined) throw usageError(`There is no run "${unknown}".`, `Use some of: ${runNames.join(', ')}.`)

@@ -1,8 +1,8 @@
 import { join, normalize } from 'node:path'
+import { usageError } from '#app/options/parse-options'
 import { executableName, pythonCommand } from '#base/strings/platform'
 import { shellQuote } from '#base/strings/shell-words'
 import type { CommandContext } from '../command'
-import { usageError } from '../options'
 import { buildAndTestCommands, createWithProtocol, protocolFiles, type EngineBuildCommands } from './write-example'
 
 interface Adapter extends EngineBuildCommands {

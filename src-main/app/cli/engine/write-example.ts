@@ -1,4 +1,5 @@
 import { basename, dirname, extname, join } from 'node:path'
+import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { executableName, isWindows, pythonCommand } from '#base/strings/platform'
@@ -7,7 +8,6 @@ import { isAddedEngineName } from '#database/model/rows/table-description'
 import { text } from '#locales/app/text'
 import { ENGINE_TYPES_FILE } from '#tools/workbench/common/engine-types-file'
 import { programCommand, type CommandContext } from '../command'
-import { usageError } from '../options'
 
 /** The commands that build and start an engine that is an executable, each as a list of arguments. */
 export interface EngineBuildCommands {

@@ -1,4 +1,6 @@
 import { resolve } from 'node:path'
+import { MAX_INTEGER, type OptionTable } from '#app/options/option-table'
+import { usageError, type Options, type ParsedOptions } from '#app/options/parse-options'
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { coveragePoints } from '#base/coverage-points'
 import { pluralize } from '#base/strings/pluralize'
@@ -20,16 +22,17 @@ import {
   type ReplayReport,
 } from '#tools/simulation/cluster/simulate-cluster'
 import {
-  formatError,
+  defineCommand,
   exitStatus,
   exitStatusOf,
+  formatError,
   jsonLine,
   printResult,
   reportInterruption,
   type Command,
   type CommandContext,
 } from '../command'
-import { jsonOption, usageError, type Option, type ParsedOptions } from '../options'
+import { jsonOption } from '../options'
 import { DEFAULT_EVENTS, searchSeeds } from './search-seeds'
 import { shrinkInThreads } from './shrink-in-threads'
 
@@ -37,40 +40,41 @@ const bugNames = Object.keys(plantedBugs) as readonly PlantedBugName[]
 const DEFAULT_SEEDS = 100
 type RunResult = Omit<ClusterReport, 'run'>
 
-const limitOption: Option = {
-  name: 'max-events',
-  placeholder: 'N',
-  help: `give up if the run has more events (default: ${EVENTS_WITHOUT_CONSENT})`,
-}
+const limitOption = {
+  'max-events': {
+    placeholder: 'N',
+    range: [1, MAX_INTEGER],
+    help: `give up if the run has more events (default: ${EVENTS_WITHOUT_CONSENT})`,
+  },
+} as const satisfies OptionTable
 
-const runCommand: Command = {
+const runCommand = defineCommand({
   acceptsDash: true,
   details:
     'Prints the number of events, the simulated time and the trace hash, which are the same each time. The exit status is 1 ' +
     'only if a check fails, or if this version behaves differently from the one that wrote the file.',
-  options: [{ name: 'trace', help: 'print a line per event' }, limitOption, jsonOption],
+  options: { trace: { help: 'print a line per event' }, ...limitOption, ...jsonOption },
   async run(options, context) {
     const run = await readRun(options, context)
     const lines: string[] = []
     const report = await replayRun(run, {
       ...limitsOf(options, context),
-      ...(options.flag('trace') && { print: (line) => lines.push(line) }),
+      ...(options.trace && { print: (line) => lines.push(line) }),
     })
-    if (lines.length > 0 && !options.flag('json')) await context.output.write(`${lines.join('\n')}\n`)
+    if (lines.length > 0 && !options.json) await context.output.write(`${lines.join('\n')}\n`)
     const { violation, differsBetween, ignored } = report
     for (const line of ignored) context.output.note(line)
     if (violation === undefined && !run.actions.some(({ action }) => action.form === 'finish')) {
       context.output.note('The final checks were skipped, because the run has no action "finish".')
     }
-    if (!options.flag('json'))
-      for (const line of await storyLines(report.run, context.signal)) context.output.note(line)
+    if (!options.json) for (const line of await storyLines(report.run, context.signal)) context.output.note(line)
     await printResult(
       context,
       options,
       {
         ...resultJson(report),
         differsBetween: differsBetween ?? null,
-        trace: options.flag('trace') ? lines : undefined,
+        trace: options.trace ? lines : undefined,
       },
       () =>
         [formatSummary(report), ...divergenceLines(run, report), ...violationText(report)].join('\n') +
@@ -78,35 +82,38 @@ const runCommand: Command = {
     )
     return violation === undefined && differsBetween === undefined ? exitStatus.ok : exitStatus.failed
   },
-}
+})
 
-const searchCommand: Command = {
+const searchCommand = defineCommand({
   details: (program) =>
     'Each seed draws a cluster, its load and its faults. The search uses all processors. It stops at the first violation, prints ' +
     'that run, and ends with status 1. If no check fails, it prints no run. To see a violation, plant a bug: ' +
     `"${program} lab search --bug double-writes > run.lab". Then "lab shrink" shortens the run, and "lab open" shows it.`,
-  options: [
-    { name: 'seeds', placeholder: 'N', help: `how many seeds to try (default: ${DEFAULT_SEEDS})` },
-    { name: 'seed', placeholder: 'S', help: 'the first seed (default: 1)' },
-    { name: 'events', placeholder: 'E', help: `events with faults per seed (default: ${DEFAULT_EVENTS})` },
-    { name: 'focus', placeholder: focuses.join('|'), help: 'what the runs mainly test (default: each in turn)' },
-    {
-      name: 'bug',
+  options: {
+    seeds: { placeholder: 'N', range: [1, MAX_INTEGER], help: `how many seeds to try (default: ${DEFAULT_SEEDS})` },
+    seed: { placeholder: 'S', range: [0, MAX_INTEGER], help: 'the first seed (default: 1)' },
+    events: {
+      placeholder: 'E',
+      range: [1, MAX_INTEGER],
+      help: `events with faults per seed (default: ${DEFAULT_EVENTS})`,
+    },
+    focus: { choices: focuses, help: 'what the runs mainly test (default: each in turn)' },
+    bug: {
       placeholder: 'NAME',
       choices: bugNames,
       help: `give the stores a bug, to see one found: ${bugNames.join(', ')}`,
     },
-    { name: 'details', help: 'list how often the runs reached each rare place in the code' },
-    jsonOption,
-  ],
+    details: { help: 'list how often the runs reached each rare place in the code' },
+    ...jsonOption,
+  },
   async run(options, context) {
     options.refuseTogether('details', ['json'])
     options.expectPositionals()
-    const focus = options.choice('focus', focuses)
-    const bug = options.choice('bug', bugNames)
-    const seeds = options.wholeNumber('seeds', 1, Number.MAX_SAFE_INTEGER) ?? DEFAULT_SEEDS
-    const first = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER) ?? 1
-    const events = options.wholeNumber('events', 1, Number.MAX_SAFE_INTEGER) ?? DEFAULT_EVENTS
+    const focus = options.focus
+    const bug = options.bug
+    const seeds = options.seeds ?? DEFAULT_SEEDS
+    const first = options.seed ?? 1
+    const events = options.events ?? DEFAULT_EVENTS
     const startedAtMs = performance.now()
     const tried = new Map<number, boolean>()
     let total = 0
@@ -125,24 +132,29 @@ const searchCommand: Command = {
     if (failingRun !== undefined) {
       const { seed, result, run } = failingRun
       for (const line of [`Seed ${seed}: ${formatSummary(result)}`, ...violationText(result)]) context.output.note(line)
-      if (options.flag('details')) for (const line of formatCoverage(coverage)) context.output.note(line)
-      await context.output.write(options.flag('json') ? jsonLine({ seed, ...resultJson(result), run }) : run)
+      if (options.details) for (const line of formatCoverage(coverage)) context.output.note(line)
+      await context.output.write(options.json ? jsonLine({ seed, ...resultJson(result), run }) : run)
       return exitStatus.failed
     }
     context.output.note(`${progressLine}. No check failed.`)
-    if (options.flag('json')) await context.output.write(jsonLine({ seeds, events: total, violation: null, coverage }))
-    else if (options.flag('details')) for (const line of formatCoverage(coverage)) context.output.note(line)
+    if (options.json) await context.output.write(jsonLine({ seeds, events: total, violation: null, coverage }))
+    else if (options.details) for (const line of formatCoverage(coverage)) context.output.note(line)
     else context.output.note(describeCoverage(coverage))
     return exitStatus.ok
   },
-}
+})
 
-const shrinkCommand: Command = {
+const shrinkCommand = defineCommand({
   acceptsDash: true,
   details: (program) =>
     'Uses all processors. There is no time limit, and its attempts have no event limit. Interrupt it to get the shortest run so far: ' +
     `"${program} lab shrink run.lab > short.lab".`,
-  options: [{ ...limitOption, help: `give up if the given run has more events (default: ${EVENTS_WITHOUT_CONSENT})` }],
+  options: {
+    'max-events': {
+      ...limitOption['max-events'],
+      help: `give up if the given run has more events (default: ${EVENTS_WITHOUT_CONSENT})`,
+    },
+  },
   async run(options, context) {
     const originalRun = await readRun(options, context)
     context.output.progress(`${pluralize(originalRun.actions.length, 'action', 'actions')} left`)
@@ -162,23 +174,23 @@ const shrinkCommand: Command = {
     await context.output.write(formatRun(report.run))
     return isInterrupted ? exitStatus.interrupted : exitStatus.ok
   },
-}
+})
 
-const openCommand: Command = {
+const openCommand = defineCommand({
   details: 'Instead of a file, it also takes a link that the Lab has copied, in quotation marks.',
-  options: [{ name: 'headless', help: 'always use a browser' }],
+  options: { headless: { help: 'always use a browser' } },
   async run(options, context) {
     const [file = ''] = options.expectPositionals('FILE')
     // Parse the run first, so that an invalid one is reported before the program starts.
     await readRun(options, context)
     const status = await context.startProgram([
-      ...(options.flag('headless') ? ['--headless'] : []),
+      ...(options.headless ? ['--headless'] : []),
       // Electron refuses addresses of other sites.
       isLabLink(file) ? `#${parseLinkAddress(file)}` : resolve(file),
     ])
     return status === exitStatus.failed ? exitStatus.usage : status
   },
-}
+})
 
 /** Wraps a command so that its errors exit with status 2 instead of 1. */
 function withLabExitStatus(command: Command): Command {
@@ -191,7 +203,7 @@ function withLabExitStatus(command: Command): Command {
         const status = exitStatusOf(thrown)
         if (status !== exitStatus.failed) throw thrown
         // Scripts take status 1 for a failed check, so other errors must not return it.
-        context.output.note(formatError(thrown, options.flag('json'), context.program))
+        context.output.note(formatError(thrown, 'json' in options && options.json === true, context.program))
         return exitStatus.usage
       }
     },
@@ -223,8 +235,8 @@ function describeCoverage(coverage: Coverage): string {
 }
 
 /** Returns replay options that enforce `--max-events`, because a few lines from a stranger can describe hours of work. */
-function limitsOf(options: ParsedOptions, { signal }: CommandContext): ReplayOptions {
-  const maxEvents = options.wholeNumber(limitOption.name, 1, Number.MAX_SAFE_INTEGER) ?? EVENTS_WITHOUT_CONSENT
+function limitsOf(options: Options<typeof limitOption>, { signal }: CommandContext): ReplayOptions {
+  const maxEvents = options['max-events'] ?? EVENTS_WITHOUT_CONSENT
   const onTurn = (event: number) => {
     if (event < maxEvents) return
     throw usageError(

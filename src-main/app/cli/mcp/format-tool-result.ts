@@ -1,3 +1,4 @@
+import { isUsageError } from '#app/options/parse-options'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
@@ -6,7 +7,6 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { hiddenKeys, type Rendering } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { LINK_SCHEME } from '#tools/lab/common/links'
-import { isUsageError } from '../options'
 import type { McpTool, ToolResult } from './mcp-tool'
 
 // These limits count characters.

@@ -10,7 +10,7 @@ import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { openSavedFile } from '../cluster/saved-file'
 import { unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 import { clusterLink, quoteUntrusted } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
 
@@ -24,7 +24,7 @@ type Refresh = () => Promise<LastHour | undefined>
 /** Records the last hour of the cluster, as the window does, until the signal aborts. */
 export class LastHourPoller {
   readonly #context: CommandContext
-  readonly #options: ParsedOptions
+  readonly #options: ReachOptions
   #connection: Promise<Refresh> | undefined
   /** Each refresh can change the client between the coordinators and the stores, so they take turns. */
   readonly #refreshes = new SerialQueue()
@@ -33,14 +33,14 @@ export class LastHourPoller {
   /** The names of the nodes at the last poll. */
   nodeNames = new NodeNames(false)
 
-  constructor(context: CommandContext, options: ParsedOptions) {
+  constructor(context: CommandContext, options: ReachOptions) {
     this.#context = { ...context, knownNodes: new Map(), output: { ...context.output, progress: () => undefined } }
     this.#options = options
   }
 
   /** Starts polling, unless the cluster is a saved one. */
   start(): void {
-    if (!this.#options.flag('saved') && !this.#options.flag('folder')) void this.#poll()
+    if (!this.#options.has('saved') && !this.#options.has('folder')) void this.#poll()
   }
 
   /**
@@ -55,7 +55,7 @@ export class LastHourPoller {
   async #poll(): Promise<void> {
     const { env, signal } = this.#context
     // Do not retry a connection through SSH: repeated failed logins can lock an account.
-    const mayUseSsh = (this.#options.text('ssh') ?? this.#options.text('connection')) !== undefined
+    const mayUseSsh = (this.#options.ssh ?? this.#options.connection) !== undefined
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       // Errors are ignored here, because the tool reports them when it is called.
       if (isFirst || !mayUseSsh || this.#connection !== undefined) await this.refresh().catch(() => undefined)
@@ -101,7 +101,7 @@ export const lastHourTool = ({ options }: McpSettings, poller: LastHourPoller) =
     input: {},
     source: 'cluster',
     async run(_input, context) {
-      const file = options.text('saved')
+      const file = options.saved
       const saved = file === undefined ? undefined : await openSavedFile(context, file)
       const hour = saved === undefined ? await unlessInterrupted(poller.refresh(), context.signal) : saved.lastHour
       const nodes = saved === undefined ? poller.nodeNames : new NodeNames(capabilitiesOf(saved).ownNodes)

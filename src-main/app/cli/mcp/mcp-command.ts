@@ -1,12 +1,14 @@
 import { WEBSITE_URL } from '#app/browser/common/website'
+import { omitOptions } from '#app/options/option-table'
+import { usageError } from '#app/options/parse-options'
 import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
 import { refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, type Command } from '../command'
+import { defineCommand, exitStatus } from '../command'
 import { allowOption, parseNamedEngine, setOption } from '../engine/engine-command'
-import { clusterOptions, usageError, type ParsedOptions } from '../options'
+import { clusterOptions } from '../options'
 
 /** The `mcp` command, which serves the Model Context Protocol to an AI assistant. */
-export const mcpCommand: Command = {
+export const mcpCommand = defineCommand({
   details: `Your assistant starts this command, and speaks the Model Context Protocol (MCP)
 on its standard input and output. It can then examine the cluster, search for
 bugs in the Lab, and test the engine that you name here. It cannot
@@ -27,36 +29,31 @@ VS Code (.vscode/mcp.json):
 Add options after "mcp". Use absolute paths: it may start in any folder.
 In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
   exitStatusHelp: '0 the assistant has disconnected, 2 wrong usage.',
-  options: [
-    ...clusterOptions.filter(({ name }) => name !== 'json'),
-    { name: 'rows', help: 'also return keys and values; text in them can mislead an assistant' },
-    {
-      name: 'engine',
-      placeholder: 'FILE',
-      help: `the raw engine that it may test; also "${EXECUTABLE_PREFIX}COMMAND"`,
-    },
-    setOption,
-    allowOption,
-    { name: 'website', placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },
-  ],
+  options: {
+    ...omitOptions(clusterOptions, 'json'),
+    rows: { help: 'also return keys and values; text in them can mislead an assistant' },
+    engine: { placeholder: 'FILE', help: `the raw engine that it may test; also "${EXECUTABLE_PREFIX}COMMAND"` },
+    ...setOption,
+    ...allowOption,
+    website: { placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },
+  },
   async run(options, context) {
     options.expectPositionals()
-    const engine = options.text('engine')
+    const engine = options.engine
     const settings = {
       options,
-      showsRows: options.flag('rows'),
+      showsRows: options.rows,
       engine: engine === undefined ? undefined : parseNamedEngine(engine, options),
-      website: websiteOf(options),
+      website: websiteOf(options.website),
     }
     refuseUnusedSettings(options, [settings.engine?.spec])
     const { serveMcp } = await import('./serve-mcp')
     await serveMcp(context, settings)
     return exitStatus.ok
   },
-}
+})
 
-function websiteOf(options: ParsedOptions): string | undefined {
-  const url = options.text('website')
+function websiteOf(url: string | undefined): string | undefined {
   if (url === undefined) return WEBSITE_URL
   if (!/^https?:\/\/\S+$/.test(url)) throw usageError(`--website must begin with https:// or http://, but is "${url}".`)
   return url.replace(/#.*/, '')

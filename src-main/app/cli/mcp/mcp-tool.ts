@@ -3,12 +3,12 @@ import type { z } from 'zod'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import type { CommandContext } from '../command'
 import type { NamedEngine } from '../engine/engine-command'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 
 /** The settings with which the user has started the MCP server. An assistant cannot change them. */
 export interface McpSettings {
   /** The options that name the cluster. */
-  readonly options: ParsedOptions
+  readonly options: ReachOptions
   /** Whether answers may contain keys and values. */
   readonly showsRows: boolean
   readonly engine: NamedEngine | undefined

@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { printableLine } from '#base/strings/visible-text'
 import { formatWallTime } from '#database/model/keys/timestamp'
@@ -6,17 +7,17 @@ import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import { readStores } from '#tools/inspection/nodes/read-stores'
 import { awaitedStores, jobDetail, missingStores, type JobDetail } from '#tools/inspection/regions/region-jobs'
 import { cancelJob } from '#tools/operations/cancel-job'
-import { printResult, type Command } from '../command'
+import { defineCommand, printResult } from '../command'
 import { withClient } from '../connection'
-import { clusterOptions, usageError, writingOptions } from '../options'
+import { clusterOptions, writingOptions } from '../options'
 import { textTable } from '../output/format'
 
-const listCommand: Command = {
+const listCommand = defineCommand({
   details: 'Jobs of DingoDB 1.0 and older cannot be read: they have another format.',
-  options: [{ name: 'finished', help: 'also list finished jobs, at most 1,000' }, ...clusterOptions],
+  options: { finished: { help: 'also list finished jobs, at most 1,000' }, ...clusterOptions },
   async run(options, context) {
     options.expectPositionals()
-    const finished = options.flag('finished')
+    const finished = options.finished
     return withClient(context, options, 'reads', async (client, { reader }) => {
       const [rawJobs, stores] = await Promise.all([
         client.inspection.jobs({ finished, signal: context.signal }).catch((thrown: unknown) => {
@@ -27,7 +28,7 @@ const listCommand: Command = {
       const nodeNames = new NodeNames(reader.capabilities.ownNodes, stores)
       const jobs = rawJobs
         .map((job) => ({
-          ...jobDetail(job, options.flag('json') ? undefined : nodeNames),
+          ...jobDetail(job, options.json ? undefined : nodeNames),
           awaitedStoreIds: awaitedStores(job),
           missingStoreIds: reader.folders ? [] : missingStores(job, stores),
         }))
@@ -37,16 +38,16 @@ const listCommand: Command = {
       )
     })
   },
-}
+})
 
-const cancelCommand: Command = {
+const cancelCommand = defineCommand({
   details: `JOB is an id from "jobs". Clusters of this program undo what the job did, or refuse and say why.
 DingoDB undoes nothing. If something would be left behind, the command says what, and needs --clean-up or --force.`,
-  options: [
-    { name: 'clean-up', help: 'also drop the empty region that a split leaves behind' },
-    { name: 'force', help: 'cancel it even if something is left behind' },
+  options: {
+    'clean-up': { help: 'also drop the empty region that a split leaves behind' },
+    force: { help: 'cancel it even if something is left behind' },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [jobIdText = ''] = options.expectPositionals('JOB')
     const jobId = Number(jobIdText)
@@ -55,8 +56,8 @@ DingoDB undoes nothing. If something would be left behind, the command says what
     }
     const { signal } = context
     return withClient(context, options, 'writes', async (client) => {
-      const cleanUp = options.flag('clean-up')
-      const { job, orphanId } = await cancelJob(client, jobId, { cleanUp, force: options.flag('force'), signal })
+      const cleanUp = options['clean-up']
+      const { job, orphanId } = await cancelJob(client, jobId, { cleanUp, force: options.force, signal })
       const droppedRegionId = cleanUp ? orphanId : undefined
       const orphanIdText = String(orphanId)
       const orphanNote =
@@ -67,7 +68,7 @@ DingoDB undoes nothing. If something would be left behind, the command says what
       return printResult(context, options, { jobId, cancelled: true, droppedRegionId }, () => summary)
     })
   },
-}
+})
 
 /** The commands `jobs` and `jobs cancel`. */
 export const jobCommands = { list: listCommand, cancel: cancelCommand }

@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { noBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
@@ -22,14 +24,16 @@ import { findTableToChange } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { bytesJson } from '#tools/row-files/common/cell-json'
 import { parseStore } from '../cluster/store-commands'
-import { exitStatus, printResult, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import { readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
+import type { jsonOption } from '../options'
+import { writingOptions } from '../options'
 import {
   findSelectedVectorTable,
   hexOption,
   keyOptions,
   resolveKeyCodec,
+  type KeyOptions,
   type UserKeyCodec,
 } from '../rows/byte-arguments'
 import { readKeyArguments, hasRawKey } from '../rows/row-arguments'
@@ -38,31 +42,31 @@ import { forceChangeOption, parseRegionId } from './region-commands'
 
 const MISSING_STORE_INTERVAL_MS = 3_000
 
-const forceOption: Option = {
-  ...forceChangeOption,
-  help: `${forceChangeOption.help}, or if DingoDB's replicas cannot be counted first`,
-}
+const forceOption = {
+  force: {
+    help: `${forceChangeOption.force.help}, or if DingoDB's replicas cannot be counted first`,
+  },
+} as const satisfies OptionTable
 
-const noWaitOption: Option = {
-  name: 'no-wait',
-  help: 'do not wait until the stores have made the change; "jobs" shows its progress',
-}
+const noWaitOption = {
+  'no-wait': { help: 'do not wait until the stores have made the change; "jobs" shows its progress' },
+} as const satisfies OptionTable
 
-const splitCommand: Command = {
+const splitCommand = defineCommand({
   details: `KEY becomes the first key of the second part, which keeps the region's id. The first part gets a new id.
 Clients keep working. With --table, KEY is a key of that table, as for "get"; in a vector table, an id.
 A region with vectors or documents can only be split at an id, even with --force.`,
-  options: [
-    { name: 'middle', placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
+  options: {
+    middle: { placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
     ...keyOptions,
-    hexOption,
-    forceOption,
-    noWaitOption,
+    ...hexOption,
+    ...forceOption,
+    ...noWaitOption,
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     options.refuseTogether('middle', ['table', 'schema', 'hex'])
-    const middleOption = options.text('middle')
+    const middleOption = options.middle
     const regionId = middleOption === undefined ? undefined : parseRegionId(middleOption)
     if (regionId !== undefined && options.positionals.length > 0)
       throw usageError('Give either KEY or --middle, not both.')
@@ -72,7 +76,7 @@ A region with vectors or documents can only be split at an id, even with --force
       const progress = followChange(client, options, context)
       const plan = await planSplit(cluster, place, progress.options).catch((thrown: unknown) => {
         const [word = ''] = options.positionals
-        if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
+        if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.table !== undefined || !/^\d+$/.test(word))
           throw thrown
         throw usageError(`No region contains the key ${word}.`, `To split region ${word}, write --middle ${word}.`)
       })
@@ -82,12 +86,12 @@ A region with vectors or documents can only be split at an id, even with --force
       return progress.print(outcome, { key: bytesJson(plan.key), newRegionId }, summary)
     })
   },
-}
+})
 
 async function readSplitKey(
   cluster: OperatedCluster,
   keysOf: (codec: UserKeyCodec) => readonly Uint8Array[],
-  options: ParsedOptions,
+  options: KeyOptions,
 ): Promise<Uint8Array> {
   const vectorTable = await findSelectedVectorTable(cluster, options)
   if (vectorTable !== undefined) return keyOfVector(vectorTable, readVectorId(options))
@@ -98,10 +102,10 @@ async function readSplitKey(
   return codec.encode(keysOf(codec)[0] ?? noBytes)
 }
 
-const mergeCommand: Command = {
+const mergeCommand = defineCommand({
   details: `Without TARGET, this is the neighbour with the next greater keys, or else the one before. REGION then no longer exists.
 Both must belong to the same partition and have their replicas on the same stores. Clients wait for a moment.`,
-  options: [forceOption, noWaitOption, ...writingOptions],
+  options: { ...forceOption, ...noWaitOption, ...writingOptions },
   async run(options, context) {
     const [source = '', target] =
       options.positionals.length > 1
@@ -117,25 +121,25 @@ Both must belong to the same partition and have their replicas on the same store
       return progress.print(await plan.run(progress.options), { sourceId, targetId }, summary)
     })
   },
-}
+})
 
-const moveCommand: Command = {
+const moveCommand = defineCommand({
   details: `With --from and --to, the replica moves. With --to alone, the region gets one more; with --from alone, one fewer.
 STORE is a name or an id, such as S4, store-4 or 20004. Clients keep working.
 In DingoDB, the command counts the rows of the replicas, and removes one only if the others have as many. It removes a new replica
 again if that lacks rows, so it waits for the copy even with --no-wait.`,
-  options: [
-    { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
-    { name: 'to', placeholder: 'STORE', help: 'add a replica on this store' },
-    forceOption,
-    noWaitOption,
+  options: {
+    from: { placeholder: 'STORE', help: 'remove the replica on this store' },
+    to: { placeholder: 'STORE', help: 'add a replica on this store' },
+    ...forceOption,
+    ...noWaitOption,
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [regionText = ''] = options.expectPositionals('REGION')
     const regionId = parseRegionId(regionText)
-    const fromText = options.text('from')
-    const toText = options.text('to')
+    const fromText = options.from
+    const toText = options.to
     if (fromText === undefined && toText === undefined) throw usageError('Give --from, --to or both.')
     const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : parseStore(text)))
     return withClient(context, options, 'writes', async (client, { cluster }) => {
@@ -143,24 +147,23 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
       const progress = followChange(client, options, context, nodes)
       const plan = await planMove(cluster, { regionId, from, to }, progress.options)
       const { storeIds } = plan
-      const verb = options.flag('no-wait') ? 'will have' : 'has'
+      const verb = options['no-wait'] ? 'will have' : 'has'
       const summary = `Region ${regionId} ${verb} ${pluralize(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
       return progress.print(await plan.run(progress.options), { regionId, storeIds }, summary)
     })
   },
-}
+})
 
-const transferCommand: Command = {
+const transferCommand = defineCommand({
   details: `STORE is a name or an id, such as S2, store-2 or 20002.
 Without --force, DingoDB refuses until the region has had no request for 6 seconds.
 In DingoDB, the command first counts the rows of the replicas, and refuses one that is found to lack some, even with --force.`,
-  options: [
-    {
-      name: 'force',
+  options: {
+    force: {
       help: 'transfer even if the region is in use (requests in flight may fail), has rows that cannot be checked, or belongs to a table that this program cannot list',
     },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [regionText = '', store = ''] = options.expectPositionals('REGION', 'STORE')
     const regionId = parseRegionId(regionText)
@@ -173,7 +176,7 @@ In DingoDB, the command first counts the rows of the replicas, and refuses one t
       return printResult(context, options, { regionId, leaderStoreId, ...warnings.json() }, () => summary)
     })
   },
-}
+})
 
 /** The commands `region split`, `region merge`, `region move` and `region transfer`. */
 export const regionChangeCommands = {
@@ -183,19 +186,26 @@ export const regionChangeCommands = {
   transfer: transferCommand,
 }
 
-const chooseTense = (options: ParsedOptions, pastTense: string, presentTense: string): string =>
-  options.flag('no-wait') ? presentTense : pastTense
+const chooseTense = (
+  options: Options<typeof forceOption & typeof noWaitOption & typeof writingOptions>,
+  pastTense: string,
+  presentTense: string,
+): string => (options['no-wait'] ? presentTense : pastTense)
 
 /** Returns the options of a change. Each of its warnings is printed once, or kept for the result in JSON. */
-function collectWarnings(options: ParsedOptions, { output, signal }: CommandContext, nodes: NodeNames) {
+function collectWarnings(
+  options: Options<typeof forceOption & typeof jsonOption>,
+  { output, signal }: CommandContext,
+  nodes: NodeNames,
+) {
   const warnings = new Set<string>()
   const onWarning = (sentences: Sentences): void => {
     const warning = nodes.english(sentences)
-    if (!warnings.has(warning) && !options.flag('json')) output.note(warning)
+    if (!warnings.has(warning) && !options.json) output.note(warning)
     warnings.add(warning)
   }
   const json = () => (warnings.size === 0 ? {} : { warning: [...warnings].join(' ') })
-  return { options: { force: options.flag('force'), signal, onWarning }, json }
+  return { options: { force: options.force, signal, onWarning }, json }
 }
 
 /**
@@ -204,18 +214,18 @@ function collectWarnings(options: ParsedOptions, { output, signal }: CommandCont
  */
 function followChange(
   client: ClusterClient,
-  options: ParsedOptions,
+  options: Options<typeof forceOption & typeof noWaitOption & typeof writingOptions>,
   context: CommandContext,
   nodes = new NodeNames(false),
 ) {
   const { output } = context
   const warnings = collectWarnings(options, context, nodes)
   let printedStepCount = 0
-  const wait = !options.flag('no-wait')
+  const wait = !options['no-wait']
   const noteMissingStores = missingStoreNotes(client, context)
   const onChange = ({ jobId, steps, error, isFinished }: RegionJob): void => {
     const startedSteps = steps.filter(({ state }) => state !== 'waiting')
-    if (wait && !options.flag('json')) {
+    if (wait && !options.json) {
       for (const [index, step] of startedSteps.entries()) {
         if (index >= printedStepCount) output.note(`${index + 1} of ${steps.length}: ${stepText(step, nodes)}`)
       }
@@ -230,7 +240,7 @@ function followChange(
     await printResult(context, options, { ...json, done: wait, ...warnings.json() }, () => summary)
     return lacksRows ? exitStatus.findings : exitStatus.ok
   }
-  return { options: { ...warnings.options, wait, onChange, timeoutMs: readTimeoutMs(options) }, print }
+  return { options: { ...warnings.options, wait, onChange, timeoutMs: options.timeout }, print }
 }
 
 /** Returns a function that looks for stopped stores that block a job, at most every few seconds, and names each once. */

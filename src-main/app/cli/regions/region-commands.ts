@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type ParsedOptions } from '#app/options/parse-options'
 import { formatBytes, formatCount } from '#base/strings/number-format'
 import { printableLine } from '#base/strings/visible-text'
 import { formatEpoch } from '#database/model/epoch'
@@ -19,9 +21,9 @@ import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { examineIndex } from '#tools/inspection/vectors/count-vectors'
 import { regionNotFound } from '#tools/operations/change-region'
 import { createRegion, dropRegion } from '#tools/operations/create-and-drop-region'
-import { printResult, unlessInterrupted, type Command, type CommandContext } from '../command'
+import { defineCommand, printResult, unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import { clusterOptions, readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
+import { clusterOptions, writingOptions } from '../options'
 import { addressJson, rangeTexts, regionJson, stateName, textTable } from '../output/format'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
 import {
@@ -50,7 +52,7 @@ function noteUncheckedFiles({ folders }: ClusterReader, { output }: CommandConte
   if (folders !== undefined) output.note('This command does not read the rows. Run "doctor" to find damaged ones.')
 }
 
-const listCommand: Command = {
+const listCommand = defineCommand({
   options: clusterOptions,
   async run(options, context) {
     options.expectPositionals()
@@ -85,15 +87,15 @@ const listCommand: Command = {
       return printResult(context, options, json, (width) => textTable(headings, regions.map(rowOf), width))
     })
   },
-}
+})
 
-const showCommand: Command = {
+const showCommand = defineCommand({
   details: `It asks the coordinators and each store of the region, and prints their states, the two numbers of the epoch, and where
 they differ. A value that all of them share is printed once. "region compare" checks all regions.`,
-  options: [
-    { name: 'record', help: 'also print the record META_REGION_ID that each store has saved; --folder always does' },
+  options: {
+    record: { help: 'also print the record META_REGION_ID that each store has saved; --folder always does' },
     ...clusterOptions,
-  ],
+  },
   async run(options, context) {
     const regionId = readRegionId(options)
     return withClient(context, options, 'reads', async (client, { reader }) => {
@@ -120,7 +122,7 @@ they differ. A value that all of them share is printed once. "region compare" ch
       if (isUncounted) context.output.note(english(text('indexState.uncounted', { count: 1 })))
       const facts = withIndex(region, index)
       const nodes = new NodeNames(reader.capabilities.ownNodes, maps.stores)
-      const withRecords = options.flag('record') || reader.folders !== undefined
+      const withRecords = options.record || reader.folders !== undefined
       noteUncheckedFiles(reader, context)
       const row = differingRows.get(regionId)
       const json = {
@@ -140,20 +142,20 @@ they differ. A value that all of them share is printed once. "region compare" ch
       )
     })
   },
-}
+})
 
-const createCommand: Command = {
+const createCommand = defineCommand({
   details: (
     program,
   ) => `START and END must begin with the same namespace byte (r, t, w or x) and have at least 8 bytes, for instance:
 ${program} region create mine w0000001 w0000002`,
-  options: [
-    hexOption,
-    replicasOption,
-    engineOption,
-    { name: 'no-wait', help: 'do not wait for a leader' },
+  options: {
+    ...hexOption,
+    ...replicasOption,
+    ...engineOption,
+    'no-wait': { help: 'do not wait for a leader' },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [nameText = '', start = '', end = ''] = options.expectPositionals('NAME', 'START', 'END')
     const name = readName(nameText)
@@ -166,8 +168,8 @@ ${program} region create mine w0000001 w0000002`,
       const description = { name, range, ...requestedSettings }
       const { regionId, replicas } = await createRegion(cluster, description, {
         ...replicaOptionsOf(context),
-        wait: !options.flag('no-wait'),
-        timeoutMs: readTimeoutMs(options) ?? 30_000,
+        wait: !options['no-wait'],
+        timeoutMs: options.timeout ?? 30_000,
         onProgress: ({ entry }) => {
           context.output.progress(`Region ${entry.id} is ${stateName(entry.state)}`)
         },
@@ -176,38 +178,37 @@ ${program} region create mine w0000001 w0000002`,
       return printResult(context, options, json, () => `Created region ${regionId}.`)
     })
   },
-}
+})
 
-const dropCommand: Command = {
+const dropCommand = defineCommand({
   details: `"table drop" also drops the regions of the table. To drop one of them alone, add --force.
 An empty region that a cancelled or failed split has left behind needs no --force while all its stores answer.
 With --force, the command does not wait for stores that are down or were removed.
 
 ${deletionDetails}`,
-  options: [
-    { name: 'force', help: 'drop it even if it belongs to a table, which can then no longer store keys in that range' },
-    noDeletionWaitOption,
+  options: {
+    force: { help: 'drop it even if it belongs to a table, which can then no longer store keys in that range' },
+    ...noDeletionWaitOption,
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const regionId = readRegionId(options)
     return withClient(context, options, 'writes', async (client, { cluster }) => {
       const dropTarget = { name: `region ${regionId}`, json: { id: String(regionId) } }
       return dropAndReport(client, options, context, dropTarget, (waitOptions) =>
-        dropRegion(cluster, regionId, { ...waitOptions, force: options.flag('force') }),
+        dropRegion(cluster, regionId, { ...waitOptions, force: options.force }),
       )
     })
   },
-}
+})
 
 /** The commands `region list`, `region show`, `region create` and `region drop`. */
 export const regionCommands = { list: listCommand, show: showCommand, create: createCommand, drop: dropCommand }
 
 /** The option of the commands that change a region. */
-export const forceChangeOption: Option = {
-  name: 'force',
-  help: 'change the region even if it belongs to a table that this program cannot list',
-}
+export const forceChangeOption = {
+  force: { help: 'change the region even if it belongs to a table that this program cannot list' },
+} as const satisfies OptionTable
 
 /** Returns the command's only positional argument as a region id. */
 export function readRegionId(options: ParsedOptions): number {

@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import type { DecisionView } from '#database/model/decision-view'
 import { formatWallTime } from '#database/model/keys/timestamp'
@@ -8,19 +9,19 @@ import { schedulingView, type SchedulingView } from '#tools/inspection/changes/s
 import { historyOf, type RegionHistory, type RegionHistoryEvent } from '#tools/inspection/regions/region-history'
 import { configureSchedulers, awaitDrain } from '#tools/operations/schedulers'
 import { explainUnknownStore, parseStore } from '../cluster/store-commands'
-import { printResult, type Command } from '../command'
+import { defineCommand, printResult } from '../command'
 import { withClient } from '../connection'
-import { usageError, writingOptions } from '../options'
+import { writingOptions } from '../options'
 import { textTable } from '../output/format'
 import { parseRegionId } from './region-commands'
 
 const MAX_SHOWN_CHANGES = 20
 
-const drainCommand: Command = {
+const drainCommand = defineCommand({
   details: `STORE is a name or an id, such as S1, store-1 or 20001. Clients keep working. The command waits until the store is empty.
 If you interrupt it, the cluster continues to drain the store, which gets no new replicas until you use --undo.
 DingoDB cannot drain a store: use "region move" there.`,
-  options: [{ name: 'undo', help: 'let the store get replicas again' }, ...writingOptions],
+  options: { undo: { help: 'let the store get replicas again' }, ...writingOptions },
   async run(options, context) {
     const [storeText = ''] = options.expectPositionals('STORE')
     const storeId = parseStore(storeText)
@@ -28,45 +29,44 @@ DingoDB cannot drain a store: use "region move" there.`,
     const word = ownNodeNames.short(storeId)
     const { signal, output } = context
     return withClient(context, options, 'writes', async (client) => {
-      const isUndo = options.flag('undo')
+      const isUndo = options.undo
       await client.scheduling.setLeaving(storeId, !isUndo, { signal }).catch(explainUnknownStore(storeId))
       if (isUndo)
         return printResult(context, options, { storeId, leaving: false }, () => `${store} can get replicas again.`)
       let lastLine = ''
       await awaitDrain(client, storeId, signal, (replicas, reason) => {
         const line = `${pluralize(replicas, 'replica')} left on ${store}${reason === undefined ? '' : `: ${reason}`}`
-        if (line !== lastLine && !options.flag('json')) output.note(line)
+        if (line !== lastLine && !options.json) output.note(line)
         lastLine = line
       })
       const summary = `${store} is empty. To remove it: ${context.program} store remove ${word}`
       return printResult(context, options, { storeId, leaving: true, replicas: 0 }, () => summary)
     })
   },
-}
+})
 
-const schedulersCommand: Command = {
+const schedulersCommand = defineCommand({
   details: `Schedulers split large regions, merge small ones, balance the stores, and replace the replicas of lost stores. With
 "suggest", they only show what they would do.`,
-  options: [
-    { name: 'region', placeholder: 'REGION', help: 'show only the changes of this region, also those by users' },
-    {
-      name: 'limits',
-      placeholder: limitPresetNames.join('|'),
+  options: {
+    region: { placeholder: 'REGION', help: 'show only the changes of this region, also those by users' },
+    limits: {
+      choices: limitPresetNames,
       help: 'the sizes at which regions are split and merged: small ones, or those of DingoDB',
     },
-    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'change one setting' },
+    set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'change one setting' },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [modeText] = options.positionals.length > 0 ? options.expectPositionals(schedulerModes.join(' or ')) : []
     const mode = schedulerModes.find((each) => each === modeText)
     if (modeText !== undefined && mode === undefined)
       throw usageError(`"${modeText}" is no mode of the schedulers.`, `Write ${schedulerModes.join(', ')}.`)
-    const region = options.text('region')
+    const region = options.region
     const regionId = region === undefined ? undefined : parseRegionId(region)
-    const explicitSettings = Object.fromEntries(options.texts('set').map(parseSetting))
+    const explicitSettings = Object.fromEntries(options.set.map(parseSetting))
     const changedSettings = {
-      ...schedulingSettings({ mode, limits: options.choice('limits', limitPresetNames) }),
+      ...schedulingSettings({ mode, limits: options.limits }),
       ...explicitSettings,
     }
     const isChange = Object.keys(changedSettings).length > 0
@@ -89,7 +89,7 @@ const schedulersCommand: Command = {
       return printResult(context, options, { ...view, userChanges }, () => regionText(regionId, view, userChanges))
     })
   },
-}
+})
 
 /** The commands `drain` and `schedulers`. */
 export const schedulingCommands = { drain: drainCommand, schedulers: schedulersCommand }

@@ -1,23 +1,23 @@
+import { usageError } from '#app/options/parse-options'
 import { noBytes } from '#base/bytes/bytes'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
-import { formatOfFile, rowFileFormats, type RowFileFormat } from '#tools/row-files/common/file-table'
-import type { Command, CommandContext } from '../command'
+import { formatOfFile, type RowFileFormat } from '#tools/row-files/common/file-table'
+import { defineCommand, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { readByRegion } from '../rows/pairs-by-region'
-import { noCompareOption } from '../rows/read-check'
-import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
+import { findVectorTableToRead } from '../tables/read-vector-table'
 import { refuseSqlFile } from './dialect-options'
 import { exportPath, exportFile } from './export-file'
+import { exportOptions, type ExportOptions } from './file-options'
 import { createTableSource, type TableScan } from './table-source'
 import { exportVectors } from './vector-files'
 
 /** The `table export` command, which writes all rows of a table as CSV or JSON lines. */
-export const exportCommand: Command = {
+export const exportCommand = defineCommand({
   details: `The export has the rows of one moment, and only whole transactions. In DingoDB, tables without transactions and
 vectors may include some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
 In CSV, NULL is an empty field, and the empty text is "". A text that a spreadsheet would run or change, such as =1+1, +49 or 007,
@@ -28,35 +28,18 @@ In DingoDB, the export fails if the counts of a region's replicas differ. If the
 FILE is saved, and the exit status is 6.
 From --folder, it saves the rows that can be read, and always exits with 6: FOLDER_MAY_BE_OLD, or FOLDER_ROWS_MISSING with the
 missing keys. Without the folder of a coordinator, the columns are unknown, and the file has keys and values.`,
-  options: [
-    schemaOption,
-    {
-      name: 'output',
-      placeholder: 'FILE',
-      acceptsDash: true,
-      help: 'write to this file (default: -, which is standard output)',
-    },
-    {
-      name: 'format',
-      placeholder: rowFileFormats.join('|'),
-      help: 'default: from the file extension, such as .jsonl, or else csv',
-    },
-    { name: 'exact', help: 'write the texts of CSV unchanged; import such a file with --exact, too' },
-    scalarsOption,
-    noCompareOption,
-    ...clusterOptions,
-  ],
+  options: exportOptions,
   endsWithOutput: (options) => exportPath(options) === undefined,
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     const path = exportPath(options)
     refuseSqlFile(path ?? '', options)
-    const printsJson = path === undefined && options.flag('json')
-    const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
+    const printsJson = path === undefined && options.json
+    const format = options.format ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
     if (printsJson && format !== 'json') {
       throw usageError(`--format ${format} cannot be combined with --json.`, 'Omit one of them, or add --output FILE.')
     }
-    const form = { format, isExact: options.flag('exact') }
+    const form = { format, isExact: options.exact }
     let exportPromise: Promise<number> | undefined
     try {
       return await withClient(context, options, 'reads', (_client, { reader }) => {
@@ -69,18 +52,18 @@ missing keys. Without the folder of a coordinator, the columns are unknown, and 
       throw thrown
     }
   },
-}
+})
 
 async function exportTable(
   reader: OperatedCluster,
   name: string,
   form: { readonly format: RowFileFormat; readonly isExact: boolean },
-  options: ParsedOptions,
+  options: ExportOptions,
   context: CommandContext,
 ): Promise<number> {
   const vectorTable = await findVectorTableToRead(reader, name, 'needed', options, context)
   if (vectorTable !== undefined) return exportVectors(reader, vectorTable, options, context)
-  const table = await findTable(reader, name, options.text('schema'))
+  const table = await findTable(reader, name, options.schema)
   expectNoDocuments(table)
   const client = reader.client
   const names = await reader.catalogue()
@@ -93,7 +76,7 @@ async function exportTable(
   const source = await createTableSource(client, table, form, scan, context.signal)
   const status = await exportFile(reader, { ...source, ranges, snapshot }, options, context)
   for (const loss of source.losses()) context.output.note(loss)
-  if (!options.flag('format') && !options.flag('json')) noteFormat(exportPath(options) ?? '', context)
+  if (!options.has('format') && !options.json) noteFormat(exportPath(options) ?? '', context)
   return status
 }
 

@@ -6,8 +6,8 @@ import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import { readTableRegions, sizeOfRegions } from '#tools/inspection/tables/tables'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
-import type { ParsedOptions } from '../options'
 import { checkCommandRead, readCheckJson, reportReadCheck } from '../rows/read-check'
+import type { ExportOptions } from './file-options'
 import { showProgressBar } from './progress-bar'
 
 /** The rows of a table as text. */
@@ -27,14 +27,14 @@ const FIRST_ESTIMATE_DELAY_MS = 500
 const ESTIMATE_INTERVAL_MS = 5_000
 
 /** Returns the file of `--output`, or undefined for standard output. */
-export const exportPath = (options: ParsedOptions): string | undefined =>
-  options.text('output') === '-' ? undefined : options.text('output')
+export const exportPath = (options: ExportOptions): string | undefined =>
+  options.output === '-' ? undefined : options.output
 
 /** Writes rows to the file of `--output` or to standard output, shows the progress, and returns the exit status. */
 export async function exportFile(
   reader: OperatedCluster,
   source: ExportSource,
-  options: ParsedOptions,
+  options: ExportOptions,
   context: CommandContext,
 ): Promise<number> {
   const path = exportPath(options)

@@ -1,3 +1,5 @@
+import { listOptions, MAX_INTEGER } from '#app/options/option-table'
+import { parseWholeNumber, usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
@@ -22,34 +24,20 @@ import { readRows, type FileRow } from '#tools/row-files/common/read-rows'
 import { inBatches } from '#tools/row-files/common/row-batches'
 import { rowKeyChecksum } from '#tools/row-files/common/row-key'
 import { fileTableOf } from '#tools/row-files/row-files'
-import { exitStatus, markPartlyDone, printResult, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, markPartlyDone, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import { schemaOption, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
-import { detectedDialectArguments, dialectOptions, readDialectOptions, withOptionHint } from './dialect-options'
+import { writingOptions } from '../options'
+import { detectedDialectArguments, readDialectOptions, withOptionHint } from './dialect-options'
+import { creationOptions, importOptions, rowOptions, type ImportOptions } from './file-options'
 import { openPeekableFile } from './peekable-file'
 import { showProgressBar } from './progress-bar'
 import { RefusedRowPrinter } from './refused-row-printer'
-import { createPlannedTable, creationOptions, planNewTable } from './table-from-file'
+import { createPlannedTable, planNewTable } from './table-from-file'
 import { unfinishedImportError } from './unfinished-import'
 import { vectorBatches } from './vector-files'
 
-const rowOptions: readonly Option[] = [
-  schemaOption,
-  { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
-  {
-    name: 'replace-with-short-rows',
-    help: 'with --replace: let CSV rows that lack their last fields overwrite stored values with NULL',
-  },
-  {
-    name: 'first-id',
-    placeholder: 'ID',
-    help: 'the first number for the column _row, or for vectors without an id (default: 1)',
-  },
-  ...dialectOptions,
-]
-
 /** The `table import` command, which loads a CSV, JSON or .npy file into a table. */
-export const importCommand: Command = {
+export const importCommand = defineCommand({
   details: `FILE is CSV with commas, tabs, semicolons or bars; a JSON array; or JSON lines. It may be packed with gzip. Use - for standard input. The first line
 of CSV, below any titles and comments, names the columns; missing ones become NULL. An empty field is NULL, and "" is the empty text.
 If lines can be read in two ways, such as a title that could be a row, nothing is written, and the error names the options that decide.
@@ -64,28 +52,17 @@ For a vector table, a CSV file has the columns id and vector, such as "[0.5, 1]"
 numbers. Columns named 0, 1, 2 and so on can replace vector. Each column gets one type: text, unless all its values have no
 quotes and can be written back the same from another type. JSON lines are rows as for "put", or lists of numbers.
 A .npy file has one vector in each row.`,
-  options: [
-    { name: 'create', help: 'create the table, with columns and a key that are inferred from the file' },
-    { name: 'check', help: 'check the file without writing anything' },
-    {
-      name: 'from-line',
-      placeholder: 'LINE',
-      help: 'skip the rows that begin before this line, to continue an import',
-    },
-    ...rowOptions,
-    ...creationOptions,
-    ...writingOptions,
-  ],
+  options: importOptions,
   acceptsDash: true,
   async run(options, context) {
     const [name = '', path = ''] = options.expectPositionals('NAME', 'FILE')
     const overrides = readDialectOptions(path, options)
     options.refuseTogether('create', ['from-line', 'first-id'])
-    const misplacedOption = creationOptions.find((option) => options.flag(option.name) && !options.flag('create'))
-    if (misplacedOption !== undefined) throw usageError(`--${misplacedOption.name} needs --${'create'}.`)
-    if (options.flag('replace-with-short-rows') && !options.flag('replace'))
-      throw usageError(`--${'replace-with-short-rows'} needs --${'replace'}.`)
-    const fromLine = options.wholeNumber('from-line', 1, Number.MAX_SAFE_INTEGER)
+    const misplacedOption = listOptions(creationOptions).find((option) => options.has(option) && !options.create)
+    if (misplacedOption !== undefined) throw usageError(`--${misplacedOption.name} needs --create.`)
+    if (options['replace-with-short-rows'] && !options.replace)
+      throw usageError(`--replace-with-short-rows needs --replace.`)
+    const fromLine = options['from-line']
     const source = {
       file: await openPeekableFile(context, path),
       size: await context.regularFileSize(path),
@@ -98,7 +75,7 @@ A .npy file has one vector in each row.`,
       throw withOptionHint(SandboxError.from(thrown))
     }
   },
-}
+})
 
 interface ImportedFile {
   readonly file: PeekableFile
@@ -112,11 +89,11 @@ interface ImportedFile {
 async function runImport(
   name: string,
   source: ImportedFile,
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ): Promise<number> {
-  const isDry = options.flag('check')
-  const plan = options.flag('create') ? await planNewTable(name, source, options, context) : undefined
+  const isDry = options.check
+  const plan = options.create ? await planNewTable(name, source, options, context) : undefined
   if (plan !== undefined && isDry) return printImportResult(name, plan.counts, options, context)
   let partialResult: BatchImportResult | undefined
   try {
@@ -125,7 +102,7 @@ async function runImport(
         await createPlannedTable(cluster, plan, options, context)
         partialResult = { end: 'failed', error: undefined, accepted: 0, refused: 0, doneLine: 0, sentLine: 0 }
       }
-      const table = await findTableToFill(cluster, name, options.text('schema'))
+      const table = await findTableToFill(cluster, name, options.schema)
       const dialect = plan?.dialect ?? (await dialectFor(table, source))
       const fed = await importFile(reader, table, source, dialect, options, context)
       if (fed.end === 'finished') {
@@ -142,7 +119,7 @@ async function runImport(
     // The hint on how to continue is added only here, so that it follows the advice that `withClient` appends.
     if (partialResult === undefined) throw thrown
     const retryArguments = [
-      ...options.argumentsFor([...rowOptions, ...writingOptions]),
+      ...options.argumentsFor(listOptions({ ...rowOptions, ...writingOptions })),
       ...detectedDialectArguments(plan?.dialect, options),
     ]
     throw unfinishedImportError(
@@ -186,24 +163,24 @@ async function importFile(
   table: CatalogueTable | VectorTable,
   { file, size, fromLine }: ImportedFile,
   dialect: Dialect | 'npy',
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ): Promise<BatchImportResult> {
   const client = reader.client
   const onNote = (note: Text) => {
     // With --create, the plan has already printed these notes.
-    if (!options.flag('create')) context.output.note(printableLine(english(note)))
+    if (!options.create) context.output.note(printableLine(english(note)))
   }
   const writeOptions = {
-    replaces: options.flag('replace'),
-    replacesWithShortRows: options.flag('replace-with-short-rows'),
-    isDry: options.flag('check'),
-    checkedKeys: options.flag('check') ? new DuplicateKeyDetector(onNote) : undefined,
+    replaces: options.replace,
+    replacesWithShortRows: options['replace-with-short-rows'],
+    isDry: options.check,
+    checkedKeys: options.check ? new DuplicateKeyDetector(onNote) : undefined,
     recovery: new ImportRecovery(context.signal),
   }
   const counter = new ImportCounter(size, fromLine)
   const read = () => counter.countBytes(file.read())
-  const refusedRowPrinter = new RefusedRowPrinter(context.output, options.flag('json'))
+  const refusedRowPrinter = new RefusedRowPrinter(context.output, options.json)
   let hasExistingKey = false
   const batchOptions = {
     signal: context.signal,
@@ -227,7 +204,9 @@ async function importFile(
     }
     if (dialect === 'npy') throw usageError('A .npy file needs a vector table.')
     const fileTable = fileTableOf(table)
-    const firstId = options.wholeNumber('first-id', 0, Number.MAX_SAFE_INTEGER)
+    // The id of a vector can have 63 bits, so the declaration has no range.
+    const given = options['first-id']
+    const firstId = given === undefined ? undefined : parseWholeNumber('first-id', given, [0, MAX_INTEGER])
     if (firstId !== undefined && rowNumberColumn(fileTable.rows) < 0)
       throw usageError('--first-id needs a vector table, or the key _row.')
     const readOptions = { firstId: BigInt(firstId ?? 1) }
@@ -245,8 +224,8 @@ async function importFile(
     })
   } finally {
     removeBar()
-    refusedRowPrinter.flush(options.texts('null'))
-    const needsHint = hasExistingKey && !options.flag('json')
+    refusedRowPrinter.flush(options.null)
+    const needsHint = hasExistingKey && !options.json
     if (needsHint && writeOptions.replaces) {
       context.output.note(
         'If the file is complete, add --replace-with-short-rows. Any missing fields then become NULL.',
@@ -286,10 +265,10 @@ async function expectFreeRowNumber(
 async function printImportResult(
   table: string,
   { accepted, refused: refusals }: Pick<BatchImportProgress, 'accepted' | 'refused'>,
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ): Promise<number> {
-  const isDry = options.flag('check')
+  const isDry = options.check
   const result = isDry ? { accepted } : { written: accepted }
   await printResult(context, options, { ...result, refused: refusals }, () => {
     const summary = isDry ? `${pluralize(accepted, 'row')} can be written` : `Wrote ${pluralize(accepted, 'row')}`

@@ -1,7 +1,7 @@
+import { usageError } from '#app/options/parse-options'
 import { MEBIBYTE } from '#base/budget'
 import type { PeekableFile } from '#tools/row-files/common/file-text'
 import type { CommandContext } from '../command'
-import { usageError } from '../options'
 
 const MAX_BUFFERED_MEBIBYTES = 512
 

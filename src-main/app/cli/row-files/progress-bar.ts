@@ -7,7 +7,7 @@ import {
   type RowProgress,
 } from '#tools/row-files/common/row-meter'
 import type { CommandContext } from '../command'
-import type { ParsedOptions } from '../options'
+import type { JsonOptions } from '../options'
 
 const BAR_COLUMNS = 20
 /** The terminal width that the longest line needs if it includes the bar. */
@@ -17,8 +17,8 @@ const LINE_COLUMNS = 80
  * Shows a progress bar with rows, rate and time left on a terminal, unless the command has `--json`. It calls `counts`
  * four times a second, and returns a function that removes the bar.
  */
-export function showProgressBar(context: CommandContext, options: ParsedOptions, counts: () => RowCounts): () => void {
-  if (options.flag('json')) return () => undefined
+export function showProgressBar(context: CommandContext, options: JsonOptions, counts: () => RowCounts): () => void {
+  if (options.json) return () => undefined
   const meter = new RowMeter()
   const draw = () => {
     timer = context.clock.setTimer(MEASURE_EVERY_MS, draw)

@@ -1,4 +1,5 @@
 // Plans and creates the table for `table import --create`.
+import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { printableLine } from '#base/strings/visible-text'
 import { english } from '#locales/app/text'
@@ -15,19 +16,11 @@ import {
   type TablePlan,
 } from '#tools/row-files/common/table-plan'
 import { printResult, type CommandContext } from '../command'
-import { usageError, type Option, type ParsedOptions } from '../options'
 import { textTable } from '../output/format'
-import { newTableOptions, readTableOptions, createTable } from '../tables/new-table'
+import { readTableOptions, createTable } from '../tables/new-table'
 import { detectedDialectArguments } from './dialect-options'
+import type { ImportOptions } from './file-options'
 import { nullAdvice, RefusedRowPrinter } from './refused-row-printer'
-
-/** The options that need `--create`. */
-export const creationOptions: readonly Option[] = [
-  { name: 'column', placeholder: 'NAME:TYPE', repeatable: true, help: 'use this type instead of the inferred one' },
-  { name: 'key', placeholder: 'NAME,...', help: 'the columns of the key, or _row for a row number' },
-  { name: 'header', help: 'the first line of CSV names the columns, even if it looks like data' },
-  ...newTableOptions.filter(({ name }) => ['partitions', 'replicas', 'engine', 'namespace'].includes(name)),
-].map((option) => ({ ...option, help: `with --create: ${option.help}` }))
 
 /**
  * Infers a table from a file, prints it, and tries every row with it. With `--check`, it also lists the refused rows.
@@ -37,43 +30,43 @@ export const creationOptions: readonly Option[] = [
 export async function planNewTable(
   name: string,
   { file, given }: { readonly file: PeekableFile; readonly given: DialectOverrides | 'npy' },
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ) {
   if (given === 'npy')
     throw usageError('--create cannot create a vector table.', 'First run: table create NAME --vector N.')
   const { output } = context
-  const isJson = options.flag('json')
+  const isJson = options.json
   const tableOptions = readTableOptions(name, options, output)
   if (!isJson) output.progress('Reading the file')
   const plan = planTable(await inferColumns(file, given), tableOptions)
   await printPlan(plan, options, context)
   if (!isJson) output.progress('Checking the rows')
   // Without --check, the import itself lists each row as JSON.
-  const lines = new RefusedRowPrinter(output, isJson && options.flag('check'))
+  const lines = new RefusedRowPrinter(output, isJson && options.check)
   const dryRun = await dryRunPlan(file, plan, {
     name,
-    replaces: options.flag('replace'),
+    replaces: options.replace,
     isTransactional: tableOptions.namespace === 'x',
     nowMs: context.env.clock.wallTimeMs(),
     onRefused: (row) => lines.add(row),
   })
   output.progress(undefined)
   for (const note of dryRun.notes) output.note(printableLine(english(note)))
-  if (!isJson && plan.dialect.skippedLines > 0 && !options.flag('skip'))
+  if (!isJson && plan.dialect.skippedLines > 0 && !options.has('skip'))
     output.note('To choose how many lines are skipped, add --skip LINES.')
-  if (!isJson && (options.flag('check') || dryRun.objection !== undefined)) lines.flush(options.texts('null'))
+  if (!isJson && (options.check || dryRun.objection !== undefined)) lines.flush(options.null)
   if (dryRun.objection !== undefined) throw dryRun.objection
   return { description: { ...tableOptions, ...plannedColumns(plan) }, dialect: plan.dialect, counts: dryRun }
 }
 
-async function printPlan(plan: TablePlan, options: ParsedOptions, context: CommandContext): Promise<void> {
+async function printPlan(plan: TablePlan, options: ImportOptions, context: CommandContext): Promise<void> {
   const { dialect, headerLine, columns, keyColumns } = plan
   const header = describeHeader(plan)
   const otherwise = dialect.hasHeader
     ? 'If it is a row, add --no-header.'
     : 'The first line looks like data. If it names the columns, add --header.'
-  const isChosen = options.flag('header') || options.flag('no-header')
+  const isChosen = options.header || options['no-header']
   const footer = header === undefined ? '' : `\n${english(header)}${isChosen ? '' : ` ${otherwise}`}`
   const columnViews = columns.map(({ name, sqlType, remark }) => ({
     name,
@@ -93,25 +86,25 @@ async function printPlan(plan: TablePlan, options: ParsedOptions, context: Comma
     { columns: columnViews, dialect, headerLine },
     (width) => `${textTable(['COLUMN', 'TYPE', 'KEY', ''], rows, width)}\n${footer}`,
   )
-  if (options.flag('json')) return
+  if (options.json) return
   if (columns.some(({ remark }) => remark?.id === 'rowFiles.remark.localTime')) {
     context.output.note('To choose a type, add --column "NAME:TYPE".')
   }
   const nullWordColumn = columns.find(({ remark }) => remark?.id === 'rowFiles.remark.nullWord')
   if (nullWordColumn !== undefined)
-    context.output.note(nullAdvice(english(nullWordColumn.remark?.parameters['word'] ?? ''), options.texts('null')))
+    context.output.note(nullAdvice(english(nullWordColumn.remark?.parameters['word'] ?? ''), options.null))
 }
 
 /** Creates the table of {@link planNewTable}, and waits until it can be used. @throws the errors of `table create` */
 export async function createPlannedTable(
   cluster: OperatedCluster,
   { description, dialect }: Awaited<ReturnType<typeof planNewTable>>,
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ): Promise<void> {
   try {
     const table = await createTable(cluster, description, options, context)
-    if (!options.flag('json')) await context.output.write(`Created table ${printableLine(fullName(table))}.\n`)
+    if (!options.json) await context.output.write(`Created table ${printableLine(fullName(table))}.\n`)
   } catch (thrown) {
     if (!SandboxError.is(thrown) || thrown.details['name'] !== 'ETABLE_EXISTS') throw thrown
     const { code, message, details } = thrown

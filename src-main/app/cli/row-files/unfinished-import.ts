@@ -5,7 +5,7 @@ import { shellJoin } from '#base/strings/shell-words'
 import { text } from '#locales/app/text'
 import type { BatchImportResult } from '#tools/row-files/common/import-batches'
 import { markPartlyDone, type CommandContext } from '../command'
-import type { ParsedOptions } from '../options'
+import type { ImportOptions } from './file-options'
 
 /**
  * Adds the last finished line, and the command that continues after it, to the error of an import.
@@ -16,7 +16,7 @@ export function unfinishedImportError(
   error: SandboxError,
   { accepted, refused, doneLine, sentLine }: BatchImportResult,
   resumeOptions: readonly string[],
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ): SandboxError {
   const fromLine = doneLine + 1
@@ -27,9 +27,7 @@ export function unfinishedImportError(
     lines.push(sentLine > doneLine ? `${done}.` : `${done}, and no later one.`)
   } else if (sentLine === doneLine) lines.push('No row was written.')
   if (sentLine > doneLine) {
-    const resumeEffect = options.flag('replace')
-      ? 'Continuing writes them again.'
-      : 'Continuing refuses them as duplicates.'
+    const resumeEffect = options.replace ? 'Continuing writes them again.' : 'Continuing refuses them as duplicates.'
     lines.push(`Some rows in lines ${fromLine} to ${sentLine} may have been written. ${resumeEffect}`)
   }
   const command = `${context.program} ${shellJoin(resumeArguments(fromLine, resumeOptions, options))}`
@@ -43,7 +41,7 @@ export function unfinishedImportError(
   return markPartlyDone(new SandboxError(error.code, description, { details, cause: error }))
 }
 
-function resumeArguments(fromLine: number, repeated: readonly string[], options: ParsedOptions): readonly string[] {
+function resumeArguments(fromLine: number, repeated: readonly string[], options: ImportOptions): readonly string[] {
   const given = [...repeated, '--from-line', String(fromLine)]
   const looksLikeOption = options.positionals.some((word) => /^-./.test(word))
   return [

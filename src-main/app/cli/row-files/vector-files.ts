@@ -1,5 +1,6 @@
 // The parts of `table export` and `table import` that handle vector tables.
 
+import { usageError } from '#app/options/parse-options'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
@@ -15,8 +16,8 @@ import { readVectors, type FileVector } from '#tools/row-files/common/read-vecto
 import { batchBySize } from '#tools/row-files/common/row-batches'
 import { vectorRowJson } from '#tools/row-files/common/vector-json'
 import type { CommandContext } from '../command'
-import { usageError, type ParsedOptions } from '../options'
 import { exportPath, exportFile } from './export-file'
+import type { ExportOptions, ImportOptions } from './file-options'
 
 /** The leader indexes a batch before it answers, and must index all batches in flight within the timeout. */
 const VECTORS_PER_BATCH = 256 / MAX_BATCHES_IN_FLIGHT
@@ -26,11 +27,11 @@ export async function* vectorBatches(
   table: VectorTable,
   dialect: Dialect | 'npy',
   file: PeekableFile,
-  options: ParsedOptions,
+  options: ImportOptions,
   context: CommandContext,
 ): AsyncGenerator<readonly FileVector[], void, undefined> {
   const vectors = readVectors(file, dialect, table, {
-    firstId: parseVectorId(options.text('first-id') ?? '1'),
+    firstId: parseVectorId(options['first-id'] ?? '1'),
     onNote: (note) => context.output.note(printableLine(note)),
   })
   yield* batchBySize(vectors, VECTORS_PER_BATCH, ({ row }) => (row === undefined ? 0 : maxVectorRowBytes(row)))
@@ -40,11 +41,11 @@ export async function* vectorBatches(
 export async function exportVectors(
   reader: OperatedCluster,
   table: VectorTable,
-  options: ParsedOptions,
+  options: ExportOptions,
   context: CommandContext,
 ): Promise<number> {
   const path = exportPath(options)
-  const format = options.text('format') ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
+  const format = options.format ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
   if ((format ?? 'json') !== 'json')
     throw usageError('Vectors are exported as JSON lines.', 'Name a file such as rows.jsonl.')
   if (table.withTableData !== true) {

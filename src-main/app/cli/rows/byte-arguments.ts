@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
@@ -10,9 +12,14 @@ import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { findWritableTable, findVectorTable } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
-import { schemaOption, usageError, type Option, type ParsedOptions } from '../options'
+import type { jsonOption } from '../options'
+import { schemaOption, type ReachOptions } from '../options'
 
-export const hexOption: Option = { name: 'hex', help: 'read and print keys and values in hex' }
+export const hexOption = { hex: { help: 'read and print keys and values in hex' } } as const satisfies OptionTable
+
+/** The options of a command that reads keys or values. */
+export type KeyOptions = ReachOptions &
+  Options<typeof hexOption & typeof jsonOption, Record<'key-file' | 'value-file', { placeholder: 'FILE' }>>
 
 /** The option through which each argument can be read from a file. */
 const fileOptions = { KEY: 'key-file', VALUE: 'value-file', ROW: 'value-file' } as const
@@ -22,11 +29,11 @@ const fileOptions = { KEY: 'key-file', VALUE: 'value-file', ROW: 'value-file' } 
  * @throws SandboxError INVALID_ARGUMENT
  */
 export async function readByteArguments(
-  options: ParsedOptions,
+  options: KeyOptions,
   context: CommandContext,
   ...names: ReadonlyArray<keyof typeof fileOptions>
 ): Promise<readonly Uint8Array[]> {
-  const fileByName = new Map(names.map((name) => [name, options.text(fileOptions[name])]))
+  const fileByName = new Map(names.map((name) => [name, options[fileOptions[name]]]))
   const nameWithFile = names.find((name) => fileByName.get(name) !== undefined)
   if (nameWithFile !== undefined && options.positionals.length === names.length) {
     throw usageError(`${nameWithFile} was given twice, as a word and as a file.`)
@@ -60,11 +67,11 @@ export async function readByteArguments(
 export function parseBytesArgument(
   argumentName: string,
   argument: string,
-  options: ParsedOptions,
+  options: Options<typeof jsonOption, typeof hexOption>,
   output: Output,
 ): Uint8Array {
-  if (!options.flag('hex')) {
-    if (/^[0\\]x(?:[0-9a-f]{2})+$/i.test(argument) && !options.flag('json')) {
+  if (!options.hex) {
+    if (/^[0\\]x(?:[0-9a-f]{2})+$/i.test(argument) && !options.json) {
       output.note(`${argumentName} "${argument}" is read as text. Add --hex if it is hex.`)
     }
     return encodeExactly(argument)
@@ -77,14 +84,13 @@ export function parseBytesArgument(
 }
 
 /** The options that name the table of a command's keys. */
-export const keyOptions: readonly Option[] = [
-  {
-    name: 'table',
+export const keyOptions = {
+  table: {
     placeholder: 'NAME',
     help: 'the table of the keys, as NAME or SCHEMA.NAME; without it they are whole keys of the store, namespace byte included',
   },
-  schemaOption,
-]
+  ...schemaOption,
+} as const satisfies OptionTable
 
 /** Converts between the user's keys and the store's. */
 export interface UserKeyCodec {
@@ -96,9 +102,9 @@ export interface UserKeyCodec {
 }
 
 /** Calls {@link findVectorTable} with the name in `--table`, if there is one. */
-export async function findSelectedVectorTable(cluster: OperatedCluster, options: ParsedOptions) {
-  const name = options.text('table')
-  return name === undefined ? undefined : findVectorTable(cluster, name, options.text('schema'))
+export async function findSelectedVectorTable(cluster: OperatedCluster, options: ReachOptions) {
+  const name = options.table
+  return name === undefined ? undefined : findVectorTable(cluster, name, options.schema)
 }
 
 /**
@@ -108,12 +114,12 @@ export async function findSelectedVectorTable(cluster: OperatedCluster, options:
  */
 export async function resolveKeyCodec(
   reader: OperatedCluster,
-  options: ParsedOptions,
+  options: ReachOptions,
   lookUpTable = findWritableTable,
 ): Promise<UserKeyCodec> {
-  const name = options.text('table')
-  if (name === undefined && options.text('schema') !== undefined) throw usageError(`--${'schema'} needs --${'table'}.`)
-  const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'))
+  const name = options.table
+  if (name === undefined && options.schema !== undefined) throw usageError(`--schema needs --table.`)
+  const table = name === undefined ? undefined : await lookUpTable(reader, name, options.schema)
   return keyCodecOf(reader.client, table)
 }
 
@@ -129,8 +135,8 @@ export function keyCodecOf(client: ClusterClient, table: CatalogueTable | undefi
 }
 
 /** Suggests `--table` if it was omitted and no region contains the key. */
-export function explainMissingRegion(thrown: unknown, options: ParsedOptions): unknown {
-  if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined) return thrown
+export function explainMissingRegion(thrown: unknown, options: ReachOptions): unknown {
+  if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.table !== undefined) return thrown
   const { code, details } = thrown
   const key = text.key(Buffer.from(String(details['key']), 'hex'))
   return new SandboxError(

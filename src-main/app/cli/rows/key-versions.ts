@@ -14,10 +14,9 @@ import { rowTextOf } from '#tools/inspection/keys/row-text'
 import { readRow } from '#tools/operations/rows'
 import { bytesJson } from '#tools/row-files/common/cell-json'
 import { exitStatus, printResult, type CommandContext } from '../command'
-import type { ParsedOptions } from '../options'
 import { textTable } from '../output/format'
 import { decodeNamedCells, rowJson } from '../tables/table-rows'
-import type { UserKeyCodec } from './byte-arguments'
+import type { KeyOptions, UserKeyCodec } from './byte-arguments'
 
 /**
  * Prints the lock and the versions of a key for `get --versions`.
@@ -28,7 +27,7 @@ export async function printVersions(
   reader: ClusterReader,
   { table }: UserKeyCodec,
   keys: readonly Uint8Array[],
-  options: ParsedOptions,
+  options: KeyOptions,
   context: CommandContext,
 ): Promise<number | undefined> {
   const views = new Map<Uint8Array, KeyVersionsView>()
@@ -53,7 +52,7 @@ export async function printVersions(
   const valueText = (stored: Uint8Array | undefined) =>
     stored === undefined
       ? ''
-      : options.flag('hex')
+      : options.hex
         ? bytesToHex(stored)
         : rowTextOf({ key: storeKey, value: stored }, names, false).value
   const json = {
@@ -86,8 +85,7 @@ export async function printVersions(
       valueText(stored),
     ],
   )
-  if (value === undefined && !options.flag('json'))
-    context.output.note(`Nothing is stored for the key ${view.key.text}.`)
+  if (value === undefined && !options.json) context.output.note(`Nothing is stored for the key ${view.key.text}.`)
   else await printResult(context, options, json, (width) => tableOfFilledColumns([...lockRows, ...rows], width))
   if (versions.length !== MAX_RAW_VERSIONS || isTransactionalKey(storeKey))
     return value === undefined ? exitStatus.notFound : exitStatus.ok

@@ -1,3 +1,4 @@
+import { MAX_INTEGER } from '#app/options/option-table'
 import { groupBy } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
@@ -17,7 +18,7 @@ import { regionNotFound } from '#tools/operations/change-region'
 import { endTransaction, planEndTransaction } from '#tools/operations/end-transaction'
 import { findTableToChange, findTable } from '#tools/operations/find-table'
 import { bytesJson } from '#tools/row-files/common/cell-json'
-import { exitStatus, printResult, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, writingOptions } from '../options'
 import { textTable } from '../output/format'
@@ -29,24 +30,24 @@ const DEFAULT_LIMIT = 1_000
 
 const canHaveLocks = ({ partitions }: CatalogueTable) => partitions.some(({ range }) => isTransactionalKey(range.start))
 
-const listCommand: Command = {
+const listCommand = defineCommand({
   details: `Changes nothing, not even expired locks. The state of a transaction is "running", "expired" if its client has probably
 ended, or "ended" if it was committed or rolled back; the next transaction that meets its locks removes them. It is "unknown" if a
 node does not answer.
 
 Then lists the transactions that wait for these, if the stores are those of this program: DingoDB's do not know them. In a
 deadlock, transactions wait for each other until one of their clients reaches its time limit and rolls back.`,
-  options: [
-    { name: 'table', placeholder: 'NAME', help: 'only this table and its indexes; also SCHEMA.NAME' },
-    { name: 'region', placeholder: 'ID', help: 'only this region' },
-    { name: 'limit', placeholder: 'N', help: `list at most N locks (default: ${DEFAULT_LIMIT})` },
+  options: {
+    table: { placeholder: 'NAME', help: 'only this table and its indexes; also SCHEMA.NAME' },
+    region: { placeholder: 'ID', range: [1, MAX_INTEGER], help: 'only this region' },
+    limit: { placeholder: 'N', range: [1, 100_000], help: `list at most N locks (default: ${DEFAULT_LIMIT})` },
     ...clusterOptions,
-  ],
+  },
   async run(options, context) {
     options.expectPositionals()
-    const name = options.text('table')
-    const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
-    const limit = options.wholeNumber('limit', 1, 100_000) ?? DEFAULT_LIMIT
+    const name = options.table
+    const regionId = options.region
+    const limit = options.limit ?? DEFAULT_LIMIT
     return withClient(context, options, 'reads', async (client, { reader }) => {
       const table = name === undefined ? undefined : await findTable(reader, name, undefined)
       // Read the tables before the region map: an older map would lack the regions of a new table.
@@ -79,20 +80,20 @@ deadlock, transactions wait for each other until one of their clients reaches it
       const status = await printResult(context, options, json, (width) =>
         formatLocks(holders, context.env.clock.wallTimeMs(), !hasFailed && !hasMore, width),
       )
-      if (options.flag('json')) return hasFailed ? exitStatus.failed : status
+      if (options.json) return hasFailed ? exitStatus.failed : status
       if (lacksRegions) context.output.note('Some keys of a table have no region, so they were not read. Run "doctor".')
       if (hasMore) context.output.note('There may be more locks. Choose a table or region, or raise --limit.')
       for (const line of failureLines(failures, regions, reader.nodeNames)) context.output.note(line)
       return hasFailed ? exitStatus.failed : status
     })
   },
-}
+})
 
-const resolveCommand: Command = {
+const resolveCommand = defineCommand({
   details: `For locks that stay although their client is gone. A transaction that has committed at its primary key stays committed. Any
 other is rolled back, even if it still looks alive. The command first says what will happen, and asks.
 KEY is as for "get", or in hex as "doctor" and "lock list --json" print it.`,
-  options: [...keyOptions, hexOption, { name: 'yes', help: 'do not ask' }, ...writingOptions],
+  options: { ...keyOptions, ...hexOption, yes: { help: 'do not ask' }, ...writingOptions },
   async run(options, context) {
     const keysOf = await readKeyArguments(options, context)
     return withClient(context, options, 'writes', async (_client, { reader }) => {
@@ -104,7 +105,7 @@ KEY is as for "get", or in hex as "doctor" and "lock list --json" print it.`,
       const { startTs, effect, rowCount, hasMore } = plan
       const rows = `${hasMore ? 'at least ' : ''}${pluralize(rowCount, 'row')}`
       context.output.note(interpolate(lockMessages.en[effect], { transaction: String(startTs), rows }))
-      if (!options.flag('yes') && !(await askForConfirmation(context))) {
+      if (!options.yes && !(await askForConfirmation(context))) {
         context.output.note('Nothing was changed. Add --yes to skip the question.')
         return exitStatus.failed
       }
@@ -117,7 +118,7 @@ KEY is as for "get", or in hex as "doctor" and "lock list --json" print it.`,
       )
     })
   },
-}
+})
 
 /**
  * Plans the end of the transaction that holds the first lock among `keys`. A row can have several keys, such as one for

@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import type { Options } from '#app/options/parse-options'
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
@@ -7,19 +9,22 @@ import { foldersOf } from '#tools/inspection/cluster-source'
 import { checkListedRows, checkRead, type ReadCheck } from '#tools/inspection/comparison/check-read'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { exitStatus, jsonLine, type Output } from '../command'
-import type { Option, ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 
 /** The option that turns off {@link checkRead}. */
-export const noCompareOption: Option = {
-  name: 'no-compare',
-  help: "do not compare the counts of DingoDB's replicas, which reads all of them; rows can then be missing without an error",
-}
+export const noCompareOption = {
+  'no-compare': {
+    help: "do not compare the counts of DingoDB's replicas, which reads all of them; rows can then be missing without an error",
+  },
+} as const satisfies OptionTable
+
+type ReadCheckOptions = ReachOptions & Options<typeof noCompareOption>
 
 /** The clients whose command says itself what its read lacks. */
 export const checkedClients = new WeakSet<ClusterClient>()
 
-const checkOptionsOf = (options: ParsedOptions, signal: AbortSignal) => ({
-  skipsComparison: options.flag('no-compare'),
+const checkOptionsOf = (options: ReadCheckOptions, signal: AbortSignal) => ({
+  skipsComparison: options['no-compare'],
   signal,
 })
 
@@ -28,7 +33,7 @@ export async function checkCommandRead(
   cluster: OperatedCluster,
   snapshot: ClusterSnapshot,
   ranges: readonly KeyRange[],
-  options: ParsedOptions,
+  options: ReadCheckOptions,
   signal: AbortSignal,
   required = ranges,
 ): Promise<ReadCheck | undefined> {
@@ -42,7 +47,7 @@ export async function checkCommandRead(
 export const checkCommandList = (
   cluster: OperatedCluster,
   snapshot: ClusterSnapshot,
-  options: ParsedOptions,
+  options: ReadCheckOptions,
   signal: AbortSignal,
 ): Promise<ReadCheck | undefined> => checkListedRows(cluster.client, snapshot, checkOptionsOf(options, signal))
 
@@ -59,10 +64,10 @@ export function reportReadCheck(check: ReadCheck | undefined, output: Output): n
 export async function printCount(
   count: number,
   check: ReadCheck | undefined,
-  options: ParsedOptions,
+  options: ReadCheckOptions,
   output: Output,
 ): Promise<number> {
-  await output.write(options.flag('json') ? jsonLine({ count, ...readCheckJson(check) }) : `${count}\n`)
+  await output.write(options.json ? jsonLine({ count, ...readCheckJson(check) }) : `${count}\n`)
   return reportReadCheck(check, output)
 }
 

@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { noBytes } from '#base/bytes/bytes'
 import { decodeInput } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
@@ -9,12 +10,11 @@ import { expectPairFits } from '#tools/operations/rows'
 import { rowJsonAdvice } from '#tools/row-files/common/cell-json'
 import type { RowPair } from '#tools/row-files/row-files'
 import type { CommandContext, Output } from '../command'
-import { usageError, type ParsedOptions } from '../options'
-import { parseBytesArgument, readByteArguments, type UserKeyCodec } from './byte-arguments'
+import { parseBytesArgument, readByteArguments, type KeyOptions, type UserKeyCodec } from './byte-arguments'
 
 /** Whether the key is given as raw bytes, even if the table has columns. */
-export const hasRawKey = (options: ParsedOptions): boolean =>
-  options.flag('hex') || options.text('key-file') !== undefined || options.positionals.includes('-')
+export const hasRawKey = (options: KeyOptions): boolean =>
+  options.hex || options['key-file'] !== undefined || options.positionals.includes('-')
 
 /**
  * Reads the argument KEY, or the values of the key columns.
@@ -22,10 +22,10 @@ export const hasRawKey = (options: ParsedOptions): boolean =>
  * @throws SandboxError INVALID_ARGUMENT, as does the returned function
  */
 export async function readKeyArguments(
-  options: ParsedOptions,
+  options: KeyOptions,
   context: CommandContext,
 ): Promise<(codec: UserKeyCodec) => readonly Uint8Array[]> {
-  if (options.text('table') === undefined || hasRawKey(options)) {
+  if (options.table === undefined || hasRawKey(options)) {
     const keys = await readByteArguments(options, context, 'KEY')
     return () => keys
   }
@@ -40,18 +40,18 @@ export async function readKeyArguments(
 export function keysOfArgument(
   table: UserKeyCodec['table'],
   argument: string,
-  options: ParsedOptions,
+  options: KeyOptions,
   output: Output,
 ): readonly Uint8Array[] {
   const bytes = parseBytesArgument('KEY', argument, options, output)
-  return table === undefined || options.flag('hex') ? [bytes] : typedKeys(table, argument)
+  return table === undefined || options.hex ? [bytes] : typedKeys(table, argument)
 }
 
 /** Reads the argument ROW, or returns undefined if the arguments are KEY and VALUE. */
-export async function readRowArgument(options: ParsedOptions, context: CommandContext): Promise<string | undefined> {
-  const argumentCount = options.positionals.length + (options.text('value-file') === undefined ? 0 : 1)
-  const mayBeRow = options.text('table') !== undefined && options.text('key-file') === undefined && argumentCount === 1
-  if (!mayBeRow || options.flag('hex')) return undefined
+export async function readRowArgument(options: KeyOptions, context: CommandContext): Promise<string | undefined> {
+  const argumentCount = options.positionals.length + (options['value-file'] === undefined ? 0 : 1)
+  const mayBeRow = options.table !== undefined && options['key-file'] === undefined && argumentCount === 1
+  if (!mayBeRow || options.hex) return undefined
   const [row = noBytes] = await readByteArguments(options, context, 'ROW')
   return expectWellFormed(decodeInput(row))
 }
@@ -64,7 +64,7 @@ export async function readRowArgument(options: ParsedOptions, context: CommandCo
  * @throws SandboxError INVALID_ARGUMENT, as does the returned function
  */
 export async function readPairArguments(
-  options: ParsedOptions,
+  options: KeyOptions,
   context: CommandContext,
   rowArgument?: string,
 ): Promise<(codec: UserKeyCodec) => RowPair> {
@@ -76,7 +76,7 @@ export async function readPairArguments(
     const { LossyValueReporter } = await import('#tools/row-files/common/lossy-value-reporter')
     const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
     return ({ table }) => {
-      if (table?.rows === undefined) throw usageError(`${'VALUE'} is missing.`)
+      if (table?.rows === undefined) throw usageError(`VALUE is missing.`)
       const cells = cellsOfJson(table.rows, fullName(table), row)
       const pair = pairOfRow(table, cells)
       lossReporter.checkRow(table.rows, cells)

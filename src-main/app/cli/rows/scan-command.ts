@@ -1,3 +1,5 @@
+import { MAX_INTEGER, type OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { noBytes, endOfPrefix } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
@@ -14,9 +16,9 @@ import { rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
 import { bytesJson } from '#tools/row-files/common/cell-json'
 import { expiryJson } from '#tools/row-files/common/extra-columns'
-import { jsonLine, OUTPUT_BUFFER_CHARACTERS, type Command, type Output } from '../command'
+import { defineCommand, jsonLine, OUTPUT_BUFFER_CHARACTERS, type Output } from '../command'
 import { withTable } from '../connection'
-import { clusterOptions, usageError, type ParsedOptions } from '../options'
+import { clusterOptions } from '../options'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
   noteUnknownColumns,
@@ -42,8 +44,25 @@ import { listVectors } from './vector-rows'
 /** A key that sorts after every stored key, because stores accept none of this length. */
 const endOfKeys = new Uint8Array(64 * 1024).fill(0xff)
 
+const scanOptions = {
+  ...keyOptions,
+  prefix: { placeholder: 'KEY', help: 'all keys that begin with this; replaces START and END' },
+  region: {
+    placeholder: 'ID',
+    range: [1, MAX_INTEGER],
+    help: 'all keys of this region; replaces --table, START and END',
+  },
+  ...hexOption,
+  limit: { placeholder: 'N', range: [0, MAX_INTEGER], help: 'print at most this many pairs' },
+  keys: { help: 'print keys without values' },
+  count: { help: 'print only the number of pairs' },
+  ...noCompareOption,
+  ...scalarsOption,
+  ...clusterOptions,
+} as const satisfies OptionTable
+
 /** The `scan` command, which prints or counts the rows in a key range. */
-export const scanCommand: Command = {
+export const scanCommand = defineCommand({
   details: `With --table, START and END default to the start and end of the table. Pairs are printed in key order; in a table that is
 partitioned by hash, one partition after the other. With --json, each pair is one line. Without --json and --hex, keys and
 values above 120 bytes are shortened, and a backslash begins an escape:
@@ -54,30 +73,19 @@ In a vector table, START and END are ids.
 The rows are those of one moment. In DingoDB, that holds only for tables with transactions.
 In DingoDB, --count fails if the counts of a region's replicas differ, and has exit status 6 if they cannot be compared.
 A list of rows compares them for each whole region that has returned fewer rows than its store has reported.`,
-  options: [
-    ...keyOptions,
-    { name: 'prefix', placeholder: 'KEY', help: 'all keys that begin with this; replaces START and END' },
-    { name: 'region', placeholder: 'ID', help: 'all keys of this region; replaces --table, START and END' },
-    hexOption,
-    { name: 'limit', placeholder: 'N', help: 'print at most this many pairs' },
-    { name: 'keys', help: 'print keys without values' },
-    { name: 'count', help: 'print only the number of pairs' },
-    noCompareOption,
-    scalarsOption,
-    ...clusterOptions,
-  ],
+  options: scanOptions,
   endsWithOutput: () => true,
   async run(options, context) {
     const { output, signal } = context
     options.refuseTogether('count', ['keys'])
     options.refuseTogether('region', ['table', 'schema', 'prefix'])
-    const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
+    const regionId = options.region
     if (regionId !== undefined) options.expectPositionals()
     options.refuseTogether('scalars', ['keys', 'count'])
-    const limit = options.wholeNumber('limit', 0, Number.MAX_SAFE_INTEGER) ?? Infinity
+    const limit = options.limit ?? Infinity
     return withTable(context, options, 'reads', async (client, { cluster }) => {
-      const scalarUse = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
-      const vectorTable = await findVectorTableToRead(cluster, options.text('table'), scalarUse, options, context)
+      const scalarUse = options.keys || options.count ? 'unused' : 'printed'
+      const vectorTable = await findVectorTableToRead(cluster, options.table, scalarUse, options, context)
       if (vectorTable !== undefined) return listVectors(limit, cluster, vectorTable, options, context)
       const catalogue = await cluster.catalogue()
       const region = regionId === undefined ? undefined : (await client.regions.get(regionId, { signal })).entry
@@ -85,15 +93,15 @@ A list of rows compares them for each whole region that has returned fewer rows 
         ? keyCodecOf(client, catalogue.tableOfPartition(region.partitionId))
         : await resolveKeyCodec(cluster, options, findTable)
       // With --hex, rows are printed as raw pairs.
-      const table = options.flag('hex') ? undefined : codec.table
+      const table = options.hex ? undefined : codec.table
       noteUnknownColumns(table, output)
-      const keysOnly = options.flag('keys') || options.flag('count')
+      const keysOnly = options.keys || options.count
       let count = 0
       let lines = ''
-      let hasHeadings = options.flag('json')
+      let hasHeadings = options.json
       const printPair = async ({ key, value: storedValue, expiresAtMs }: ExpiringPair): Promise<void> => {
         count++
-        if (options.flag('count')) {
+        if (options.count) {
           if (count % 1_000 === 0) output.progress(pluralize(count, 'pair'))
           return
         }
@@ -135,7 +143,7 @@ A list of rows compares them for each whole region that has returned fewer rows 
         // Missing rows cannot change a count that has reached its limit.
         if (failures.length === 0) {
           await flush()
-          check = await (options.flag('count') && count < limit
+          check = await (options.count && count < limit
             ? checkCommandRead(cluster, snapshot, ranges, options, signal, required)
             : checkCommandList(cluster, snapshot, options, signal))
         }
@@ -149,14 +157,12 @@ A list of rows compares them for each whole region that has returned fewer rows 
         // Print the rows that were read before an error, too.
         await flush()
       }
-      const status = options.flag('count')
-        ? await printCount(count, check, options, output)
-        : reportReadCheck(check, output)
+      const status = options.count ? await printCount(count, check, options, output) : reportReadCheck(check, output)
       if (failures.length > 0) throw incompleteResultError(failures)
       return status
     })
   },
-}
+})
 
 /**
  * Returns the ranges of all normal regions in the region map. A new leader of DingoDB's coordinators has its whole map
@@ -167,15 +173,19 @@ async function mappedRanges({ regions }: ClusterClient, signal: AbortSignal): Pr
 }
 
 /** Returns the ranges to scan, one for each partition of a table. */
-function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, output: Output): readonly KeyRange[] {
+function scanRanges(
+  options: Options<typeof scanOptions>,
+  { keys, table }: UserKeyCodec,
+  output: Output,
+): readonly KeyRange[] {
   const [startArgument, endArgument, surplus] = options.positionals
   if (surplus !== undefined) throw usageError(`"${surplus}" is one argument too many: the command takes START and END.`)
-  const prefixArgument = options.text('prefix')
+  const prefixArgument = options.prefix
   if (prefixArgument !== undefined && startArgument !== undefined)
     throw usageError('--prefix cannot be combined with START and END.')
-  if (table?.source === 'regions' && !options.flag('hex') && (startArgument ?? prefixArgument) !== undefined)
+  if (table?.source === 'regions' && !options.hex && (startArgument ?? prefixArgument) !== undefined)
     throw usageError(`The key type of ${table.name} is unknown.`, 'Give the range as bytes with --hex, or omit it.')
-  const rowFormat = options.flag('hex') ? undefined : table?.rows
+  const rowFormat = options.hex ? undefined : table?.rows
   if (prefixArgument !== undefined) {
     const [firstColumn = 0, secondColumn] = rowFormat?.keyColumns ?? []
     if (
@@ -218,15 +228,20 @@ function rangesBetween(
 
 const missingRangeError = () => usageError('The range is missing.', 'Give START and END, --prefix or --table.')
 
-function pairLine(key: Uint8Array, value: Uint8Array | undefined, expiry: object, options: ParsedOptions): string {
-  if (options.flag('json')) {
+function pairLine(
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+  expiry: object,
+  options: Options<typeof scanOptions>,
+): string {
+  if (options.json) {
     return jsonLine({ key: bytesJson(key), ...(value === undefined ? {} : { value: bytesJson(value) }), ...expiry })
   }
-  const formatBytes = options.flag('hex') ? bytesToHex : (bytes: Uint8Array) => previewBytes(bytes)
+  const formatBytes = options.hex ? bytesToHex : (bytes: Uint8Array) => previewBytes(bytes)
   return value === undefined ? `${formatBytes(key)}\n` : `${formatBytes(key)}\t${formatBytes(value)}\n`
 }
 
-const rowLine = (row: NamedCells, expiry: object, options: ParsedOptions): string =>
-  options.flag('json')
+const rowLine = (row: NamedCells, expiry: object, options: Options<typeof scanOptions>): string =>
+  options.json
     ? jsonLine({ row: { ...rowJson(row), ...expiry } })
     : `${row.map(([, cell]) => shortCell(cell)).join('\t')}\n`

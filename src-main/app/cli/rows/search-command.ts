@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { jsonText } from '#base/strings/exact-json'
 import { shortFloat } from '#base/strings/short-float'
@@ -14,50 +15,49 @@ import { findTable, shortName } from '#tools/operations/find-table'
 import { parseScalarText, inferScalarType } from '#tools/row-files/common/parse-scalars'
 import { parseVectorId, parseVectorValues } from '#tools/row-files/common/parse-vectors'
 import { scalarCellsJson } from '#tools/row-files/common/vector-json'
-import { exitStatus, type Command } from '../command'
+import { defineCommand, exitStatus } from '../command'
 import { withClient } from '../connection'
-import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
+import { clusterOptions, schemaOption } from '../options'
 import { textTable } from '../output/format'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 
 /** The `search` command, which finds the nearest neighbours of a vector. */
-export const searchCommand: Command = {
+export const searchCommand = defineCommand({
   details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
 1 minus the dot product. This program's stores compare all vectors. An index of DingoDB may miss some, unless you set --exact.`,
-  options: [
-    { name: 'like', placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
-    { name: 'vector', placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
-    { name: 'limit', placeholder: 'N', help: 'how many vectors to find (default: 10)' },
-    {
-      name: 'where',
+  options: {
+    like: { placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
+    vector: { placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
+    limit: { placeholder: 'N', range: [1, MAX_NEAREST - 1], help: 'how many vectors to find (default: 10)' },
+    where: {
       placeholder: 'NAME=VALUE',
       repeatable: true,
       help: 'only vectors with this scalar value; put a string that looks like a number in double quotes',
     },
-    { name: 'exact', help: 'make DingoDB compare all vectors instead of using its index' },
-    schemaOption,
-    scalarsOption,
+    exact: { help: 'make DingoDB compare all vectors instead of using its index' },
+    ...schemaOption,
+    ...scalarsOption,
     ...clusterOptions,
-  ],
+  },
   async run(options, context) {
     const { signal, output } = context
     const [tableName = ''] = options.expectPositionals('TABLE')
-    const likeOption = options.text('like')
-    const list = options.text('vector')
+    const likeOption = options.like
+    const list = options.vector
     if ((likeOption === undefined) === (list === undefined)) throw usageError('Give either --like ID or --vector LIST.')
     const likeId = likeOption === undefined ? undefined : parseVectorId(likeOption)
     const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput('vector')) : (list ?? '')
-    const limit = options.wholeNumber('limit', 1, MAX_NEAREST - 1) ?? 10
+    const limit = options.limit ?? 10
     return withClient(context, options, 'reads', async (client, { reader }) => {
       const table = await findVectorTableToRead(
         reader,
         tableName,
-        options.flag('where') ? 'needed' : 'printed',
+        options.has('where') ? 'needed' : 'printed',
         options,
         context,
       )
       if (table === undefined) {
-        const other = await findTable(reader, tableName, options.text('schema'))
+        const other = await findTable(reader, tableName, options.schema)
         throw usageError(
           `${shortName(other)} is not a vector table.`,
           'Create one with "table create NAME --vector N".',
@@ -71,29 +71,29 @@ export const searchCommand: Command = {
         withoutValues: true,
         count: limit,
         except: likeId,
-        isExact: options.flag('exact'),
-        where: readFilter(table, options),
+        isExact: options.exact,
+        where: readFilter(table, options.where),
       })
-      const usesIndex = !options.flag('exact') && !isSandboxVersion(await client.inspection.versionTag({ signal }))
+      const usesIndex = !options.exact && !isSandboxVersion(await client.inspection.versionTag({ signal }))
       if (neighbours.length === 0 && usesIndex) await expectFilledIndexes(reader, table)
       const isApproximate = usesIndex && !isExactIndex(table.index)
       const rows = neighbours.map(
         ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
       )
-      if (options.flag('json')) {
+      if (options.json) {
         const results = neighbours.map(
           ({ id, distance, scalars }) =>
             `{"id":"${id}","distance":${jsonText(shortFloat(distance))},"scalars":${scalarCellsJson(scalars)}}`,
         )
         await output.write(`{"results":[${results.join()}],"approximate":${isApproximate}}\n`)
-      } else if (rows.length === 0) output.note(describeEmptyResult(readFilter(table, options)))
+      } else if (rows.length === 0) output.note(describeEmptyResult(readFilter(table, options.where)))
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows, context.terminalColumns())}\n`)
-      if (isApproximate && !options.flag('json'))
+      if (isApproximate && !options.json)
         output.note('The answer is approximate: the index may miss some of the nearest vectors.')
       return exitStatus.ok
     })
   },
-}
+})
 
 async function getVectorOrThrow(
   client: ClusterClient,
@@ -127,8 +127,8 @@ async function expectFilledIndexes(reader: ClusterReader, table: VectorTable): P
   )
 }
 
-function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells {
-  const cells = options.texts('where').map((given) => {
+function readFilter({ index }: VectorTable, conditions: readonly string[]): ScalarCells {
+  const cells = conditions.map((given) => {
     const [, key, valueText = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? []
     if (key === undefined) throw usageError(`--where "${given}" has no value.`, 'Give NAME=VALUE, such as colour=red.')
     return [

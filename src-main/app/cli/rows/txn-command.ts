@@ -1,3 +1,4 @@
+import { usageError } from '#app/options/parse-options'
 import { Budget } from '#base/budget'
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
@@ -13,15 +14,16 @@ import { expectTransactional, findKeyInTransaction } from '#tools/operations/row
 import { bytesJson } from '#tools/row-files/common/cell-json'
 import { truncateForQuote } from '#tools/row-files/common/truncate-for-quote'
 import { parseStatement, type Statement } from '#tools/simulation/common/statements'
-import { formatError, exitStatus, jsonLine, markPartlyDone, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, formatError, jsonLine, markPartlyDone, type CommandContext } from '../command'
 import { withTable } from '../connection'
-import { usageError, writingOptions, type ParsedOptions } from '../options'
+import { writingOptions } from '../options'
 import {
-  parseBytesArgument,
   hexOption,
   keyOptions,
-  resolveKeyCodec,
+  parseBytesArgument,
   previewBytes,
+  resolveKeyCodec,
+  type KeyOptions,
   type UserKeyCodec,
 } from './byte-arguments'
 import { keysOfArgument } from './row-arguments'
@@ -66,9 +68,9 @@ The table must be for transactions:
   ${program} table create accounts --namespace x`
 
 /** The `txn` command, which runs a script of statements in one or more transactions. */
-export const txnCommand: Command = {
+export const txnCommand = defineCommand({
   details: help,
-  options: [...keyOptions, hexOption, ...writingOptions],
+  options: { ...keyOptions, ...hexOption, ...writingOptions },
   acceptsDash: true,
   async run(options, context) {
     const [file] =
@@ -94,9 +96,7 @@ export const txnCommand: Command = {
             const errorPrefix = [...(file === undefined ? [] : [`line ${lineNumber}`]), ...(name === '' ? [] : [name])]
             const { code, message, details } = SandboxError.from(thrown).serialize()
             const json = { line: lineNumber, transaction: name || undefined, error: { code, message, details } }
-            context.output.note(
-              options.flag('json') ? jsonText(json) : [...errorPrefix, formatError(thrown, false)].join(': '),
-            )
+            context.output.note(options.json ? jsonText(json) : [...errorPrefix, formatError(thrown, false)].join(': '))
             status = exitStatus.failed
           }
         }
@@ -110,7 +110,7 @@ export const txnCommand: Command = {
       return context.signal.aborted ? exitStatus.interrupted : exitStatus.failed
     })
   },
-}
+})
 
 /** Splits a line such as `a: put x 1` into the transaction's name, which may be empty, and the statement. */
 function splitTransactionName(line: string): readonly [name: string, text: string] {
@@ -130,7 +130,7 @@ function tokenizeStatement(line: string): readonly string[] {
 class TransactionSession {
   readonly #cluster: OperatedCluster
   readonly #codec: UserKeyCodec
-  readonly #options: ParsedOptions
+  readonly #options: KeyOptions
   readonly #context: CommandContext
   readonly #openTransactions = new Map<string, Transaction>()
   /** The names of transactions in which a line has failed. Committing their other lines could lose half of a transfer. */
@@ -139,7 +139,7 @@ class TransactionSession {
   /** The number of commits that have no outcome yet, or whose locks are not removed yet. */
   #commitsInFlight = 0
 
-  constructor(cluster: OperatedCluster, codec: UserKeyCodec, options: ParsedOptions, context: CommandContext) {
+  constructor(cluster: OperatedCluster, codec: UserKeyCodec, options: KeyOptions, context: CommandContext) {
     this.#cluster = cluster
     this.#codec = codec
     this.#options = options
@@ -174,7 +174,7 @@ class TransactionSession {
     const lockNote = rollbackResults.includes(false) ? ` ${their} rows stay locked for some seconds.` : ''
     const message = `The lines ended before "commit". Nothing of ${these} was written.${lockNote}`
     this.#context.output.note(
-      this.#options.flag('json') ? formatError(new SandboxError('INVALID_ARGUMENT', message), true) : message,
+      this.#options.json ? formatError(new SandboxError('INVALID_ARGUMENT', message), true) : message,
     )
     return openCount
   }
@@ -239,8 +239,7 @@ class TransactionSession {
     } finally {
       const lockCleanup = transaction.finished.then((isUnlocked) => {
         this.#commitsInFlight -= 1
-        if (isCommitted && !isUnlocked)
-          this.#context.output.note(formatError(stillLockedError(), this.#options.flag('json')))
+        if (isCommitted && !isUnlocked) this.#context.output.note(formatError(stillLockedError(), this.#options.json))
       })
       this.#lockCleanups.push(lockCleanup)
     }
@@ -263,7 +262,7 @@ class TransactionSession {
 
   async #keyOf(transaction: Transaction, word: string, form: TransactionStatement['form']): Promise<Uint8Array> {
     const { table } = this.#codec
-    if (form.includes('VALUE') && table?.rows !== undefined && !this.#options.flag('hex'))
+    if (form.includes('VALUE') && table?.rows !== undefined && !this.#options.hex)
       throw usageError(
         text('operations.needsRow', { table: table.name }),
         `Write the row with "${this.#context.program} put", or give its bytes with --hex.`,
@@ -278,9 +277,9 @@ class TransactionSession {
   }
 }
 
-function resultLine(name: string, result: StatementResult, options: ParsedOptions): string {
-  if (options.flag('json')) return jsonLine({ transaction: name || undefined, ...resultJson(result) })
-  const text = resultText(result, options.flag('hex') ? bytesToHex : previewBytes)
+function resultLine(name: string, result: StatementResult, options: KeyOptions): string {
+  if (options.json) return jsonLine({ transaction: name || undefined, ...resultJson(result) })
+  const text = resultText(result, options.hex ? bytesToHex : previewBytes)
   return name === '' ? `${text}\n` : `${name}: ${text}\n`
 }
 

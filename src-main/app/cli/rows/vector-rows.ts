@@ -1,3 +1,4 @@
+import { usageError, type NameIn, type Options, type ParsedOptions } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
@@ -14,13 +15,13 @@ import { LossyValueReporter } from '#tools/row-files/common/lossy-value-reporter
 import { parseVectorId } from '#tools/row-files/common/parse-vectors'
 import { parseVectorRow, scalarCellsJson, vectorRowJson, vectorValuesJson } from '#tools/row-files/common/vector-json'
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
-import { usageError, type ParsedOptions } from '../options'
+import type { KeyOptions } from './byte-arguments'
 import { checkCommandList, checkCommandRead, printCount, reportReadCheck } from './read-check'
 
-type VectorCommandArguments = readonly [
+type VectorCommandArguments<Own = unknown> = readonly [
   cluster: OperatedCluster,
   table: VectorTable,
-  options: ParsedOptions,
+  options: KeyOptions & Options<Own>,
   world: CommandContext,
 ]
 
@@ -30,8 +31,11 @@ const MAX_SHOWN_DIMENSIONS = 8
  * Rejects the named options, which do not work with a vector table.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function refuseForVectors(options: ParsedOptions, ...names: readonly string[]): void {
-  const refusedName = names.find((name) => options.flag(name))
+export function refuseForVectors<Parsed extends ParsedOptions>(
+  options: Parsed,
+  ...names: ReadonlyArray<NameIn<Parsed>>
+): void {
+  const refusedName = names.find((name) => options.has(name))
   if (refusedName !== undefined) throw usageError(`--${refusedName} does not work with a vector table.`)
 }
 
@@ -39,7 +43,7 @@ export function refuseForVectors(options: ParsedOptions, ...names: readonly stri
  * Returns the command's only positional argument as the id of a vector.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function readVectorId(options: ParsedOptions): bigint {
+export function readVectorId(options: KeyOptions): bigint {
   refuseForVectors(options, 'hex', 'key-file')
   return parseVectorId(options.expectPositionals('ID')[0] ?? '')
 }
@@ -47,17 +51,17 @@ export function readVectorId(options: ParsedOptions): bigint {
 /** Writes a vector. `json` is the argument ROW, or undefined if the user gave other arguments, which is an error. */
 export async function writeVector(
   json: string | undefined,
-  ...[cluster, table, options, context]: VectorCommandArguments
+  ...[cluster, table, options, context]: VectorCommandArguments<{ ttl: { placeholder: 'MS'; range: object } }>
 ) {
   refuseForVectors(options, 'hex', 'key-file', 'ttl')
   if (json === undefined) {
-    const example = `Give one ROW, such as ${`'{"id": 7, "vector": [0.5, 1], "name": "Ada"}'`}.`
+    const example = `Give one ROW, such as '{"id": 7, "vector": [0.5, 1], "name": "Ada"}'.`
     throw usageError(`${shortName(table)} is a vector table, so it needs a row instead of KEY and VALUE.`, example)
   }
   const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
   const row = parseVectorRow(table.index, json, undefined, lossReporter)
   await putVector(cluster, table, row, { signal: context.signal })
-  if (options.flag('json')) await context.output.write(jsonLine({ id: row.id, written: true }))
+  if (options.json) await context.output.write(jsonLine({ id: row.id, written: true }))
   return exitStatus.ok
 }
 
@@ -68,13 +72,13 @@ export async function getVector(...[cluster, table, options, { output, signal }]
   const [row] = await cluster.client.vectors.get(table, [id], { signal })
   if (row !== undefined) {
     const json = vectorRowJson(row)
-    if (row.hasBadDimension === true && !options.flag('json')) output.note(english(invalidVectorsText([String(id)])))
+    if (row.hasBadDimension === true && !options.json) output.note(english(invalidVectorsText([String(id)])))
     await output.write(
-      options.flag('json') ? `{"id":"${id}","found":true,"row":${json}${badDimensionJson(row)}}\n` : `${json}\n`,
+      options.json ? `{"id":"${id}","found":true,"row":${json}${badDimensionJson(row)}}\n` : `${json}\n`,
     )
     return exitStatus.ok
   }
-  if (options.flag('json')) await output.write(jsonLine({ id, found: false }))
+  if (options.json) await output.write(jsonLine({ id, found: false }))
   else output.note(`There is no vector ${id}.`)
   return exitStatus.notFound
 }
@@ -83,15 +87,17 @@ export async function getVector(...[cluster, table, options, { output, signal }]
 export async function removeVector(...[cluster, table, options, { output, signal }]: VectorCommandArguments) {
   const id = readVectorId(options)
   const existed = await deleteVector(cluster, table, id, { signal })
-  if (options.flag('json')) await output.write(jsonLine({ id, existed }))
+  if (options.json) await output.write(jsonLine({ id, existed }))
   else if (!existed) output.note(`There was no vector ${id}.`)
   return exitStatus.ok
 }
 
+type ListOptions = Record<'count' | 'keys' | 'no-compare', unknown> & { prefix: { placeholder: 'KEY' } }
+
 /** Prints or counts the vectors whose ids are between the arguments START and END. */
 export async function listVectors(
   limit: number,
-  ...[cluster, table, options, { output, signal }]: VectorCommandArguments
+  ...[cluster, table, options, { output, signal }]: VectorCommandArguments<ListOptions>
 ) {
   refuseForVectors(options, 'hex', 'prefix')
   const client = cluster.client
@@ -101,15 +107,15 @@ export async function listVectors(
   )
   const ranges = vectorRangesOf(table, { start, end })
   const snapshot = client.open(ClusterSnapshot, 'list', { ranges, required: ranges })
-  if (options.flag('count')) {
+  if (options.count) {
     const count = Math.min(limit, await snapshot.countVectors(table, { start, end, signal, isRequested: true }))
     await snapshot.verify({ signal })
     const check = await checkCommandRead(cluster, snapshot, count < limit ? ranges : [], options, signal)
     return printCount(count, check, options, output)
   }
-  let outputBuffer = options.flag('json') ? '' : options.flag('keys') ? 'id\n' : 'id\tvector\tscalars\n'
+  let outputBuffer = options.json ? '' : options.keys ? 'id\n' : 'id\tvector\tscalars\n'
   try {
-    const scanOptions = { start, end, limit, signal, idsOnly: options.flag('keys') }
+    const scanOptions = { start, end, limit, signal, idsOnly: options.keys }
     for await (const row of snapshot.scanVectors(table, scanOptions)) {
       outputBuffer += vectorLine(row, options)
       if (outputBuffer.length < OUTPUT_BUFFER_CHARACTERS) continue
@@ -128,10 +134,10 @@ export async function listVectors(
 const badDimensionJson = ({ hasBadDimension }: VectorRow): string =>
   hasBadDimension === true ? ',"hasBadDimension":true' : ''
 
-function vectorLine(row: VectorRow, options: ParsedOptions): string {
+function vectorLine(row: VectorRow, options: Options<Record<'keys' | 'json', unknown>>): string {
   const { id, values, scalars } = row
-  if (options.flag('keys')) return options.flag('json') ? jsonLine({ row: { id } }) : `${id}\n`
-  if (options.flag('json')) return `{"row":${vectorRowJson(row)}${badDimensionJson(row)}}\n`
+  if (options.keys) return options.json ? jsonLine({ row: { id } }) : `${id}\n`
+  if (options.json) return `{"row":${vectorRowJson(row)}${badDimensionJson(row)}}\n`
   const ending = values.length > MAX_SHOWN_DIMENSIONS ? `,… (${pluralize(values.length, 'number')})]` : ']'
   const valuesText = vectorValuesJson(values.subarray(0, MAX_SHOWN_DIMENSIONS)).replace(']', ending)
   const invalidMark = row.hasBadDimension === true ? ` (${english(text('indexState.invalidMark'))})` : ''

@@ -1,4 +1,4 @@
-import { usageError } from '../options'
+import { usageError } from '#app/options/parse-options'
 
 type Args = readonly string[]
 

@@ -4,7 +4,7 @@ import { quoteForPosix } from '#base/strings/shell-words'
 import { printableLine } from '#base/strings/visible-text'
 import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
 import type { Command } from '../command'
-import type { ParsedOptions } from '../options'
+import type { AnyOptions } from '../run'
 
 export const MAX_HISTORY_LINES = 1_000
 
@@ -48,11 +48,11 @@ export const withoutComment = (line: string, words: readonly string[]): string =
  * Returns a command's line for the history without anything that may be secret, or undefined if all of it is harmless.
  * Call it only for a command that has succeeded: in any other, a value may be in the place of a name.
  */
-export function withoutSecrets(path: readonly string[], command: Command, options: ParsedOptions): string | undefined {
-  const usedOptions = command.options.filter(({ name }) => options.flag(name))
-  const values = [...options.positionals, ...usedOptions.flatMap(({ name }) => options.texts(name))]
+export function withoutSecrets(path: readonly string[], command: Command, options: AnyOptions): string | undefined {
+  const usedOptions = command.options.filter((option) => options.has(option))
+  const values = [...options.positionals, ...usedOptions.flatMap((option) => options.textsOf(option))]
   const areOptionsHarmless = usedOptions.every(({ placeholder = '' }) => isHarmless(placeholder))
-  if (!areOptionsHarmless || options.flag('help') || values.some((text) => text.startsWith(EXECUTABLE_PREFIX)))
+  if (!areOptionsHarmless || options.help || values.some((text) => text.startsWith(EXECUTABLE_PREFIX)))
     return path.join(' ')
   if (path.at(-1) !== 'put') return undefined
   // Without its options, the recalled line would write to another cluster, table or key.

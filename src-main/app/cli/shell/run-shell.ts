@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { exitStatus, type CommandContext, type Output } from '../command'
 import { DEFAULT_COORDINATORS } from '../connection'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 import { jsonOutput } from '../output/json-output'
 import type { ShellTerminal, ShellContext } from './shell-context'
 import { routeArguments } from './shell-defaults'
@@ -15,11 +15,11 @@ const DEMO_TABLE = 'demo'
  * prompts.
  */
 export async function runShell(
-  options: ParsedOptions,
+  options: ReachOptions,
   baseContext: ShellContext,
   terminal: ShellTerminal | undefined,
 ): Promise<number> {
-  const context = options.flag('json') ? { ...baseContext, output: jsonOutput(baseContext.output) } : baseContext
+  const context = options.json ? { ...baseContext, output: jsonOutput(baseContext.output) } : baseContext
   const session = new ShellSession(context, options, terminal)
   let status: number
   let clusterStatus: number
@@ -37,13 +37,11 @@ export async function runShell(
  * Connects to the cluster, or offers to start one. Returns false if the user chooses to leave.
  * @throws the errors of the connection, if the user has named a cluster
  */
-async function greet(session: ShellSession, terminal: ShellTerminal, options: ParsedOptions, context: CommandContext) {
+async function greet(session: ShellSession, terminal: ShellTerminal, options: ReachOptions, context: CommandContext) {
   const { output, environment, signal } = context
   try {
     const coordinators = await session.connect()
-    output.note(
-      `Connected to ${options.text('saved') ?? (options.texts('folder').join(', ') || coordinators.join(','))}.`,
-    )
+    output.note(`Connected to ${options.saved ?? (options.folder?.join(', ') || coordinators.join(','))}.`)
   } catch (thrown) {
     const isClusterSpecified = routeArguments(options).length > 0 || Boolean(environment['DINGO_SANDBOX_COORDINATORS'])
     if (isClusterSpecified || !SandboxError.is(thrown, 'COORDINATOR_NOT_REACHED')) throw thrown

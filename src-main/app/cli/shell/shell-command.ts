@@ -1,9 +1,9 @@
-import type { Command } from '../command'
+import { defineCommand } from '../command'
 import { clusterOptions } from '../options'
 import { shellHelp } from './shell-help'
 
 /** The `shell` command, which reads commands at a prompt and keeps its connection between them. */
-export const shellCommand: Command = {
+export const shellCommand = defineCommand({
   details: `The options apply to all commands in the shell. If no cluster is running, the
 shell offers to start one.
 
@@ -16,4 +16,4 @@ shell with its exit status; only a get that finds nothing lets it continue.`,
     options.expectPositionals()
     return context.runShell(options)
   },
-}
+})

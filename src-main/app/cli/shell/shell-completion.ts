@@ -2,7 +2,7 @@ import { tokenizeLine } from '#base/strings/split-command-line'
 import type { CommandContext } from '../command'
 import { completeWords, type NameLookup } from '../completion/complete-words'
 import { lookUpNames } from '../completion/look-up-names'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 import { translateLine, expandAlias, watchPrefix } from './aliases'
 import type { LineCompleter } from './shell-context'
 import { clusterSelectors, type ShellDefaults } from './shell-defaults'
@@ -62,8 +62,8 @@ async function fileNames(typedPrefix: string, context: CommandContext): Promise<
 }
 
 const createNameLookup =
-  (options: ParsedOptions, context: CommandContext): NameLookup =>
+  (options: ReachOptions, context: CommandContext): NameLookup =>
   async (query) => {
-    if (clusterSelectors.some((selector) => query.options.flag(selector))) return []
+    if (clusterSelectors.some((selector) => query.options.has(selector))) return []
     return lookUpNames(context, options, query)
   }

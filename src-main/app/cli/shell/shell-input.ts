@@ -1,9 +1,9 @@
+import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { quoteForPosix } from '#base/strings/shell-words'
 import { tokenizeLine } from '#base/strings/split-command-line'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import type { CommandContext } from '../command'
-import { usageError } from '../options'
 import { expandAlias } from './aliases'
 import type { ShellTerminal } from './shell-context'
 

@@ -1,4 +1,6 @@
 import { setMaxListeners } from 'node:events'
+import { listOptions } from '#app/options/option-table'
+import { parseOptions, usageError } from '#app/options/parse-options'
 import { untilAborted } from '#base/env/until-aborted'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { nearestName } from '#base/strings/nearest-name'
@@ -16,11 +18,11 @@ import {
   type Output,
 } from '../command'
 import { commandFirst } from '../command-first'
-import { commands } from '../command-list'
+import { commands, matchCommand } from '../command-list'
 import { withClient } from '../connection'
 import { commandOverview, helpOrVersion } from '../help'
 import { checkLineLength } from '../line-limit'
-import { clusterOptions, ParsedOptions, usageError } from '../options'
+import { clusterOptions, type ReachOptions } from '../options'
 import { isOutputClosed } from '../output/guarded-output'
 import { parseCommand, run } from '../run'
 import { translateLine, expandAlias } from './aliases'
@@ -51,7 +53,7 @@ export class ShellSession {
   readonly #terminal: ShellTerminal | undefined
   readonly #readLine: LineSource
   readonly #connection: PersistentConnection
-  #options: ParsedOptions
+  #options: ReachOptions
   #table: string | undefined
   #cluster: ShellCluster | undefined
   /** Closes the input pipe, which would otherwise keep the process alive. */
@@ -62,7 +64,7 @@ export class ShellSession {
   #lineNumber = 0
   #hasRunCommand = false
 
-  constructor(context: ShellContext, options: ParsedOptions, terminal: ShellTerminal | undefined) {
+  constructor(context: ShellContext, options: ReachOptions, terminal: ShellTerminal | undefined) {
     this.#context = context
     this.#options = options
     this.#terminal = terminal
@@ -116,7 +118,7 @@ export class ShellSession {
     const { signal, output } = this.#context
     const message = `The script stopped in line ${this.#lineNumber}. The commands before it have run.`
     if (this.#hasRunCommand)
-      output.note(this.#options.flag('json') ? JSON.stringify({ line: this.#lineNumber, message }) : message)
+      output.note(this.#options.json ? JSON.stringify({ line: this.#lineNumber, message }) : message)
     if (signal.aborted) return exitStatus.interrupted
     return this.#hasRunCommand ? partialFailureStatus(status) : status
   }
@@ -214,7 +216,7 @@ export class ShellSession {
   }
 
   #reportError(thrown: unknown): number {
-    this.#context.output.note(formatError(thrown, this.#options.flag('json'), this.#context.program))
+    this.#context.output.note(formatError(thrown, this.#options.has('json'), this.#context.program))
     return exitStatusOf(thrown)
   }
 
@@ -259,9 +261,9 @@ export class ShellSession {
         suggestion === undefined ? 'See help.' : [`Did you mean "${suggestion}"?`, 'See help.'],
       )
     }
-    const typed = await parseCommand(words)
-    const { path } = typed.listed
+    const path = matchCommand(words)?.path ?? [first]
     this.#redactLine = () => begin ?? path.join(' ')
+    const typed = await parseCommand(words)
     const status = await this.#runParsed(words, typed, context, paged, begin)
     const isMissingValue = status === exitStatus.notFound && first === 'get' && typed.options.positionals.length === 1
     if (begin === undefined && (status === exitStatus.ok || isMissingValue))
@@ -279,7 +281,7 @@ export class ShellSession {
   ): Promise<number> {
     const [commandName = ''] = words
     const { path } = parsedCommand.listed
-    if (parsedCommand.options.flag('help')) return run(words, context)
+    if (parsedCommand.options.help) return run(words, context)
     if (EXCLUDED_COMMANDS.test(path.join(' ')))
       throw usageError(`${commandName} cannot run in the shell.`, 'Run it in another terminal.')
     // Only commands that read are paged: the others report as they work, and quitting the pager would cancel a write.
@@ -311,7 +313,7 @@ export class ShellSession {
     return status
   }
 
-  async #withConnection(context: CommandContext, options: ParsedOptions): Promise<CommandContext> {
+  async #withConnection(context: CommandContext, options: ReachOptions): Promise<CommandContext> {
     return { ...context, ...(await this.#connection.contextOverrides(JSON.stringify(routeArguments(options)))) }
   }
 
@@ -375,8 +377,11 @@ export class ShellSession {
     this.#cluster = started
     await this.#connection.forgetClusters()
     this.#table = undefined
-    const jsonArgs = this.#options.flag('json') ? ['--json'] : []
-    this.#options = ParsedOptions.parse(['--coordinators', started.coordinators, ...jsonArgs], clusterOptions, false)
+    const jsonArgs = this.#options.json ? ['--json'] : []
+    this.#options = parseOptions<unknown>(
+      ['--coordinators', started.coordinators, ...jsonArgs],
+      listOptions(clusterOptions),
+    )
     context.output.note(
       `Started a cluster at ${started.coordinators}.\nCommands now go to it. It stops when you leave the shell.`,
     )
@@ -385,7 +390,7 @@ export class ShellSession {
 }
 
 /** Explains the argument of an empty scan, which users of SQL mistake for a table. */
-const emptyScanNote = ({ positionals: [start] }: ParsedOptions): string =>
+const emptyScanNote = ({ positionals: [start] }: ReachOptions): string =>
   start === undefined
     ? '(no rows)'
     : `(no rows) "${start}" is the first key to read. For a table, write: scan --table NAME`

@@ -1,20 +1,24 @@
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { resolveEngineAlias } from '#database/model/rows/table-description'
 import { english } from '#locales/app/text'
 import type { ReplicaOptions } from '#tools/operations/change-table'
 import type { CommandContext } from '../command'
-import { usageError, type Option, type ParsedOptions } from '../options'
 
-export const replicasOption: Option = {
-  name: 'replicas',
-  placeholder: 'N',
-  help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an engine other than raft)',
-}
+export const replicasOption = {
+  replicas: {
+    placeholder: 'N',
+    range: [1, 9],
+    help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an engine other than raft)',
+  },
+} as const satisfies OptionTable
 
-export const engineOption: Option = {
-  name: 'engine',
-  placeholder: 'raft|rocks|memory|NAME',
-  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine FILE"',
-}
+export const engineOption = {
+  engine: {
+    placeholder: 'raft|rocks|memory|NAME',
+    help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine FILE"',
+  },
+} as const satisfies OptionTable
 
 /**
  * Returns the argument NAME.
@@ -29,8 +33,8 @@ export function readName(name: string): string {
  * Returns the value of `--replicas`.
  * @throws SandboxError INVALID_ARGUMENT if it is out of range, or above 1 for an engine without Raft.
  */
-export function readReplicas(options: ParsedOptions): number | undefined {
-  const replicas = options.wholeNumber('replicas', 1, 9)
+export function readReplicas(options: Options<typeof replicasOption & typeof engineOption>): number | undefined {
+  const replicas = options.replicas
   const engine = readEngineOption(options) ?? 'raft'
   if (replicas !== undefined && replicas !== 1 && engine !== 'raft') {
     throw usageError(
@@ -42,8 +46,8 @@ export function readReplicas(options: ParsedOptions): number | undefined {
 }
 
 /** Returns the engine that `--engine` names. Only the cluster knows whether it has one of that name. */
-export function readEngineOption(options: ParsedOptions): string | undefined {
-  const name = options.text('engine')
+export function readEngineOption(options: Options<typeof replicasOption & typeof engineOption>): string | undefined {
+  const name = options.engine
   return name === undefined ? undefined : resolveEngineAlias(name)
 }
 

@@ -1,11 +1,15 @@
+import type { OptionTable } from '#app/options/option-table'
+import type { Options } from '#app/options/parse-options'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { DELETION_TIMEOUT_MS, deletionCountText, type DeletionOptions } from '#database/client/regions/region-deletions'
 import { english } from '#locales/app/text'
 import { printResult, type CommandContext } from '../command'
-import { readTimeoutMs, type Option, type ParsedOptions } from '../options'
+import type { writingOptions } from '../options'
 
-export const noDeletionWaitOption: Option = { name: 'no-wait', help: 'do not wait until the stores have deleted it' }
+export const noDeletionWaitOption = {
+  'no-wait': { help: 'do not wait until the stores have deleted it' },
+} as const satisfies OptionTable
 
 /** The part of the help that `table drop` and `region drop` share. */
 export const deletionDetails = `The command waits until more than half of the stores of each region have deleted it. If the time runs out, the
@@ -18,7 +22,7 @@ exit status is 4, and the cluster continues. DingoDB does not wait for its store
  */
 export async function dropAndReport(
   client: ClusterClient,
-  options: ParsedOptions,
+  options: Options<typeof noDeletionWaitOption & typeof writingOptions>,
   context: CommandContext,
   target: { readonly name: string; readonly json: object },
   drop: (
@@ -27,12 +31,12 @@ export async function dropAndReport(
 ): Promise<number> {
   const { signal, output } = context
   const isOwnCluster = isSandboxVersion(await client.inspection.versionTag({ signal }))
-  const wait = isOwnCluster && !options.flag('no-wait')
+  const wait = isOwnCluster && !options['no-wait']
   await drop({
     wait,
     isOwnCluster,
     signal,
-    timeoutMs: readTimeoutMs(options) ?? DELETION_TIMEOUT_MS,
+    timeoutMs: options.timeout ?? DELETION_TIMEOUT_MS,
     onProgress: ({ left, count }) => {
       const regions = left.length > 1 ? `${left.length} regions are left. In the slowest, ` : ''
       output.progress(count && regions + english(deletionCountText(count)))
@@ -40,7 +44,7 @@ export async function dropAndReport(
   })
   const line = isOwnCluster && !wait ? `Started deleting ${target.name}.` : `Dropped ${target.name}.`
   const status = await printResult(context, options, { ...target.json, dropped: true, confirmed: wait }, () => line)
-  if (!isOwnCluster && !options.flag('json')) {
+  if (!isOwnCluster && !options.json) {
     // DingoDB looks for the regions of dropped tables once a minute, and the jobs end within seconds.
     output.note(
       `DingoDB deletes the data later, and does not wait for its stores. Its DropRegion jobs begin within about a minute. Then list them with: ${context.program} jobs --finished`,

@@ -1,29 +1,30 @@
+import { usageError } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import { findWritableTable } from '#tools/operations/find-table'
 import { putRow } from '#tools/operations/rows'
-import { printResult, type Command } from '../command'
+import { defineCommand, printResult } from '../command'
 import { withClient } from '../connection'
-import { schemaOption, usageError, writingOptions } from '../options'
+import { schemaOption, writingOptions } from '../options'
 
 const DEFAULT_ROWS = 3_000
 
 /** The `table fill` command, which writes numbered rows to put the cluster under load. */
-export const fillCommand: Command = {
+export const fillCommand = defineCommand({
   details: `The table must have plain keys and values, as after "table create NAME". The keys are fill-000000001, fill-000000002 and so on;
 existing rows with these keys are replaced. Each row is a request of its own, so with one client, it is usually one write of each raw engine.`,
-  options: [
-    { name: 'rows', placeholder: 'N', help: `number of rows (default: ${DEFAULT_ROWS})` },
-    { name: 'clients', placeholder: 'N', help: 'number of requests in flight (default: 1)' },
-    schemaOption,
+  options: {
+    rows: { placeholder: 'N', range: [1, 999_999_999], help: `number of rows (default: ${DEFAULT_ROWS})` },
+    clients: { placeholder: 'N', range: [1, 1_000], help: 'number of requests in flight (default: 1)' },
+    ...schemaOption,
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
-    const rows = options.wholeNumber('rows', 1, 999_999_999) ?? DEFAULT_ROWS
-    const clientCount = options.wholeNumber('clients', 1, 1_000) ?? 1
+    const rows = options.rows ?? DEFAULT_ROWS
+    const clientCount = options.clients ?? 1
     const { signal, output } = context
     return withClient(context, options, 'writes', async (_client, { cluster }) => {
-      const table = await findWritableTable(cluster, name, options.text('schema'))
+      const table = await findWritableTable(cluster, name, options.schema)
       if (table.rows !== undefined || table.vectors !== undefined) {
         throw usageError(`The table ${name} has columns or vectors.`, 'Create one without them: "table create NAME".')
       }
@@ -41,4 +42,4 @@ existing rows with these keys are replaced. Each row is a request of its own, so
       return printResult(context, options, { table: name, rows }, () => `Wrote ${pluralize(rows, 'row')} to ${name}.`)
     })
   },
-}
+})

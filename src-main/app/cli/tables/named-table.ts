@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
 import { buildCatalogue, type Catalogue } from '#tools/inspection/tables/catalogue'
-import type { ParsedOptions } from '../options'
+import type { ReachOptions } from '../options'
 
 /**
  * Asks for the table of `--table` by its name, which saves listing all schemas and tables.
@@ -13,7 +13,7 @@ import type { ParsedOptions } from '../options'
  */
 export async function readNamedTable(
   client: ClusterClient,
-  options: ParsedOptions,
+  options: ReachOptions,
   signal: AbortSignal,
 ): Promise<Catalogue | undefined> {
   const name = nameInDefaultSchema(options)
@@ -37,9 +37,9 @@ export async function readNamedTable(
   return hasTimestamps ? undefined : catalogue
 }
 
-function nameInDefaultSchema(options: ParsedOptions): string | undefined {
-  const given = options.text('table') ?? ''
-  const schema = options.text('schema')
+function nameInDefaultSchema(options: ReachOptions): string | undefined {
+  const given = options.table ?? ''
+  const schema = options.schema
   const fullName = schema === undefined && given.includes('.') ? given : `${schema ?? DEFAULT_SCHEMA}.${given}`
   const [schemaName, name, ...extraParts] = fullName.split('.')
   return schemaName === DEFAULT_SCHEMA && name !== '' && extraParts.length === 0 ? name : undefined

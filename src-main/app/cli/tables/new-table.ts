@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import type { VectorTableDescription } from '#database/client/cluster-client'
 import type { TableDescription } from '#database/model/rows/table-description'
@@ -5,7 +7,8 @@ import { partitionBoundary } from '#database/model/rows/table-rows'
 import { type CreatedTable, planCreation } from '#tools/operations/change-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
-import { schemaOption, readTimeoutMs, usageError, type Option, type ParsedOptions } from '../options'
+import type { jsonOption, writingOptions } from '../options'
+import { schemaOption } from '../options'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
 import {
   engineOption,
@@ -18,55 +21,66 @@ import {
 import { readVectorTable, vectorOptions } from './vector-tables'
 
 /** The options that describe a new table. */
-export const newTableOptions: readonly Option[] = [
-  schemaOption,
-  {
-    name: 'column',
+export const newTableOptions = {
+  ...schemaOption,
+  column: {
     placeholder: 'NAME:TYPE',
     repeatable: true,
     help: 'a column, for instance id:BIGINT; the first one is the key unless you set --key',
   },
-  { name: 'key', placeholder: 'NAME,...', help: 'the columns of the key' },
-  { name: 'partitions', placeholder: 'N', help: 'number of partitions; the hash of a key selects one (default: 1)' },
-  {
-    name: 'split-at',
+  key: { placeholder: 'NAME,...', help: 'the columns of the key' },
+  partitions: {
+    placeholder: 'N',
+    range: [1, 1_024],
+    help: 'number of partitions; the hash of a key selects one (default: 1)',
+  },
+  'split-at': {
     placeholder: 'KEY',
     repeatable: true,
     help: 'start a partition at this key, or at this value of the first key column; replaces --partitions',
   },
-  hexOption,
-  replicasOption,
-  engineOption,
-  { name: 'namespace', placeholder: 'r|w|x', help: 'the first byte of the keys (default: r); x is for transactions' },
+  ...hexOption,
+  ...replicasOption,
+  ...engineOption,
+  namespace: { choices: ['r', 'w', 'x'], help: 'the first byte of the keys (default: r); x is for transactions' },
   ...vectorOptions,
-]
+} as const satisfies OptionTable
+
+/** `table import --create` has neither vectors nor boundaries. */
+type TableOptions = Options<
+  Omit<typeof newTableOptions, CreateOnly> & typeof jsonOption,
+  Pick<typeof newTableOptions, CreateOnly>
+>
+type CreateOnly = 'split-at' | 'hex' | keyof typeof vectorOptions
 
 /** Reads {@link newTableOptions}. @throws SandboxError INVALID_ARGUMENT */
-export const readNewTable = (name: string, options: ParsedOptions, output: Output) =>
-  readVectorTable(name, readColumnOptions(options), options) ?? readTableOptions(name, options, output)
+export const readNewTable = (
+  name: string,
+  options: Options<typeof newTableOptions & typeof jsonOption>,
+  output: Output,
+) => readVectorTable(name, readColumnOptions(options), options) ?? readTableOptions(name, options, output)
 
 /** Reads the options for a table without vectors. @throws SandboxError INVALID_ARGUMENT */
-export function readTableOptions(name: string, options: ParsedOptions, output: Output) {
-  const splitKeys = options.texts('split-at')
-  const count = options.wholeNumber('partitions', 1, 1_024)
-  if (splitKeys.length > 0 && count !== undefined)
-    throw usageError(`--${'split-at'} cannot be combined with --${'partitions'}.`)
-  if (splitKeys.length === 0 && options.flag('hex')) throw usageError(`--${'hex'} needs --${'split-at'}.`)
+export function readTableOptions(name: string, options: TableOptions, output: Output) {
+  const splitKeys = options['split-at'] ?? []
+  const count = options.partitions
+  if (splitKeys.length > 0 && count !== undefined) throw usageError(`--split-at cannot be combined with --partitions.`)
+  if (splitKeys.length === 0 && options.hex) throw usageError(`--hex needs --split-at.`)
   const columns = readColumnOptions(options)
-  const keyColumns = options.text('key')?.split(',')
+  const keyColumns = options.key?.split(',')
   expectNoDuplicates('--key', keyColumns ?? [])
   const table = {
     name: readName(name),
-    schema: options.text('schema'),
+    schema: options.schema,
     ...(columns.length > 0 ? { columns } : {}),
     keyColumns,
     partitions: count,
     replicas: readReplicas(options),
     engine: readEngineOption(options),
-    namespace: options.choice('namespace', ['r', 'w', 'x'] as const),
+    namespace: options.namespace,
   } satisfies TableDescription
   if (splitKeys.length === 0) return table
-  const isEncoded = columns.length === 0 || options.flag('hex')
+  const isEncoded = columns.length === 0 || options.hex
   const boundaries = splitKeys.map((key) =>
     isEncoded ? parseBytesArgument('--split-at', key, options, output) : partitionBoundary(table, key),
   )
@@ -74,8 +88,8 @@ export function readTableOptions(name: string, options: ParsedOptions, output: O
 }
 
 /** Reads `--column`. @throws SandboxError INVALID_ARGUMENT */
-export function readColumnOptions(options: ParsedOptions) {
-  const columns = options.texts('column').map((given) => {
+export function readColumnOptions(options: TableOptions) {
+  const columns = options.column.map((given) => {
     const [, column = '', sqlType = ''] = /^([^:]+):(.+)$/.exec(given) ?? []
     if (column === '') throw usageError(`--column "${given}" has no type.`, 'Give NAME:TYPE, such as id:BIGINT.')
     return { name: column, sqlType }
@@ -96,14 +110,14 @@ function expectNoDuplicates(option: string, names: readonly string[]): void {
 export async function createTable(
   cluster: OperatedCluster,
   description: TableDescription | VectorTableDescription,
-  options: ParsedOptions,
+  options: Options<typeof writingOptions, { 'no-wait': unknown }>,
   context: CommandContext,
 ): Promise<CreatedTable> {
   const plan = await planCreation(cluster, description, replicaOptionsOf(context))
   return plan.run({
-    wait: !options.flag('no-wait'),
+    wait: !options['no-wait'],
     signal: context.signal,
-    timeoutMs: readTimeoutMs(options) ?? 30_000,
+    timeoutMs: options.timeout ?? 30_000,
     onProgress: ({ ready, total }) => context.output.progress(`${ready} of ${pluralize(total, 'region')} ready`),
   })
 }

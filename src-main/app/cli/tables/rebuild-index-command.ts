@@ -1,20 +1,20 @@
 import { describeIndexSummary, invalidVectorsText, type IndexSummary } from '#database/model/index-summary'
 import { english, text } from '#locales/app/text'
 import { rebuildIndex } from '#tools/operations/rebuild-index'
-import { exitStatus, printResult, type Command } from '../command'
+import { defineCommand, exitStatus, printResult } from '../command'
 import { withClient } from '../connection'
-import { readTimeoutMs, writingOptions } from '../options'
+import { writingOptions } from '../options'
 import { forceChangeOption, parseRegionId } from '../regions/region-commands'
 
 /** The `region rebuild-index` command, which makes a region's leader in DingoDB build its vector index again. */
-export const rebuildIndexCommand: Command = {
+export const rebuildIndexCommand = defineCommand({
   details: `The leader builds a new index while the old one keeps answering searches, so it needs memory for both.
 The command waits up to ten minutes, then counts the vectors. The exit status is 5 if the build fails, or the new index lacks vectors.`,
-  options: [
-    forceChangeOption,
-    { name: 'no-wait', help: 'do not wait for the build; "region show" shows the index' },
+  options: {
+    ...forceChangeOption,
+    'no-wait': { help: 'do not wait for the build; "region show" shows the index' },
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [regionText = ''] = options.expectPositionals('REGION')
     const regionId = parseRegionId(regionText)
@@ -23,9 +23,9 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       const name = `region ${regionId}`
       const { storeId, index, isUncounted } = await rebuildIndex(reader, regionId, {
         signal,
-        force: options.flag('force'),
-        wait: !options.flag('no-wait'),
-        timeoutMs: readTimeoutMs(options),
+        force: options.force,
+        wait: !options['no-wait'],
+        timeoutMs: options.timeout,
         onWait: (leaderId) => output.progress(`Waiting for ${reader.nodeNames.phrase(leaderId)} to build the index`),
       })
       if (index === undefined)
@@ -41,7 +41,7 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       return done ? exitStatus.ok : exitStatus.findings
     })
   },
-}
+})
 
 function resultText(name: string, index: IndexSummary, isDone: boolean): string {
   const state = english(describeIndexSummary(index))

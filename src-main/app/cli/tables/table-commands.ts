@@ -12,9 +12,9 @@ import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalog
 import { readRangesOfTable } from '#tools/inspection/tables/tables'
 import { planDrop } from '#tools/operations/change-table'
 import { findTable, findTableToDrop, findVectorTable, fullName, shortName } from '#tools/operations/find-table'
-import { printResult, type Command } from '../command'
+import { defineCommand, printResult } from '../command'
 import { withClient } from '../connection'
-import { schemaOption, clusterOptions, writingOptions } from '../options'
+import { clusterOptions, schemaOption, writingOptions } from '../options'
 import { withoutOfflineLeaders, rangeJson, rangeTexts, textTable } from '../output/format'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
 import { newTableOptions, readNewTable, createTable } from './new-table'
@@ -32,7 +32,7 @@ import { indexSummary, vectorTableJson, vectorTableText } from './vector-tables'
 
 const nameDetails = 'NAME can also be SCHEMA.NAME. For a table of another tenant, it is TENANT/SCHEMA.NAME.'
 
-const createCommand: Command = {
+const createCommand = defineCommand({
   details: `Without --column a table has the columns key and value. If you interrupt the wait, the cluster still
 creates the table. DingoDB's Java client finds only tables whose names are in capitals.
 
@@ -41,11 +41,7 @@ DOUBLE, FLOAT, DECIMAL(10,2), DATE, TIME and TIMESTAMP; lists such as "INTEGER A
 
 With --vector, each row has an id, a vector and any scalar values. --column then fixes the type of one of them: VARCHAR,
 BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
-  options: [
-    ...newTableOptions,
-    { name: 'no-wait', help: 'do not wait for the regions of the table' },
-    ...writingOptions,
-  ],
+  options: { ...newTableOptions, 'no-wait': { help: 'do not wait for the regions of the table' }, ...writingOptions },
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     const description = readNewTable(name, options, context.output)
@@ -66,7 +62,7 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
           `DingoDB's SQL layer cannot load its tables if one has a ${unsupportedColumn.sqlType} column. Drop this one, and create it with INTEGER for ${unsupportedColumn.name}.`,
         )
       }
-      const orderNote = options.flag('json') ? undefined : textOrderNote(table, describedRowFormat(description))
+      const orderNote = options.json ? undefined : textOrderNote(table, describedRowFormat(description))
       if (orderNote !== undefined) {
         context.output.note(
           `${orderNote} To sort them by number, create the table with the digits in the type, such as DECIMAL(10,2).`,
@@ -75,15 +71,15 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
       return status
     })
   },
-}
+})
 
-const listCommand: Command = {
-  options: [{ ...schemaOption, help: 'only tables of this schema' }, ...clusterOptions],
+const listCommand = defineCommand({
+  options: { schema: { ...schemaOption.schema, help: 'only tables of this schema' }, ...clusterOptions },
   async run(options, context) {
     options.expectPositionals()
     return withClient(context, options, 'reads', async (client, { reader }) => {
       const catalogue = await reader.catalogue()
-      const schema = options.text('schema')
+      const schema = options.schema
       if (schema !== undefined && !catalogue.schemas.some(({ name }) => name === schema)) {
         throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no schema ${schema}.`, { details: { schema } })
       }
@@ -131,15 +127,15 @@ const listCommand: Command = {
       return printResult(context, options, json, (width) => textTable(headings, rows, width))
     })
   },
-}
+})
 
-const showCommand: Command = {
+const showCommand = defineCommand({
   details: nameDetails,
-  options: [schemaOption, ...clusterOptions],
+  options: { ...schemaOption, ...clusterOptions },
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     return withClient(context, options, 'reads', async (client, { reader }) => {
-      const vectorTable = await findVectorTable(reader, name, options.text('schema'))
+      const vectorTable = await findVectorTable(reader, name, options.schema)
       if (vectorTable !== undefined) {
         const { signal } = context
         const [listedRegions, stores] = await Promise.all([
@@ -156,7 +152,7 @@ const showCommand: Command = {
           vectorTableText(vectorTable, regions, storeNameAt(stores, reader.nodeNames), leaderHeading(reader), width),
         )
       }
-      const table = await findTable(reader, name, options.text('schema'))
+      const table = await findTable(reader, name, options.schema)
       const [listedRegions, stores, catalogue] = await Promise.all([
         readTableRanges(client, table, context.signal),
         client.inspection.stores({ signal: context.signal }),
@@ -185,33 +181,33 @@ const showCommand: Command = {
       )
     })
   },
-}
+})
 
-const dropCommand: Command = {
+const dropCommand = defineCommand({
   details: `${nameDetails}
 
 ${deletionDetails}
 If half of the stores of a region were removed, the drop needs --force. "doctor" says how to save the rows first.`,
-  options: [
-    schemaOption,
-    { name: 'force', help: 'do not wait for stores that are down or were removed' },
-    noDeletionWaitOption,
+  options: {
+    ...schemaOption,
+    force: { help: 'do not wait for stores that are down or were removed' },
+    ...noDeletionWaitOption,
     ...writingOptions,
-  ],
+  },
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     // The lost stores are skipped during the wait.
     options.refuseTogether('force', ['no-wait'])
     return withClient(context, options, 'writes', async (client, { cluster }) => {
-      const table = await findTableToDrop(cluster, name, options.text('schema'))
+      const table = await findTableToDrop(cluster, name, options.schema)
       const plan = planDrop(cluster, table)
       const dropTarget = { name: `table ${printableLine(shortName(table))}`, json: { table: shortName(table) } }
       return dropAndReport(client, options, context, dropTarget, (waitOptions) =>
-        plan.run({ ...waitOptions, force: options.flag('force') }),
+        plan.run({ ...waitOptions, force: options.force }),
       )
     })
   },
-}
+})
 
 export const tableCommands = { create: createCommand, list: listCommand, show: showCommand, drop: dropCommand }
 

@@ -1,5 +1,7 @@
 // The parts of the table commands for vector tables.
 
+import { listOptions, type OptionTable } from '#app/options/option-table'
+import { usageError, type Options } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable, VectorTableDescription } from '#database/client/cluster-client'
@@ -15,30 +17,38 @@ import { keyRangeOf } from '#database/rpc/messages/region'
 import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { fullName } from '#tools/operations/find-table'
 import { parseVectorId } from '#tools/row-files/common/parse-vectors'
-import { usageError, type Option, type ParsedOptions } from '../options'
 import { rangeJson, textTable } from '../output/format'
 import { refuseForVectors } from '../rows/vector-rows'
-import { readName, readReplicas } from './creation-options'
+import { readName, readReplicas, type engineOption, type replicasOption } from './creation-options'
 import { distributionCells, distributionJson } from './table-regions'
 import { actualReplicasIn, replicasText } from './table-replicas'
 
 const DISTANCE_METRICS = ['l2', 'inner-product', 'cosine', 'hamming'] as const
 
 /** The options of `table create` for vector tables. All the others require `--vector`. */
-export const vectorOptions: readonly Option[] = [
-  { name: 'vector', placeholder: 'N', help: 'create a vector table, whose vectors have this many numbers' },
-  {
-    name: 'distance',
+export const vectorOptions = {
+  vector: {
+    placeholder: 'N',
+    range: [1, MAX_VECTOR_DIMENSION],
+    help: 'create a vector table, whose vectors have this many numbers',
+  },
+  distance: {
     placeholder: 'NAME',
     choices: DISTANCE_METRICS,
     help: 'l2, inner-product, cosine, or hamming for binary vectors (default: l2)',
   },
-  {
-    name: 'index',
-    placeholder: 'hnsw|flat',
-    help: 'the index that DingoDB builds; this program builds none (default: flat)',
-  },
-]
+  index: { choices: ['hnsw', 'flat'], help: 'the index that DingoDB builds; this program builds none (default: flat)' },
+} as const satisfies OptionTable
+
+/** The other options of `table create` that matter for a vector table. */
+interface TableShape {
+  readonly schema: string | undefined
+  readonly key: string | undefined
+  readonly hex: boolean
+  readonly partitions: number | undefined
+  readonly 'split-at': readonly string[]
+  readonly namespace: 'r' | 'w' | 'x' | undefined
+}
 
 const SCALAR_TYPES: ReadonlyMap<string, ScalarColumn['type']> = new Map([
   ['VARCHAR', 'STRING'],
@@ -54,29 +64,31 @@ const SCALAR_TYPES: ReadonlyMap<string, ScalarColumn['type']> = new Map([
 export function readVectorTable(
   name: string,
   columns: readonly ColumnDescription[],
-  options: ParsedOptions,
+  options: Options<typeof vectorOptions & typeof replicasOption & typeof engineOption> & TableShape,
 ): VectorTableDescription | undefined {
-  const dimension = options.wholeNumber('vector', 1, MAX_VECTOR_DIMENSION)
+  const dimension = options.vector
   if (dimension === undefined) {
-    const vectorOption = vectorOptions.find((option) => options.flag(option.name))
-    if (vectorOption !== undefined) throw usageError(`--${vectorOption.name} needs --${'vector'}.`)
+    const vectorOption = listOptions(vectorOptions).find((option) => options.has(option))
+    if (vectorOption !== undefined) throw usageError(`--${vectorOption.name} needs --vector.`)
     return undefined
   }
   refuseForVectors(options, 'key', 'engine', 'hex')
-  if (options.flag('partitions')) throw usageError('A vector table is partitioned by its ids.', 'Use --split-at ID.')
-  const metric = options.choice('distance', DISTANCE_METRICS) ?? 'l2'
-  const type = options.choice('index', ['hnsw', 'flat'] as const) ?? 'flat'
-  if (metric === 'hamming' && type === 'hnsw') throw usageError(`--${'distance hamming'} needs --${'index flat'}.`)
+  if (options.has('partitions')) throw usageError('A vector table is partitioned by its ids.', 'Use --split-at ID.')
+  const metric = options.distance ?? 'l2'
+  const type = options.index ?? 'flat'
+  if (metric === 'hamming' && type === 'hnsw') throw usageError(`--distance hamming needs --index flat.`)
+  const { namespace } = options
+  if (namespace === 'x') throw usageError('--namespace is r or w, not "x".')
   return {
     name: readName(name),
-    schema: options.text('schema'),
+    schema: options.schema,
     dimension,
     metric,
     type: metric === 'hamming' ? 'binary-flat' : type,
     scalarSchema: columns.map(scalarColumnOf),
-    boundaries: options.texts('split-at').map(parseVectorId),
+    boundaries: options['split-at'].map(parseVectorId),
     replicas: readReplicas(options),
-    namespace: options.choice('namespace', ['r', 'w'] as const),
+    namespace,
   }
 }
 

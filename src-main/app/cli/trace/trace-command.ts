@@ -1,3 +1,5 @@
+import type { OptionTable } from '#app/options/option-table'
+import type { Options } from '#app/options/parse-options'
 import { bytesToHex } from '#base/bytes/hex'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { secretFile } from '#database/cluster/workspace/secret-file'
@@ -16,9 +18,9 @@ import {
   tracedValue,
   waitForCompleteTrace,
 } from '#tools/stepping/traced-rows'
-import { exitStatus, jsonLine, unlessInterrupted, type Command, type CommandContext } from '../command'
+import { defineCommand, exitStatus, jsonLine, unlessInterrupted, type CommandContext } from '../command'
 import { requireOwnCluster, withClient } from '../connection'
-import { schemaOption, readTimeoutMs, writingOptions, type Option, type ParsedOptions } from '../options'
+import { schemaOption, writingOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from '../rows/byte-arguments'
 import { readKeyArguments, readPairArguments } from '../rows/row-arguments'
 import { replicaOptionsOf } from '../tables/creation-options'
@@ -26,44 +28,43 @@ import { newTableOptions, readNewTable } from '../tables/new-table'
 import { stepKeysHelp, stepThroughTrace } from './step-through-trace'
 import { traceJson, formatTraceTree } from './trace-output'
 
-const traceOptions: readonly Option[] = [
-  { name: 'step', help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
-  {
-    name: 'secret-file',
+const traceOptions = {
+  step: { help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
+  'secret-file': {
     placeholder: 'FILE',
     help: 'needed for nodes that another account or machine runs: joined copies of the file "secret" in their folders',
   },
   ...writingOptions,
-]
+} as const satisfies OptionTable
 
 const details = `With --step, the command waits for keys. ${stepKeysHelp}.
 All nodes resume when the command ends.`
 
-const tracePutCommand: Command = {
+const tracePutCommand = defineCommand({
   details,
-  options: [...keyOptions, hexOption, ...traceOptions],
+  options: { ...keyOptions, ...hexOption, ...traceOptions },
   async run(options, context) {
     const pairOf = await readPairArguments(options, context)
     return traceKey(options, context, (codec, cluster) =>
       planTracedPut(cluster, { table: codec.table, ...pairOf(codec) }, { signal: context.signal }),
     )
   },
-}
+})
 
-const traceGetCommand: Command = {
+const traceGetCommand = defineCommand({
   details,
-  options: [...keyOptions, hexOption, ...traceOptions],
+  options: { ...keyOptions, ...hexOption, ...traceOptions },
   async run(options, context) {
     const keysOf = await readKeyArguments(options, context)
     return traceKey(options, context, (codec, cluster) =>
       planTracedGet(cluster, { table: codec.table, keys: keysOf(codec) }, { signal: context.signal }),
     )
   },
-}
+})
 
-const traceCreateCommand: Command = {
+const traceCreateCommand = defineCommand({
   details: `It creates the table as "table create" does.\n\n${details}`,
-  options: [...newTableOptions, ...traceOptions],
+  options: { ...newTableOptions, ...traceOptions },
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     const description = readNewTable(name, options, context.output)
@@ -73,21 +74,21 @@ const traceCreateCommand: Command = {
       ),
     )
   },
-}
+})
 
-const traceDropCommand: Command = {
+const traceDropCommand = defineCommand({
   details: `It waits as "table drop" does, until more than half of the stores of each region have deleted it.\n\n${details}`,
-  options: [schemaOption, ...traceOptions],
+  options: { ...schemaOption, ...traceOptions },
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     return runTraced(options, context, async (cluster) => {
-      const table = await findTableToDrop(cluster, name, options.text('schema'))
+      const table = await findTableToDrop(cluster, name, options.schema)
       return tracedTable('DropTable', table.name, options, async (writer) =>
         planDrop(withWriter(cluster, writer), table),
       )
     })
   },
-}
+})
 
 /** The `trace` commands, which run one operation and print its stages on all nodes. */
 export const traceCommands = {
@@ -109,14 +110,14 @@ interface TracedOperation {
 function tracedTable(
   operation: 'CreateTable' | 'DropTable',
   name: string,
-  options: ParsedOptions,
+  options: Options<typeof traceOptions, typeof keyOptions & typeof hexOption>,
   plan: (writer: ClusterClient) => Promise<TableChangePlan>,
 ): TracedOperation {
   return {
     subject: name,
     async start(stepping, isStepped) {
       const change = await plan(stepping.client)
-      const timeoutMs = isStepped ? TRACED_WAIT_MS : readTimeoutMs(options)
+      const timeoutMs = isStepped ? TRACED_WAIT_MS : options.timeout
       return stepping.traceTable(operation, { name, keys: [] }, isStepped, (traceId) =>
         change.run({ traceId, timeoutMs }),
       )
@@ -126,7 +127,7 @@ function tracedTable(
 
 /** Traces a request for a single key, and returns the exit status. */
 function traceKey(
-  options: ParsedOptions,
+  options: Options<typeof traceOptions, typeof keyOptions & typeof hexOption>,
   context: CommandContext,
   plan: (codec: UserKeyCodec, cluster: OperatedCluster) => Promise<TracedRowRequest>,
 ): Promise<number> {
@@ -143,14 +144,14 @@ function traceKey(
 
 /** Runs an operation with tracing, prints its trace, and returns the exit status. */
 function runTraced(
-  options: ParsedOptions,
+  options: Options<typeof traceOptions, typeof keyOptions & typeof hexOption>,
   context: CommandContext,
   prepare: (cluster: OperatedCluster) => Promise<TracedOperation>,
 ): Promise<number> {
-  const isStepped = options.flag('step')
+  const isStepped = options.step
   options.refuseTogether('step', ['json'])
   return withClient(context, options, 'writes', async (client, { connection, cluster }) => {
-    const file = options.text('secret-file')
+    const file = options['secret-file']
     const secrets = file === undefined ? undefined : secretFile((path, kind) => context.readFile(path, kind), file)
     await requireOwnCluster(client, context.signal)
     const { subject, start, readKey } = await prepare(cluster)
@@ -177,11 +178,11 @@ function runTraced(
       const view = controller.trace(traceId)
       const hasRead = readKey !== undefined && view.summary.state === 'done'
       const value = hasRead ? await tracedValue(cluster, readKey, view, context.signal) : undefined
-      if (options.flag('json')) {
+      if (options.json) {
         const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
         await context.output.write(jsonLine({ ...traceJson(view, nameOf), ...read }))
       } else {
-        const shown = value === undefined ? undefined : options.flag('hex') ? bytesToHex(value) : previewBytes(value)
+        const shown = value === undefined ? undefined : options.hex ? bytesToHex(value) : previewBytes(value)
         const outcomeLine = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
         await context.output.write(
           `${formatTraceTree(view, traceNames, context.terminalColumns(), hasRead ? outcomeLine : undefined)}\n`,

@@ -5,6 +5,8 @@ export const en = {
   extraNode: '{method}() would ignore the argument "{node}", so nothing was done.',
   noWork: 'transaction() takes a function, which receives the transaction.',
   transactionNeedsChanges: 'A transaction takes a new timestamp even if it only reads, so connect with allowChanges.',
+  invalidAddress: '"{address}" is not an address.',
+  invalidAddressAdvice: 'Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001.',
   invalidNode: '"{node}" is not a node. Give a name such as S1 or C1, or an id such as 20001.',
   notBytes: 'A key or value must be a string or a Uint8Array, not {type}.',
   noSettings: 'The engine {engine} takes no settings. Only your own engines do.',

@@ -7,6 +7,8 @@ export const zhCN: Texts<typeof en> = {
   extraNode: '{method}() 会忽略参数“{node}”，因此没有执行任何操作。',
   noWork: 'transaction() 需要一个函数，该函数会收到事务。',
   transactionNeedsChanges: '事务即使只读也要获取新的时间戳，因此请使用 allowChanges 连接。',
+  invalidAddress: '“{address}”不是地址。',
+  invalidAddressAdvice: '请给出 HOST:PORT，例如 127.0.0.1:22001。IPv6 地址要放在方括号中：[fd00::1]:22001。',
   invalidNode: '“{node}”不是节点。请给出 S1、C1 这样的名称，或 20001 这样的 ID。',
   notBytes: '键或值必须是字符串或 Uint8Array，不能是 {type}。',
   noSettings: '引擎 {engine} 不接受设置，只有你自己的引擎才接受。',

@@ -15,10 +15,6 @@ export const en = {
   onlyOwnAccount:
     'This program serves only the account that started it. To admit other accounts, start it with --allow-other-accounts.',
   onlyAtFirstStart: '--{option} does not change a program that runs. Quit it, and start it again.',
-  chromiumSwitch: '--chromium needs one switch of Chromium after it, as in: --chromium --disable-gpu.',
-  screenOptions: '"`dingo-sandbox --help`" lists the options. Put --chromium before each switch of Chromium.',
-  emptyValue: '--{option} needs a value, but got an empty one.',
-  oneFile: 'The program opens one file at its start, but got: {files}.',
   openLastAddress: '{reason} Open the address that the program printed last.',
   stoppedEarly: 'The program was stopped before it served its page.',
   noExample: 'There is no such example run. Choose one from the list.',

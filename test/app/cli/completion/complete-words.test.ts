@@ -56,7 +56,7 @@ describe('completeWords', () => {
 
   it('passes on the options before and after the cursor', async () => {
     const echo: NameLookup = ({ options }) =>
-      Promise.resolve([{ word: options.text('table') ?? '', description: options.text('coordinators') ?? '' }])
+      Promise.resolve([{ word: options.table ?? '', description: options.coordinators ?? '' }])
     const { candidates } = await completeWords(['get', '--coordinators=a:1', ''], echo, ['--table', 'people'])
     expect(candidates).toEqual([{ word: 'people', description: 'a:1' }])
   })

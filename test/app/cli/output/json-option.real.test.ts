@@ -1,7 +1,6 @@
 import { vi, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { jsonLine } from '#app/cli/command'
 import { matchCommand, commands } from '#app/cli/command-list'
-import { ParsedOptions } from '#app/cli/options'
 import { ClusterClient } from '#database/client/cluster-client'
 import { jsonDatum } from '#database/tracing/stage-data'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
@@ -176,16 +175,19 @@ describe('--json', () => {
   for (const [words, status = 0] of examples) {
     it(`makes "${words}" print only lines of JSON, and read all its options`, async () => {
       if (words.startsWith('lock resolve')) await lockRow('Cleo')
-      const readers = (['flag', 'text', 'texts'] as const).map((method) => vi.spyOn(ParsedOptions.prototype, method))
-      onTestFinished(() => readers.forEach((reader) => reader.mockRestore()))
+      const command = await matchCommand(words.split(' '))!.load()
+      const readNames: unknown[] = [...PERMISSIONS]
+      const runCommand = command.run.bind(command)
+      const spy = vi
+        .spyOn(command, 'run')
+        .mockImplementation((options, context) => runCommand(watched(options, readNames), context))
+      onTestFinished(() => spy.mockRestore())
       const outcome = await run(`${await withIds(words)} --json`, 'use accounts\nbegin\nget Anna\ncommit\nstatus')
       expect(outcome.status, outcome.stderr).toBe(status)
       expect(outcome.stdout).not.toBe('')
       for (const value of parseLines(outcome.stdout + outcome.stderr)) expect(value).toBeTypeOf('object')
       // An option that the command never looks at would be ignored silently.
-      const readNames = [...PERMISSIONS, ...readers.flatMap(({ mock }) => mock.calls.flat())]
-      const { options } = await matchCommand(words.split(' '))!.load()
-      expect(options.map(({ name }) => name).filter((name) => !readNames.includes(name))).toEqual([])
+      expect(command.options.map(({ name }) => name).filter((name) => !readNames.includes(name))).toEqual([])
     })
   }
 
@@ -302,3 +304,17 @@ describe('a terminal with 80 columns', () => {
     expect(lines.filter((line, at) => isHeading(line) && isHeading(lines[at + 1]))).toEqual([])
   })
 })
+
+/** Adds the name of each option that is read to `names`, be it as a property or through a method. */
+const watched = <Parsed extends object>(options: Parsed, names: unknown[]): Parsed =>
+  new Proxy(options, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name)
+      names.push(name)
+      if (typeof value !== 'function') return value
+      return (...args: Array<string | { name: string }>) => {
+        for (const arg of args.flat()) names.push(typeof arg === 'string' ? arg : arg.name)
+        return Reflect.apply(value, target, args) as unknown
+      }
+    },
+  })
