@@ -6,6 +6,7 @@ import { jsonText } from '#base/strings/exact-json'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressMap } from '#database/rpc/address-map'
 import type { ClusterIdentity } from '#database/rpc/cluster-identity'
+import { type TextValue } from '#locales/text'
 import type { openFolders } from '#tools/folders/open-folders'
 import type { SavedClusterEnv } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import type { StartLabThread } from '#tools/lab/lab-thread'
@@ -104,6 +105,8 @@ export interface CommandContext extends EngineRunner {
   readonly signal: AbortSignal
   /** Whether commands leave clients and tunnels open, as in the shell, which closes them itself. */
   readonly keepsConnection?: boolean
+  /** Whether the command runs in the background of a shell, where Ctrl+C does not reach it. */
+  readonly isInBackground?: boolean
   /** The nodes of each cluster, which the shell and the MCP server cache for later commands. */
   readonly knownNodes?: Map<string, KnownNodes>
   /** Runs the shell and returns its exit status. It is injected, because it needs the command list, which imports `shell`. */
@@ -230,6 +233,10 @@ export const exitStatus = {
 
 /** DingoDB's errors for invalid arguments. `PARAMTETERS` is the protocol's spelling. */
 const INVALID_ARGUMENT_ERRNOS: ReadonlySet<unknown> = new Set(['EILLEGAL_PARAMTETERS', 'ETABLE_DEFINITION_ILLEGAL'])
+
+/** Returns an error that says what to do next on the command line. It keeps the typed parameters of the given one. */
+export const withHint = (error: SandboxError, ...hint: readonly TextValue[]): SandboxError =>
+  new SandboxError(error.code, [error.fullText, ...hint], { details: error.details, cause: error })
 
 /** Marks an error that came after a part of the command's work was done, so that it gets a {@link partialFailureStatus}. */
 export function markPartlyDone(thrown: unknown): SandboxError {

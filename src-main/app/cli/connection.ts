@@ -16,7 +16,7 @@ import { usageError } from '../options/parse-options'
 import { differentClusterError } from '../session/connections/explain-no-contact'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
-import { commandInterrupted, unlessInterrupted, type CommandContext, type ConnectionOptions } from './command'
+import { commandInterrupted, unlessInterrupted, withHint, type CommandContext, type ConnectionOptions } from './command'
 import { splitList, type ReachOptions } from './options'
 import { withReadableNames } from './output/names-in-errors'
 import { arrivesSoon, probeCoordinators, discoverCoordinators, discoverStores } from './probe-coordinators'
@@ -324,7 +324,7 @@ export async function requireOwnCluster(client: ClusterClient, signal: AbortSign
 /** Adds the option or command that helps to errors about coordinators and unfinished changes. Returns others unchanged. */
 export function explainConnectionFailure(thrown: unknown): unknown {
   if (!(thrown instanceof SandboxError)) return thrown
-  const { code, fullText: message, details } = thrown
+  const { code, details } = thrown
   const { address, addresses, method, grpcCode } = details
   const isCoordinatorCall = typeof method === 'string' && coordinatorMethod.test(method)
   const withMessage = (description: Sentences | string) =>
@@ -332,29 +332,25 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const hint = commandHintFor(thrown)
   if (hint !== undefined) return withMessage(hint)
   if (details['isUnderWay'] === true)
-    return withMessage([message, 'See its progress with:', text.command`dingo-sandbox jobs`])
+    return withHint(thrown, 'See its progress with:', text.command`dingo-sandbox jobs`)
   const { regionId, storeToRemove, storeToEmpty, blockingJobId } = details
   if (typeof blockingJobId === 'number')
-    return withMessage([message, 'To cancel it:', text.command`dingo-sandbox jobs cancel ${blockingJobId}`])
+    return withHint(thrown, 'To cancel it:', text.command`dingo-sandbox jobs cancel ${blockingJobId}`)
   if (typeof storeToRemove === 'number' && typeof regionId === 'number')
-    return withMessage([message, 'Use:', text.command`dingo-sandbox region move ${regionId} --from ${storeToRemove}`])
+    return withHint(thrown, 'Use:', text.command`dingo-sandbox region move ${regionId} --from ${storeToRemove}`)
   if (typeof storeToEmpty === 'number')
-    return withMessage([
-      message,
-      'Use:',
-      text.command`dingo-sandbox region move REGION --from ${storeToEmpty} --to STORE`,
-    ])
-  if (details['needsForce'] === true) return withMessage([message, 'To do so, add --force.'])
+    return withHint(thrown, 'Use:', text.command`dingo-sandbox region move REGION --from ${storeToEmpty} --to STORE`)
+  if (details['needsForce'] === true) return withHint(thrown, 'To do so, add --force.')
   if (code === 'COORDINATOR_NOT_REACHED') {
     const needsSsh = ['unknown-name', 'unreachable', 'no-answer', 'ssh'].includes(String(details['reason']))
-    return withMessage([message, needsSsh ? 'For SSH, use --ssh HOST.' : 'Use --coordinators HOST:PORT.'])
+    return withHint(thrown, needsSsh ? 'For SSH, use --ssh HOST.' : 'Use --coordinators HOST:PORT.')
   }
   // The message names all coordinators.
   if (code === 'RPC_UNAVAILABLE' && Array.isArray(addresses)) {
-    return withMessage([message, 'Name others with --coordinators HOST:PORT,...'])
+    return withHint(thrown, 'Name others with --coordinators HOST:PORT,...')
   }
   const leader = unreachedLeaderOf(thrown)
-  if (leader !== undefined) return withMessage([message, adviceForLeader(leader)])
+  if (leader !== undefined) return withHint(thrown, adviceForLeader(leader))
   if (grpcCode === 'UNIMPLEMENTED' && String(method).startsWith('dingodb.sandbox.')) {
     return withMessage([
       'This command works only with clusters that this program runs: DingoDB does not have what it needs.',
@@ -364,7 +360,7 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   if (grpcCode === 'UNIMPLEMENTED' && isCoordinatorCall) {
     return withMessage(`${address} is not a coordinator. Name the coordinators with --coordinators.`)
   }
-  if (code === 'RPC_UNAUTHENTICATED') return withMessage([message, 'Pass the copy with --secret-file FILE.'])
+  if (code === 'RPC_UNAUTHENTICATED') return withHint(thrown, 'Pass the copy with --secret-file FILE.')
   return thrown
 }
 

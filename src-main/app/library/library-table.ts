@@ -163,7 +163,7 @@ export class LibraryTable implements Table {
         return writeOfRow(this.#definition, row)
       } catch (thrown) {
         if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
-        const message = text('libraryErrors.inRow', { index, reason: thrown.message })
+        const message = text('libraryErrors.inRow', { index, reason: thrown.fullText })
         throw new SandboxError('INVALID_ARGUMENT', message, { details: { ...thrown.details, index } })
       }
     })

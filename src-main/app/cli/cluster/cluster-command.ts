@@ -4,7 +4,7 @@ import { usageError, type Options } from '#app/options/parse-options'
 import { startOptions } from '#app/options/start-options.mjs'
 import { untilAborted } from '#base/env/until-aborted'
 import type { ErrorCode } from '#base/errors/error-codes'
-import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { errorMessage, SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterEvent, ClusterNodeInfo, ClusterStartReport } from '#database/cluster/cluster-events'
@@ -27,7 +27,15 @@ import { text } from '#locales/app/text'
 import { serveFaults } from '#tools/faults/fault-service'
 import { offersFolders } from '#tools/inspection/folder-source'
 import { configureSchedulers } from '#tools/operations/schedulers'
-import { defineCommand, exitStatus, formatError, jsonLine, type Command, type CommandContext } from '../command'
+import {
+  defineCommand,
+  exitStatus,
+  formatError,
+  jsonLine,
+  withHint,
+  type Command,
+  type CommandContext,
+} from '../command'
 import { DEFAULT_COORDINATORS } from '../connection'
 import { parseEngineSettings, parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
 import { UserCodeConsole } from './user-code-console'
@@ -212,8 +220,7 @@ async function openHost(options: Parameters<typeof ClusterHost.open>[0]): Promis
     return await openRealCluster(options)
   } catch (thrown) {
     if (!(thrown instanceof SandboxError) || !folderErrorCodes.has(thrown.code)) throw thrown
-    const { code, fullText, details } = thrown
-    throw new SandboxError(code, [fullText, 'Use --data-dir DIR.'], { details, cause: thrown })
+    throw withHint(thrown, 'Use --data-dir DIR.')
   }
 }
 
@@ -240,16 +247,17 @@ async function runCluster(
   const note = (line: string) => {
     output.note(line)
   }
-  host.subscribe(createProblemPrinter(host, note, json))
+  host.subscribe(createProblemPrinter(host, note, json, context.program))
   const startup = host.start(({ phase, done, total }) => {
     output.progress(`Starting the cluster: ${phase}, ${done} of ${total}`)
   })
+  const quitHint = context.isInBackground ? '' : ' Press Ctrl+C again to quit at once.'
   let hasHadFaults = false
   const servingFaults = serveFaults(host, hostEnv(), secretsPath(), () => (hasHadFaults = true))
   const report = await Promise.race([startup, untilAborted(signal)])
   void endUnusedNodeThreads()
   if (report === undefined) {
-    output.note('Cancelling the start. Press Ctrl+C again to quit at once.')
+    output.note(`Cancelling the start.${quitHint}`)
     startup.catch(() => undefined)
     return exitStatus.interrupted
   }
@@ -270,7 +278,7 @@ async function runCluster(
     untilAborted(signal),
     rejectWhenAllNodesEnd(host, () => signal.aborted || hasHadFaults || isRestarting()),
   ])
-  output.note('Stopping the cluster. Press Ctrl+C again to quit at once.')
+  output.note(`Stopping the cluster.${quitHint}`)
   return exitStatus.ok
 }
 
@@ -333,13 +341,14 @@ export function createProblemPrinter(
   cluster: { nodes(): readonly ClusterNodeInfo[] },
   note: (line: string) => void,
   json: boolean,
+  program?: string,
 ): (event: ClusterEvent) => void {
   /** The last message of each node. A failed start is reported both as a state and as a warning. */
   const lastMessages = new Map<number | undefined, string>()
   const print = (nodeId: number | undefined, error: SerializedSandboxError, subject: string | undefined) => {
     if (lastMessages.get(nodeId) === error.message) return
     lastMessages.set(nodeId, error.message)
-    note(problemLine(error, json, subject))
+    note(problemLine(error, json, subject, program))
   }
   const displayName = (name: string) => (json ? name : shortNodeName(name))
   return (event) => {
@@ -355,11 +364,12 @@ export function createProblemPrinter(
 }
 
 /** Formats a warning as one line of text or JSON. `about` is its subject, such as the name of a node. */
-function problemLine(error: SerializedSandboxError, json: boolean, about?: string): string {
-  const { code, message, details } = error
+function problemLine(error: SerializedSandboxError, json: boolean, about?: string, program?: string): string {
+  const { code, details } = error
+  const message = errorMessage(error, { program, nodes: json ? undefined : ownNodeNames })
   if (json)
     return jsonLine({ warning: { code, message, details, ...(about === undefined ? {} : { about }) } }).trimEnd()
-  const line = `${code}: ${ownNodeNames.messageOf(error)}`
+  const line = `${code}: ${message}`
   return about === undefined ? line : `${about}: ${line}`
 }
 

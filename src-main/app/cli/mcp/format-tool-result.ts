@@ -4,7 +4,7 @@ import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { outageOf } from '#database/client/common/coordinator-outage'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
-import { hiddenKeys, type Rendering } from '#locales/text'
+import { hiddenKeys, render, type Rendering } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { LINK_SCHEME } from '#tools/lab/common/links'
 import type { McpTool, ToolResult } from './mcp-tool'
@@ -72,9 +72,10 @@ export function formatClusterError(thrown: unknown, showsRows: boolean, renderin
   const isFileError = /^(?:DISK|SAVED_CLUSTER)_/.test(code)
   const isLeaderError = code === 'RPC_UNAVAILABLE' && ('leader' in details || 'isLeaderless' in details)
   const isCoordinatorError = outageOf(error) !== undefined || isLeaderError
+  if (showsRows) return `${code}: ${sanitizeLine(errorMessage(error, rendering))}`
   // The usage errors of tools quote their arguments and names, but no rows.
-  if (showsRows || isUsageError(error) || isFileError || isCoordinatorError || keylessCodes.has(code))
-    return `${code}: ${sanitizeLine(errorMessage(error, { ...rendering, ...(!showsRows && hiddenKeys) }))}`
+  if (isUsageError(error) || isFileError || isCoordinatorError || keylessCodes.has(code))
+    return `${code}: ${sanitizeLine(render(error.fullText, { ...rendering, ...hiddenKeys }))}`
   const errno = errnoOf(error)
   return `${code}${errno === undefined ? '' : ` ${Errno[errno]}`} (its message is hidden without --rows)`
 }

@@ -6,7 +6,7 @@ import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { NodeNames } from '#database/model/node-names'
-import type { Sentences } from '#locales/text'
+import { render, type Sentences } from '#locales/text'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from '#tools/inspection/changes/region-change'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { readStores } from '#tools/inspection/nodes/read-stores'
@@ -195,12 +195,12 @@ const chooseTense = (
 /** Returns the options of a change. Each of its warnings is printed once, or kept for the result in JSON. */
 function collectWarnings(
   options: Options<typeof forceOption & typeof jsonOption>,
-  { output, signal }: CommandContext,
+  { output, signal, program }: CommandContext,
   nodes: NodeNames,
 ) {
   const warnings = new Set<string>()
   const onWarning = (sentences: Sentences): void => {
-    const warning = nodes.english(sentences)
+    const warning = render(sentences, { nodes, program })
     if (!warnings.has(warning) && !options.json) output.note(warning)
     warnings.add(warning)
   }

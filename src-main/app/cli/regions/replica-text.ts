@@ -36,7 +36,7 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames, width: 
   const hasDifference = fields.some(({ coordinator, stores }) => [coordinator, ...stores].some((cell) => cell?.differs))
   const errors = detail.replicas.flatMap(({ storeId, error }, replicaIndex) =>
     error !== undefined && stores[replicaIndex]?.answer === 'silent'
-      ? `${nodeNames.short(storeId)}: ${printableLine(error.message)}`
+      ? `${nodeNames.short(storeId)}: ${printableLine(nodeNames.messageOf(error))}`
       : [],
   )
   return [

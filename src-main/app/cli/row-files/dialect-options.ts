@@ -5,6 +5,7 @@ import { text } from '#locales/app/text'
 import { ambiguities } from '#tools/row-files/common/ambiguity'
 import { DELIMITERS, dialectFromFileName } from '#tools/row-files/common/detect-dialect'
 import type { Dialect, DialectOverrides } from '#tools/row-files/common/dialect'
+import { withHint } from '../command'
 
 const CSV_OPTIONS = [
   'delimiter',
@@ -100,7 +101,7 @@ export function detectedDialectArguments(dialect: Dialect | undefined, options: 
 
 /** Names the options that settle an error about a file's encoding, or about lines with two readings. Returns other errors unchanged. */
 export function withOptionHint(error: SandboxError): SandboxError {
-  const { code, message, details } = error
+  const { code, details } = error
   const ambiguity = ambiguities.find((each) => each === details['ambiguity'])
   if (ambiguity !== undefined && error.text !== undefined && error.advice !== undefined) {
     const lines = { above: Number(details['line']) - 1, otherAbove: Number(details['otherLine']) - 1 }
@@ -109,9 +110,7 @@ export function withOptionHint(error: SandboxError): SandboxError {
       cause: error,
     })
   }
-  if (details['encoding'] === undefined) return error
-  return new SandboxError(code, `${message} For example, add --encoding latin1 or --encoding gbk.`, {
-    details,
-    cause: error,
-  })
+  return details['encoding'] === undefined
+    ? error
+    : withHint(error, 'For example, add --encoding latin1 or --encoding gbk.')
 }

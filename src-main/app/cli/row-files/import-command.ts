@@ -24,7 +24,7 @@ import { readRows, type FileRow } from '#tools/row-files/common/read-rows'
 import { inBatches } from '#tools/row-files/common/row-batches'
 import { rowKeyChecksum } from '#tools/row-files/common/row-key'
 import { fileTableOf } from '#tools/row-files/row-files'
-import { defineCommand, exitStatus, markPartlyDone, printResult, type CommandContext } from '../command'
+import { defineCommand, exitStatus, markPartlyDone, printResult, withHint, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { writingOptions } from '../options'
 import { detectedDialectArguments, readDialectOptions, withOptionHint } from './dialect-options'
@@ -137,8 +137,7 @@ async function findTableToFill(...args: Parameters<typeof findWritableTable>): P
     return (await findVectorTable(...args)) ?? (await findWritableTable(...args))
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
-    const { code, message, details } = thrown
-    throw new SandboxError(code, `${message} To create it from the file, add --create.`, { details, cause: thrown })
+    throw withHint(thrown, 'To create it from the file, add --create.')
   }
 }
 

@@ -15,7 +15,7 @@ import {
   dryRunPlan,
   type TablePlan,
 } from '#tools/row-files/common/table-plan'
-import { printResult, type CommandContext } from '../command'
+import { printResult, withHint, type CommandContext } from '../command'
 import { textTable } from '../output/format'
 import { readTableOptions, createTable } from '../tables/new-table'
 import { detectedDialectArguments } from './dialect-options'
@@ -107,17 +107,7 @@ export async function createPlannedTable(
     if (!options.json) await context.output.write(`Created table ${printableLine(fullName(table))}.\n`)
   } catch (thrown) {
     if (!SandboxError.is(thrown) || thrown.details['name'] !== 'ETABLE_EXISTS') throw thrown
-    const { code, message, details } = thrown
     const needed = detectedDialectArguments(dialect, options).join(' ')
-    throw new SandboxError(
-      code,
-      needed === ''
-        ? `${message} To add the rows to it, omit --create.`
-        : `${message} To add the rows to it, omit --create, and add ${needed}.`,
-      {
-        details,
-        cause: thrown,
-      },
-    )
+    throw withHint(thrown, `To add the rows to it, omit --create${needed === '' ? '' : `, and add ${needed}`}.`)
   }
 }

@@ -96,7 +96,9 @@ export const txnCommand = defineCommand({
             const errorPrefix = [...(file === undefined ? [] : [`line ${lineNumber}`]), ...(name === '' ? [] : [name])]
             const { code, message, details } = SandboxError.from(thrown).serialize()
             const json = { line: lineNumber, transaction: name || undefined, error: { code, message, details } }
-            context.output.note(options.json ? jsonText(json) : [...errorPrefix, formatError(thrown, false)].join(': '))
+            context.output.note(
+              options.json ? jsonText(json) : [...errorPrefix, formatError(thrown, false, context.program)].join(': '),
+            )
             status = exitStatus.failed
           }
         }

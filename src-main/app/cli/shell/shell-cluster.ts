@@ -24,9 +24,10 @@ export async function startShellCluster(
   const readyLine = new Promise<string>((resolve) => (onReady = resolve))
   const whenExited = run(args, {
     ...context.withSignal(stopController.signal),
+    isInBackground: true,
     output: {
       write: async (line) => onReady(String(line)),
-      note: (line) => context.output.note(line.replace(' Press Ctrl+C again to quit at once.', '')),
+      note: (line) => context.output.note(line),
       progress: (line) => context.output.progress(line),
     },
   })

@@ -162,6 +162,20 @@ describe('mcp', () => {
     }
   })
 
+  it('hides the keys in the errors whose messages it shows', () => {
+    const key = Buffer.from(MARKER)
+    const locked = text('requestErrors.keyLocked', { key: text.key(key) })
+    const advice = [text.command`dingo-sandbox lock resolve --hex ${key}`]
+    const error = new SandboxError('COORDINATOR_NOT_REACHED', text('requestErrors.lastError', { reason: locked }), {
+      advice,
+    })
+    expect(formatClusterError(error, false)).toMatch(/The key KEY is locked.* --hex KEY$/)
+    expect(formatClusterError(error, true)).toContain(MARKER)
+    // The message of another release cannot be rendered again.
+    const reworded = SandboxError.deserialize({ ...error.serialize(), message: `Locked: ${MARKER}` })
+    expect(formatClusterError(reworded, false)).not.toContain(MARKER)
+  })
+
   it.each([true, false])('says who may read a log if a node asks for its secret (rows: %s)', (showsRows) => {
     const error = explainConnectionFailure(secretNeeded('a:1', 'GetRaftLog', undefined))
     expect(formatClusterError(error, showsRows)).toMatch(/Only the account(?!.*--secret-file)/)
