@@ -1,6 +1,7 @@
 import { appTexts } from '#locales/app/text'
 import { typedParameters } from '#locales/database/parameters'
 import { loadTexts, type IdsIn } from '#locales/text'
+import { problemTexts } from '#locales/tools/problem-text'
 import { workbenchTexts } from '#locales/tools/workbench-text'
 import { en as data } from './data/en'
 import { en as error } from './errors/en'
@@ -18,6 +19,7 @@ export { english, readSentences } from '#locales/text'
 export const pageTexts = {
   ...appTexts,
   ...workbenchTexts,
+  ...problemTexts,
   data,
   newTable,
   live,

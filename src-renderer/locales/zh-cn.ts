@@ -33,8 +33,8 @@ import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
 import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
 import { logEntryMessages } from '#locales/tools/log-entries'
 import { zhCN as operations } from '#locales/tools/operations/zh-cn'
+import { zhCN as problems } from '#locales/tools/problems/zh-cn'
 import { zhCN as regionMetadata } from '#locales/tools/region-metadata/zh-cn'
-import { zhCN as repairs } from '#locales/tools/repairs/zh-cn'
 import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import { zhCN as storeView } from '#locales/tools/store-view/zh-cn'
@@ -189,7 +189,7 @@ export const zhCN: Messages = {
   regions,
   indexState,
   regionMetadata,
-  repairs,
+  ...problems,
   storeView,
   folders,
   history,

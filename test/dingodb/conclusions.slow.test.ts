@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { CommandLine } from '../app/cli/support'
 import { RecordedCluster, statesOf } from './recorded-cluster'
 
@@ -20,7 +20,7 @@ async function doctor(cluster: RecordedCluster): Promise<readonly string[]> {
 async function screens(cluster: RecordedCluster): Promise<string> {
   const client = cluster.client()
   const reader = new ClusterReader({ kind: 'remote', client }, cluster.clock)
-  const overviews = new OverviewReader(reader)
+  const overviews = new QuickOverviews(reader)
   const { coordinators, stores, concerns, ...overview } = await cluster.clock.finish(overviews.read())
   expect(coordinators.filter(({ isLeader }) => isLeader)).toHaveLength(1)
   expect(new Set(coordinators.map(({ nodeId }) => nodeId)).size).toBe(3)
@@ -34,7 +34,7 @@ async function screens(cluster: RecordedCluster): Promise<string> {
 
 const isDown = (...stores: readonly string[]) =>
   expect.stringMatching(
-    new RegExp(`^${stores.length} stores? do(es)? not answer.*${stores.join('.*last heartbeat \\d+ seconds ago.*')}`),
+    new RegExp(`^Stores? ${stores.join(' and ')} do(es)? not answer.*${stores.join('.*last heartbeat at .*')}`),
   ) as string
 const losesReplicas =
   '7 regions have replicas that are down. The other replicas continue. Another failure can stop them.'
@@ -95,7 +95,7 @@ const states = [
     'leading-coordinator-killed',
     'coordinator-1, which',
     6_000,
-    [expect.stringMatching(/^1 coordinator does not answer: 127\.0\.0\.1:47001/) as string, incomplete],
+    [expect.stringMatching(/^Coordinator 127\.0\.0\.1:47001 does not answer/) as string, incomplete],
     'All stores run, 0 of 13 regions without a leader, 0 with a replica down',
   ],
   // While the new region is NEW, its start key is above its end key.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { clusterFactsOf } from '#tools/inspection/regions/region-facts'
 import { CommandLine } from '../app/cli/support'
 import { RecordedCluster } from './recorded-cluster'
@@ -20,7 +20,7 @@ async function figures(file: string): Promise<Record<number, readonly unknown[]>
 describe('the metrics of a real DingoDB', () => {
   it('have the highest memory use of a store in KiB', async () => {
     const cluster = new RecordedCluster('healthy')
-    const overviews = new OverviewReader(readerOf(cluster))
+    const overviews = new QuickOverviews(readerOf(cluster))
     const { stores } = await cluster.clock.finish(overviews.read())
     // A store with RocksDB takes about 100 MB.
     expect(stores.map(({ peakMemoryBytes }) => Math.round((peakMemoryBytes ?? 0) / 1_000_000))).toEqual([108, 107, 108])

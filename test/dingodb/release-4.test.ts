@@ -7,8 +7,8 @@ import { SimulatedClock } from '#base/env/simulated'
 import { jobOf } from '#database/rpc/messages/job'
 import { RegionMetricsSchema, StoreRegionState, StoreState, type RegionMetrics } from '#proto/dingodb/common_pb'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { jobDetail } from '#tools/inspection/regions/region-jobs'
 import { CommandLine } from '../app/cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
@@ -110,7 +110,7 @@ const states: ReadonlyArray<readonly [string, OtherAnswers, readonly string[], R
   ],
   ['healthy', { hello: 'Hello-forced-read-only' }, ['forced-read-only'], /an operator .*maintenance/],
   ['healthy', { safePoint: 'GetGCSafePoint-stopped' }, ['gc-stopped'], /^Garbage collection is switched off/],
-  ['store-killed', {}, ['store-offline', 'degraded'], /^1 store does not answer: 20002/],
+  ['store-killed', {}, ['store-offline', 'degraded'], /^Store 20002 does not answer/],
   ['split-cancelled', {}, ['orphan-region'], /^1 empty region is left over from a split/],
 ]
 
@@ -119,8 +119,10 @@ describe('the recorded answers of DingoDB 4.0.0', () => {
     const { clock, cluster } = await replay(state, others)
     const client = cluster.client({ readOnly: true })
     const reader = new ClusterReader({ kind: 'remote', client }, clock)
-    const { conditions, concerns } = await clock.finish(new OverviewReader(reader).read())
-    expect(conditions.map(({ kind }) => kind)).toEqual(problems.filter((kind) => /read-only|gc/.test(kind)))
+    const { verdict, concerns } = await clock.finish(new QuickOverviews(reader).read())
+    expect(verdict.problems.map(({ kind }) => kind)).toEqual(
+      expect.arrayContaining(problems.filter((kind) => /read-only|gc/.test(kind))),
+    )
     expect(concerns).toMatchObject({ 'no-leader': 0, degraded: state === 'store-killed' ? 51 : 0 })
 
     const line = new CommandLine()

@@ -232,7 +232,9 @@ it('says that the address of a coordinator is unknown if its leader has never re
   const { clock, cluster, run, coordinator } = await open()
   const dead = cluster.coordinators.findLast(({ address }) => address !== coordinator) ?? expect.fail()
   await cluster.stop(Object.assign(dead, { reachesPeers: false, isLocationKnown: false }))
-  expect((await run('doctor', coordinator)).stdout).toContain('1 coordinator does not answer: address unknown.')
+  expect((await run('doctor', coordinator)).stdout).toMatch(
+    /Coordinator (C\d) does not answer.*\1 \(address unknown\)/s,
+  )
   const client = cluster.client({ coordinators: [coordinator] })
   await clock.finish(client.inspection.coordinatorMap())
   expect(client.knownCoordinators).toHaveLength(cluster.coordinators.length - 1)

@@ -10,7 +10,7 @@ import { HealthMonitor, type JudgedOverview } from '#tools/inspection/diagnosis/
 /** Polls a cluster as the program does while a page is open. It is local unless `remote` is given. */
 export function pollOverview(clock: Clock, client: ClusterClient, remote?: RemoteCluster) {
   const reader = new ClusterReader(remote ?? { kind: 'local', client }, clock)
-  const monitor = new HealthMonitor(reader)
+  const monitor = new HealthMonitor(reader, new AbortController().signal)
   let pollCount = 0
   const poller = new OverviewPoller({
     reader,
@@ -32,7 +32,7 @@ export function pollOverview(clock: Clock, client: ClusterClient, remote?: Remot
     pollCount: () => pollCount,
     outcome: () => shown?.verdict.outcome,
     /** The severity and kind of each problem that the page has last received. */
-    problems: () => shown?.verdict.findings.map(({ severity, kind }) => `${severity} ${kind}`) ?? [],
+    problems: () => shown?.verdict.problems.map(({ severity, kind }) => `${severity} ${kind}`) ?? [],
   }
 }
 

@@ -17,6 +17,7 @@ import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { text } from '#locales/app/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import { findingOf } from '#tools/inspection/diagnosis/findings'
 import type { PossibleKeys } from '#tools/inspection/keys/typed-key'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import { type CatalogueTable, findTableById } from '#tools/inspection/tables/catalogue'
@@ -112,8 +113,9 @@ export function openLibraryClient(
       return result
     },
     async doctor() {
-      const { verdict, namedFindings } = await diagnoseCluster(client)
-      return { verdict, findings: namedFindings.map(({ steps: _, ...finding }) => finding) }
+      const { outcome, problems, nodes } = await diagnoseCluster(client)
+      const findings = problems.map((problem) => findingOf(problem, { nodes }))
+      return { verdict: outcome, findings: findings.map(({ steps: _, ...finding }) => finding) }
     },
     close,
     [Symbol.asyncDispose]: close,

@@ -57,7 +57,7 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
     this.reader = reader
     this.local = local
     this.external = external
-    this.monitor = new HealthMonitor(reader, () => local?.stepping.controller.state.isFrozen === true)
+    this.monitor = new HealthMonitor(reader, this.signal, () => local?.stepping.controller.state.isFrozen === true)
     const { lastHour } = this.monitor
     if (external?.kind === 'saved' && external.lastHour) lastHour.restore(reader.client, external.lastHour)
     // The outage is recorded here, because the check that noticed it may reconnect at once.
@@ -125,7 +125,6 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   /** Ends all work on the cluster, resumes its paused requests, and closes its clients. Call it once. */
   async close(): Promise<void> {
     this.#closing.abort()
-    this.monitor.clearCache()
     await Promise.all([this.local?.close(), (this.external?.kind === 'remote' ? this.external : this.client).close()])
   }
 }

@@ -196,5 +196,7 @@ function fingerprintOf(overview: JudgedOverview): string {
     // Memory use changes with every report.
     return { ...store, peakMemoryBytes: 0, freeBytes: 0, room: roundedFreeSpace(store), heartbeatAgeMs: lateSeconds }
   })
-  return JSON.stringify({ ...overview, takenAtMs: 0, comparisonId: 0, stores })
+  return JSON.stringify({ ...overview, takenAtMs: 0, judgedAtMs: 0, comparisonId: 0, stores }, (key, value: unknown) =>
+    key === 'evidenceAtMs' ? 0 : value,
+  )
 }

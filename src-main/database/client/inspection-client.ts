@@ -50,7 +50,6 @@ import { vectorRowOf } from '../rpc/messages/vector-row'
 import type { CallOptions } from '../rpc/rpc-channel'
 import type { OperationOptions } from './calls/deadline'
 import type { ClientCore, MapOptions } from './client-core'
-import type { RunningBackup } from './common/cluster-conditions'
 import { findJob, readJobs, readJobsFrom } from './regions/read-jobs'
 import { checkResponse } from './regions/region-caller'
 import { MAX_FINISHED_JOBS } from './regions/region-changes'
@@ -64,6 +63,12 @@ const withSmallBudget = (options: NodeCallOptions): NodeCallOptions => ({
   ...options,
   budget: new Budget('node', { bytes: MEBIBYTE / 8, entries: 1_000 }),
 })
+
+/** A backup or restore of DingoDB's tool. While it runs, garbage collection and all automatic work are off. */
+export interface RunningBackup {
+  readonly kind: 'backup' | 'restore'
+  readonly name: string
+}
 
 /**
  * Reads the state of the cluster. Stores and jobs are records of the model; the other answers are protocol messages,

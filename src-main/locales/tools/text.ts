@@ -9,7 +9,6 @@ import { logEntryMessages } from './log-entries'
 import { en as operations } from './operations/en'
 import { en as overview } from './overview/en'
 import { en as regionMetadata } from './region-metadata/en'
-import { en as repairs } from './repairs/en'
 import { en as rowFiles } from './row-files/en'
 import { en as sessionErrors } from './session-errors/en'
 import { en as storeView } from './store-view/en'
@@ -28,7 +27,6 @@ export const toolsTexts = {
   labErrors,
   overview,
   regionMetadata,
-  repairs,
   storeView,
   violations,
   lab,

@@ -2,7 +2,22 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import type { Coverage } from './diagnosis/common/checks'
+
+/**
+ * How much of a check's evidence was read. Code that gathers evidence must return it, because an empty list of problems
+ * proves nothing by itself.
+ * - `complete`: all of it.
+ * - `unsupported`: the cluster's software has no call for it, so trying again cannot help.
+ * - `skipped`: the caller has left it out on purpose, as a quick check does.
+ * - A text: the reason why some or all of it is missing.
+ */
+export type Coverage = 'complete' | 'unsupported' | 'skipped' | Text
+
+/** Returns the coverage of evidence that has several parts: that of the first part with the worst one. */
+export const worstCoverage = (parts: readonly Coverage[]): Coverage =>
+  parts.find((part) => typeof part === 'object') ??
+  (['skipped', 'unsupported'] as const).find((coverage) => parts.includes(coverage)) ??
+  'complete'
 
 /** An error's message can be untrusted text from another machine. */
 const MAX_MESSAGE_LENGTH = 300

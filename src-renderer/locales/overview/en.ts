@@ -95,7 +95,9 @@ export const en = {
   rowsDiffer: 'Rows differ',
   mixedEngines:
     'The stores run on different raw engines, so they regularly compare the rows that have changed. A write load gives them rows to compare.',
-  lockedSince: 'Locked since {time}.',
+  seenSince: 'Seen since {time}.',
+  moreDetails: 'and {count} more',
+  noAddress: 'address unknown',
   openJob: 'Open the job',
   locks: 'Show locks of transactions',
   show: {
@@ -104,13 +106,6 @@ export const en = {
     all: 'Show all {count}',
     regions: 'Show its {count} region | Show its {count} regions',
   },
-  leaderless: {
-    tables: 'Reads and writes of their keys in {tables} fail.',
-    keys: 'Reads and writes of {keys} keys in {tables} fail.',
-  },
-  fullDisk: 'The disk of {store store} is {share} % full',
-  degraded: '{count} region has {replicas} | {count} regions have {replicas}',
-  unreached: '{Store store} cannot be reached from here',
   map: {
     label: '{count} region by table and key | {count} regions by table and key',
     tables: '{count} table | {count} tables',
@@ -149,5 +144,16 @@ export const en = {
     },
   },
   report: 'Copy report',
-  affected: { title: 'Affected tables', fails: 'fails', works: 'works', others: 'other keys' },
+  affected: {
+    title: 'Affected tables',
+    others: 'other keys',
+    state: {
+      fails: 'fails',
+      'rows-missing': 'rows missing',
+      unknown: 'unknown',
+      'read-only': 'read-only',
+      'rows-locked': 'rows locked',
+      works: 'works',
+    },
+  },
 }

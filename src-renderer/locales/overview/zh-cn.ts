@@ -91,7 +91,9 @@ export const zhCN: Texts<typeof en> = {
   },
   rowsDiffer: '行不一致',
   mixedEngines: '各 Store 使用不同的底层引擎，因此会定期对比有变化的行。写入压力可以产生供对比的行。',
-  lockedSince: '自 {time} 起被锁定。',
+  seenSince: '自 {time} 起观察到此状态。',
+  moreDetails: '另有 {count} 项',
+  noAddress: '地址未知',
   openJob: '打开任务',
   locks: '查看事务的锁',
   show: {
@@ -100,13 +102,6 @@ export const zhCN: Texts<typeof en> = {
     all: '查看全部 {count} 个',
     regions: '查看它的 {count} 个 Region',
   },
-  leaderless: {
-    tables: '{tables} 中这些 Region 的读写会失败。',
-    keys: '{tables} 中 {keys} 个 key 的读写会失败。',
-  },
-  fullDisk: '{Store store} 的磁盘已使用 {share}%',
-  degraded: '{count} 个 Region 只剩 {replicas}',
-  unreached: '从本机无法访问 {Store store}',
   map: {
     label: '{count} 个 Region，按表和 key 排列',
     tables: '{count} 个表',
@@ -145,5 +140,16 @@ export const zhCN: Texts<typeof en> = {
     },
   },
   report: '复制报告',
-  affected: { title: '受影响的表', fails: '失败', works: '正常', others: '其他 key' },
+  affected: {
+    title: '受影响的表',
+    others: '其他 key',
+    state: {
+      fails: '失败',
+      'rows-missing': '缺少行',
+      unknown: '未知',
+      'read-only': '只读',
+      'rows-locked': '有行被锁定',
+      works: '正常',
+    },
+  },
 }

@@ -1,4 +1,4 @@
-import { problemMessages } from '#locales/tools/problems'
+import { en as repairs } from '#locales/tools/repairs/en'
 
 /** Texts of the shell and of shared components. */
 export const en = {
@@ -314,18 +314,21 @@ export const en = {
     jobKind: { create: 'Create {table}', drop: 'Delete {table}' },
     jobState: { running: 'Running', done: 'Done', failed: 'Failed', 'given-up': 'Continues in the cluster' },
   },
-  problem: {
+  panelProblem: {
     node: '{node} failed',
     warning: 'Warning',
-    /** Names of places in the window, which pieces of advice refer to. */
+  },
+  /** Where a command would do in the terminal, advice names a place in the window. */
+  repairs: {
+    ...repairs,
     place: {
       jobs: 'the tab “History” of the region',
       route: '“Edit this connection” in the menu of the cluster',
       locks: '“Locks” on the Data screen',
       drop: 'allow changes, then use the button under “All regions”, with the filter “Find mismatches”',
       routeOfSaved: 'in the connection, before you save the cluster again',
+      cancel: 'If the job cannot succeed, open it and cancel it. A read-only connection must allow changes first.',
     },
-    ...problemMessages.en,
   },
   /** Which keys a region has. */
   regionKeys: {

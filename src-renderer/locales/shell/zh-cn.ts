@@ -1,5 +1,5 @@
 import type { Texts } from '#locales/text'
-import { problemMessages } from '#locales/tools/problems'
+import { zhCN as repairs } from '#locales/tools/repairs/zh-cn'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
@@ -313,17 +313,20 @@ export const zhCN: Texts<typeof en> = {
     jobKind: { create: '创建 {table}', drop: '删除 {table}' },
     jobState: { running: '进行中', done: '已完成', failed: '失败', 'given-up': '在集群中继续进行' },
   },
-  problem: {
+  panelProblem: {
     node: '{node} 发生故障',
     warning: '警告',
+  },
+  repairs: {
+    ...repairs,
     place: {
       jobs: '该 Region 的“历史”页',
       route: '集群菜单中的“编辑此连接”',
       locks: '“数据”页面的“锁”',
       drop: '先允许更改，再在“全部 Region”中选择“查找不一致”，使用那里的按钮',
       routeOfSaved: '先修改连接，再重新保存集群',
+      cancel: '如果任务无法完成，请打开该任务并取消。只读连接需要先允许更改。',
     },
-    ...problemMessages.zhCN,
   },
   regionKeys: {
     short: {

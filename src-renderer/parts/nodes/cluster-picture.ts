@@ -61,7 +61,7 @@ export interface ClusterPicture {
   readonly stores: readonly PictureStore[]
   /** The regions, grouped by table and in key order within each. */
   readonly regions: readonly PictureRegion[]
-  readonly conditions: ClusterOverview['conditions']
+  readonly faults: ClusterOverview['faults']
   /** The roles of the nodes whose present state is unknown, because a remote cluster is disconnected. */
   readonly unknownRoles: ReadonlyArray<PictureNode['role']>
 }
@@ -91,7 +91,7 @@ export function buildClusterPicture(
     regions: [...groupBy(overview?.tiles ?? [], ({ tableId }) => tableId).values()]
       .flatMap(sortTilesByKey)
       .map((tile) => ({ tile, roles: rolesOf(tile) })),
-    conditions: overview?.conditions ?? [],
+    faults: overview?.faults ?? [],
     unknownRoles: connectionError === undefined ? [] : outage ? ['store'] : ['store', 'coordinator'],
   }
 }
@@ -174,13 +174,13 @@ function rolesOf(tile: RegionTile): ReadonlyMap<number, PictureRole> {
 /** Returns the state to show for a node. It is `running` only if the node answers and reports no grave fault. */
 export function healthOf(
   { role, condition, isStale, serverAddress }: PictureNode,
-  { conditions, unknownRoles }: ClusterPicture,
+  { faults, unknownRoles }: ClusterPicture,
 ): NodeHealth {
   if (unknownRoles.includes(role)) return 'unknown'
   if (condition !== 'running') return condition
   if (isStale) return 'silent'
   const reports = (kind: NodeFaultKind) =>
-    conditions.some((each) => each.kind === kind && each.nodes.some(({ address }) => address === serverAddress))
+    faults.some((fault) => fault.kind === kind && fault.address === serverAddress)
   if (reports('node-damaged')) return 'damaged'
   if (reports('node-failed')) return 'failed'
   return reports('node-disk-hangs') ? 'diskHangs' : condition

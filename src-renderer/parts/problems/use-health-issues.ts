@@ -5,38 +5,29 @@ import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatDurationMs, formatList } from '#renderer/ui/format'
-import { useClusterProblems } from './cluster-problems'
-import { useProblemHeadings, type ClusterProblem } from './problem-messages'
-
-/** An item that needs attention: a problem found by the health check, or a fault of a local cluster. */
-export interface HealthIssue extends Omit<ClusterProblem, 'kind'> {
-  /** The kind of a problem. A fault has none. */
-  readonly kind?: ClusterProblem['kind']
-  /** Whether the user injected the fault, and can repair it. */
-  readonly isFault?: boolean
-}
+import { useClusterProblems, useSpelledCount, type ShownProblem } from './shown-problems'
 
 /** Returns the issues that need attention. Causes come before their effects, so the user's faults are first. */
-export function useHealthIssues(): ComputedRef<readonly HealthIssue[]> {
+export function useHealthIssues(): ComputedRef<readonly ShownProblem[]> {
   const { t, locale } = useI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const problems = useClusterProblems()
-  const { spellCount } = useProblemHeadings()
+  const spellCount = useSpelledCount()
 
   const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
   const listText = (names: readonly string[]) => formatList(names, locale.value)
   const delayText = (delayMs: number) => formatDurationMs(delayMs, locale.value)
-  const faultIssue = (id: string, title: string, effect: string): HealthIssue => ({
+  const faultIssue = (id: string, title: string, effect: string): ShownProblem => ({
     id,
     tone: 'note',
-    about: 'stores',
+    isAboutNodes: true,
     title,
     effect,
     isFault: true,
   })
 
-  function nodeIssues(): readonly HealthIssue[] {
+  function nodeIssues(): readonly ShownProblem[] {
     const byState = groupBy(session.view?.nodes ?? [], ({ state }) => state)
     return (['failed', 'killed', 'stopped', 'paused'] as const).flatMap((state) => {
       const names = (byState.get(state) ?? []).map(({ nodeId }) => nameOf(nodeId))
@@ -62,7 +53,7 @@ export function useHealthIssues(): ComputedRef<readonly HealthIssue[]> {
   }
 
   /** Lists what the user has done to a local cluster. The verdict has the problems that result. */
-  function faultIssues(): readonly HealthIssue[] {
+  function faultIssues(): readonly ShownProblem[] {
     const { cutLinks = [], delayedLinks = [], slowDisks = [] } = session.view ?? {}
     const found = [...nodeIssues(), ...linkIssues('cut', cutLinks), ...linkIssues('delayed', delayedLinks)]
     for (const { nodeId, delayMs } of slowDisks) {

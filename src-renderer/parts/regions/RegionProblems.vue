@@ -1,29 +1,33 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionProblem } from '#locales/tools/problems'
+import type { TextValue } from '#locales/text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import type { RegionDifference } from '#tools/inspection/comparison/common/region-differences'
+import type { RegionProblemKind } from '#tools/inspection/diagnosis/common/region-advice'
 import { voterStateOf, type Voter } from '#tools/inspection/overview/common/voters'
 import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import StoreBadge from '../nodes/StoreBadge.vue'
 import AdviceText from '../notices/AdviceText.vue'
 import { useComparisonStore } from '../problems/comparison-store'
-import { useProblemMessages } from '../problems/problem-messages'
+import { useRegionProblem } from '../problems/region-problem'
 import { regionProblems } from './region-problems'
 
 /** Lists the problems of a region, each with its effect and advice. */
 const { detail, announced } = defineProps<{
   detail: RegionDetail
   /** The problem that a headline names already. It gets no label. */
-  announced?: RegionProblem | undefined
+  announced?: RegionProblemKind | undefined
 }>()
 
 const { t } = useI18n()
 const comparison = useComparisonStore()
 const overview = useOverviewStore()
-const describeProblem = useProblemMessages()
-const problems = computed(() => regionProblems(detail, comparison.comparison?.differences ?? [], overview.downStoreIds))
+const describeProblem = useRegionProblem()
+const problemsWith = (differences: readonly RegionDifference[]) =>
+  regionProblems(detail, differences, overview.downStoreIds, overview.overview?.changes)
+const problems = computed(() => problemsWith(comparison.comparison?.differences ?? []))
 const voters = computed(() =>
   detail.replicas
     .filter(({ role }) => role === 'voter')
@@ -33,11 +37,12 @@ const voters = computed(() =>
       return { storeId, state: fields === undefined ? 'silent' : voterStateOf(raft?.state) }
     }),
 )
-function textOf(kind: RegionProblem, [storeId]: Iterable<number>): string {
+function textOf(kind: RegionProblemKind, [storeId]: Iterable<number>): TextValue {
   const location = { regionId: detail.row.regionId, region: detail.row, storeId, voters: voters.value }
-  const { advice, text } = describeProblem(kind, 1, location)
+  const isFromComparison = !problemsWith([]).has(kind)
+  const { effect, advice } = describeProblem(kind, 1, { ...location, isFromComparison })
   // The headline about a missing leader comes with the effect.
-  return kind === 'no-leader' && announced === kind ? advice : text
+  return kind === 'no-leader' && announced === kind ? advice : [effect, advice]
 }
 </script>
 

@@ -1,5 +1,6 @@
-import type { RegionProblem } from '#locales/tools/problems'
 import type { RegionDifference } from '#tools/inspection/comparison/common/region-differences'
+import { isStepOfChange, type ChangeInProgress } from '#tools/inspection/diagnosis/common/changes'
+import type { RegionProblemKind } from '#tools/inspection/diagnosis/common/region-advice'
 import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
 import type { RegionDetail, ReplicaFields } from '#tools/inspection/regions/region-detail'
 import { useComparisonStore } from '../problems/comparison-store'
@@ -25,12 +26,15 @@ export function regionProblems(
   { row, coordinator, replicas }: Pick<RegionDetail, 'row' | 'coordinator' | 'replicas'>,
   differences: readonly RegionDifference[],
   downStoreIds: ReadonlySet<number> = new Set(),
-): ReadonlyMap<RegionProblem, ReadonlySet<number>> {
-  const storeIdsByProblem = new Map<RegionProblem, Set<number>>(row.concerns.map((concern) => [concern, new Set()]))
-  const addProblem = (kind: RegionProblem, storeId: number | undefined) => {
+  changes: readonly ChangeInProgress[] = [],
+): ReadonlyMap<RegionProblemKind, ReadonlySet<number>> {
+  const storeIdsByProblem = new Map<RegionProblemKind, Set<number>>()
+  const addProblem = (kind: RegionProblemKind, storeId: number | undefined) => {
+    if (isStepOfChange(changes, { kind, regionId: row.regionId, storeId })) return
     const storeIds = storeIdsByProblem.get(kind) ?? new Set()
     storeIdsByProblem.set(kind, storeId === undefined ? storeIds : storeIds.add(storeId))
   }
+  for (const concern of row.concerns) addProblem(concern, undefined)
   const silent = replicas
     .filter((each) => each.fields === undefined && !isReplicaMissing(each))
     .map(({ storeId }) => storeId)
@@ -56,7 +60,7 @@ export function regionProblems(
 /** Returns a function that gives a listed region's problems, as the coordinators and the last comparison see them. */
 export function useRowProblems(): (
   row: Pick<RegionDetail['row'], 'regionId' | 'concerns'>,
-) => readonly RegionProblem[] {
+) => readonly RegionProblemKind[] {
   const comparison = useComparisonStore()
   return ({ regionId, concerns }) => [...new Set([...concerns, ...(comparison.kindsByRegion.get(regionId) ?? [])])]
 }

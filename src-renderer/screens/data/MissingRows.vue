@@ -16,9 +16,10 @@ const { tableId, hasVectors } = defineProps<{
 const { t } = useI18n()
 const overview = useOverviewStore()
 const warning = computed(() => {
-  const findings = (overview.overview?.conditions ?? []).flatMap((each) => ('lines' in each ? each : []))
-  if (findings.some(({ affectsAllRows }) => affectsAllRows)) return t('folders.damaged.anyRow')
-  const tableIds = findings.flatMap((finding) => finding.tableIds ?? [])
+  const problems = overview.overview?.folders ? overview.overview.verdict.problems : []
+  const impacts = problems.flatMap((problem) => problem.impacts)
+  if (impacts.some(({ state }) => state === 'unknown')) return t('problem.files-damaged.anyRow')
+  const tableIds = impacts.flatMap((impact) => impact.tableIds ?? [])
   return tableIds.some((id) => id === (tableId ?? id)) ? t('openFolders.lacksRows') : undefined
 })
 const rows = useRowsStore()

@@ -20,7 +20,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatBytes, formatCount, formatTime } from '#renderer/ui/format'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
-import { FULL_DISK_RATIO } from '#tools/inspection/diagnosis/common/verdict'
+import { FULL_DISK_RATIO } from '#tools/inspection/overview/common/full-disk'
 
 /**
  * Lists the stores and coordinators, with action menus in a local cluster. Arrow keys select a store, and Enter shows
@@ -173,7 +173,7 @@ function onKey(event: KeyboardEvent, rowIndex: number): void {
           <td><EntityChip :entity="nodeEntity(node)" /></td>
           <td :title="raftTitle(node.raftAddress)">
             <span v-if="node.serverAddress" class="address mono">{{ node.serverAddress }}</span>
-            <span v-else class="quiet">{{ t('overview.silent.noAddress') }}</span>
+            <span v-else class="quiet">{{ t('overview.noAddress') }}</span>
           </td>
           <td><NodeConditionBadge :condition="healthOf(node, picture)" /></td>
           <td :class="{ quiet: !node.isLeader }">

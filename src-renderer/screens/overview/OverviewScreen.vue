@@ -14,7 +14,8 @@ import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
-import { useHealthIssues, type HealthIssue } from '#renderer/parts/problems/use-health-issues'
+import type { ShownProblem } from '#renderer/parts/problems/shown-problems'
+import { useHealthIssues } from '#renderer/parts/problems/use-health-issues'
 import WriteLoadMenu from '#renderer/parts/requests/WriteLoadMenu.vue'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { useHostNowMs, usePastMoment } from '#renderer/services/host-age'
@@ -73,10 +74,8 @@ const hasCards = computed(() => {
   return isOwn.value && count > 0 && count <= MAX_CARDS
 })
 const { repair } = useStoreFaults()
-const findAffectedTables = useAffectedTables()
-const tables = computed(() =>
-  store.regions ? findAffectedTables(store.regions, overview.overview?.tiles ?? [], comparison.kindsByRegion) : [],
-)
+const tables = useAffectedTables()
+const moreTables = computed(() => (overview.overview?.affectedTableCount ?? 0) - MAX_TABLES)
 const clusterName = computed(() => session.remote?.name ?? session.view?.workspace?.name ?? t('overview.temporary'))
 const writeReport = useReport()
 const report = computed(() =>
@@ -120,7 +119,7 @@ const isSettled = computed(() => overview.overview?.comparisonId !== undefined &
 const uncheckedNames = computed(() => {
   const unchecked = verdict.value?.checks.filter(({ result }) => result !== 'clean' && result !== 'problem') ?? []
   return formatList(
-    unchecked.map(({ name }) => t(`overview.checks.names.${name}`)),
+    unchecked.map(({ name }) => t(`check.${name}`)),
     locale.value,
   )
 })
@@ -131,9 +130,9 @@ const comparisonLinkText = computed(() => {
   const lacksCounts = comparison.comparison?.coverage.indexes === 'skipped'
   return t(lacksCounts && !session.capabilities.recorded ? 'overview.compared.count' : 'overview.compared.show')
 })
-function iconOf({ id, about, tone }: HealthIssue) {
+function iconOf({ id, isAboutNodes, tone }: ShownProblem) {
   if (id === 'cut' || id === 'delayed') return Unplug
-  if (about === 'stores' || about === 'coordinators') return Server
+  if (isAboutNodes) return Server
   return tone === 'alarm' ? TriangleAlert : Grid3x3
 }
 const factsText = computed(() => {
@@ -235,15 +234,11 @@ function refresh(): void {
         >
           <component :is="iconOf(problem)" :size="15" aria-hidden="true" />
           <strong>{{ problem.title }}</strong>
-          <template v-if="problem.lines">
-            <p v-for="line in problem.lines.effect" :key="line" class="point quiet breaks">{{ line }}</p>
-          </template>
-          <p v-else class="quiet">{{ problem.effect }}</p>
-          <details v-if="problem.advice" :open="at === 0 && !problem.lines">
+          <p class="quiet">{{ problem.effect }}</p>
+          <p v-for="line in problem.details" :key="line" class="point quiet breaks">{{ line }}</p>
+          <details v-if="problem.advice" :open="at === 0">
             <summary class="medium quiet">{{ t('overview.whatToDo') }}</summary>
-            <p v-for="line in problem.lines?.advice ?? [problem.advice]" :key="line" class="advice">
-              <AdviceText :text="line" />
-            </p>
+            <p class="advice"><AdviceText :text="problem.advice" /></p>
           </details>
           <RouterLink v-if="problem.link" :to="problem.link.address">{{ problem.link.label }}</RouterLink>
         </li>
@@ -254,20 +249,20 @@ function refresh(): void {
       <template v-if="tables.length > 0">
         <h3>{{ t('overview.affected.title') }}</h3>
         <ul class="tables">
-          <li v-for="{ name: table, failing, keys } in tables.slice(0, MAX_TABLES)" :key="table" class="row spread">
+          <li
+            v-for="({ name: table, state, keys, isAlarming }, at) in tables.slice(0, MAX_TABLES)"
+            :key="at"
+            class="row spread"
+          >
             <span class="shrinkable">
               <span class="bold breaks">{{ table }}</span>
               <span v-if="keys" class="quiet small breaks">{{ keys }}</span>
             </span>
-            <span :class="failing > 0 || session.folders ? 'fails' : 'quiet'">{{
-              session.folders
-                ? t('problem.rows-missing.label')
-                : t(failing > 0 ? 'overview.affected.fails' : 'overview.affected.works')
-            }}</span>
+            <span :class="isAlarming ? 'fails' : 'quiet'">{{ state }}</span>
           </li>
         </ul>
-        <p v-if="tables.length > MAX_TABLES" class="quiet small">
-          {{ t('overview.map.others', { count: tables.length - MAX_TABLES }, tables.length - MAX_TABLES) }}
+        <p v-if="moreTables > 0" class="quiet small">
+          {{ t('overview.map.others', { count: moreTables }, moreTables) }}
         </p>
       </template>
       <p v-if="!isOwn && !isStoresAlone && !session.isDisconnected && !session.folders" class="compared">

@@ -1,6 +1,6 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { HealthIssue } from '#renderer/parts/problems/use-health-issues'
+import type { ShownProblem } from '#renderer/parts/problems/shown-problems'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatTime } from '#renderer/ui/format'
@@ -11,7 +11,7 @@ const MAX_SENTENCES = 2
 /** Provides a headline that sums up a cluster's health, starting with its first problem. */
 export function useHealthHeadline(
   regions: () => RemoteOverview | undefined,
-  problems: () => readonly HealthIssue[],
+  problems: () => readonly ShownProblem[],
 ): ComputedRef<string> {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
@@ -38,7 +38,7 @@ export function useHealthHeadline(
     // The coordinators notice a fault only after some seconds, so nothing is called healthy while there is one.
     const faults = problems().filter(({ isFault }) => isFault)
     // "S2 does not answer" would add nothing to "S2 was killed".
-    const isExplained = ({ kind }: HealthIssue) => faults.length > 0 && kind?.startsWith('store-') === true
+    const isExplained = ({ kind }: ShownProblem) => faults.length > 0 && kind?.startsWith('store-') === true
     const alarms = problems().filter((problem) => problem.tone === 'alarm' && !isExplained(problem))
     const causes = alarms.length > 0 ? faults.slice(0, 1) : faults
     const sentences = [...causes, ...alarms].slice(0, MAX_SENTENCES).map(({ title }) => title)

@@ -1,20 +1,21 @@
-import { useI18n } from 'vue-i18n'
-import type { HealthIssue } from '#renderer/parts/problems/use-health-issues'
+import type { ShownProblem } from '#renderer/parts/problems/shown-problems'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
+import { translateText } from '#renderer/services/messages/translate-text'
 import { isFailure } from '#tools/inspection/last-hour/common/last-hour'
-import type { AffectedTable } from './affected-tables'
+import type { ShownTable } from './affected-tables'
 import { useHourRows } from './use-hour-rows'
 
-interface ReportParts {
+interface ReportContents {
   readonly name: string
   readonly headline: string
   readonly facts: string
-  readonly problems: readonly HealthIssue[]
-  readonly tables: readonly AffectedTable[]
+  readonly problems: readonly ShownProblem[]
+  readonly tables: readonly ShownTable[]
 }
 
 /** Returns a function that formats the Overview screen as Markdown, for pasting into a chat or a ticket. */
-export function useReport(): (parts: ReportParts) => string {
-  const { t } = useI18n()
+export function useReport(): (parts: ReportContents) => string {
+  const { t } = useClusterI18n()
   const rows = useHourRows()
 
   return ({ name, headline, facts, problems, tables }) => {
@@ -27,14 +28,15 @@ export function useReport(): (parts: ReportParts) => string {
       ...section(t('overview.hour.label'), events),
       ...section(
         t('overview.attention'),
-        problems.map(({ title, effect, advice = '' }) => `**${title}**: ${effect} ${advice}`.trim()),
+        problems.map(({ title, effect, details = [], advice = '' }) =>
+          [`**${title}**: ${effect} ${translateText(t, advice)}`.trim(), ...details].join('\n  - '),
+        ),
       ),
       ...section(
         t('overview.affected.title'),
-        tables.map(({ name: table, failing, keys }) => {
-          const state = t(`overview.affected.${failing > 0 ? 'fails' : 'works'}`)
-          return keys === '' ? `${table}: ${state}` : `${table}: ${state} (${keys})`
-        }),
+        tables.map(({ name: table, state, keys }) =>
+          keys === '' ? `${table}: ${state}` : `${table}: ${state} (${keys})`,
+        ),
       ),
     ].join('\n\n')
   }

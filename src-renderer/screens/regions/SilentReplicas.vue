@@ -2,8 +2,10 @@
 // Lists the replicas whose stores do not respond, each with its error and advice.
 
 import { useI18n } from 'vue-i18n'
+import type { TextValue } from '#locales/text'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
-import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
+import AdviceText from '#renderer/parts/notices/AdviceText.vue'
+import { useShowProblem } from '#renderer/parts/problems/shown-problems'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -18,11 +20,13 @@ defineProps<{
 const { t } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
-const describeProblem = useProblemMessages()
-/** Returns the advice for a silent store outside the Lab. Only a remote store can be running yet unreachable. */
-const adviceFor = (storeId: number) => {
-  const isRunning = session.remote !== undefined && overview.storesById.get(storeId)?.state === 'STORE_NORMAL'
-  return describeProblem(isRunning ? 'store-not-reached' : 'store-offline', 1, { storeId }).advice
+const show = useShowProblem()
+/** Returns the advice for a silent store, once the verdict has its problem. */
+function adviceFor(storeId: number): TextValue {
+  const problem = overview.overview?.verdict.problems.find(({ impacts }) =>
+    impacts.some(({ storeIds }) => storeIds?.includes(storeId)),
+  )
+  return problem ? show(problem).advice : t('problem.store-stopped.advice')
 }
 </script>
 
@@ -32,7 +36,7 @@ const adviceFor = (storeId: number) => {
       <EntityChip :entity="{ kind: 'store', storeId }" />
       <span v-if="!isAnnounced">{{ t('regions.replica.silent') }}</span>
       <code v-if="error" class="small" :title="errorMessageOf(t, error)">{{ error.code }}</code>
-      <p v-if="session.labEvent === undefined">{{ adviceFor(storeId) }}</p>
+      <p v-if="session.labEvent === undefined"><AdviceText :text="adviceFor(storeId)" /></p>
     </li>
   </ul>
 </template>

@@ -95,10 +95,7 @@ export const useOverviewStore = defineStore('overview', () => {
   const refresh = () => read('refresh')
 
   /** Returns the difference that the stores report between the rows of a region's replicas, if there is one. */
-  const differingRowIn = (regionId: number) =>
-    overview.value?.conditions
-      .flatMap((condition) => (condition.kind === 'rows-differ' ? condition.differences : []))
-      .find((row) => row.regionId === regionId)
+  const differingRowIn = (regionId: number) => overview.value?.differingRows.find((row) => row.regionId === regionId)
 
   return {
     overview,

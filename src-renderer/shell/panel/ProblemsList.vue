@@ -6,9 +6,9 @@ import { useRouter } from 'vue-router'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatTime } from '#renderer/ui/format'
-import type { Problem } from './use-problems'
+import type { PanelEntry } from './use-problems'
 
-defineProps<{ problems: readonly Problem[]; isChecked: boolean }>()
+defineProps<{ problems: readonly PanelEntry[]; isChecked: boolean }>()
 
 const { t, locale } = useI18n()
 const router = useRouter()

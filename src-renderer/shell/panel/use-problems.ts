@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
 import type { TextValue } from '#locales/text'
-import { useClusterProblems } from '#renderer/parts/problems/cluster-problems'
+import { useClusterProblems } from '#renderer/parts/problems/shown-problems'
 import { entityAddress, type Entity } from '#renderer/services/entity'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { explainError } from '#renderer/services/messages/describe-error'
@@ -10,7 +10,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
 /** An entry of the Problems panel. */
-export interface Problem {
+export interface PanelEntry {
   readonly id: string
   /** The severity. `alarm` means that the user must act. */
   readonly tone: 'alarm' | 'note'
@@ -33,8 +33,8 @@ export function useProblems() {
   function problemFromError(
     id: string,
     error: SerializedSandboxError,
-    overrides: Partial<Problem> & Pick<Problem, 'tone'>,
-  ): Problem {
+    overrides: Partial<PanelEntry> & Pick<PanelEntry, 'tone'>,
+  ): PanelEntry {
     const description = explainError(t, error, overview.names)
     return {
       id,
@@ -47,34 +47,42 @@ export function useProblems() {
     }
   }
 
-  const currentProblems = computed<readonly Problem[]>(() => {
-    const foundProblems: Problem[] = []
+  const currentProblems = computed<readonly PanelEntry[]>(() => {
+    const foundProblems: PanelEntry[] = []
     const view = session.view
     if (view?.error) foundProblems.push(problemFromError('session', view.error, { tone: 'alarm', address: '/learn' }))
     for (const { nodeId, role, name, lastError } of view?.nodes ?? []) {
       if (lastError === undefined) continue
       const entity: Entity = role === 'store' ? { kind: 'store', storeId: nodeId } : { kind: 'coordinator', nodeId }
-      const title = t('problem.node', { node: shortNodeName(name) })
+      const title = t('panelProblem.node', { node: shortNodeName(name) })
       foundProblems.push({
         ...problemFromError(`node-${nodeId}`, lastError, { tone: 'alarm' }),
         title,
         address: entityAddress(entity),
       })
     }
-    for (const { id, tone, title, effect, advice = '', link } of clusterProblems.value) {
-      foundProblems.push({ id, tone, title, why: effect, next: advice, atMs: undefined, address: link?.address })
+    for (const { id, tone, title, effect, details = [], advice = '', link } of clusterProblems.value) {
+      foundProblems.push({
+        id,
+        tone,
+        title,
+        why: [effect, ...details].join('\n'),
+        next: advice,
+        atMs: undefined,
+        address: link?.address,
+      })
     }
     return foundProblems
   })
 
-  const warnings = computed<readonly Problem[]>(() =>
+  const warnings = computed<readonly PanelEntry[]>(() =>
     [...(session.view?.warnings ?? [])].reverse().map(({ atMs, nodeId, warning }, index) => {
       const node = session.view?.nodes.find((each) => each.nodeId === nodeId)
       // Warnings need no action.
       return {
         id: `warning-${atMs}-${index}`,
         tone: 'note',
-        title: node === undefined ? t('problem.warning') : shortNodeName(node.name),
+        title: node === undefined ? t('panelProblem.warning') : shortNodeName(node.name),
         why: SandboxError.deserialize(warning).fullText,
         next: '',
         atMs,

@@ -38,9 +38,9 @@ const value = new TextEncoder().encode('100')
 const firstTile = async () => (await overview()).tiles[0]!
 
 async function problems() {
-  const { tiles, conditions, verdict } = await overview()
-  const findings = verdict.findings.map(({ kind }) => kind)
-  return [...new Set([...tiles.flatMap(({ concerns }) => concerns), ...conditions, ...findings])]
+  const { tiles, verdict } = await overview()
+  const findings = verdict.problems.map(({ kind }) => kind)
+  return [...new Set([...tiles.flatMap(({ concerns }) => concerns), ...findings])]
 }
 
 const operations = {

@@ -4,6 +4,7 @@ import type { RemoteCluster } from '#app/session/connections/remote-cluster'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { connectToCluster } from '#database/client/connect'
 import { hostEnv } from '#database/cluster/host-env'
+import { QuickOverviews } from '#test/support/quick-overviews'
 // Usage: npm run bench -- inspection [options]
 // Measures how the server reads many regions.
 //
@@ -14,7 +15,6 @@ import { keyspaceCalls } from '#test/support/screen-calls'
 import { anyRegion } from '#test/tools/inspection/support/all-regions'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readSummary } from '#tools/inspection/nodes/cluster-summary'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { RegionRowsReader, type RegionRowsQuery } from '#tools/inspection/regions/region-rows'
 import { CoordinatorHere } from './coordinator-here'
 import { openDistantCluster, type DistantCluster } from './distant-cluster'
@@ -69,7 +69,7 @@ async function measureDistant(place: DistantCluster) {
   if (cluster === undefined) return []
   const { client, view } = cluster
   const reader = new ClusterReader({ kind: 'remote', client, version: view.version }, env.clock)
-  const overviews = new OverviewReader(reader)
+  const overviews = new QuickOverviews(reader)
   const readPage = pagesOf(reader)
   const rows = [
     connecting,
@@ -90,7 +90,7 @@ const firstPage: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 
 async function measure(client: ClusterClient) {
   const reader = new ClusterReader({ kind: 'local', client }, env.clock)
-  const overviews = new OverviewReader(reader)
+  const overviews = new QuickOverviews(reader)
   const readPage = pagesOf(reader)
   const keyspace = keyspaceCalls(reader)
   await client.tables.schemas()

@@ -1,4 +1,3 @@
-import { overviewCoverage } from '#test/support/coverage'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { RangeEnd, RegionRow } from '#tools/inspection/regions/region-row'
 import type { RegionRowsPage, RegionRowsQuery } from '#tools/inspection/regions/region-rows'
@@ -50,11 +49,14 @@ export function syntheticRegions(count: number): {
       tableCount: Math.ceil(count / REGIONS_PER_TABLE),
       tiles: [],
       concerns: noConcerns,
-      conditions: [],
+      faults: [],
+      differingRows: [],
+      changes: [],
+      judgedAtMs: TAKEN_AT_MS,
+      affectedTableCount: 0,
       leaderless: undefined,
-      coverage: overviewCoverage,
       error: undefined,
-      verdict: { outcome: 'healthy', checks: [], findings: [], problemCount: 0 },
+      verdict: { outcome: 'healthy', checks: [], problems: [], tables: [] },
       comparisonId: undefined,
     },
     page: ({ offset, limit }) => ({

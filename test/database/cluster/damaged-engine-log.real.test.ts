@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyOf } from '#test/support/raft-region'
 import { nightly, onlyNightly } from '#test/support/thorough'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { temporaryDirectory } from '../raw-engines/support/fixtures'
 import { RealCluster } from './real-cluster'
 
@@ -35,9 +35,11 @@ async function setUp(engine: NonNullable<ClusterOptions['engine']>, stores = 1) 
   const restart = () => cluster.host.stopNode(STORE).then(() => cluster.host.startNode(STORE))
   const faults = async () => {
     const reader = new ClusterReader({ kind: 'remote', client: cluster.client }, cluster.env.clock)
-    const { conditions, stores: seen } = await new OverviewReader(reader).read()
+    const { faults, stores: seen } = await new QuickOverviews(reader).read()
     if (seen.filter(({ answers }) => answers).length < stores) return 'a store does not answer'
-    return conditions.flatMap((each) => ('nodes' in each ? `${each.kind}: ${each.nodes[0]?.reason ?? ''}` : [])).join()
+    return [...new Map(faults.toReversed().map(({ kind, reason }) => [kind, `${kind}: ${reason}`])).values()]
+      .toReversed()
+      .join()
   }
   const createLonelyTable = () => cluster.client.tables.create({ name: 'LONELY', engine: 'rocks', storeId: STORE })
   return { cluster, directory, crash, restart, faults, createLonelyTable }

@@ -3,12 +3,13 @@ import { ClusterClient } from '#database/client/cluster-client'
 import { physicalMs } from '#database/client/transactions/transaction-calls'
 import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { operated } from '#test/support/operated'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import { verdictJson } from '#tools/inspection/diagnosis/findings'
 import { findNodeFailures, UnresponsiveStoreTracker } from '#tools/inspection/last-hour/find-failures'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { transferLeader } from '#tools/operations/steps/transfer-leader'
 
 const HOUR_MS = 3_600_000
@@ -64,7 +65,11 @@ class Cluster extends TestCluster {
   }
 
   doctor() {
-    return this.run(diagnoseCluster(this.client).then(({ findings }) => findings))
+    return this.run(
+      diagnoseCluster(this.client)
+        .then(verdictJson)
+        .then(({ findings }) => findings),
+    )
   }
 
   newClient(): ClusterClient {
@@ -198,9 +203,9 @@ it('names a store that is cut off from the coordinators', async () => {
   await cluster.pass(15_000)
   expect(await cluster.doctor()).toMatchObject([{ problem: 'node-cut-off', storeIds: [20002] }])
   const overview = await cluster.run(
-    new OverviewReader(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)).read(),
+    new QuickOverviews(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)).read(),
   )
-  expect(findNodeFailures(overview, new UnresponsiveStoreTracker())).toMatchObject([
+  expect(findNodeFailures(overview, overview.verdict.problems, new UnresponsiveStoreTracker())).toMatchObject([
     { kind: 'store-faulty', subject: '20002' },
   ])
 })

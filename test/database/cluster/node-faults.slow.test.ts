@@ -9,9 +9,9 @@ import { fromRocksError } from '#database/raw-engines/native-errors'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { CommandLine } from '#test/app/cli/support'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 
 const STORE = 20_001
@@ -69,8 +69,8 @@ async function setUp(topology: ClusterTopology = { coordinators: 1, stores: 3 })
       return findings.map(({ problem }) => problem).filter((problem) => problem.startsWith('node-'))
     }
     const reader = new ClusterReader({ kind: 'remote', client: cluster.client }, cluster.env.clock)
-    const { conditions } = await cluster.run(new OverviewReader(reader).read())
-    const kinds = conditions.map(({ kind }) => kind)
+    const { verdict } = await cluster.run(new QuickOverviews(reader).read())
+    const kinds = verdict.problems.map(({ kind }) => kind)
     expect([await problemsOf('status'), await problemsOf('doctor')]).toEqual([kinds, kinds])
     return kinds
   }

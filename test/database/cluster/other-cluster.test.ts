@@ -8,6 +8,7 @@ import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { PushService } from '#proto/dingodb/push_pb'
 import { TestCluster } from '#test/support/test-cluster'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import { verdictJson } from '#tools/inspection/diagnosis/findings'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const C1 = 22_001
@@ -76,7 +77,7 @@ class Cluster extends TestCluster {
   }
 
   async doctor(client = this.client): Promise<string> {
-    return JSON.stringify((await this.run(diagnoseCluster(client))).findings)
+    return JSON.stringify((await this.run(diagnoseCluster(client).then(verdictJson))).findings)
   }
 }
 

@@ -5,6 +5,7 @@ import { nodeConfigs } from '#database/cluster/node-configs'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import { verdictJson } from '#tools/inspection/diagnosis/findings'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const STORES = [20_001, 20_002, 20_003] as const
@@ -82,7 +83,7 @@ class Cluster extends TestCluster {
   }
 
   async doctor() {
-    const { findings } = await this.run(diagnoseCluster(this.client))
+    const { findings } = await this.run(diagnoseCluster(this.client).then(verdictJson))
     return { problems: findings.map(({ problem }) => problem), text: JSON.stringify(findings) }
   }
 }

@@ -3,6 +3,7 @@ import type { Disk } from '#base/env'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { TestCluster } from '#test/support/test-cluster'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import { verdictJson } from '#tools/inspection/diagnosis/findings'
 
 const C1 = 22_001
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -51,7 +52,7 @@ test('keys fail at once with the cause, if restored coordinators have missed a s
     expect(client.clock.monotonicMs() - beganMs).toBeLessThan(2_000)
     await client.kv.put(keyOf('a', other), bytes('1'))
 
-    const { findings } = await diagnoseCluster(client)
+    const { findings } = await diagnoseCluster(client).then(verdictJson)
     expect(findings.filter(({ severity }) => severity === 'error')).toMatchObject([
       { problem: 'region-replaced', regionIds: [parentId], advice: expect.stringContaining('table export') as string },
     ])

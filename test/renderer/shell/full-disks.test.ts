@@ -1,6 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { defineComponent, h } from 'vue'
+import { english } from '#locales/text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useProblems } from '#renderer/shell/panel/use-problems'
 import { judged, someOverview } from '../support/cluster-scene'
@@ -25,7 +26,7 @@ describe('full disks', () => {
       defineComponent({
         setup() {
           const { problems, needsAttention } = useProblems()
-          const words = () => problems.value.map(({ title, why }) => `${title}: ${why}`).join()
+          const words = () => problems.value.map(({ title, why }) => `${title}: ${english(why)}`).join()
           return () => h('p', `${needsAttention.value} ${words()}`)
         },
       }),
@@ -34,7 +35,7 @@ describe('full disks', () => {
     const overview = useOverviewStore()
     overview.receive(overviewWith([0, 12 * MIB, 100 * MIB]))
     await flushPromises()
-    expect(page.text()).toMatch(/^true The disks of Two stores are nearly full: S1 and S2\./i)
+    expect(page.text()).toMatch(/^true The disks of Two stores are nearly full: .*S1 at .*: 100 % full\nS2 at /is)
     overview.receive(overviewWith([100 * MIB, 100 * MIB, undefined]))
     await flushPromises()
     expect(page.text()).toBe('false')

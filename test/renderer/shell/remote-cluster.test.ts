@@ -8,7 +8,7 @@ import App from '#renderer/shell/App.vue'
 import LabBar from '#renderer/shell/lab/LabBar.vue'
 import { useLayoutStore } from '#renderer/shell/layout-store'
 import { bestMatches } from '#renderer/shell/search/best-matches'
-import { judged, someOverview, someSession } from '../support/cluster-scene'
+import { judged, someOverview, someSession, someTile } from '../support/cluster-scene'
 import { apiError, FakeApi } from '../support/fake-api'
 import { remoteSession } from '../support/remote-session'
 
@@ -88,7 +88,7 @@ describe('remote cluster in the frame', () => {
     const { page } = await open('/data', remoteSession())
     const button = page.get('footer .state')
     const shownAfter = async (epochsDifferForMs: number) => {
-      const overview = someOverview([])
+      const overview = someOverview([someTile(1, { concerns: ['other-epoch'] })])
       const concerns = { ...overview.concerns, 'other-epoch': 1 }
       useOverviewStore(api.pinia).receive(judged({ ...overview, concerns }, { epochsDifferForMs }))
       await flushPromises()

@@ -1,11 +1,14 @@
 import type { SessionView } from '#app/session/session-view'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
-import { overviewCoverage } from '#test/support/coverage'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
-import { verdictOf, type Evidence } from '#tools/inspection/diagnosis/common/verdict'
+import { checks } from '#tools/inspection/diagnosis/all-checks'
+import type { Evidence } from '#tools/inspection/diagnosis/check'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
+import { verdictOf } from '#tools/inspection/diagnosis/verdict'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
+import type { ClusterFacts } from '#tools/inspection/regions/region-facts'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
+import { buildCatalogue } from '#tools/inspection/tables/catalogue'
 import { closedSession } from './fake-api'
 
 export function someSession(states: Readonly<Record<number, ClusterNodeState>> = {}): SessionView {
@@ -101,16 +104,51 @@ export function someOverview(tiles: readonly RegionTile[]): JudgedOverview {
       'index-not-ready': 0,
       'index-incomplete': 0,
     },
-    conditions: [],
+    faults: [],
+    differingRows: [],
     leaderless: undefined,
-    coverage: overviewCoverage,
     error: undefined,
   })
 }
 
-/** Adds the verdict to an overview, as the program does. */
-export const judged = (overview: ClusterOverview, evidence: Omit<Evidence, 'overview'> = {}): JudgedOverview => ({
-  ...overview,
-  verdict: verdictOf({ overview, ...evidence }),
-  comparisonId: evidence.comparison && 1,
-})
+/** The evidence that a test gives besides an overview. `regions` are all regions; by default, those of the overview. */
+export type MoreEvidence = Partial<Omit<Evidence, 'overview'>> & { readonly regions?: readonly RegionTile[] }
+
+/** Adds the verdict to an overview, as the program does. The calls of all checks have found nothing. */
+export function judged(
+  overview: ClusterOverview,
+  { regions = overview.tiles, ...more }: MoreEvidence = {},
+): JudgedOverview {
+  const { takenAtMs, concerns } = overview
+  const range = { start: new Uint8Array(), end: new Uint8Array() }
+  const facts = regions.map(({ regionId: id, name, state, tableId, tableName, ...tile }) => ({
+    ...tile,
+    entry: { id, name, state, tableId, indexId: 0, range },
+    ownTableName: tableName,
+  }))
+  const maps = {
+    takenAtMs,
+    stores: [],
+    reports: new Map(),
+    names: buildCatalogue([], 'UTC', { unreadableEntries: 0, sqlError: undefined }),
+  }
+  const evidence: Evidence = {
+    overview,
+    known: { facts, maps, concerns } as unknown as ClusterFacts,
+    capabilities: capabilitiesOf({ kind: overview.hasOwnNodes === false ? 'remote' : 'local' }),
+    probed: new Map(checks.map((check) => [check, { problems: [] }])),
+    changes: [],
+    leaders: undefined,
+    ...more,
+  }
+  const verdict = verdictOf(evidence, takenAtMs)
+  const comparisonId = more.comparison && 1
+  return {
+    ...overview,
+    verdict,
+    judgedAtMs: takenAtMs,
+    affectedTableCount: verdict.tables.length,
+    changes: evidence.changes,
+    comparisonId,
+  }
+}

@@ -1,8 +1,8 @@
 import { onTestFinished } from 'vitest'
 import { SimulatedClock } from '#base/env/simulated'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { FakeDingoDB, type FakeDingoDBOptions } from './fake-dingodb'
 import { needsLocks, troubles, type Trouble } from './troubles'
 
@@ -18,5 +18,5 @@ export async function troubledCluster(
   const client = cluster.client({ readOnly: true, channels: wrap(cluster.channels()) })
   const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const begin = () => clock.finish(Promise.resolve(troubles[trouble](cluster)))
-  return { clock, cluster, client, reader, overviews: new OverviewReader(reader), begin }
+  return { clock, cluster, client, reader, overviews: new QuickOverviews(reader), begin }
 }

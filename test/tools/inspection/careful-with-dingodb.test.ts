@@ -9,10 +9,10 @@ import { wrapChannels } from '#database/rpc/rpc-channel'
 import { TableDefinitionSchema } from '#proto/dingodb/meta_pb'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { putCommitted } from '#test/support/fake-dingodb/recorded-data'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyVersions } from '#tools/inspection/keys/key-versions'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
 import { readTableRegions } from '#tools/inspection/tables/tables'
 
@@ -127,7 +127,7 @@ it('never changes rows of the SQL layer past it, even if the user allows writing
 
 it('shows the Raft group of the coordinators of DingoDB', async () => {
   const { cluster, reader, run } = await setUp()
-  const { coordinators } = await run(new OverviewReader(reader).read())
+  const { coordinators } = await run(new QuickOverviews(reader).read())
   expect(coordinators).toMatchObject(
     cluster.coordinators.map(({ id }, index) => ({ nodeId: id, answers: true, isLeader: index === 1, term: 3 })),
   )

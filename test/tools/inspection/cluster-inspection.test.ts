@@ -2,12 +2,12 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
 import { RealCluster } from '#test/database/cluster/real-cluster'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readComparison } from '#tools/inspection/comparison/comparison-view'
 import { compactEngine, flushEngine, readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { readLogEntry, readLogPage } from '#tools/inspection/regions/raft-log'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
@@ -19,7 +19,7 @@ import { anyRegion } from './support/all-regions'
 const cluster = await TestCluster.start({ coordinators: 3, stores: 3 })
 const { client, env, host } = cluster
 const reader = new ClusterReader({ kind: 'local', client }, env.clock)
-const overviews = new OverviewReader(reader)
+const overviews = new QuickOverviews(reader)
 const everything: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 let regionId = 0
 

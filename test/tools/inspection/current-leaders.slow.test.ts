@@ -7,10 +7,10 @@ import { CommandLine } from '#test/app/cli/support'
 import { FakeDingoDB, type FakeDingoDBOptions } from '#test/support/fake-dingodb/fake-dingodb'
 import { VECTOR_REGION_ID } from '#test/support/fake-dingodb/fake-indexes'
 import { beginOutage, jumpIntoOutage } from '#test/support/fake-dingodb/outages'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { compareCluster } from '#tools/inspection/comparison/compare-cluster'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 import { readTableDetail } from '#tools/inspection/tables/tables'
@@ -22,7 +22,7 @@ async function setUp(options: FakeDingoDBOptions = {}) {
   onTestFinished(() => cluster.close())
   const client = cluster.client()
   const reader = new ClusterReader({ kind: 'remote', client }, clock)
-  const overviews = new OverviewReader(reader)
+  const overviews = new QuickOverviews(reader)
   const line = new CommandLine()
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
   const findings = async (command: string) => {
@@ -156,7 +156,7 @@ describe('the leaders of a DingoDB cluster', () => {
     const { bytes } = await saveCluster(cluster.client(), clock, { name: 'cut', keysPerRegion: 0, hideKeys: false })
     const saved = openSavedCluster(bytes, { clock, random: new SeededRandom(1) })
     const reader = new ClusterReader(saved, clock)
-    const { concerns } = await new OverviewReader(reader).read()
+    const { concerns } = await new QuickOverviews(reader).read()
     expect(concerns['no-leader']).toBe(cluster.regions.size)
   })
 })
@@ -191,7 +191,7 @@ describe('the leaders of our own cluster, seen from another program', () => {
     const { clock } = cluster.env
     await cluster.createRegion(engine)
     await cluster.put('a', '1')
-    const overviews = new OverviewReader(new ClusterReader({ kind: 'remote', client: cluster.client }, clock))
+    const overviews = new QuickOverviews(new ClusterReader({ kind: 'remote', client: cluster.client }, clock))
     const concernsLater = async () => {
       await cluster.run(clock.sleep(12_000))
       return (await cluster.run(overviews.read())).concerns

@@ -6,8 +6,8 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { storeOf } from '#database/rpc/messages/store'
 import { RegionSchema, StoreMetricsSchema, StoreSchema } from '#proto/dingodb/common_pb'
 import { GetCoordinatorMapResponseSchema } from '#proto/dingodb/coordinator_pb'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 
 /** With coordinators that can be silenced. */
 function someCluster() {
@@ -42,7 +42,7 @@ describe('cached data of a cluster', () => {
     const clock = new SimulatedClock()
     const { world, client } = someCluster()
     const reader = new ClusterReader({ kind: 'local', client }, clock)
-    const overviews = new OverviewReader(reader)
+    const overviews = new QuickOverviews(reader)
     expect((await overviews.read()).regionCount).toBe(1)
     world.answers = false
     await clock.advance(10_000)

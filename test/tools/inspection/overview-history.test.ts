@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 
 it('keeps the last heartbeat of a dead store when the coordinators elect a leader', async () => {
   const cluster = await TestCluster.start({ coordinators: 3, stores: 3 })
   const { client, env, host } = cluster
-  const newReader = () => new OverviewReader(new ClusterReader({ kind: 'local', client }, env.clock))
+  const newReader = () => new QuickOverviews(new ClusterReader({ kind: 'local', client }, env.clock))
   const watching = newReader()
-  const readAfter = async (overviews: OverviewReader, waitMs: number) => {
+  const readAfter = async (overviews: QuickOverviews, waitMs: number) => {
     const { stores, coordinators, takenAtMs } = await cluster.run(env.clock.sleep(waitMs).then(() => overviews.read()))
     const ageMs = stores.find(({ storeId }) => storeId === 20_003)?.heartbeatAgeMs
     const leaderId = coordinators.find(({ isLeader }) => isLeader)?.nodeId

@@ -4,12 +4,12 @@ import { simulatedEnv } from '#base/env/simulated'
 import { engineNameOfTable } from '#database/client/cluster-client'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { useInlineGzip } from '#test/support/inline-gzip'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyOf } from '#test/support/raft-region'
 import { FATAL_VALUE, stagedEngine } from '#test/support/staged-engine'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { verdictOf } from '#tools/inspection/diagnosis/common/verdict'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
+import { verdictOf } from '#tools/inspection/diagnosis/verdict'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
@@ -26,7 +26,7 @@ beforeEach(async () => {
 })
 
 const overviewsOf = (client: SteppedCluster['client']) =>
-  new OverviewReader(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
+  new QuickOverviews(new ClusterReader({ kind: 'local', client }, cluster.env.clock))
 
 it("pauses only at the author's stage that a condition names, and prints it with its line", async () => {
   const { controller } = cluster
@@ -52,12 +52,15 @@ it('marks a region whose added Engine has failed, and reports one problem', asyn
   await cluster.until(async () => (await overviews.read()).concerns['engine-failed'] === 1)
   const overview = await cluster.run(overviews.read())
   expect(overview.tiles).toMatchObject([{ addedEngine: 'cached', concerns: ['engine-failed'] }])
-  // Assistants and saved clusters get the conditions, and a message can quote rows.
-  expect(JSON.stringify(overview.conditions)).toContain('cached.ts:7')
+  // Assistants and saved clusters get the faults, and a message can quote rows.
+  expect(JSON.stringify(overview.faults)).toContain('cached.ts:7')
   expect(JSON.stringify(overview)).not.toContain('planted')
-  const errorsWith = (conditions: typeof overview.conditions) =>
-    verdictOf({ overview: { ...overview, conditions } }).findings.filter(({ severity }) => severity === 'error')
-  expect(errorsWith(overview.conditions)).toMatchObject([{ kind: 'node-engine-failed' }])
+  const reading = await cluster.run(overviews.evidence.read())
+  const errorsWith = (faults: typeof overview.faults) =>
+    verdictOf({ ...reading, overview: { ...overview, faults } }, 0).problems.filter(
+      ({ severity }) => severity === 'error',
+    )
+  expect(errorsWith(overview.faults)).toMatchObject([{ kind: 'node-engine-failed' }])
   expect(errorsWith([])).toMatchObject([{ kind: 'engine-failed' }])
 })
 

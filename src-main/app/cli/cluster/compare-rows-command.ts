@@ -2,7 +2,9 @@ import type { Options } from '#app/options/parse-options'
 import { groupBy } from '#base/collections'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
+import { ownNodeNames } from '#database/model/node-names'
 import { english, text } from '#locales/app/text'
+import { render } from '#locales/text'
 import {
   compareReplicaRows,
   type RegionRowComparison,
@@ -62,7 +64,11 @@ function formatComparison(regions: readonly RegionRowComparison[], program: stri
       ]
     if (difference === undefined) return []
     const title = `${region}: the replicas have different rows at log entry ${difference.logIndex}.`
-    return [title, ...differingRowLines(difference, program).map((line) => `  ${line}`), '']
+    return [
+      title,
+      ...differingRowLines(difference).map((line) => `  ${render(line, { nodes: ownNodeNames, program })}`),
+      '',
+    ]
   })
   const reasons = regions.flatMap(({ regionId, notCompared }) => notCompared.map((reason) => ({ regionId, reason })))
   const notComparedLines = Array.from(

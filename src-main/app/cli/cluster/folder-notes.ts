@@ -1,7 +1,7 @@
 import { printableLine } from '#base/strings/visible-text'
 import { english, text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { describeMissingRows, lostWritesOf } from '#tools/inspection/folder-findings'
+import { describeMissingRows, lostWritesOf } from '#tools/inspection/comparison/check-folder-read'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { expectOutsideFolders } from '../../files/outside-folders'
 import { exitStatus, type Output } from '../command'

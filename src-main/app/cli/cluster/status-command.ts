@@ -5,9 +5,9 @@ import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { roleOfStore, storeRoleNouns, storeRoles, type Store } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { diagnoseOutage } from '#tools/inspection/diagnosis/diagnose'
 import { quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/diagnosis/examine'
-import { formatDoctorFinding, outageFinding } from '#tools/inspection/diagnosis/findings'
-import { verdictJson } from '#tools/inspection/diagnosis/verdict-text'
+import { formatProblem, verdictJson } from '#tools/inspection/diagnosis/findings'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
 import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
@@ -27,9 +27,11 @@ export const statusCommand = defineCommand({
       await printResult(context, options, status, (width) => formatStatus(status, named, context.program, width))
       return client.outage !== undefined && namesCoordinators(client.outage) ? exitStatus.failed : exitStatus.ok
     }).catch(async (thrown: unknown) => {
-      const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
-      await printResult(context, options, { verdict: 'problems', findings: [finding] }, () =>
-        formatDoctorFinding(finding),
+      const outage = diagnoseOutage(thrown, context.env.clock.wallTimeMs())
+      const { program } = context
+      const { verdict, findings } = verdictJson(outage, program)
+      await printResult(context, options, { verdict, findings }, () =>
+        outage.problems.map((problem) => formatProblem(problem, { program })).join('\n'),
       )
       return exitStatus.failed
     })
@@ -38,8 +40,8 @@ export const statusCommand = defineCommand({
 
 /** Reads the cluster's `status`, which `--json` prints, and in `named` the node names for the text output. */
 async function readStatus(client: ClusterClient, reader: ClusterReader, context: CommandContext) {
-  const { signal, output } = context
-  const [{ findings, namedFindings, overview, versions, verdict }, { maps, regions }, jobs] = await Promise.all([
+  const { signal, output, program } = context
+  const [{ overview, versions, verdict }, { maps, regions }, jobs] = await Promise.all([
     quickCheckCluster(reader, signal),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read. Without coordinators, a finding says that they are unknown.
@@ -65,9 +67,8 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
   const engines =
     reader.capabilities.ownNodes && !reader.folders ? await differingEngines(client, overview, signal) : undefined
   const status = {
-    ...verdictJson(verdict),
-    /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
-    findings,
+    // The findings of `doctor`, except those that need a comparison of replicas or a scan of locks.
+    ...verdictJson(verdict, program),
     coordinators: overview.coordinators.map(({ serverAddress: address, isLeader, answers }) => ({
       address,
       leader: isLeader,
@@ -100,7 +101,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
   const coordinators = overview.coordinators.map(({ nodeId }) =>
     reader.capabilities.ownNodes ? [nodes.short(nodeId)] : [],
   )
-  return { status, named: { findings: namedFindings, nodes, coordinators } }
+  return { status, named: { problems: verdict.problems, nodes, coordinators } }
 }
 
 /** Returns the raw engine of each store that reports one, by store id, or undefined if all use the same. */
@@ -118,11 +119,10 @@ async function differingEngines(client: ClusterClient, { stores }: ClusterOvervi
 }
 
 /** Returns the faults that the node at an address reports about itself, or undefined if there are none. */
-function faultsAt({ conditions }: ClusterOverview, address: string) {
-  const faults = conditions.flatMap((condition) => {
-    const nodes = 'nodes' in condition ? condition.nodes : []
-    return nodes.filter((node) => node.address === address).map(({ reason }) => ({ kind: condition.kind, reason }))
-  })
+function faultsAt(overview: ClusterOverview, address: string) {
+  const faults = overview.faults
+    .filter((fault) => fault.address === address)
+    .map(({ kind, reason }) => ({ kind, reason }))
   return faults.length === 0 ? undefined : faults
 }
 
@@ -158,8 +158,8 @@ function formatStatus(
   program: string,
   width: number | undefined,
 ): string {
-  const { findings, nodes } = displayNames
-  const findingLines = findings.flatMap((finding) => [formatDoctorFinding(finding), ''])
+  const { problems, nodes } = displayNames
+  const findingLines = problems.flatMap((problem) => [formatProblem(problem, { nodes, program }), ''])
   if (folders !== undefined) {
     const rows = folders.map(({ path, role, nodeId }) => [path, role, nodeId === undefined ? '' : nodes.short(nodeId)])
     const table = textTable(['FOLDER', 'ROLE', 'NODE'], rows, width)
@@ -199,7 +199,7 @@ function formatStatus(
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${regions.withoutLeader} without a leader, ${regions.degraded} degraded`,
     ...(blockedJobs ?? []).map((job) => describeBlockedJob(job, nodes, program)),
-    ...(findings.some(({ problem }) => problem === 'stores-alone') ? [] : [QUICK_CHECK_NOTE]),
+    ...(problems.some(({ kind }) => kind === 'stores-alone') ? [] : [QUICK_CHECK_NOTE]),
   ].join('\n')
 }
 

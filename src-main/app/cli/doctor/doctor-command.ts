@@ -1,9 +1,10 @@
 import { listOptions, omitOptions } from '#app/options/option-table'
 import { shellJoin } from '#base/strings/shell-words'
 import { printableLine } from '#base/strings/visible-text'
-import type { NodeNames } from '#database/model/node-names'
+import { english, render } from '#locales/text'
+import type { Problem } from '#tools/inspection/diagnosis/common/problem'
 import { diagnoseCluster, diagnoseOutage, type Diagnosis } from '#tools/inspection/diagnosis/diagnose'
-import { formatDoctorFinding, type DoctorFinding } from '#tools/inspection/diagnosis/findings'
+import { formatProblem, verdictJson } from '#tools/inspection/diagnosis/findings'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { fullName, shortName } from '#tools/operations/find-table'
 import { withComparisonProgress } from '../cluster/compare-command'
@@ -28,12 +29,14 @@ With --folder, it checks every block of every file, and names the damaged files 
   async run(options, context) {
     options.expectPositionals()
     const { diagnosis, tablesInFolders = [] } = await connectAndDiagnose(context, options)
-    const { namedFindings, summary, ...result } = diagnosis
+    const { problems, nodes, summary, regionCount, storeCount } = diagnosis
+    const { program } = context
+    const result = { ...verdictJson(diagnosis, program), regionCount, storeCount }
     await printResult(context, options, result, () =>
       [
-        ...namedFindings.map(formatDoctorFinding),
-        ...connectionHint(namedFindings, options),
-        ...exportHint(tablesInFolders, options),
+        ...problems.map((problem) => formatProblem(problem, { nodes, program })),
+        ...connectionHint(problems, options),
+        ...exportHint(tablesInFolders, options, program),
         summary ?? [],
       ]
         .flat()
@@ -43,13 +46,12 @@ With --folder, it checks every block of every file, and names the damaged files 
   },
 })
 
-/** Connects to the cluster that the options name, and returns its diagnosis and the names of its nodes. */
+/** Connects to the cluster that the options name, and returns its diagnosis. */
 export const connectAndDiagnose = (
   context: CommandContext,
   options: ReachOptions,
 ): Promise<{
   readonly diagnosis: Diagnosis
-  readonly nodes?: NodeNames
   readonly tablesInFolders?: readonly string[]
 }> =>
   withDiagnosticClient(context, options, 'reads', async (client, { reader }) => ({
@@ -62,13 +64,13 @@ export const connectAndDiagnose = (
         },
       }),
     ),
-    nodes: reader.nodeNames,
     ...(reader.folders && { tablesInFolders: tableNamesOf(await reader.catalogue()) }),
   })).catch((thrown: unknown) => ({ diagnosis: diagnoseOutage(thrown, context.env.clock.wallTimeMs()) }))
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
-export function connectionHint(findings: readonly DoctorFinding[], options: ReachOptions): readonly string[] {
-  if (!findings.some(({ advice }) => /(?:"|\n +)(?:dingo-sandbox|jobs) /.test(advice))) return []
+export function connectionHint(problems: readonly Problem[], options: ReachOptions): readonly string[] {
+  // Only a command of this program changes with its name.
+  if (problems.every(({ advice }) => render(advice, { program: '' }) === english(advice))) return []
   const given = options.argumentsFor(listOptions(omitOptions(writingOptions, 'timeout', 'json')))
   if (options.connection !== undefined || options.saved !== undefined) {
     return ['To send the suggested commands to this cluster, name its coordinators with --coordinators.']
@@ -83,9 +85,9 @@ const tableNamesOf = ({ tables, vectorTables }: Catalogue) =>
   [...tables, ...vectorTables].map((table) => (table.name.startsWith('-') ? fullName(table) : shortName(table)))
 
 /** Returns the commands that save the rows of folders. */
-function exportHint(tables: readonly string[], options: ReachOptions): readonly string[] {
+function exportHint(tables: readonly string[], options: ReachOptions, program: string): readonly string[] {
   const folders = (options.folder ?? []).flatMap((path) => ['--folder', path])
-  const line = (...words: readonly string[]) => `  ${printableLine(shellJoin(['dingo-sandbox', 'table', ...words]))}`
+  const line = (...words: readonly string[]) => `  ${program} ${printableLine(shellJoin(['table', ...words]))}`
   const lines = tables.slice(0, MAX_EXPORT_HINTS).map((name) => {
     return line('export', name, ...folders, '--output', `${name.replace(/[^\p{L}\p{N}_.]|^\./gu, '_')}.jsonl`)
   })

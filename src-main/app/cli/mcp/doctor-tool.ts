@@ -1,47 +1,12 @@
-import { NodeNames } from '#database/model/node-names'
-import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
+import { english, hiddenKeys, render, type Rendering } from '#locales/text'
+import type { Problem } from '#tools/inspection/diagnosis/common/problem'
+import { findingOf } from '#tools/inspection/diagnosis/findings'
 import { connectAndDiagnose, connectionHint } from '../doctor/doctor-command'
 import { clusterLink, quoteUntrusted, sanitizeLine } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
 
 const MAX_DETAILS = 5
 const MAX_DETAIL_LENGTH = 200
-
-const WHOLE_LINE = /^.*$/s
-const LOCK_HOLDER = /by transaction \d+ since [\d :.-]+ \(UTC\)$/
-
-/** The patterns that match the part of a problem's details that has no key. Details of unlisted problems need `--rows`. */
-const keylessPatterns: Partial<Record<DoctorFinding['problem'], RegExp>> = {
-  'store-offline': WHOLE_LINE,
-  'store-stopped': WHOLE_LINE,
-  'store-not-reached': WHOLE_LINE,
-  'disk-full': WHOLE_LINE,
-  'other-node': WHOLE_LINE,
-  'coordinator-offline': WHOLE_LINE,
-  'coordinator-not-reached': WHOLE_LINE,
-  'coordinator-cut-off': WHOLE_LINE,
-  'versions-differ': WHOLE_LINE,
-  degraded: WHOLE_LINE,
-  'under-replicated': WHOLE_LINE,
-  'region-on-no-store': WHOLE_LINE,
-  'region-replaced': WHOLE_LINE,
-  'no-leader': WHOLE_LINE,
-  'unknown-region': WHOLE_LINE,
-  'missing-replica': WHOLE_LINE,
-  'extra-replica': WHOLE_LINE,
-  'apply-lag': WHOLE_LINE,
-  'replication-lag': WHOLE_LINE,
-  'other-state': WHOLE_LINE,
-  'other-epoch': WHOLE_LINE,
-  'other-leader': WHOLE_LINE,
-  'index-not-ready': WHOLE_LINE,
-  'index-incomplete': /^.*?, index \d+(?:; bad dimension)?/,
-  'old-locks': LOCK_HOLDER,
-  'blocking-locks': LOCK_HOLDER,
-  'locks-hold-gc': LOCK_HOLDER,
-  'not-checked': /^[^.]*\./,
-  deadlock: /^transaction \d+ waits for \d+/,
-}
 
 /** Creates the tool that runs the checks of the `doctor` command. */
 export const doctorTool = ({ options, showsRows }: McpSettings) =>
@@ -55,17 +20,16 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
     input: {},
     source: 'cluster',
     async run(_input, context) {
-      const { diagnosis, nodes } = await connectAndDiagnose(context, options)
-      const { namedFindings: findings, summary } = diagnosis
-      const lines = findings.flatMap((finding) => findingLines(finding, showsRows, nodes))
+      const { problems, nodes, summary } = (await connectAndDiagnose(context, options)).diagnosis
+      const lines = problems.flatMap((problem) => problemLines(problem, showsRows, { nodes, program: context.program }))
       if (summary === undefined) return { lines, next: [] }
-      const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
-      const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
+      const hasRegions = problems.some(({ regionIds }) => regionIds.length > 0)
+      const hidesKey = !showsRows && problems.some(({ advice }) => render(advice, hiddenKeys) !== english(advice))
       return {
         lines: [summary, ...lines],
         next: [
-          ...connectionHint(findings, options),
-          ...(hidesKey ? ['KEY is hidden without --rows. The user sees it with "dingo-sandbox doctor".'] : []),
+          ...connectionHint(problems, options),
+          ...(hidesKey ? [`KEY is hidden without --rows. The user sees it with "${context.program} doctor".`] : []),
           ...(hasRegions ? ['compare_replicas shows one region in detail.'] : []),
           clusterLink('/overview'),
         ],
@@ -73,29 +37,30 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
     },
   })
 
-/** Formats the severity, kind and message of a finding as one line. */
-export const findingHeadline = ({ severity, problem, message }: DoctorFinding): string =>
-  `${severity} ${problem}: ${sanitizeLine(message)}`
+/** Formats the severity, kind, title and effect of a problem as one line. */
+export const problemHeadline = (problem: Problem, rendering: Rendering): string =>
+  `${problem.severity} ${problem.kind}: ${sanitizeLine(findingOf({ ...problem, details: [] }, rendering).message)}`
 
-/** Formats a finding with its details and advice. Keys are hidden unless `showsRows` is set. */
-export function findingLines(
-  found: DoctorFinding,
-  showsRows: boolean,
-  nodes = new NodeNames(false),
-): readonly string[] {
-  const { problem, advice, regionIds, storeIds } = found
-  const keyless = keylessPatterns[problem]
-  const details = showsRows ? found.details : [...new Set(found.details.flatMap((line) => keyless?.exec(line) ?? []))]
+/** Formats a problem with its details and advice. Keys, and details that may quote them, are hidden unless `showsRows` is set. */
+export function problemLines(problem: Problem, showsRows: boolean, rendering: Rendering): readonly string[] {
+  const { hasSafeDetails = false, link, regionIds, storeIds } = problem
+  const finding = findingOf(problem, { ...rendering, ...(!showsRows && hiddenKeys) })
+  const details = showsRows || hasSafeDetails ? [...new Set(finding.details)] : []
+  // The other details name their regions and stores themselves.
+  const needsIds = !hasSafeDetails || link?.to === 'locks'
   const idLines = (name: string, ids: ReadonlyArray<number | string>) =>
-    keyless === WHOLE_LINE || ids.length === 0
-      ? []
-      : [`  ${name}: ${ids.slice(0, MAX_DETAILS).join(', ')}${ids.length > MAX_DETAILS ? ', …' : ''}`]
+    needsIds && ids.length > 0
+      ? [`  ${name}: ${ids.slice(0, MAX_DETAILS).join(', ')}${ids.length > MAX_DETAILS ? ', …' : ''}`]
+      : []
   return [
-    findingHeadline(found),
+    problemHeadline(problem, rendering),
     ...details.slice(0, MAX_DETAILS).map((detail) => `  ${quoteUntrusted(detail, MAX_DETAIL_LENGTH)}`),
     ...(details.length > MAX_DETAILS ? [`  and ${details.length - MAX_DETAILS} more`] : []),
     ...idLines('Regions', regionIds),
-    ...idLines('Stores', storeIds.map(nodes.short)),
-    `  What to do: ${sanitizeLine(showsRows ? advice : advice.replace(/--hex [\da-f]+/g, '--hex KEY'))}`,
+    ...idLines(
+      'Stores',
+      storeIds.map((id) => rendering.nodes?.short(id) ?? id),
+    ),
+    `  What to do: ${sanitizeLine(finding.advice)}`,
   ]
 }

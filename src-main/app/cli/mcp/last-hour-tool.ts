@@ -4,9 +4,9 @@ import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
+import { EvidenceReader } from '#tools/inspection/diagnosis/evidence-reader'
 import { eventText } from '#tools/inspection/last-hour/common/hour-event-text'
 import { bySeverity, HOUR_MS, type HourEvent, type LastHour } from '#tools/inspection/last-hour/common/last-hour'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { openSavedFile } from '../cluster/saved-file'
 import { unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
@@ -68,7 +68,7 @@ export class LastHourPoller {
     const { signal } = this.#context
     return new Promise((resolve, reject) => {
       this.whenClosed = withClient(this.#context, this.#options, 'reads', (client, { reader, reconnect }) => {
-        const overviews = new OverviewReader(reader)
+        const overviews = new EvidenceReader(reader)
         const ping = () =>
           client.inspection.coordinatorMap({ signal, timeoutMs: CHECK_TIMEOUT_MS }).then(Boolean, () => false)
         const check = async () => {

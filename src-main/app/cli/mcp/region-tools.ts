@@ -28,7 +28,7 @@ import { withDiagnosticClient } from '../connection'
 import { rangeTexts } from '../output/format'
 import { readRegions } from '../regions/read-regions'
 import { leaderHeading } from '../tables/table-regions'
-import { findingHeadline, findingLines } from './doctor-tool'
+import { problemHeadline, problemLines } from './doctor-tool'
 import { formatClusterError, clusterLink, compactTable, quoteUntrusted } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
 
@@ -142,7 +142,7 @@ async function nodeAndTableLines(
   reader: ClusterReader,
   regions: readonly RegionFacts[],
 ): Promise<readonly string[]> {
-  const { overview, namedFindings: findings } = await quickCheckCluster(reader, context.signal)
+  const { overview, verdict } = await quickCheckCluster(reader, context.signal)
   const { coordinators, stores, folders } = overview
   const subject = folders ? 'The folders of stopped nodes, as they were' : 'A saved cluster, as it was'
   const { tables, vectorTables } = await reader.catalogue()
@@ -150,7 +150,7 @@ async function nodeAndTableLines(
   const yesOrNo = (value: boolean) => (value ? 'yes' : 'no')
   return [
     `${!reader.capabilities.live ? subject : 'The cluster'} at ${formatWallTime(reader.nowMs)} (UTC).`,
-    ...findings.map(findingHeadline),
+    ...verdict.problems.map((problem) => problemHeadline(problem, { nodes: reader.nodeNames })),
     QUICK_CHECK_NOTE,
     ...listSection('coordinator', coordinators, (rows) =>
       compactTable(
@@ -226,12 +226,11 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
     run: (input, context) =>
       withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, input.region)
-        const { namedFindings: findings } = await examineRegion(reader, input.region, context.signal)
+        const findings = (await examineRegion(reader, input.region, context.signal)).verdict.problems
         const regionFindings = findings.filter(({ regionIds }) => regionIds.includes(input.region))
         // Errors of the whole cluster can stop a region even if its replicas agree.
         const clusterFindings = findings.filter(
-          ({ regionIds, severity, problem }) =>
-            regionIds.length === 0 && (severity === 'error' || problem === 'not-checked'),
+          ({ regionIds, severity, kind }) => regionIds.length === 0 && (severity === 'error' || kind === 'not-checked'),
         )
         const { row, replicas, differing } = detail
         const noun = await nodeNounOf(reader, row.regionId)
@@ -239,7 +238,9 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
         const problems = [
           // Index problems get their details, because the table of replicas below does not show vector indexes.
           ...regionFindings.flatMap((finding) =>
-            isIndexConcern(finding.problem) ? findingLines(finding, showsRows, nodes) : findingHeadline(finding),
+            isIndexConcern(finding.kind)
+              ? problemLines(finding, showsRows, { nodes, program: context.program })
+              : problemHeadline(finding, { nodes }),
           ),
           ...(row.hasRaft && !reader.folders && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
             ? ['No replica that answers is the leader.']
@@ -272,7 +273,7 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
           lines: [
             `${regionTitle(detail)}: ${verdict}`.trimEnd(),
             ...problems,
-            ...clusterFindings.map(findingHeadline),
+            ...clusterFindings.map((finding) => problemHeadline(finding, { nodes })),
             ...keys,
             ...table,
           ],

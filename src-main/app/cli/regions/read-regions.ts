@@ -1,9 +1,9 @@
 import { pluralize } from '#base/strings/pluralize'
 import type { DifferingRow } from '#database/client/common/differing-rows'
 import { formatLocation } from '#database/client/regions/region-route'
-import { problemMessages } from '#locales/tools/problems'
+import { problemTexts } from '#locales/tools/problem-text'
 import type { ClusterMaps, ClusterReader } from '#tools/inspection/cluster-reader'
-import { rowsDifferConditions } from '#tools/inspection/comparison/differing-row'
+import { newestDifferingRows } from '#tools/inspection/comparison/differing-row'
 import { clusterFactsOf, type RegionFacts } from '#tools/inspection/regions/region-facts'
 import { lacksKeys } from '#tools/inspection/regions/region-map'
 import type { Output } from '../command'
@@ -13,7 +13,7 @@ const STORE_TIMEOUT_MS = 800
 /** Prints a note that `count` regions are missing from the result, unless `count` is 0. */
 export function noteOmittedRegions(output: Pick<Output, 'note'>, count = 0): void {
   if (count === 0) return
-  output.note(`${problemMessages.en['regions-left-out'].effect} Not read: ${pluralize(count, 'region')}.`)
+  output.note(`${problemTexts.problem['regions-left-out'].effect} Not read: ${pluralize(count, 'region')}.`)
 }
 
 /** Reads all regions as the screens show them. It leaves out merged ones, which keep an empty range for a while. */
@@ -39,6 +39,6 @@ export async function readDifferingRows(
     const node = reader.client.inspection.node(formatLocation(serverLocation))
     return (await node.nodeInfo({ timeoutMs: STORE_TIMEOUT_MS }).catch(() => undefined))?.rowDifferences ?? []
   })
-  const [condition] = rowsDifferConditions((await Promise.all(requests)).flat(), names)
-  return new Map(condition?.differences.map((row) => [row.regionId, row]))
+  const rows = newestDifferingRows((await Promise.all(requests)).flat(), names)
+  return new Map(rows.map((row) => [row.regionId, row]))
 }

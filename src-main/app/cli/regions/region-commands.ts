@@ -9,7 +9,8 @@ import { NodeNames } from '#database/model/node-names'
 import type { Region, RegionEntry } from '#database/model/region'
 import { regionConcerns, type RegionConcern } from '#database/model/region-choices'
 import { english, text } from '#locales/app/text'
-import { problemMessages } from '#locales/tools/problems'
+import { render } from '#locales/text'
+import { problemTexts } from '#locales/tools/problem-text'
 import type { ClusterMaps, ClusterReader } from '#tools/inspection/cluster-reader'
 import { differingRowLines } from '#tools/inspection/comparison/differing-row-text'
 import { probeReplicasForKeys, runningSplits } from '#tools/inspection/regions/orphan-regions'
@@ -125,6 +126,9 @@ they differ. A value that all of them share is printed once. "region compare" ch
       const withRecords = options.record || reader.folders !== undefined
       noteUncheckedFiles(reader, context)
       const row = differingRows.get(regionId)
+      const rowLines = (row ? differingRowLines(row) : []).map((line) =>
+        render(line, { nodes: reader.nodeNames, program: context.program }),
+      )
       const json = {
         ...regionJson(facts),
         ...sourceJson(reader, facts),
@@ -134,7 +138,7 @@ they differ. A value that all of them share is printed once. "region compare" ch
       return printResult(context, options, json, (width) =>
         [
           regionText(facts, maps, context.program),
-          ...(row ? [['Problem: the replicas have different rows', ...differingRowLines(row)].join('\n')] : []),
+          ...(row ? [['Problem: the replicas have different rows', ...rowLines].join('\n')] : []),
           replicasText(detail, nodes, width),
           peersText(reader.folders ? { ...facts, leaderStoreId: undefined } : facts, nodes, width),
           ...(withRecords ? [recordsText(detail, nodes)] : []),
@@ -255,7 +259,7 @@ function regionText(facts: RegionFacts, { names, incompleteInFolders }: ClusterM
   const leader = leaderStoreId === undefined && !incompleteInFolders ? ', no leader' : ''
   const problems = concerns.map((concern) => {
     const source = reportedConcerns.has(concern) ? ' (from the last reports; the answers below are newer)' : ''
-    return `Problem: ${problemMessages.en[concern].label}${source}`
+    return `Problem: ${problemTexts.problem[concern].label}${source}`
   })
   return [
     `Region ${entry.id}: ${stateName(entry.state)}${leader}, epoch ${formatEpoch(entry.epoch)}`,

@@ -1,6 +1,7 @@
 // Advice is data as well as prose, so that scripts and tests can follow it. Sentences take their commands from here.
 
-import type { NodeNames } from '#database/model/node-names'
+import { text } from '#locales/database/text'
+import type { CommandParameter } from '#locales/text'
 
 /** The id of a store, or the `host:port` of a coordinator. */
 export type AdvisedNode = number | string
@@ -28,30 +29,29 @@ export type CommandStep =
 /** One step of the advice for a problem. */
 export type AdviceStep = CommandStep | { readonly action: ManualAction; readonly nodes: readonly AdvisedNode[] }
 
-/** Returns the command line of a step. Without `names`, stores have their ids. */
-export function commandOf(step: CommandStep, names?: NodeNames): string {
-  const store = 'storeId' in step ? (names?.short(step.storeId) ?? step.storeId) : ''
+/** Returns the command line of a step. */
+export function commandOf(step: CommandStep): CommandParameter {
   switch (step.action) {
     case 'remove-replica':
-      return `dingo-sandbox region move ${step.regionId} --from ${store}`
+      return text.command`dingo-sandbox region move ${step.regionId} --from ${text.node(step.storeId)}`
     case 'add-replica':
-      return `dingo-sandbox region move ${step.regionId} --to ${store}`
+      return text.command`dingo-sandbox region move ${step.regionId} --to ${text.node(step.storeId)}`
     case 'drop-region':
-      return `dingo-sandbox region drop ${step.regionId}`
+      return text.command`dingo-sandbox region drop ${step.regionId}`
     case 'rebuild-index':
-      return `dingo-sandbox region rebuild-index ${step.regionId}`
+      return text.command`dingo-sandbox region rebuild-index ${step.regionId}`
     case 'add-store':
-      return 'dingo-sandbox store add'
+      return text.command`dingo-sandbox store add`
     case 'remove-store':
-      return `dingo-sandbox store remove ${store}`
+      return text.command`dingo-sandbox store remove ${text.node(step.storeId)}`
     case 'resolve-lock':
-      return `dingo-sandbox lock resolve --hex ${step.keyHex}`
+      return text.command`dingo-sandbox lock resolve --hex ${text.key(step.keyHex)}`
     case 'cancel-job':
-      return `dingo-sandbox jobs cancel ${step.jobId} --clean-up`
+      return text.command`dingo-sandbox jobs cancel ${step.jobId} --clean-up`
     case 'allow-writes':
-      return 'dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done'
+      return text.command`dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done`
     case 'start-gc':
-      return 'dingodb_cli UpdateGCSafePoint --gc_flag start'
+      return text.command`dingodb_cli UpdateGCSafePoint --gc_flag start`
   }
 }
 
@@ -60,8 +60,8 @@ export const stepsFor = (action: ManualAction, nodes: readonly AdvisedNode[]): r
   nodes.length === 0 ? [] : [{ action, nodes }]
 
 /** Returns the steps that replace a replica on its store, and their commands. Unlike DingoDB's own tool, they check the rows. */
-export function replicaReplacement(regionId: number, storeId: number, names?: NodeNames) {
+export function replicaReplacement(regionId: number, storeId: number) {
   const remove: CommandStep = { action: 'remove-replica', regionId, storeId }
   const add: CommandStep = { action: 'add-replica', regionId, storeId }
-  return { steps: [remove, add], commands: { remove: commandOf(remove, names), add: commandOf(add, names) } }
+  return { steps: [remove, add], commands: { remove: commandOf(remove), add: commandOf(add) } }
 }

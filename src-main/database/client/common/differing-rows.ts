@@ -1,4 +1,3 @@
-import { ownNodeNames } from '#database/model/node-names'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { replicaReplacement } from './advice-steps'
@@ -36,25 +35,8 @@ export interface DifferingReplica {
   readonly isSuspect: boolean
 }
 
-/** The differences that consistency checks have found. There is at least one, and at most one for each region. */
-export interface RowsDifferCondition {
-  readonly kind: 'rows-differ'
-  readonly differences: readonly [DifferingRow, ...DifferingRow[]]
-}
-
-/** Describes the condition without quoting keys or values, and says what to do about its first region. */
-export function describeDifferingRows({ differences: [first, ...others] }: Pick<RowsDifferCondition, 'differences'>) {
-  return {
-    title: text('rowComparison.title', { region: String(first.regionId) }),
-    effect: [
-      text(first.mayBeRestore ? 'rowComparison.restoreEffect' : 'rowComparison.effect'),
-      ...(others.length > 0 ? [text('rowComparison.others', { count: others.length })] : []),
-    ],
-    ...repairOf(first),
-  }
-}
-
-function repairOf({ regionId, replicas, isUnconfirmed, mayBeRestore }: DifferingRow) {
+/** Says what to do about a difference. */
+export function adviceForDifferingRow({ regionId, replicas, isUnconfirmed, mayBeRestore }: DifferingRow) {
   if (isUnconfirmed) return { advice: [text('rowComparison.unconfirmed')], steps: [] }
   if (mayBeRestore) {
     const tieAdvice = replicas.length === 2 ? [text('rowComparison.tie')] : []
@@ -65,7 +47,7 @@ function repairOf({ regionId, replicas, isUnconfirmed, mayBeRestore }: Differing
   }
   const [suspect, ...otherSuspects] = replicas.filter(({ isSuspect }) => isSuspect)
   const isClear = suspect !== undefined && otherSuspects.length === 0
-  const repair = isClear ? replicaReplacement(regionId, suspect.storeId, ownNodeNames) : undefined
+  const repair = isClear ? replicaReplacement(regionId, suspect.storeId) : undefined
   const repairAdvice = repair ? text('rowComparison.repair', repair.commands) : text('rowComparison.noMajority')
   return {
     advice: [text('rowComparison.afterRestore'), repairAdvice, text('rowComparison.lasts')],

@@ -9,15 +9,9 @@ export const en = {
     'The store has answered a consistency check without a result for the key. Run the same version of this program on all nodes.',
   warning:
     'The replicas of region {region} have different rows. To see the first key that differs, run “`dingo-sandbox doctor`”.',
-  title: 'The replicas of region {region} have different rows',
-  effect:
-    'They have applied the same log, so a raw engine has probably lost or changed a write. What a read returns depends on which store leads.',
-  others: 'At least {count} more region differs, too. | At least {count} more regions differ, too.',
   repair: 'To repair the region, remove the replica with "{remove}", and then add a new one with "{add}".',
   afterRestore:
     'If any node was restored from a backup, copy the folders of the stores first: the replica that differs may have the only copy of later writes.',
-  restoreEffect:
-    'A node was restored from an older copy, or a raw engine has lost or changed a write. So the majority may be wrong.',
   chooseHistory:
     'No command can determine which rows are right. Follow the advice for the store that may have the only copy of committed writes, and then run "region compare --rows" to clear this error.',
   tie: 'Move no folder yet: only two replicas were compared. If there is a third, start its store first. Then stop the two, copy their folders, and start them without their diverged.json.',
@@ -27,6 +21,8 @@ export const en = {
   unconfirmed: 'A second check did not confirm this difference. Compare the rows again before you replace a replica.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',
   firstKey: 'The first key that differs is {key}, at timestamp {timestamp} in the column family {family}.',
+  replica: '{store} ({engine}) {version}.',
+  calls: 'To see and save the calls that touched the key: {command}',
   keyNotSaved: 'The key that differs was not saved.',
   foundAt: 'The replicas were compared at log entry {index}, on {time}.',
   version: {

@@ -8,12 +8,8 @@ export const zhCN: Texts<typeof en> = {
   noSnapshot: 'Region {region} 的这个副本没有日志条目 {index} 处的快照。',
   noResult: 'Store 对一致性检查的应答中没有该 key 的结果。请在所有节点上运行本程序的同一版本。',
   warning: 'Region {region} 的各副本的行不一致。要查看第一个不一致的 key，请运行“`dingo-sandbox doctor`”。',
-  title: 'Region {region} 的各副本的行不一致',
-  effect: '它们应用了相同的日志，因此很可能是某个底层引擎丢失或改变了写入。读取的结果取决于哪个 Store 是 leader。',
-  others: '至少还有 {count} 个 Region 也不一致。',
   repair: '要修复此 Region，请先移除该副本：“{remove}”。再添加一个新副本：“{add}”。',
   afterRestore: '如果有节点曾从备份恢复，请先复制各 Store 的文件夹：不一致的那个副本可能是后续写入仅存的一份。',
-  restoreEffect: '有节点从较旧的备份恢复，或某个底层引擎丢失或改变了写入。因此多数派也可能是错的。',
   chooseHistory:
     '没有命令能判断哪些行是正确的。请先按建议处理可能保存着已提交写入唯一副本的 Store，再运行“region compare --rows”清除此错误。',
   tie: '先不要移走任何文件夹：只对比了两个副本。如果还有第三个副本，请先启动它的 Store。然后停止这两个 Store，复制它们的文件夹，删除 diverged.json 后再启动。',
@@ -22,6 +18,8 @@ export const zhCN: Texts<typeof en> = {
   unconfirmed: '第二次检查未能确认此差异。请先再次对比各行，再决定是否替换副本。',
   lasts: '此错误会一直显示，直到完成修复，或再次对比时各行已经一致。',
   firstKey: '第一个不一致的 key 是 {key}，时间戳 {timestamp}，位于列族 {family}。',
+  replica: '{store}（{engine}）{version}。',
+  calls: '查看并保存涉及此 key 的调用：{command}',
   keyNotSaved: '没有保存不一致的 key。',
   foundAt: '各副本于 {time} 在日志条目 {index} 处进行了对比。',
   version: {

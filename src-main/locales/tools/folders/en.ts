@@ -56,22 +56,9 @@ export const en = {
     'The folders do not say whether the transaction of {count} lock has committed, so its row has the value from before: {keys}. | The folders do not say whether the transactions of {count} locks have committed, so their rows have the values from before: {keys}.',
   partOfTransaction:
     'Each region has stopped at its own moment, so a transaction that wrote to several can be here in part.',
-  notVerified: 'The files have not been checked for damage',
-  noDamage: 'No file is damaged, but only folders were read',
-  onlyFolders: 'Only folders were read',
   preferCluster: 'If the cluster still runs, connect to it for the newest state.',
   addCoordinator: "For the tables' columns and for jobs, also open the folder of a coordinator.",
-  damaged: {
-    title: '{count} file is damaged | {count} files are damaged',
-    regions: 'That affects region {ids}. | That affects regions {ids}.',
-    anyRow: 'Rows of any region may be missing or old.',
-    noRows: 'No row is lost, but the node may not start.',
-    advice:
-      'Take those regions from another store if you can. To save all other rows, export each table from the folder. Nothing is repaired in place.',
-  },
   absent: {
-    title: '{count} range of keys is not in these folders | {count} ranges of keys are not in these folders',
-    effect: 'Reads and exports leave these keys out.',
     advice: 'Open the folders of the other stores, too.',
   },
 } as const

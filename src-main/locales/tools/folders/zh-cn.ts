@@ -54,21 +54,9 @@ export const zhCN: Texts<typeof en> = {
   behindLog: 'Region {ids} 的日志中有 Store 尚未应用的条目，这些写入不在读出的行中。',
   undecided: '无法根据文件夹判断 {count} 个锁的事务是否已提交，所以这些行保留之前的值：{keys}。',
   partOfTransaction: '每个 Region 停在各自的时刻，所以写入了多个 Region 的事务在这里可能只有一部分。',
-  notVerified: '尚未检查文件是否损坏',
-  noDamage: '没有文件损坏，但只读取了文件夹',
-  onlyFolders: '只读取了文件夹',
   preferCluster: '如果集群仍在运行，请连接它以获得最新状态。',
   addCoordinator: '要查看表的列和任务，请同时打开一个 Coordinator 的文件夹。',
-  damaged: {
-    title: '{count} 个文件已损坏',
-    regions: '受影响的是 Region {ids}。',
-    anyRow: '任何 Region 的数据行都可能缺失或过时。',
-    noRows: '没有数据行丢失，但节点可能无法启动。',
-    advice: '如果可以，请从另一个 Store 获取这些 Region。要保存其余的行，请从文件夹导出每张表。本程序不会就地修复。',
-  },
   absent: {
-    title: '{count} 个 key 范围不在这些文件夹中',
-    effect: '读取和导出会略过这些 key。',
     advice: '请同时打开其他 Store 的文件夹。',
   },
 }

@@ -1,4 +1,7 @@
-/** Advice that depends on the state of the cluster. It replaces the standard advice of problems.ts. */
+/**
+ * The sentences that several checks share: advice that depends on the state of the cluster, and the lines of details.
+ * The window replaces `place` by the names of its own screens.
+ */
 export const en = {
   stores: '{store ids} | {stores ids}',
   start: 'Start or resume {stores}, or repair the network.',
@@ -23,13 +26,10 @@ export const en = {
     "After a split, the command may ask you to write one row first. DingoDB's own tool can leave the new replica empty.",
   removeMissing:
     'Remove all missing replicas now, and then check again for how to add new ones. DingoDB may refuse the removal once the store has any replica again. Run "{command}".',
-  irremovable:
-    'No command can replace the missing replica of region {region}: after a split or merge, DingoDB needs a report of it, which the coordinators no longer have. Export the table while the other replicas work, import it into a new one, and drop the old one.',
   onlyReplica: 'No command can repair the only replica of a region. Restore its table from a backup.',
   addReplica: 'Add a replica: "{command}".',
   addStore: 'No running store can take another replica. Add a store with "{command}", and check again.',
   noFreeStore: 'No running store can take another replica. Start another store, and check again.',
-  mayBeDown: 'It may have just stopped, or be out of reach from here. To find out, run: `dingo-sandbox doctor`',
   moreCommands: 'That is for the first region. "doctor --json" lists the commands for the others, too.',
   left: {
     empty: '{Store store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',
@@ -50,5 +50,43 @@ export const en = {
     rescue:
       'The region cannot recover by itself. If a node was started with the wrong folder, start it with its own. Otherwise stop writing to {table}, and save its rows:\n  1. Copy the folders that are left, while their nodes are stopped.{copy}\n  2. Export from the copies. The command says which rows may be missing.{export}\n  3. Import the rows under a new name.{import}\n  4. Check the new table, and only then drop the old one.{drop}',
     stopped: 'The region has stopped on {stores}. Look for the cause in the log, and then restart {stores}.',
+  },
+  irremovable:
+    'No command can replace the missing replica of region {region}: after a split or merge, DingoDB needs a report of it, which the coordinators no longer have. Export the table while the other replicas work, import it into a new one, and drop the old one.',
+  oldEvidence: 'This was seen at {time}, and may be over. Check again before you change anything: {command}',
+  seenAt: 'Seen at {time}; the cluster does not report when it began.',
+  undoInClient: 'No command of this program changes this setting. Undo it with the client that has called {method}.',
+  backup: {
+    none: 'No backup or restore is running.',
+    unknown: 'First check that no backup or restore is running.',
+    wait: {
+      backup: 'Wait until the backup “{name}” has finished. It then switches this back on.',
+      restore: 'Wait until the restore “{name}” has finished. It then switches this back on.',
+    },
+  },
+  subject: {
+    store: '{Store store}',
+    coordinator: '{Coordinator address}',
+  },
+  place: {
+    jobs: '"{command}"',
+    route: '--address or --ssh',
+    routeOfSaved: '--address or --ssh, before you save the cluster again',
+    locks: '"{command}"',
+    drop: '"{command}"',
+    cancel: 'If the job cannot succeed, run "{command}".',
+  },
+  line: {
+    region: 'region {region}',
+    onStore: '{where} on {store store}',
+    state: '{place}: {state}',
+    replicas: '{count} of {wanted} replicas',
+    entries: '{count} entry | {count} entries',
+    expectedOn: 'expected on {stores}',
+    replacedBy: 'now in region {regions}',
+    lastLedBy: 'last led by {store}',
+    differs: '{store}, coordinators: {coordinators}',
+    badDimension: '{state}; bad dimension: id {ids}',
+    command: '{before}\n    {command}',
   },
 } as const

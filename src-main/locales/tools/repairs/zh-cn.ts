@@ -23,13 +23,10 @@ export const zhCN: Texts<typeof en> = {
   checksRows: '分裂之后，该命令可能要求先写入一行。DingoDB 自带的工具可能留下空副本。',
   removeMissing:
     '请立即移除所有缺失的副本，然后重新检查，了解如何添加新副本。该 Store 一旦重新有了任何副本，DingoDB 就可能拒绝移除。请运行“{command}”。',
-  irremovable:
-    '没有命令能替换 Region {region} 缺失的副本：分裂或合并之后，DingoDB 需要该副本的上报，而 Coordinator 已没有这份上报。请趁其他副本可用时导出该表，导入新表，再删除旧表。',
   onlyReplica: '没有命令能修复 Region 的唯一副本。请从备份恢复该表。',
   addReplica: '请添加副本：“{command}”。',
   addStore: '运行中的 Store 都无法再接收副本。请用“{command}”添加一个 Store，然后重新检查。',
   noFreeStore: '运行中的 Store 都无法再接收副本。请再启动一个 Store，然后重新检查。',
-  mayBeDown: '它可能刚刚停止，也可能只是从本机无法访问。要查明原因，请运行：`dingo-sandbox doctor`',
   moreCommands: '以上针对第一个 Region。“doctor --json”还会列出其余 Region 的命令。',
   left: {
     empty: '{Store store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',
@@ -46,5 +43,43 @@ export const zhCN: Texts<typeof en> = {
     rescue:
       '该 Region 无法自行恢复。如果某个节点是用错误的文件夹启动的，请改用它自己的文件夹。否则请停止向 {table} 写入，并保存它的行：\n  1. 停止节点，复制剩下的文件夹。{copy}\n  2. 从复制出的文件夹导出。命令会说明可能缺少哪些行。{export}\n  3. 用新名称导入这些行。{import}\n  4. 检查新表，确认无误后再删除旧表。{drop}',
     stopped: '该 Region 在 {stores} 上已停止。请在日志中查找原因，然后重启 {stores}。',
+  },
+  irremovable:
+    '没有命令能替换 Region {region} 缺失的副本：分裂或合并之后，DingoDB 需要该副本的上报，而 Coordinator 已没有这份上报。请趁其他副本可用时导出该表，导入新表，再删除旧表。',
+  oldEvidence: '这是 {time} 的情况，现在可能已经结束。请先重新检查，再做更改：{command}',
+  seenAt: '观察时间为 {time}；集群不提供开始时间。',
+  undoInClient: '本程序没有能更改此设置的命令。请用当初调用 {method} 的客户端撤销它。',
+  backup: {
+    none: '当前没有正在进行的备份或恢复。',
+    unknown: '请先确认没有正在进行的备份或恢复。',
+    wait: {
+      backup: '请等待备份“{name}”结束。结束后，它会重新开启这些功能。',
+      restore: '请等待恢复“{name}”结束。结束后，它会重新开启这些功能。',
+    },
+  },
+  subject: {
+    store: '{Store store}',
+    coordinator: '{Coordinator address}',
+  },
+  place: {
+    jobs: '“{command}”',
+    route: '--address 或 --ssh',
+    routeOfSaved: '使用 --address 或 --ssh 后重新保存集群',
+    locks: '“{command}”',
+    drop: '“{command}”',
+    cancel: '如果任务无法完成，请运行“{command}”。',
+  },
+  line: {
+    region: 'Region {region}',
+    onStore: '{where}，位于 {Store store}',
+    state: '{place}：{state}',
+    replicas: '应有 {wanted} 个副本，现有 {count} 个',
+    entries: '{count} 条日志',
+    expectedOn: '应位于 {stores}',
+    replacedBy: '现在位于 Region {regions}',
+    lastLedBy: '上一任 leader 是 {store}',
+    differs: '{store}，Coordinator：{coordinators}',
+    badDimension: '{state}；维度有误：id {ids}',
+    command: '{before}\n    {command}',
   },
 }

@@ -85,7 +85,7 @@ export async function checkRead(
   const folders = foldersOf(client)
   if (folders !== undefined) {
     assert(names !== undefined, 'a read of folders has the names of their tables')
-    return (await import('../folder-findings')).checkFolderRead(folders, ranges, names)
+    return (await import('./check-folder-read')).checkFolderRead(folders, ranges, names)
   }
   if (client instanceof PastClient) return undefined
   const check = skipsComparison || ranges.length === 0 ? undefined : await compareReplicas(client, ranges, options)

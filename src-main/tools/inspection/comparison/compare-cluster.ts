@@ -1,6 +1,7 @@
 // Finds where the coordinators' map and the stores disagree. A running cluster cannot be read at one moment, and its
 // stores report changes late, so a single pass also finds differences that are about to vanish.
 // 1. First pass: check the map for holes, overlaps and missing leaders, and compare it with each store's replicas.
+//    Leave out what the open jobs explain.
 // 2. If something is suspect, wait until the stores have reported again, and make a second pass over those regions.
 // 3. Keep the differences that both passes found, and the errors of vector indexes that the second found.
 // 4. Find the regions that have no leader now. If one of them is new, wait briefly, because it may be in a transfer.
@@ -27,8 +28,9 @@ import { DebugType } from '#proto/dingodb/debug_pb'
 import type { Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
 import { markIrremovable } from '../changes/wiped-store'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
-import { failureCoverage, failureReason } from '../coverage'
-import { worstCoverage, type Coverage } from '../diagnosis/common/checks'
+import { failureCoverage, failureReason, ignoreCallFailure, worstCoverage, type Coverage } from '../coverage'
+import { isStepOfChange } from '../diagnosis/common/changes'
+import { findChangesInProgress } from '../diagnosis/open-jobs'
 import { readStores, runningStoreIds } from '../nodes/read-stores'
 import { contactStore } from '../nodes/store-identity'
 import { runningSplits } from '../regions/orphan-regions'
@@ -129,17 +131,14 @@ export async function compareCluster(
   const wantedRegionIds = regionId === undefined ? undefined : new Set([regionId])
   const { folders } = reader
   const storesToAsk = onlyMap ? [] : maps.stores.filter(({ state }) => !folders || state === 'STORE_NORMAL')
-  const firstPass = {
-    onlyMap,
-    ...(await runPass(client, clock, {
-      maps,
-      wantedRegionIds,
-      storesToAsk,
-      checksRanges: !folders,
-      withCounts,
-      signal,
-    })),
-  }
+  const pass = { maps, wantedRegionIds, storesToAsk, checksRanges: !folders, withCounts, signal }
+  const found = await runPass(client, clock, pass)
+  // A job that ends before this call leaves nothing for the second pass, and one that begins later was not in the first.
+  const asksForJobs = found.differences.length > 0 && !folders
+  const jobs = asksForJobs ? await client.inspection.jobs({ signal }).catch(ignoreCallFailure) : undefined
+  const changes = findChangesInProgress(jobs ?? [], maps)
+  const differences = found.differences.filter((difference) => !isStepOfChange(changes, difference))
+  const firstPass = { ...found, onlyMap, differences }
   if (regionId !== undefined && firstPass.regionCount === 0 && firstPass.differences.length === 0) {
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
       details: { regionId },

@@ -1,7 +1,7 @@
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
-import type { ComparisonCheck, CoverageOf } from '../diagnosis/common/checks'
+import type { Coverage } from '../coverage'
 import type { KeyView } from '../keys/key-view'
 import { createLockWaitBudget, readLockWaits } from '../transactions/lock-waits'
 import { readOldLocks, type OldLockHolder } from '../transactions/old-locks'
@@ -13,7 +13,7 @@ interface LockProblems {
   readonly oldLocks: readonly OldLockHolder[]
   /** Transactions in a deadlock: each waits for `holder`, which has locked `key`. */
   readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint; readonly holder: bigint; readonly key: KeyView }>
-  readonly coverage: CoverageOf<'locks' | 'deadlocks'>
+  readonly coverage: Readonly<Record<'locks' | 'deadlocks', Coverage>>
 }
 
 /** The lock problems of a comparison that reads no locks. */
@@ -21,7 +21,7 @@ const SKIPPED_LOCKS: LockProblems = { oldLocks: [], coverage: { locks: 'skipped'
 
 /** A comparison with the problems of locks. `differences` may have only the most serious ones. */
 export interface ComparisonView extends Omit<ClusterComparison, 'replicaCoverage'>, LockProblems {
-  readonly coverage: CoverageOf<ComparisonCheck>
+  readonly coverage: Readonly<Record<'replicas' | 'indexes' | 'locks' | 'deadlocks', Coverage>>
   /** The groups of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
   /** The number of all differences, including those that `differences` leaves out. */
@@ -77,7 +77,7 @@ export async function readComparison(
       indexes: onlyMap ? 'skipped' : count > 0 ? uncounted : 'complete',
       ...lockProblems.coverage,
     },
-    groups: groupDifferences(differences).map(({ differences: _, ...group }): DifferenceGroup => group),
+    groups: groupDifferences(differences, comparison.takenAtMs),
     differences: differences.slice(0, maxDifferences),
     differenceCount: differences.length,
     ...(differences.length < comparison.differences.length && { omitsStepped: true }),

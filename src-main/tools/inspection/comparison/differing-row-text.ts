@@ -1,23 +1,22 @@
-import { shellQuote } from '#base/strings/shell-words'
 import { describeDifferingKey, type DifferingRow } from '#database/client/common/differing-rows'
-import { ownNodeNames } from '#database/model/node-names'
-import { english } from '#locales/tools/text'
+import type { Text } from '#locales/text'
+import { text } from '#locales/tools/text'
 
 /** Names the key of a difference, each replica's version, and the command that shows the calls of a suspect engine. */
-export function differingRowLines(row: DifferingRow, program = 'dingo-sandbox'): readonly string[] {
+export function differingRowLines(row: DifferingRow): readonly Text[] {
   const { replicas, storedKeyHex, columnFamily } = row
-  const familyOption = columnFamily === 'default' ? '' : ` --column-family ${shellQuote(columnFamily)}`
+  const options = [...(columnFamily === 'default' ? [] : ['--column-family', columnFamily]), '--save', 'calls.ops']
   const callsCommands = replicas
     .filter(({ isSuspect }) => isSuspect)
     .map(
       ({ storeId }) =>
-        `${program} engine calls ${ownNodeNames.short(storeId)} ${storedKeyHex}${familyOption} --save calls.ops`,
+        text.command`dingo-sandbox engine calls ${text.node(storeId)} ${text.key(storedKeyHex)} ${options}`,
     )
   return [
-    english(describeDifferingKey(row)),
-    ...replicas.map(
-      ({ storeId, engine, version }) => `${ownNodeNames.short(storeId)} (${engine}) ${english(version)}.`,
+    describeDifferingKey(row),
+    ...replicas.map(({ storeId, engine, version }) =>
+      text('rowComparison.replica', { store: text.node(storeId), engine, version }),
     ),
-    ...callsCommands.map((command) => `To see and save the calls that touched the key: ${command}`),
+    ...callsCommands.map((command) => text('rowComparison.calls', { command })),
   ]
 }

@@ -1,7 +1,7 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { truncateUtf8, textOfBytes } from '#base/strings/visible-text'
-import type { DifferingRow, RowsDifferCondition } from '#database/client/common/differing-rows'
+import type { DifferingRow } from '#database/client/common/differing-rows'
 import { decodeValue, decodeVersionKey, TIMESTAMP_BYTES, versionTimestamp } from '#database/engine/mvcc/version-codec'
 import { decodeLock, decodeWrite, transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
@@ -23,14 +23,13 @@ const MAX_REPLICAS = 20
 /** The latest time that a JavaScript Date can represent. */
 const MAX_TIME_MS = 8.64e15
 
-/** Combines the stores' reports into one condition with each region's newest difference. Without any, returns an empty list. */
-export function rowsDifferConditions(reported: readonly RowDifference[], names: TableNames): RowsDifferCondition[] {
+/** Returns the newest of the stores' reports for each region, in the order of region ids. */
+export function newestDifferingRows(reported: readonly RowDifference[], names: TableNames): DifferingRow[] {
   const sortedDifferences = reported.toSorted((left, right) =>
     Number(left.regionId - right.regionId || left.foundAtMs - right.foundAtMs),
   )
   const newestByRegion = new Map(sortedDifferences.map((difference) => [difference.regionId, difference]))
-  const [firstRow, ...others] = Array.from(newestByRegion.values(), (difference) => differingRowOf(difference, names))
-  return firstRow === undefined ? [] : [{ kind: 'rows-differ', differences: [firstRow, ...others] }]
+  return Array.from(newestByRegion.values(), (difference) => differingRowOf(difference, names))
 }
 
 /** Decodes the key and the values of a difference. It never throws, although a faulty engine can return any bytes. */

@@ -1,19 +1,20 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { outageOf } from '#database/client/common/coordinator-outage'
+import { NodeNames } from '#database/model/node-names'
 import { ClusterReader } from '../cluster-reader'
 import type { ComparisonOptions } from '../comparison/compare-cluster'
 import { explainOutage } from '../nodes/explain-outage'
 import { parseVersionTag } from '../nodes/node-versions'
+import { noCoordinator, outageProblem } from './checks/coordinators'
 import { examineCluster } from './examine'
-import { outageFinding, type DoctorFinding } from './findings'
-import { summarizeVerdict, verdictJson, type VerdictJson } from './verdict-text'
+import { summarizeVerdict } from './findings'
+import type { Verdict } from './verdict'
 
-/** The result of examining a cluster, as plain data in English. Without coordinators, it has no checks and no counts. */
-export interface Diagnosis extends VerdictJson {
-  /** The problems and the warnings about missing evidence, the most serious first. Nodes have their ids. */
-  readonly findings: readonly DoctorFinding[]
-  /** The same findings with nodes named as users know them, such as `S1`. */
-  readonly namedFindings: readonly DoctorFinding[]
+/** The result of examining a cluster. Without coordinators, it has no checks and no counts. */
+export interface Diagnosis extends Verdict {
+  /** The names of the nodes as users know them, such as `S1`. */
+  readonly nodes: NodeNames
   /** A sentence that counts the problems, and names the incomplete checks. */
   readonly summary?: string
   readonly regionCount?: number
@@ -36,14 +37,11 @@ export async function diagnoseCluster(
 ): Promise<Diagnosis> {
   const { signal } = options
   try {
-    const { verdict, findings, namedFindings, overview } = await examineCluster(
-      reader ?? (await openReader(client, signal)),
-      options,
-    )
+    const examined = reader ?? (await openReader(client, signal))
+    const { verdict, overview } = await examineCluster(examined, options)
     return {
-      ...verdictJson(verdict),
-      findings,
-      namedFindings,
+      ...verdict,
+      nodes: examined.nodeNames,
       summary: summarizeVerdict(verdict, overview),
       regionCount: overview.regionCount,
       storeCount: overview.stores.length,
@@ -57,11 +55,17 @@ export async function diagnoseCluster(
 
 /**
  * Returns the diagnosis of a cluster that could not be examined, because its coordinators have no leader that answers.
- * @throws as {@link outageFinding}
+ * @throws the same error if it has another cause, or if no coordinator answers, since the address may then be wrong
  */
 export function diagnoseOutage(thrown: unknown, nowMs: number): Diagnosis {
-  const findings = [outageFinding(thrown, nowMs)]
-  return { verdict: 'problems', checks: {}, findings, namedFindings: findings }
+  const error = SandboxError.from(thrown)
+  const outage = outageOf(error)
+  const verdict = { outcome: 'problems', checks: [], tables: [], nodes: new NodeNames(false) } as const
+  // A follower names its leader until its election timeout, so a name does not show that the leader is running.
+  if (typeof error.details['leader'] === 'string')
+    return { ...verdict, problems: [{ ...noCoordinator(undefined, nowMs), effect: [error.fullText] }] }
+  if (outage === undefined || outage.answering.length === 0) throw thrown
+  return { ...verdict, problems: [outageProblem(outage, nowMs)] }
 }
 
 async function openReader(client: ClusterClient, signal: AbortSignal | undefined): Promise<ClusterReader> {

@@ -1,14 +1,14 @@
-import { NodeNames } from '#database/model/node-names'
 import type { ClusterReader } from '../cluster-reader'
 import type { ComparisonOptions } from '../comparison/compare-cluster'
 import { findHoles } from '../comparison/compare-ranges'
 import { readComparison, type ComparisonView } from '../comparison/comparison-view'
 import { readVersions } from '../nodes/node-versions'
 import { HEARTBEAT_LATE_MS } from '../nodes/read-stores'
-import type { ClusterOverview, StoreView } from '../overview/overview'
-import { OverviewReader } from '../overview/overview-reader'
-import { storesWithFault, verdictOf } from './common/verdict'
-import { findingOf, type ClusterEvidence } from './problem-findings'
+import type { StoreView } from '../overview/overview'
+import type { Reading } from './check'
+import { storesWithFault } from './common/region-advice'
+import { EvidenceReader, presentMsOf } from './evidence-reader'
+import { verdictOf } from './verdict'
 
 const MAX_HEARTBEAT_WAITS = 3
 const HEARTBEAT_POLL_MS = 500
@@ -23,14 +23,13 @@ export const QUICK_CHECK_NOTE =
  * @throws the errors of the client
  */
 export async function quickCheckCluster(reader: ClusterReader, signal?: AbortSignal) {
-  const overviewReader = new OverviewReader(reader)
-  const reading = await overviewReader.readNow(signal)
+  const examination = new Examination(reader, signal)
+  const reading = await examination.read()
   const { regions, names, outage } = reading.known.maps
   const hasAllRegions = outage === undefined && reader.folders === undefined && !reading.overview.regionsLeftOut
-  if (!hasAllRegions || (await findHoles(regions, names, reader.clock)).length === 0)
-    return judge(reader, reading, undefined, signal)
+  if (!hasAllRegions || (await findHoles(regions, names, reader.clock)).length === 0) return examination.judge(reading)
   const comparison = await readComparison(reader, { onlyMap: true, signal })
-  return judge(reader, await overviewReader.readNow(signal), comparison, signal)
+  return examination.judge(await examination.read(), comparison)
 }
 
 /**
@@ -44,22 +43,18 @@ export async function examineCluster(
 ) {
   await reader.verifyFolders(signal, onVerified)
   if ((reader.client.outage ?? reader.folders) !== undefined) return quickCheckCluster(reader, signal)
-  const overviewReader = new OverviewReader(reader)
+  const examination = new Examination(reader, signal)
   let hasWaited = false
   const awaitHeartbeats = async () => {
     if (hasWaited) return
-    let last = await overviewReader.readNow(signal)
-    for (
-      let count = 0;
-      count < MAX_HEARTBEAT_WAITS && needsHeartbeats(last.overview) && reader.capabilities.live;
-      count += 1
-    ) {
+    let last = await examination.read()
+    for (let count = 0; count < MAX_HEARTBEAT_WAITS && needsHeartbeats(last) && reader.capabilities.live; count += 1) {
       hasWaited = true
       await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
       // Invalidate the cache: maps that took long to read are cached for longer than the wait.
       reader.invalidateTables()
       const earlier = last
-      last = await overviewReader.readNow(signal)
+      last = await examination.read()
       if (hasSettled(earlier, last)) return
     }
   }
@@ -72,7 +67,7 @@ export async function examineCluster(
   await awaitHeartbeats()
   await reader.readPendingReports()
   // Read the overview again, so that the verdict describes the end of the examination.
-  return judge(reader, await overviewReader.readNow(signal), comparison, signal)
+  return examination.judge(await examination.read(), comparison)
 }
 
 /**
@@ -91,8 +86,6 @@ async function awaitNextHeartbeats(reader: ClusterReader, signal: AbortSignal | 
   reader.invalidateTables()
 }
 
-type Reading = Pick<ClusterEvidence, 'overview' | 'known'>
-
 /** Whether a wait has shown that the silent stores send heartbeats. A new leader of the coordinators only assumes that they do. */
 function hasSettled(earlier: Reading, later: Reading): boolean {
   const leaderOf = ({ overview }: Reading) => overview.coordinators.find(({ isLeader }) => isLeader)?.nodeId
@@ -107,20 +100,23 @@ function hasSettled(earlier: Reading, later: Reading): boolean {
 }
 
 /** Whether only the next heartbeats can show what an overview means. */
-function needsHeartbeats({ stores, coordinators, conditions, coverage }: ClusterOverview): boolean {
+function needsHeartbeats({ overview: { stores, coordinators, faults }, known, capabilities }: Reading): boolean {
   // Until a heartbeat is late, a dead node looks like one that cannot be reached from here.
   const mayHaveDied =
     stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL') ||
     coordinators.some(({ answers, isDown, isCutOff }) => (answers ? isCutOff : !isDown))
   // Until a store has found a new leader of the coordinators, it has no report there, and seems to be cut off.
-  const lacksReport = ({ answers, totalBytes }: StoreView) =>
-    answers && totalBytes === undefined && typeof coverage.disks === 'object'
+  const { reports } = known.maps
+  const lacksReport = ({ storeId, answers, totalBytes }: StoreView) =>
+    answers &&
+    reports.isPending !== true &&
+    (capabilities.ownNodes ? !reports.get(storeId)?.own : totalBytes === undefined)
   const mayBeCutOff = stores.some((store) => store.isUnheard === true || lacksReport(store))
   // The cluster forgets a removed store within seconds after its last replica was replaced.
   const mayBeForgotten = stores.some(
     ({ isLeaving, answers, regionCount }) => isLeaving && !answers && regionCount === 0,
   )
-  return mayHaveDied || mayBeCutOff || mayBeForgotten || storesWithFault(conditions, 'node-cut-off').length > 0
+  return mayHaveDied || mayBeCutOff || mayBeForgotten || storesWithFault(faults, 'node-cut-off').length > 0
 }
 
 /**
@@ -129,38 +125,41 @@ function needsHeartbeats({ stores, coordinators, conditions, coverage }: Cluster
  */
 export async function examineRegion(reader: ClusterReader, regionId: number, signal?: AbortSignal) {
   if (reader.client.outage !== undefined) return quickCheckCluster(reader, signal)
+  const examination = new Examination(reader, signal)
   const comparison = await readComparison(reader, { regionId, withCounts: true, signal })
-  return judge(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)
+  return examination.judge(await examination.read(), comparison)
 }
 
-/** Reads the nodes' versions, and returns all evidence together with a finding for each problem. */
-async function judge(
-  reader: ClusterReader,
-  { overview, known }: Reading,
-  comparison: ComparisonView | undefined,
-  signal: AbortSignal | undefined,
-) {
-  const versions = await readVersions(reader.client, overview, signal)
-  const evidence: ClusterEvidence = {
-    overview,
-    known,
-    versions: versions.nodes,
-    comparison,
-    nodes: new NodeNames(false),
+/** One look at a cluster. All evidence that it reads counts as new, however long it takes. */
+class Examination {
+  readonly #reader: ClusterReader
+  readonly #evidence: EvidenceReader
+  readonly #signal: AbortSignal | undefined
+  readonly #startedAtMs: number
+
+  constructor(reader: ClusterReader, signal: AbortSignal | undefined) {
+    this.#reader = reader
+    this.#evidence = new EvidenceReader(reader)
+    this.#signal = signal
+    this.#startedAtMs = presentMsOf(reader)
   }
-  const verdict = verdictOf({
-    ...evidence,
-    versions,
-    isComparisonNew: true,
-    mayHaveJustStopped: comparison === undefined && reader.capabilities.ownNodes,
-    epochsDifferForMs: !reader.capabilities.live ? Infinity : 0,
-  })
-  return {
-    ...evidence,
-    verdict,
-    /** The findings with nodes named by their ids, for `--json`. */
-    findings: verdict.findings.map((problem) => findingOf(problem, evidence)),
-    /** The findings with nodes named as users know them. */
-    namedFindings: verdict.findings.map((problem) => findingOf(problem, { ...evidence, nodes: reader.nodeNames })),
+
+  read(): Promise<Reading> {
+    return this.#evidence.readNow(this.#signal)
+  }
+
+  /** Reads the nodes' versions, and returns the verdict with the overview that it describes. */
+  async judge(reading: Reading, comparison?: ComparisonView) {
+    const { overview, capabilities } = reading
+    const versions = await readVersions(this.#reader.client, overview, this.#signal)
+    const evidence = {
+      ...reading,
+      comparison,
+      versions,
+      isComparisonNew: true,
+      mayHaveJustStopped: comparison === undefined && capabilities.ownNodes,
+      epochsDifferForMs: capabilities.live ? 0 : Infinity,
+    }
+    return { verdict: verdictOf(evidence, this.#startedAtMs), overview, versions: versions.nodes }
   }
 }

@@ -2,32 +2,44 @@
 // A comparison, which includes the locks, is expensive: it runs in the background, and its result is used until the next.
 
 import { backOffMs } from '#base/back-off'
+import { lowerBound } from '#base/collections'
 import { Emitter } from '#base/emitter'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { ClusterClient } from '#database/client/cluster-client'
+import { formatEpoch } from '#database/model/epoch'
 import { MAX_REGIONS_PER_RESPONSE, type ClusterReader } from '../cluster-reader'
 import { differenceKinds, type RegionDifference } from '../comparison/common/region-differences'
 import { readComparison, type ComparisonView } from '../comparison/comparison-view'
+import type { Coverage } from '../coverage'
 import type { HourRecorder } from '../last-hour/hour-recorder'
 import { withLoadPause } from '../load-pause'
-import { readVersions } from '../nodes/node-versions'
+import { readVersions, type NodeVersions } from '../nodes/node-versions'
 import type { ClusterOverview } from '../overview/overview'
-import { OverviewReader } from '../overview/overview-reader'
-import type { Coverage } from './common/checks'
-import { verdictOf, type NodeVersions, type Verdict } from './common/verdict'
+import type { Reading } from './check'
+import type { Problem } from './common/problem'
+import { EvidenceReader, presentMsOf } from './evidence-reader'
+import { verdictOf, type Verdict } from './verdict'
 
-/** An overview with the verdict on its cluster. */
-export interface JudgedOverview extends ClusterOverview {
+/** An overview with the verdict on its cluster. Its lists are cut to what a page can show. */
+export interface JudgedOverview extends ClusterOverview, Pick<Reading, 'changes'> {
   readonly verdict: Verdict
+  /** The wall time at which the verdict has measured the age of its evidence. */
+  readonly judgedAtMs: number
+  /** The number of affected tables, including those that the verdict leaves out. */
+  readonly affectedTableCount: number
   /** The number of the comparison that the verdict uses, or undefined while it has none. */
   readonly comparisonId: number | undefined
 }
 
-/** The pauses between comparisons: `cleanMs` after a clean one, and otherwise from `minMs` to `maxMs`, doubling each time. */
+/**
+ * The pauses between comparisons: `cleanMs` after a clean one, and `minMs` after one that has found something, which
+ * must go when it is repaired. While only calls fail, the pause doubles from `minMs` to `maxMs`.
+ */
 const OWN_NODES_PAUSES = { cleanMs: 30_000, minMs: 5_000, maxMs: 5_000 }
 const DINGODB_PAUSES = { cleanMs: 300_000, minMs: 15_000, maxMs: 300_000 }
 /** Sending more to the page would take too long. */
 const MAX_DIFFERENCES = 10_000
+const MAX_DETAILS = 20
+const MAX_ROWS = 1_000
 
 interface Comparison {
   readonly id: number
@@ -36,82 +48,74 @@ interface Comparison {
   readonly regionCount: number
 }
 
-/** The monitor's knowledge of one cluster. */
-interface Watch {
-  readonly client: ClusterClient
-  overview: ClusterOverview
-  /** The number of the read that has returned `overview`. */
-  readNumber: number
-  /** Why the connection was lost, and the number of the last read before. Only a later read ends the outage. */
-  loss?: { readonly error: SerializedSandboxError; readonly readNumber: number } | undefined
-  /** The wall time since which every overview has had replicas with differing epochs. */
-  epochsDifferSinceMs?: number | undefined
-  comparison?: Comparison | undefined
-  /** The last comparison that a user has asked for, if no node has gone or returned since. */
-  deepest?: ComparisonView | undefined
-  /** Cancels the comparison in flight. */
-  running?: AbortController | undefined
-  /** The comparison in flight, if a user has asked for it. */
-  requested?: Promise<ComparisonView> | undefined
-  /** The monotonic times from which the next comparison is due, and from which it may begin if something has changed. */
-  dueAtMs: number
-  allowedAtMs: number
-  /** The number of comparisons in a row that were not clean. */
-  uncleanCount: number
-}
-
-/** Reads overviews of the open cluster with their verdicts, for local, remote and saved clusters. */
+/** Reads overviews of one cluster with their verdicts, until its signal aborts. */
 export class HealthMonitor {
   readonly lastHour: HourRecorder
   readonly #reader: ClusterReader
+  readonly #signal: AbortSignal
   readonly #isFrozen: () => boolean
-  readonly #overviews: OverviewReader
+  readonly #evidence: EvidenceReader
   readonly #comparisons = new Emitter<void>()
   /** Fires when a comparison has ended, which can change the verdict of {@link latest}. */
   readonly onCompared = this.#comparisons.event
-  #watch: Watch | undefined
   #readCount = 0
+  /** The newest reading, and the number of the read that has returned it. */
+  #last: { readonly reading: Reading; readonly readNumber: number } | undefined
+  /** Why the connection was lost, and the number of the last read before. Only a later read ends the outage. */
+  #loss: { readonly error: SerializedSandboxError; readonly readNumber: number } | undefined
+  /** The wall time since which every overview has had replicas with differing epochs. */
+  #epochsDifferSinceMs: number | undefined
+  #seenSinceMs: ReadonlyMap<Problem['kind'], number> = new Map()
+
   #comparisonCount = 0
+  #comparison: Comparison | undefined
+  /** The last comparison that a user has asked for, unless it has been discarded. */
+  #deepest: ComparisonView | undefined
+  /** Cancels the comparison in flight. */
+  #running: AbortController | undefined
+  /** The comparison in flight, if a user has asked for it. */
+  #requested: Promise<ComparisonView> | undefined
+  /** The monotonic times from which the next comparison is due, and from which it may begin if something has changed. */
+  #dueAtMs = -Infinity
+  #allowedAtMs = -Infinity
+  /** The number of comparisons in a row that were not clean. */
+  #uncleanCount = 0
 
   /** `isFrozen` returns whether the user has paused time. A comparison would take a paused request for a problem. */
-  constructor(reader: ClusterReader, isFrozen = () => false) {
+  constructor(reader: ClusterReader, signal: AbortSignal, isFrozen = () => false) {
     this.#reader = reader
+    this.#signal = signal
     this.#isFrozen = isFrozen
-    this.#overviews = new OverviewReader(reader)
-    this.lastHour = this.#overviews.lastHour
+    this.#evidence = new EvidenceReader(reader)
+    this.lastHour = this.#evidence.lastHour
+    signal.addEventListener('abort', () => this.#running?.abort(), { once: true })
   }
 
   /**
    * Reads an overview, and starts a comparison if one is due. Without a connection, it returns {@link latest} at once.
-   * @throws the errors of {@link OverviewReader.read}
+   * @throws the errors of {@link EvidenceReader.read}
    */
   async read(): Promise<JudgedOverview> {
-    const client = this.#reader.client
-    const latest = this.latest()
-    if (latest !== undefined && this.#reader.connectionError !== undefined) return latest
+    if (this.#last !== undefined && this.#noteLoss()) return this.#judge(this.#last.reading)
     const readNumber = ++this.#readCount
-    const overview = await this.#overviews.read()
-    const fresh: Watch = { client, overview, readNumber, dueAtMs: -Infinity, allowedAtMs: -Infinity, uncleanCount: 0 }
-    if (this.#reader.client !== client) return this.#judge(fresh)
-    const watch = this.#currentWatch() ?? fresh
-    this.#watch = watch
+    const reading = await this.#evidence.read()
+    this.#noteLoss()
     // A slow read can end after a later one.
-    if (readNumber >= watch.readNumber) this.#record(watch, overview, readNumber)
-    return this.#judge(watch)
+    if (this.#last !== undefined && readNumber < this.#last.readNumber) return this.#judge(this.#last.reading)
+    this.#record(reading, readNumber)
+    return this.#judge(reading)
   }
 
-  /**
-   * Returns the last overview with the present verdict, or undefined before the first.
-   * @throws SandboxError CLUSTER_NOT_RUNNING
-   */
+  /** Returns the last overview with the present verdict, or undefined before the first. */
   latest(): JudgedOverview | undefined {
-    const watch = this.#currentWatch()
-    return watch && this.#judge(watch)
+    this.#noteLoss()
+    return this.#last && this.#judge(this.#last.reading)
   }
 
-  /** Returns the comparison that the verdict uses. @throws its error; SandboxError CLUSTER_NOT_RUNNING */
+  /** Returns the comparison that the verdict uses. @throws its error */
   lastComparison(): ComparisonView | undefined {
-    const outcome = this.#currentWatch()?.comparison?.outcome
+    this.#noteLoss()
+    const outcome = this.#comparison?.outcome
     if (outcome instanceof SandboxError) throw outcome
     return outcome?.view
   }
@@ -121,134 +125,180 @@ export class HealthMonitor {
    * @throws the errors of the client
    */
   async compare(): Promise<ComparisonView> {
-    if (this.#currentWatch() === undefined) await this.read()
-    const watch = this.#currentWatch()
-    if (watch === undefined) return this.compare()
-    return (watch.requested ??= this.#compare(watch, true).finally(() => (watch.requested = undefined)))
+    const overview = this.#last?.reading.overview ?? (await this.read())
+    return (this.#requested ??= this.#compare(overview, true).finally(() => (this.#requested = undefined)))
   }
 
-  /** Lets the next read bypass the caches, and start a comparison. @throws SandboxError CLUSTER_NOT_RUNNING */
+  /** Lets the next read bypass the caches, and start a comparison. */
   invalidate(): void {
     this.#reader.invalidateTables()
     this.#reader.retrySqlTables()
-    const watch = this.#currentWatch()
-    if (watch !== undefined) Object.assign(watch, { dueAtMs: -Infinity, allowedAtMs: -Infinity })
+    this.#noteLoss()
+    this.#dueAtMs = -Infinity
+    this.#allowedAtMs = -Infinity
   }
 
-  /** Cancels the comparison, and frees all data. Call it when the cluster closes. */
-  clearCache(): void {
-    this.#watch?.running?.abort()
-    this.#watch = undefined
-  }
-
-  #currentWatch(): Watch | undefined {
-    if (this.#watch?.client !== this.#reader.client) this.clearCache()
+  /** Records that the connection is lost, if it is. Returns whether it is. */
+  #noteLoss(): boolean {
     const error = this.#reader.connectionError
-    if (this.#watch !== undefined && error !== undefined) {
-      this.#watch.loss = { error, readNumber: this.#readCount }
-      this.#discardComparison(this.#watch)
-    }
-    return this.#watch
+    if (error === undefined) return false
+    this.#loss = { error, readNumber: this.#readCount }
+    this.#discardComparison()
+    return true
   }
 
-  #record(watch: Watch, overview: ClusterOverview, readNumber: number): void {
-    if (reachableNodesOf(overview) !== reachableNodesOf(watch.overview)) {
-      this.#discardComparison(watch)
+  #record(reading: Reading, readNumber: number): void {
+    const { overview } = reading
+    const earlier = this.#last?.reading
+    if (earlier !== undefined && this.#premisesOf(earlier) !== this.#premisesOf(reading)) {
+      this.#discardComparison()
       this.#reader.retrySqlTables()
     }
-    watch.overview = overview
-    watch.readNumber = readNumber
-    if (readNumber > (watch.loss?.readNumber ?? 0)) watch.loss = undefined
+    this.#last = { reading, readNumber }
+    if (readNumber > (this.#loss?.readNumber ?? 0)) this.#loss = undefined
     const doEpochsDiffer = overview.concerns['other-epoch'] > 0
-    watch.epochsDifferSinceMs = doEpochsDiffer ? (watch.epochsDifferSinceMs ?? overview.takenAtMs) : undefined
-    if (this.#isFrozen()) cancelAutomatic(watch)
+    this.#epochsDifferSinceMs = doEpochsDiffer ? (this.#epochsDifferSinceMs ?? overview.takenAtMs) : undefined
+    if (this.#isFrozen()) this.#cancelAutomatic()
     // The error is dropped here, because the verdict reports it.
-    else if (this.#isComparisonDue(watch)) this.#compare(watch, false).catch(() => undefined)
+    else if (this.#isComparisonDue(overview)) this.#compare(overview, false).catch(() => undefined)
   }
 
-  /** Discards the comparison, whose findings may no longer be true after a node has gone or returned. */
-  #discardComparison(watch: Watch): void {
-    cancelAutomatic(watch)
-    watch.comparison = undefined
-    watch.deepest = undefined
-    watch.dueAtMs = watch.allowedAtMs
+  /**
+   * Returns a text that changes when the findings of the comparison may no longer be true: when a store or the coordinators
+   * as a whole stop or begin to answer, and when a region with a difference changes its replicas or keys.
+   */
+  #premisesOf({ overview: { stores, error, outage }, known: { facts } }: Reading): string {
+    const outcome = this.#comparison?.outcome
+    const differences = outcome === undefined || outcome instanceof SandboxError ? [] : outcome.view.differences
+    const epochs = differences.map(({ regionId = 0 }) => {
+      const entry = facts[lowerBound(facts, (region) => region.entry.id < regionId)]?.entry
+      return entry?.id === regionId ? formatEpoch(entry.epoch) : ''
+    })
+    const answeringIds = stores.flatMap(({ answers, storeId }) => (answers ? storeId : []))
+    return [(error ?? outage) === undefined, answeringIds, epochs].join()
   }
 
-  #isComparisonDue({ overview, loss, comparison, running, dueAtMs, allowedAtMs }: Watch): boolean {
+  #discardComparison(): void {
+    this.#cancelAutomatic()
+    this.#comparison = undefined
+    this.#deepest = undefined
+    this.#dueAtMs = this.#allowedAtMs
+  }
+
+  #cancelAutomatic(): void {
+    if (this.#requested === undefined) this.#running?.abort()
+  }
+
+  #isComparisonDue({ error, outage, regionCount }: ClusterOverview): boolean {
+    const { capabilities, clock } = this.#reader
     // Without the coordinators, there is nothing to compare the stores with.
-    if ((loss ?? overview.error ?? overview.outage ?? running) !== undefined) return false
-    if (comparison !== undefined && !this.#reader.capabilities.live) return false
-    const hasOtherRegions = this.#reader.capabilities.ownNodes && comparison?.regionCount !== overview.regionCount
-    return (hasOtherRegions ? allowedAtMs : dueAtMs) <= this.#reader.clock.monotonicMs()
+    if ((this.#loss ?? error ?? outage ?? this.#running) !== undefined || this.#signal.aborted) return false
+    if (this.#comparison !== undefined && !capabilities.live) return false
+    const hasOtherRegions = capabilities.ownNodes && this.#comparison?.regionCount !== regionCount
+    return (hasOtherRegions ? this.#allowedAtMs : this.#dueAtMs) <= clock.monotonicMs()
   }
 
-  async #compare(watch: Watch, isRequested: boolean): Promise<ComparisonView> {
-    watch.running?.abort()
+  async #compare(overview: ClusterOverview, isRequested: boolean): Promise<ComparisonView> {
+    const reader = this.#reader
+    this.#running?.abort()
     const running = new AbortController()
     const { signal } = running
-    watch.running = running
+    this.#running = running
     // Cached tables would keep a finding alive after its table was dropped.
-    if (watch.uncleanCount > 0 && this.#reader.capabilities.ownNodes) this.#reader.invalidateTables()
-    const { regionCount } = watch.overview
-    const onlyMap = !isRequested && isLarge(watch.overview)
+    if (this.#uncleanCount > 0 && reader.capabilities.ownNodes) reader.invalidateTables()
+    const { regionCount } = overview
+    // Asking the stores of a large cluster about every region would burden the network.
+    const onlyMap = !isRequested && regionCount > MAX_REGIONS_PER_RESPONSE
     const options = { onlyMap, withCounts: isRequested, maxDifferences: MAX_DIFFERENCES, signal }
-    const finish = (outcome: Comparison['outcome'], loadPauseMs: number) => {
+    const finish = (outcome: Comparison['outcome'], loadPauseMs: number, hasFound: boolean) => {
       if (signal.aborted || SandboxError.is(outcome, 'CANCELLED') || this.#isFrozen()) return
-      watch.comparison = { id: ++this.#comparisonCount, outcome, regionCount }
-      this.#scheduleComparison(watch, outcome instanceof SandboxError || !isClean(outcome), loadPauseMs)
+      this.#comparison = { id: ++this.#comparisonCount, outcome, regionCount }
+      this.#scheduleComparison(hasFound, hasFailedCall(outcome), loadPauseMs)
       this.#comparisons.fire()
     }
     try {
-      if (this.#reader.folders?.isVerified === false) {
-        await this.#reader.verifyFolders(signal)
-        watch.overview = await this.#overviews.read()
+      if (reader.folders?.isVerified === false) {
+        await reader.verifyFolders(signal)
+        this.#last = { reading: await this.#evidence.read(), readNumber: this.#readCount }
       }
-      const { result, pauseMs } = await withLoadPause(watch.client, () => readComparison(this.#reader, options))
-      if (isRequested) watch.deepest = result
-      const view = isRequested || watch.deepest === undefined ? result : withUncheckedDifferences(result, watch.deepest)
-      finish({ view, versions: await readVersions(watch.client, watch.overview, signal) }, pauseMs)
+      const { result, pauseMs } = await withLoadPause(reader.client, () => readComparison(reader, options))
+      if (isRequested) this.#deepest = result
+      const view = isRequested || this.#deepest === undefined ? result : withUncheckedDifferences(result, this.#deepest)
+      const versions = await readVersions(reader.client, this.#last?.reading.overview ?? overview, signal)
+      const { differenceCount, oldLocks, deadlocks = [] } = result
+      finish({ view, versions }, pauseMs, differenceCount + oldLocks.length + deadlocks.length > 0)
       return view
     } catch (thrown) {
-      finish(SandboxError.from(thrown), 0)
+      finish(SandboxError.from(thrown), 0, false)
       throw thrown
     } finally {
-      if (watch.running === running) watch.running = undefined
+      if (this.#running === running) this.#running = undefined
     }
   }
 
-  #scheduleComparison(watch: Watch, isUnclean: boolean, loadPauseMs: number): void {
-    const { clock } = this.#reader
-    const hasOwnNodes = this.#reader.capabilities.ownNodes
-    const { cleanMs, minMs, maxMs } = hasOwnNodes ? OWN_NODES_PAUSES : DINGODB_PAUSES
-    watch.uncleanCount = isUnclean ? watch.uncleanCount + 1 : 0
-    const pauseMs = isUnclean ? backOffMs(watch.uncleanCount, minMs, maxMs) : cleanMs
-    watch.allowedAtMs = clock.monotonicMs() + Math.max(loadPauseMs, hasOwnNodes ? 0 : minMs)
-    watch.dueAtMs = Math.max(watch.allowedAtMs, clock.monotonicMs() + pauseMs)
+  #scheduleComparison(hasFound: boolean, hasFailed: boolean, loadPauseMs: number): void {
+    const { clock, capabilities } = this.#reader
+    const { cleanMs, minMs, maxMs } = capabilities.ownNodes ? OWN_NODES_PAUSES : DINGODB_PAUSES
+    this.#uncleanCount = hasFound ? 1 : hasFailed ? this.#uncleanCount + 1 : 0
+    const pauseMs = this.#uncleanCount > 0 ? backOffMs(this.#uncleanCount, minMs, maxMs) : cleanMs
+    this.#allowedAtMs = clock.monotonicMs() + Math.max(loadPauseMs, capabilities.ownNodes ? 0 : minMs)
+    this.#dueAtMs = Math.max(this.#allowedAtMs, clock.monotonicMs() + pauseMs)
   }
 
-  #judge({ overview, loss, epochsDifferSinceMs = overview.takenAtMs, comparison }: Watch): JudgedOverview {
-    const outcome = comparison?.outcome
-    const verdict = verdictOf({
-      overview,
-      connectionError: loss?.error,
-      ...(outcome instanceof SandboxError
-        ? { comparisonError: outcome }
-        : { comparison: outcome?.view, versions: outcome?.versions }),
-      mayHaveJustStopped: this.#reader.capabilities.hosted,
-      epochsDifferForMs: !this.#reader.capabilities.live ? Infinity : overview.takenAtMs - epochsDifferSinceMs,
-    })
-    return { ...overview, verdict, comparisonId: comparison?.id }
+  #judge(reading: Reading): JudgedOverview {
+    const { overview, capabilities, changes } = reading
+    const { takenAtMs } = overview
+    const outcome = this.#comparison?.outcome
+    // The error of a lost connection is current, although the last overview is not.
+    const judgedAtMs = this.#loss ? takenAtMs : presentMsOf(this.#reader)
+    const verdict = verdictOf(
+      {
+        ...reading,
+        connectionError: this.#loss?.error,
+        ...(outcome instanceof SandboxError
+          ? { comparisonError: outcome }
+          : { comparison: outcome?.view, versions: outcome?.versions }),
+        mayHaveJustStopped: capabilities.hosted,
+        epochsDifferForMs: capabilities.live ? takenAtMs - (this.#epochsDifferSinceMs ?? takenAtMs) : Infinity,
+        maxDetails: MAX_DETAILS,
+      },
+      judgedAtMs,
+    )
+    const sinceMs = ({ kind }: Problem) => this.#seenSinceMs.get(kind) ?? (this.#loss ? this.#reader.nowMs : takenAtMs)
+    // While the cluster does not answer, the other problems are neither over nor new.
+    const unknown = (this.#loss ?? overview.error) ? this.#seenSinceMs : []
+    this.#seenSinceMs = new Map([...unknown, ...verdict.problems.map((each) => [each.kind, sinceMs(each)] as const)])
+    const problems = verdict.problems.map((problem) => ({
+      ...shortened(problem),
+      ...(capabilities.live && problem.isMissingEvidence !== true && { seenSinceMs: sinceMs(problem) }),
+    }))
+    return {
+      ...overview,
+      verdict: { ...verdict, problems, tables: verdict.tables.slice(0, MAX_ROWS) },
+      judgedAtMs,
+      affectedTableCount: verdict.tables.length,
+      changes: changes.slice(0, MAX_ROWS),
+      comparisonId: this.#comparison?.id,
+    }
   }
 }
 
-function cancelAutomatic({ requested, running }: Watch): void {
-  if (requested === undefined) running?.abort()
+/** Cuts the lists of a problem, which can have 100,000 regions. */
+function shortened(problem: Problem): Problem {
+  const { moreDetails = 0, needsAllDetails = false, regionIds, impacts } = problem
+  const details = problem.details.slice(0, needsAllDetails ? MAX_ROWS : MAX_DETAILS)
+  return {
+    ...problem,
+    details,
+    moreDetails: moreDetails + problem.details.length - details.length,
+    regionIds: regionIds.slice(0, MAX_DETAILS),
+    impacts: impacts.map((impact) =>
+      impact.regionIds ? { ...impact, regionIds: impact.regionIds.slice(0, MAX_DETAILS) } : impact,
+    ),
+  }
 }
 
-/** Whether an automatic comparison must not query the stores, because that would burden the network. */
-const isLarge = ({ regionCount }: ClusterOverview): boolean => regionCount > MAX_REGIONS_PER_RESPONSE
-
-/** Adds the differences of a requested comparison that an automatic one does not look for. */
+/** Adds the differences of a requested comparison that an automatic one does not look for. They keep their age. */
 function withUncheckedDifferences(view: ComparisonView, requested: ComparisonView): ComparisonView {
   const isUnchecked = ({ kind }: Pick<RegionDifference, 'kind'>) =>
     view.onlyMap ? !['no-leader', 'hole', 'overlap'].includes(kind) : kind === 'index-incomplete'
@@ -261,13 +311,8 @@ function withUncheckedDifferences(view: ComparisonView, requested: ComparisonVie
   return { ...view, groups: joined(view.groups, requested.groups), differences, differenceCount }
 }
 
-/** Returns a text that changes when a store, or the coordinators as a whole, stop or begin to answer. */
-const reachableNodesOf = ({ stores, error, outage }: ClusterOverview): string =>
-  [(error ?? outage) === undefined, ...stores.flatMap(({ answers, storeId }) => (answers ? storeId : []))].join()
-
-function isClean({ view, versions }: Exclude<Comparison['outcome'], SandboxError>): boolean {
-  const hasFailed = (coverage: Coverage) => typeof coverage === 'object' && coverage.id === 'overview.checks.failed'
-  const { differenceCount, oldLocks, deadlocks = [], coverage } = view
-  const coverages = [...Object.values<Coverage>(coverage), versions.coverage]
-  return differenceCount + oldLocks.length + deadlocks.length === 0 && !coverages.some(hasFailed)
+function hasFailedCall(outcome: Comparison['outcome']): boolean {
+  if (outcome instanceof SandboxError) return true
+  const coverages = [...Object.values<Coverage>(outcome.view.coverage), outcome.versions.coverage]
+  return coverages.some((coverage) => typeof coverage === 'object' && coverage.id === 'overview.checks.failed')
 }

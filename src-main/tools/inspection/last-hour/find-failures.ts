@@ -1,10 +1,4 @@
-import {
-  conditionSeverity,
-  resourceOf,
-  type ClusterCondition,
-  type FolderCondition,
-  type NodeFaultCondition,
-} from '#database/client/common/cluster-conditions'
+import type { Problem } from '../diagnosis/common/problem'
 import type { ClusterOverview, StoreView } from '../overview/overview'
 import type { FailureKind, HourFinding } from './common/last-hour'
 
@@ -31,13 +25,15 @@ export const createFailure = (kind: FailureKind, overrides: Partial<FoundFailure
 })
 
 /** Returns a failure for each condition of the whole cluster and each node that does not answer or has a fault. */
-export function findNodeFailures(overview: ClusterOverview, stores: UnresponsiveStoreTracker): readonly FoundFailure[] {
-  const { conditions, coordinators, leaderWithoutMajority } = overview
+export function findNodeFailures(
+  overview: ClusterOverview,
+  problems: readonly Problem[],
+  stores: UnresponsiveStoreTracker,
+): readonly FoundFailure[] {
+  const { coordinators, leaderWithoutMajority } = overview
   return [
     ...(leaderWithoutMajority === undefined ? [] : [createFailure('coordinator-outage')]),
-    ...conditions.flatMap((condition) =>
-      'nodes' in condition ? failuresOfNodes(condition) : 'lines' in condition ? [] : failureOfCondition(condition),
-    ),
+    ...problems.flatMap((problem) => failuresOfProblem(problem, overview)),
     ...stores.update(overview),
     ...coordinators
       .filter(({ answers }) => !answers && overview.outage === undefined)
@@ -94,27 +90,37 @@ export class UnresponsiveStoreTracker {
   }
 }
 
-/** Returns a failure for each node that answers, but whose fault makes requests fail. */
-function failuresOfNodes({ kind, nodes }: NodeFaultCondition): readonly FoundFailure[] {
-  if (conditionSeverity[kind] !== 'error') return []
-  return nodes.map(({ storeId, address }) =>
-    createFailure(storeId === undefined ? 'coordinator-faulty' : 'store-faulty', {
-      key: `fault of ${address}`,
-      subject: String(storeId ?? address),
-    }),
-  )
-}
+/** The kinds of problems that the last hour records under their own names. */
+const recordedKinds = [
+  'forced-read-only',
+  'timestamps-stalled',
+  'timestamps-ahead',
+  'rows-differ',
+  'job-stuck',
+  'gc-stopped',
+  'safe-point-stuck',
+  'switched-off',
+] as const
 
-function failureOfCondition(condition: Exclude<ClusterCondition, NodeFaultCondition | FolderCondition>): FoundFailure {
-  if (condition.kind !== 'read-only') return createFailure(condition.kind)
-  const { shortages } = condition
-  const resources = new Set(shortages.map(resourceOf))
-  const [resource = 'other'] = resources.size === 1 ? resources : []
-  const storeIds = shortages.slice(0, MAX_LISTED_STORES).map(({ storeId }) => String(storeId))
-  return createFailure(resource === 'other' ? 'read-only' : `short-of-${resource}`, {
-    key: 'read-only',
-    subject: storeIds.join(', ') + (shortages.length > MAX_LISTED_STORES ? ' …' : ''),
-    count: shortages.length,
-    weight: shortages.length,
-  })
+/** Returns the failure of a problem of the whole cluster, or one for each node whose fault makes requests fail. */
+function failuresOfProblem(
+  { kind, severity, title, storeIds }: Problem,
+  { faults }: ClusterOverview,
+): readonly FoundFailure[] {
+  if (kind === 'read-only') {
+    const resource = (['disk', 'memory'] as const).find((each) => title.id === `problem.read-only.lacks.${each}`)
+    const subject = storeIds.slice(0, MAX_LISTED_STORES).join(', ') + (storeIds.length > MAX_LISTED_STORES ? ' …' : '')
+    const count = storeIds.length
+    return [createFailure(resource ? `short-of-${resource}` : kind, { key: kind, subject, count, weight: count })]
+  }
+  const faultyNodes = severity === 'error' ? faults.filter((fault) => fault.kind === kind) : []
+  return [
+    ...recordedKinds.filter((each) => each === kind).map((each) => createFailure(each)),
+    ...faultyNodes.map(({ storeId, address }) =>
+      createFailure(storeId === undefined ? 'coordinator-faulty' : 'store-faulty', {
+        key: `fault of ${address}`,
+        subject: String(storeId ?? address),
+      }),
+    ),
+  ]
 }

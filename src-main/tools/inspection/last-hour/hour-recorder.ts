@@ -2,10 +2,11 @@ import { Emitter } from '#base/emitter'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import type { ClusterReader } from '../cluster-reader'
+import type { Reading } from '../diagnosis/check'
+import { verdictOf } from '../diagnosis/verdict'
 import { LogGrowth, type PlacedChange } from '../heat-map/log-growth'
 import type { ClusterOverview } from '../overview/overview'
 import { readRemoteOverview, type RemoteOverview } from '../overview/remote-overview'
-import type { ClusterFacts } from '../regions/region-facts'
 import { ChangeDetector } from './change-detector'
 import type { HourEvent, LastHour } from './common/last-hour'
 import { findNodeFailures, findRegionFailures, createFailure, UnresponsiveStoreTracker } from './find-failures'
@@ -110,19 +111,19 @@ export class HourRecorder {
   }
 
   /** Runs `read`, and records the failures and changes in its overview. @throws the errors of `read` */
-  async recordOverview(
-    read: () => Promise<{ overview: ClusterOverview; known: ClusterFacts }>,
-  ): Promise<ClusterOverview> {
+  async recordOverview(read: () => Promise<Reading>): Promise<Reading> {
     const recording = this.#currentRecording()
-    const { overview, known } = await this.#trackRead(recording, read)
-    if (!this.#isCurrent(recording)) return overview
+    const reading = await this.#trackRead(recording, read)
+    if (!this.#isCurrent(recording)) return reading
     // Without a connection, all calls fail at once, and say nothing about the nodes.
-    if (overview.error !== undefined || this.#reader.isDisconnected) this.recordNoResponse()
-    else await this.#recordFindings(recording, overview, known)
-    return overview
+    if (reading.overview.error !== undefined || this.#reader.isDisconnected) this.recordNoResponse()
+    else await this.#recordFindings(recording, reading)
+    return reading
   }
 
-  async #recordFindings(recording: Recording, overview: ClusterOverview, facts: ClusterFacts): Promise<void> {
+  async #recordFindings(recording: Recording, reading: Reading): Promise<void> {
+    const { overview, known: facts } = reading
+    const { problems } = verdictOf(reading, overview.takenAtMs)
     const { log, changeDetector, mapsTakenAtMs: lastMapsMs } = recording
     const { clock } = this.#reader
     const mapsMs = facts.maps.takenAtMs
@@ -132,7 +133,7 @@ export class HourRecorder {
     log.recordFailures('connection', areCoordinatorsLost ? [createFailure('no-coordinator')] : [], overview.takenAtMs)
     // A slow overview can end after one with newer maps.
     const isOutdated = lastMapsMs !== undefined && mapsMs < lastMapsMs && lastMapsMs <= overview.takenAtMs
-    log.recordFailures('nodes', findNodeFailures(overview, recording.storeTracker), overview.takenAtMs, past)
+    log.recordFailures('nodes', findNodeFailures(overview, problems, recording.storeTracker), overview.takenAtMs, past)
     if (!isOutdated) {
       recording.mapsTakenAtMs = mapsMs
       // Skip cached maps. Use the overview's time, or region failures would precede the node failures that caused them.

@@ -1,10 +1,15 @@
 import type { ClusterClient } from '#database/client/cluster-client'
 import { roleOfStore, type StoreRole } from '#database/model/store'
-import { failureCoverage } from '../coverage'
-import { worstCoverage } from '../diagnosis/common/checks'
-import type { NodeVersions } from '../diagnosis/common/verdict'
+import { failureCoverage, worstCoverage, type Coverage } from '../coverage'
 import type { ClusterOverview } from '../overview/overview'
 import { fanOutTimeoutMs } from './node-reachability'
+
+/** The version of each node that has reported one. */
+export interface NodeVersions {
+  /** The `host:port` of each node, and its product and version, such as `DingoDB 4.0.0`. */
+  readonly nodes: ReadonlyArray<{ readonly address: string; readonly version: string }>
+  readonly coverage: Coverage
+}
 
 const TIMEOUT_MS = 2_000
 

@@ -62,3 +62,10 @@ const isLate = (store: Store, nowMs: number): boolean =>
 /** Returns the time since a store's last heartbeat, or undefined before the first. It is never negative, even with clock skew. */
 export const heartbeatAgeMs = ({ lastSeenAtMs }: Pick<Store, 'lastSeenAtMs'>, nowMs: number): number | undefined =>
   lastSeenAtMs > 0 ? Math.max(0, nowMs - lastSeenAtMs) : undefined
+
+/**
+ * Estimates the coordinators' clock by the newest heartbeat, because this machine's can be wrong. A new leader knows no
+ * heartbeat at first, and the time of the maps must do.
+ */
+export const clusterTimeOf = ({ stores, takenAtMs }: { stores: readonly Store[]; takenAtMs: number }): number =>
+  stores.reduce((newest, { lastSeenAtMs }) => Math.max(newest, lastSeenAtMs), 0) || takenAtMs

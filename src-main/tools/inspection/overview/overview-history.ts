@@ -1,13 +1,6 @@
-import type { ClusterCondition } from '#database/client/common/cluster-conditions'
 import type { Store } from '#database/model/store'
-import type { ConditionKind } from '#locales/tools/problems'
-import { SAFE_POINT_STUCK_MS, type FoundConditions } from '../diagnosis/read-conditions'
-import { SwitchReader } from '../diagnosis/read-switches'
 import { HEARTBEAT_LATE_MS } from '../nodes/read-stores'
 import type { ClusterFacts } from '../regions/region-facts'
-
-/** A condition of the cluster, with the wall time of the first overview that had it. */
-export type SeenCondition = ClusterCondition & { readonly seenSinceMs: number }
 
 /** The state of a store when it last responded to this program. */
 export interface LastResponse {
@@ -23,7 +16,6 @@ export interface LastResponse {
 
 /** The facts about a cluster that depend on earlier overviews. */
 export interface HistoryFacts {
-  readonly conditions: readonly SeenCondition[]
   /** The last answers of stores that do not answer now but did before, by store id. */
   readonly lastAnswers: ReadonlyMap<number, LastResponse>
   /** The time of each store's latest known heartbeat, by store id. A new leader of the coordinators knows no earlier ones. */
@@ -43,11 +35,8 @@ interface TrackedStore extends Omit<LastResponse, 'hasHeartbeats'> {
   readonly heartbeatMs?: number
 }
 
-/** Remembers a cluster's earlier overviews, to know when a condition began and which nodes have stopped responding. */
+/** Remembers a cluster's earlier overviews, to know which nodes have stopped responding. */
 export class OverviewHistory {
-  readonly switches = new SwitchReader()
-  #conditions = new Map<ConditionKind, SeenCondition>()
-  #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
   readonly #heartbeatsMs = new Map<number, number>()
   #trackedStores = new Map<number, TrackedStore>()
   /** The times of the last heartbeats of stores that seemed to be down, by store id. */
@@ -72,35 +61,16 @@ export class OverviewHistory {
   }
 
   /** Records an overview that was taken at the wall time `nowMs`, and returns how it relates to the earlier ones. */
-  update(clusterFacts: ClusterFacts, checks: RespondingNodes, found: FoundConditions, nowMs: number): HistoryFacts {
+  update(clusterFacts: ClusterFacts, checks: RespondingNodes, nowMs: number): HistoryFacts {
     const leaderAddress = clusterFacts.maps.coordinators.leaderAddress
     const isSilent = (address: string | undefined) => address !== undefined && !checks.coordinators.has(address)
     this.#lostLeaderAddress = [this.#leaderAddress, this.#lostLeaderAddress].find(isSilent)
     if (!isSilent(leaderAddress)) this.#leaderAddress = leaderAddress
     return {
-      conditions: this.#updateConditions(found, nowMs),
       lastAnswers: this.#updateStores(clusterFacts, checks, nowMs),
       heartbeatsMs: this.#heartbeatsMs,
       lostLeader: this.#lostLeaderAddress,
     }
-  }
-
-  #updateConditions({ conditions, unknown, safePointMs }: FoundConditions, nowMs: number): readonly SeenCondition[] {
-    const isSafePointKnown = !unknown.includes('safe-point-stuck')
-    if (isSafePointKnown && (this.#safePoint === undefined || this.#safePoint.safePointMs !== safePointMs)) {
-      this.#safePoint = { safePointMs, sinceMs: nowMs }
-    }
-    const isSafePointStuck =
-      safePointMs !== undefined && nowMs - (this.#safePoint?.sinceMs ?? nowMs) > SAFE_POINT_STUCK_MS
-    const current: readonly ClusterCondition[] = [
-      // A condition that could not be checked this time stays in the list.
-      ...[...this.#conditions.values()].filter(({ kind }) => unknown.includes(kind)),
-      ...conditions,
-      ...(isSafePointStuck ? [{ kind: 'safe-point-stuck', safePointMs } as const] : []),
-    ]
-    const seenSinceMs = ({ kind }: ClusterCondition) => this.#conditions.get(kind)?.seenSinceMs ?? nowMs
-    this.#conditions = new Map(current.map((each) => [each.kind, { ...each, seenSinceMs: seenSinceMs(each) }]))
-    return [...this.#conditions.values()]
   }
 
   #updateStores(

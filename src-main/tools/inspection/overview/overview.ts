@@ -1,10 +1,10 @@
 import { Budget } from '#base/budget'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { ClusterCondition } from '#database/client/common/cluster-conditions'
 import type { CoordinatorOutage } from '#database/client/common/coordinator-outage'
+import type { DifferingRow } from '#database/client/common/differing-rows'
 import { formatLocation } from '#database/client/regions/region-route'
-import type { NodeFault } from '#database/model/node-fault'
+import { nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
 import { NodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import type { RegionConcern } from '#database/model/region-choices'
@@ -13,13 +13,10 @@ import { lenient } from '#database/rpc/messages/lenient'
 import { isSameStore } from '#database/rpc/messages/node-identity'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf, type Plain } from '#database/rpc/messages/plain'
-import { text } from '#locales/tools/text'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
 import type { ClusterMaps } from '../cluster-reader'
-import { rowsDifferConditions } from '../comparison/differing-row'
-import { failureReason } from '../coverage'
-import type { Coverage, CoverageOf, OverviewCheck, StateCheck } from '../diagnosis/common/checks'
+import { newestDifferingRows } from '../comparison/differing-row'
 import type { FolderView } from '../folder-source'
 import {
   areAllDown,
@@ -31,8 +28,7 @@ import {
 import { heartbeatAgeMs } from '../nodes/read-stores'
 import type { ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
-import { faultConditions, type FaultsOfNode } from './node-faults'
-import type { LastResponse, HistoryFacts, OverviewHistory, SeenCondition } from './overview-history'
+import type { LastResponse, HistoryFacts, OverviewHistory } from './overview-history'
 import { COORDINATOR_GROUP_ID, showsLostData, type LeaderlessRegion } from './read-voters'
 
 /** The nodes and regions of a cluster at one moment. */
@@ -55,14 +51,24 @@ export interface ClusterOverview {
   readonly tiles: readonly RegionTile[]
   /** How many regions have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  readonly conditions: readonly SeenCondition[]
+  /** The faults that nodes report about themselves, the most serious first. */
+  readonly faults: readonly ReportedFault[]
+  /** The newest difference that the stores' consistency checks have found in each region. */
+  readonly differingRows: readonly DifferingRow[]
   /** The first region without a leader. */
   readonly leaderless: LeaderlessRegion | undefined
   /** The error if the coordinators did not respond. Their data is then older than `takenAtMs`. */
   readonly error: SerializedSandboxError | undefined
   /** The number of regions that were not read, because the cluster is too large. No other count includes them. */
   readonly regionsLeftOut?: number | undefined
-  readonly coverage: CoverageOf<OverviewCheck>
+}
+
+/** A fault of a node that still answers. */
+export interface ReportedFault extends NodeFault {
+  /** The id of the store, or undefined for a coordinator. */
+  readonly storeId: number | undefined
+  /** The node's address, as `host:port`. */
+  readonly address: string
 }
 
 /** A coordinator in the overview. Its term and indexes are undefined unless it reports its Raft group. */
@@ -136,7 +142,7 @@ const CHECK_TIMEOUT_MS = 800
 const REMOTE_CHECK_TIMEOUT_MS = 2_000
 
 /** The result of probing all nodes of a cluster. */
-interface NodeChecks {
+interface NodeChecks extends Pick<ClusterOverview, 'faults' | 'differingRows'> {
   /** The coordinators that answer, by `host:port`. */
   readonly coordinators: ReadonlyMap<string, CheckedCoordinator>
   readonly stores: ReadonlySet<number>
@@ -144,8 +150,6 @@ interface NodeChecks {
   readonly unreachableStores: ReadonlyMap<number, UnreachableReason | undefined>
   /** The ids of the stores at whose address another node answers. */
   readonly otherNodes?: ReadonlySet<number>
-  /** The faults that the nodes report about themselves, and the differences between their replicas. */
-  readonly faults: readonly ClusterCondition[]
 }
 
 interface CheckedCoordinator {
@@ -178,7 +182,14 @@ export async function checkNodes(
   const stores = new Set<number>()
   const unreachableStores = new Map<number, UnreachableReason | undefined>()
   const otherNodes = new Set<number>()
-  const faultReports: FaultsOfNode[] = []
+  const reported: ReportedFault[] = []
+  const addFaults = (storeId: number | undefined, address: string, faults: readonly NodeFault[] = []) => {
+    // One of each kind is enough, however many another machine sends.
+    for (const kind of nodeFaultKinds) {
+      const fault = faults.find((each) => each.kind === kind)
+      if (fault !== undefined) reported.push({ kind, reason: fault.reason, storeId, address })
+    }
+  }
   const differences: Array<readonly RowDifference[]> = []
   // A failed call is a result, too: that node does not respond.
   await Promise.allSettled([
@@ -187,7 +198,7 @@ export async function checkNodes(
       // Ask the node for its id, which DingoDB's map lacks, and its faults.
       const identity = await node.nodeInfo(options)
       const nodeId = id || (identity?.id ?? 0)
-      faultReports.push({ storeId: undefined, address, faults: identity?.faults })
+      addFaults(undefined, address, identity?.faults)
       coordinators.set(address, { nodeId, raft: undefined })
       let lacksData = false
       const statuses = await node.raftStatus([COORDINATOR_GROUP_ID], options).catch((thrown: unknown) => {
@@ -210,7 +221,7 @@ export async function checkNodes(
           if (isRemote && !isSameStore(store, identity)) otherNodes.add(id)
           // DingoDB's stores report no faults.
           const inferred = cutOffStoreIds.has(id) ? [{ kind: 'node-cut-off', reason: '' } as const] : undefined
-          faultReports.push({ storeId: id, address, faults: identity?.faults ?? inferred })
+          addFaults(id, address, identity?.faults ?? inferred)
           differences.push(identity?.rowDifferences ?? [])
         },
         (thrown: unknown) => unreachableStores.set(id, unreachableReasonOf(thrown)),
@@ -218,12 +229,18 @@ export async function checkNodes(
     }),
   ])
   const { leaderAddress } = maps.coordinators
-  const leaderFaults = faultReports.find(({ address }) => address === leaderAddress)?.faults ?? []
+  const leaderFaults = reported.filter(({ address }) => address === leaderAddress)
   const canLeaderServe = maps.outage === undefined && coordinators.has(leaderAddress) && !leaderFaults.some(isDiskFault)
   // Otherwise no store gets timestamps, and their network is not to blame.
-  const nodeFaults = faultConditions(faultReports).filter(({ kind }) => kind !== 'node-cut-off' || canLeaderServe)
-  const faults = [...nodeFaults, ...rowsDifferConditions(differences.flat(), maps.names)]
-  return { coordinators, stores, unreachableStores, otherNodes, faults }
+  const faults = reported
+    .filter(({ kind }) => kind !== 'node-cut-off' || canLeaderServe)
+    .sort(
+      (left, right) =>
+        nodeFaultKinds.indexOf(left.kind) - nodeFaultKinds.indexOf(right.kind) ||
+        left.address.localeCompare(right.address),
+    )
+  const differingRows = newestDifferingRows(differences.flat(), maps.names)
+  return { coordinators, stores, unreachableStores, otherNodes, faults, differingRows }
 }
 
 const isDiskFault = ({ kind }: NodeFault): boolean => kind === 'node-disk-hangs' || kind === 'node-disk-slow'
@@ -232,11 +249,9 @@ export interface OverviewSources {
   readonly known: ClusterFacts
   readonly checks: NodeChecks
   readonly hasOwnNodes: boolean
-  readonly isRemote: boolean
   /** The facts from earlier overviews. */
   readonly remembered: HistoryFacts
   readonly leaderless: LeaderlessRegion | undefined
-  readonly stateCoverage: CoverageOf<StateCheck>
   /** The current wall time. */
   readonly nowMs: number
   /** The error that kept the maps from being refreshed, if any. */
@@ -261,35 +276,12 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     tableCount: maps.names.tables.length + maps.names.vectorTables.length,
     tiles,
     concerns,
-    conditions: sources.remembered.conditions,
+    faults: sources.checks.faults,
+    differingRows: sources.checks.differingRows,
     leaderless: sources.leaderless,
     error: sources.error,
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
-    coverage: {
-      ...sources.stateCoverage,
-      disks: diskCoverage(sources),
-      regions: maps.reports.tooLarge ? failureReason(maps.reports.tooLarge) : (maps.leaders?.coverage ?? 'complete'),
-      tables: tableCoverage(maps),
-    },
   }
-}
-
-function diskCoverage({ known: { maps }, isRemote, hasOwnNodes }: OverviewSources): Coverage {
-  const { stores, reports } = maps
-  if (reports.tooLarge !== undefined) return failureReason(reports.tooLarge)
-  const unmeasured = stores.filter(({ id }) => !reports.get(id)?.own?.systemTotalCapacity)
-  // Our stores measure for each report, but a simulated disk has no size.
-  const unreported = unmeasured.find(({ id }) => !hasOwnNodes || reports.get(id)?.own === undefined)
-  if (unreported === undefined) return unmeasured.length === 0 ? 'complete' : 'unsupported'
-  // A local cluster would show a warning whenever a store is added. The reports of a large one are read later.
-  if (!isRemote || reports.isPending === true) return 'skipped'
-  return text('overview.checks.noDiskReport', { store: text.node(unreported.id) })
-}
-
-function tableCoverage({ names: { sqlError, indexError, unreadableEntries } }: ClusterMaps): Coverage {
-  const error = sqlError ?? indexError
-  if (error !== undefined) return failureReason(error)
-  return unreadableEntries > 0 ? text('overview.checks.unreadableTables', {}) : 'complete'
 }
 
 function coordinatorViews({ known, checks, remembered }: OverviewSources): CoordinatorView[] {

@@ -19,15 +19,6 @@ export interface RemoteOverview extends RegionHealth, RegionSquares {
 interface RegionHealth {
   /** The number of replicas of each region; undefined if regions differ. */
   readonly replicas: number | undefined
-  /** The data in regions without a leader. */
-  readonly leaderless: {
-    /** The names of at most three affected tables. An index counts as a table of its own, as in the squares. */
-    readonly tableNames: string[]
-    /** The number of tables that `tableNames` leaves out. */
-    readonly moreTables: number
-    /** The number of keys in the leaderless regions, or undefined unless all of them have reported theirs. */
-    readonly keyCount: number | undefined
-  }
   /** The regions that have a leader, but also replicas that do not answer. */
   readonly degraded: {
     readonly count: number
@@ -183,15 +174,11 @@ const stateOf = ({ concerns }: RegionFacts): number =>
     ? 0
     : (statesBySeverity.find((state) => concerns.some((concern) => concern === regionSquareStates[state])) ?? 0)
 
-const MAX_NAMED_TABLES = 3
-
 class HealthSummary {
   readonly #runningStoreIds: ReadonlySet<number>
   readonly #replicaCounts = new Set<number>()
   readonly #remainingReplicaCounts = new Set<number | undefined>()
   readonly #silentStoreIds = new Set<number>()
-  readonly #leaderlessTables = new Set<string>()
-  #leaderlessKeyCount: number | undefined = 0
   #degradedCount = 0
 
   constructor({ stores }: ClusterMaps) {
@@ -199,16 +186,9 @@ class HealthSummary {
   }
 
   add(region: RegionFacts): void {
-    const { concerns, storeIds, ownTableName, stats } = region
-    const keyCount = stats?.keyCount
+    const { concerns, storeIds } = region
     this.#replicaCounts.add(storeIds.length)
-    if (concerns.includes('no-leader')) {
-      if (ownTableName !== undefined) this.#leaderlessTables.add(ownTableName)
-      this.#leaderlessKeyCount =
-        keyCount === undefined || this.#leaderlessKeyCount === undefined
-          ? undefined
-          : this.#leaderlessKeyCount + keyCount
-    } else if (concerns.includes('degraded')) {
+    if (concerns.includes('degraded')) {
       const silentStoreIds = storeIds.filter((storeId) => !this.#runningStoreIds.has(storeId))
       for (const storeId of silentStoreIds) this.#silentStoreIds.add(storeId)
       // If all stores are running, only the leader cannot reach a replica, and the number that remain is unknown.
@@ -220,14 +200,8 @@ class HealthSummary {
   }
 
   summary(): RegionHealth {
-    const tables = [...this.#leaderlessTables]
     return {
       replicas: soleValue(this.#replicaCounts),
-      leaderless: {
-        tableNames: tables.slice(0, MAX_NAMED_TABLES),
-        moreTables: Math.max(0, tables.length - MAX_NAMED_TABLES),
-        keyCount: this.#leaderlessKeyCount,
-      },
       degraded: {
         count: this.#degradedCount,
         replicasLeft: soleValue(this.#remainingReplicaCounts),

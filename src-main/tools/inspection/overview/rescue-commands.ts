@@ -1,11 +1,11 @@
 // A region of this program that has lost its majority is never repaired in place. Its rows are read from copies of the
 // folders that are left, and go into a new table.
 
-import { shellJoin } from '#base/strings/shell-words'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { rowColumnsOf, typeText } from '#database/client/table-description'
 import { ownNodeNames } from '#database/model/node-names'
 import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
+import { text } from '#locales/tools/text'
 import { ignoreCallFailure } from '../coverage'
 import type { ClusterFacts } from '../regions/region-facts'
 import { listedTableIdOf } from '../regions/region-map'
@@ -63,14 +63,14 @@ export async function readRescueCommands(
     table.schema === DEFAULT_SCHEMA && !table.name.startsWith('-') ? table.name : `${table.schema}.${table.name}`
   const newName = `${oldName}_saved`
   const file = `rows-of-${table.tableId}.jsonl`
-  const run = (...words: readonly string[]) => shellJoin(['dingo-sandbox', ...words])
+  const run = (...words: readonly string[]) => text.command`dingo-sandbox ${words}`
   return {
     table: oldName,
     needsSuccessor,
     copy: [
       ...nodes.map(({ name }) => run('fault', 'stop', name)),
       // With the dot, a second attempt replaces the files of the first. Otherwise they would stay, and be read.
-      ...nodes.map(({ folder, copy }) => shellJoin(['cp', '-R', `${folder}/.`, copy])),
+      ...nodes.map(({ folder, copy }) => text.command`cp -R ${`${folder}/.`} ${copy}`),
       ...nodes.toReversed().map(({ name }) => run('fault', 'start', name)),
     ],
     export: [run('table', 'export', oldName, ...nodes.flatMap(({ copy }) => ['--folder', copy]), '--output', file)],

@@ -18,7 +18,7 @@ import type { Region } from '#database/model/region'
 import { roleOfReplicas, roleOfStore, type Store } from '#database/model/store'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
 import { text } from '#locales/tools/text'
-import { RegionMapSchema } from '#proto/dingodb/common_pb'
+import { RegionMapSchema, RegionState, type Region as RegionMessage } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import { TableDefinitionWithIdSchema } from '#proto/dingodb/meta_pb'
 import {
@@ -29,11 +29,11 @@ import {
 } from '#proto/sandbox/saved_cluster_pb'
 import { ClusterReader, MAX_REGIONS_PER_RESPONSE } from '../cluster-reader'
 import { checkRead, type ReadCheck } from '../comparison/check-read'
-import { readBackupState, SwitchReader } from '../diagnosis/read-switches'
 import { mayHavePasswords } from '../keys/passwords'
 import { scanPairs } from '../keys/scan-pairs'
 import type { LastHour } from '../last-hour/common/last-hour'
 import { coordinatorListOf } from '../nodes/coordinator-list'
+import { readBackupState, SwitchReader } from '../nodes/read-switches'
 import { COORDINATOR_GROUP_ID } from '../overview/read-voters'
 import { readRegionMap, RegionMapConverter } from '../regions/region-map'
 import { readRecordIds } from '../stores/store-source'
@@ -94,6 +94,9 @@ const FIRST_CALL_TIMEOUT_MS = 5_000
 const CATALOGUE_TIMEOUT_MS = 3_000
 /** Reading is retried because a region can disappear between listing and reading it. */
 const MAX_STORE_ATTEMPTS = 3
+/** The time in which a region gets its new leader, and the number of times that the nodes are read while leaders change. */
+const HANDOVER_MS = 2_000
+const MAX_ROUNDS = 3
 /** The reports that the Stores screen reads besides the records of regions. */
 const STORE_REPORTS = [
   DebugType.STORE_METRICS,
@@ -126,21 +129,37 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   const budget = new Budget('savedCluster', { bytes: MAX_FILE_BYTES - 64 * MEBIBYTE, entries: 1_000_000 })
   const recorder = new ResponseRecorder(clock, anonymizer, budget)
   const recordingClient = sourceClient.observed((channels) => recorder.wrap(channels))
-  const { stores, withVectors } = await recordCoordinators(recordingClient, { signal })
+  // Without the coordinators, the calls below would each wait for their time limits.
+  await sourceClient.inspection.coordinatorMap({ signal })
   // Read the version without recording: the rest of that response contains people's names.
   const versionTag = await sourceClient.inspection.versionTag({ signal }).catch(() => '')
   const sqlTimeZone = await sourceClient
     .open(SqlVariables)
     .timeZone({ signal })
     .catch(() => undefined)
-  const nodeNames = new NodeNames(isSandboxVersion(versionTag), stores)
-  const silentStoreIds: number[] = []
-  await inParallel(stores, async (store) => {
-    onProgress(nodeNames.phrase(store.id))
-    const ledRegions = withVectors.filter(({ status }) => status.lastLeaderId === store.id).map(({ entry }) => entry)
-    if (!(await recordStore(recordingClient, recorder, store, ledRegions, signal))) silentStoreIds.push(store.id)
-    budget.check()
-  })
+  const recordNodes = async () => {
+    const { stores, regions, withVectors } = await recordCoordinators(recordingClient, { signal })
+    const nodeNames = new NodeNames(isSandboxVersion(versionTag), stores)
+    const ledIdsByStore = new Map<number, ReadonlySet<number>>()
+    await inParallel(stores, async (store) => {
+      onProgress(nodeNames.phrase(store.id))
+      const ledRegions = withVectors.filter(({ status }) => status.lastLeaderId === store.id).map(({ entry }) => entry)
+      const ledIds = await recordStore(recordingClient, recorder, store, ledRegions, signal)
+      if (ledIds !== undefined) ledIdsByStore.set(store.id, new Set(ledIds))
+      budget.check()
+    })
+    const silentStoreIds = stores.map(({ id }) => id).filter((id) => !ledIdsByStore.has(id))
+    return { stores, silentStoreIds, unsettledIds: findUnsettledRegions(regions, ledIdsByStore) }
+  }
+  // The nodes are read one after the other, so a region that changes its leader meanwhile seems to have none.
+  let nodes = await recordNodes()
+  let lastingIds: ReadonlySet<bigint> = new Set()
+  for (let round = 1; round < MAX_ROUNDS && nodes.unsettledIds.some((id) => !lastingIds.has(id)); round++) {
+    lastingIds = new Set(nodes.unsettledIds)
+    await clock.sleep(HANDOVER_MS, signal)
+    nodes = await recordNodes()
+  }
+  const { stores, silentStoreIds } = nodes
   throwIfCancelled(signal)
   const catalogueRanges = await readCatalogue(sourceClient, anonymizer, clock)
   const ranges = catalogueRanges ?? []
@@ -236,17 +255,31 @@ async function recordCoordinators(client: ClusterClient, options: { readonly sig
   const withVectors = new RegionMapConverter()
     .convert(create(RegionMapSchema, { regions: indexRegions }))
     .filter(({ entry }) => hasVectorIndex(entry, stores) && entry.state === 'REGION_NORMAL')
-  return { stores, withVectors }
+  return { stores, regions, withVectors }
 }
 
-/** Records a store's responses, including its errors, and returns whether the store answered. */
+/** Returns the ids of the regions whose stores have all answered, but whose leader in the map does not claim to lead. */
+function findUnsettledRegions(
+  regions: readonly RegionMessage[],
+  ledIdsByStore: ReadonlyMap<number, ReadonlySet<number>>,
+): bigint[] {
+  return regions
+    .filter(
+      ({ state, definition }) =>
+        state === RegionState.REGION_NORMAL &&
+        definition?.peers.every(({ storeId }) => ledIdsByStore.has(Number(storeId))),
+    )
+    .flatMap(({ id, leaderStoreId }) => (ledIdsByStore.get(Number(leaderStoreId))?.has(Number(id)) === true ? [] : id))
+}
+
+/** Records a store's responses, including its errors, and returns the ids of the regions that it leads, or undefined if it did not answer. */
 async function recordStore(
   client: ClusterClient,
   recorder: ResponseRecorder,
   store: Store,
   ledVectorRegions: readonly Region[],
   signal: AbortSignal | undefined,
-): Promise<boolean> {
+): Promise<readonly number[] | undefined> {
   const address = formatLocation(store.serverLocation)
   const node = client.inspection.node(address)
   const options = { signal, timeoutMs: STORE_TIMEOUT_MS }
@@ -256,7 +289,7 @@ async function recordStore(
     await node.versionTag(roleOfStore(store), options).catch(() => undefined)
     for (const type of STORE_REPORTS) await node.debug(type, [], options).catch(() => undefined)
     for (let attempt = 1; ; attempt += 1) {
-      const { ids } = await readRecordIds(node, options)
+      const { ids, leaderIds } = await readRecordIds(node, options)
       try {
         const records = await node.regionInfo(ids, options)
         await node.debug(DebugType.STORE_REGION_META_DETAILS, [], options).catch(() => undefined)
@@ -267,14 +300,14 @@ async function recordStore(
             statuses.map(({ regionId }) => Number(regionId)),
             options,
           )
-        return true
+        return leaderIds
       } catch (thrown) {
         if (attempt === MAX_STORE_ATTEMPTS) throw thrown
       }
     }
   } catch {
     throwIfCancelled(signal)
-    return false
+    return undefined
   }
 }
 

@@ -68,7 +68,7 @@ const RECORDS_PER_CALL = 1_000
 export async function readStoreRecords(source: StoreSource, query: RecordQuery): Promise<StoreRecords> {
   const { text = '', onlyUnlisted = false, offset, limit } = query
   const node = await contactSource(source)
-  const { ids, leaderCount } = await readRecordIds(node, source.options)
+  const { ids, leaderIds } = await readRecordIds(node, source.options)
   const unlistedIds = ids.filter((id) => ['elsewhere', 'absent'].includes(listingOf(source, id)))
   const isCompared = source.hasCoordinators && (source.maps.regionsLeftOut ?? 0) === 0
   const matchingIds = (onlyUnlisted && isCompared ? unlistedIds : ids).filter((id) => String(id).includes(text))
@@ -81,7 +81,7 @@ export async function readStoreRecords(source: StoreSource, query: RecordQuery):
   return {
     takenAtMs: source.reader.nowMs,
     recordCount: ids.length,
-    leaderCount: source.reader.folders ? undefined : leaderCount,
+    leaderCount: source.reader.folders ? undefined : leaderIds.length,
     unlistedCount: isCompared ? unlistedIds.length : undefined,
     matchCount: matchingIds.length,
     offset,

@@ -37,7 +37,7 @@ export async function readStoreServer(source: StoreSource): Promise<StoreServer>
 async function askServer(source: StoreSource): Promise<ServerAnswer> {
   const { store, options } = source
   const node = await contactSource(source)
-  const [{ ids, leaderCount }, tag, report] = await Promise.all([
+  const [{ ids, leaderIds }, tag, report] = await Promise.all([
     readRecordIds(node, options),
     node.versionTag(roleOfStore(store), options).catch(ignoreCallFailure),
     node.debug(DebugType.STORE_METRICS, [], options).catch(ignoreCallFailure),
@@ -45,7 +45,7 @@ async function askServer(source: StoreSource): Promise<ServerAnswer> {
   const metrics = report?.storeMetrics?.metrics?.storeOwnMetrics
   return {
     recordCount: ids.length,
-    leaderCount: source.reader.folders ? undefined : leaderCount,
+    leaderCount: source.reader.folders ? undefined : leaderIds.length,
     version: tag ? (parseVersionTag(tag) ?? tag) : undefined,
     disk: capacityOf(metrics?.systemTotalCapacity, metrics?.systemFreeCapacity),
     memory: capacityOf(metrics?.systemTotalMemory, metrics?.systemAvailableMemory),

@@ -55,5 +55,5 @@ export async function readRecordIds(node: NodeInspection, options: OperationOpti
   const { leaderRegoinIds, followerRegoinIds } = regionMetaStat
   if (leaderRegoinIds.length + followerRegoinIds.length > MAX_REGIONS) throw tooManyEntries('regions', MAX_REGIONS)
   const ids = [...leaderRegoinIds, ...followerRegoinIds].map(Number).sort((left, right) => left - right)
-  return { ids, leaderCount: leaderRegoinIds.length }
+  return { ids, leaderIds: leaderRegoinIds.map(Number) }
 }

@@ -6,8 +6,7 @@ import { formatLocation } from '#database/client/regions/region-route'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { peerOn } from '#database/model/region'
 import type { LockWait } from '#proto/sandbox/inspection_pb'
-import { failureReason } from '../coverage'
-import type { Coverage } from '../diagnosis/common/checks'
+import { failureReason, type Coverage } from '../coverage'
 import { keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
 
 const CALL_TIMEOUT_MS = 3_000

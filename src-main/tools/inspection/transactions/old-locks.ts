@@ -2,12 +2,14 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS, timestampWallMs } from '#database/model/keys/timestamp'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { text } from '#locales/tools/text'
-import { failureCoverage, failureReason, ignoreCallFailure } from '../coverage'
-import type { Coverage } from '../diagnosis/common/checks'
-import { SAFE_POINT_INTERVAL_MS, SAFE_POINT_STUCK_MS } from '../diagnosis/read-conditions'
+import { failureCoverage, failureReason, ignoreCallFailure, type Coverage } from '../coverage'
 import type { TableNames } from '../keys/key-view'
 import { findLocks, LockReader, readHolders, type LockHolder } from './locks'
 
+/** The time after which a safe point that has not moved counts as stuck. */
+export const SAFE_POINT_STUCK_MS = 3_600_000
+/** The interval at which DingoDB's SQL layer advances the safe point. */
+const SAFE_POINT_INTERVAL_MS = 600_000
 /** The age from which a lock counts as old. No transaction should take this long. */
 const OLD_LOCK_AGE_MS = 10 * 60_000
 const MAX_LOCKS = 1_000

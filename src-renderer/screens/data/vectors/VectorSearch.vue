@@ -5,7 +5,7 @@ import { isIndexSearchable } from '#database/model/index-summary'
 import { isExactIndex } from '#database/model/vector-index'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
+import { useRegionProblem } from '#renderer/parts/problems/region-problem'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
@@ -53,7 +53,7 @@ const notes = computed(() => {
 })
 const unreadyRegions = computed(() => regions.segments.value.filter(({ index }) => index && !isIndexSearchable(index)))
 const incomplete = computed(() => unreadyRegions.value.filter(({ index }) => index?.state === 'incomplete'))
-const describeProblem = useProblemMessages()
+const describeProblem = useRegionProblem()
 const incompleteMessages = computed(() =>
   describeProblem('index-incomplete', incomplete.value.length, { regionId: incomplete.value[0]?.regionId }),
 )
@@ -75,7 +75,7 @@ defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalar
       <div v-if="incomplete.length > 0" class="waiting canvas stack gap-2" role="alert">
         <p class="bold alarm">{{ incompleteMessages.title }}</p>
         <IndexList :regions :segments="incomplete" />
-        <p><AdviceText :text="incompleteMessages.text" /></p>
+        <p><AdviceText :text="[incompleteMessages.effect, incompleteMessages.advice]" /></p>
       </div>
       <p v-if="isQueryRefused" class="quiet">{{ t('vectorData.search.hint') }}</p>
       <p v-else-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">

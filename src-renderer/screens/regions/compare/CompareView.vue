@@ -7,7 +7,7 @@ import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
-import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
+import { useRegionProblem } from '#renderer/parts/problems/region-problem'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { formatEntityParam } from '#renderer/services/entity'
 import { useUpdatedAgo } from '#renderer/services/host-age'
@@ -45,7 +45,7 @@ const router = useRouter()
 const store = useComparisonStore()
 const session = useSessionStore()
 const overview = useOverviewStore()
-const describeProblem = useProblemMessages()
+const describeProblem = useRegionProblem()
 const tables = useTablesStore()
 const isInView = useInView()
 
@@ -83,8 +83,6 @@ const summaryText = computed(() => {
   return t('regions.compare.amount', { count: formatCount(differenceCount, locale.value), regions }, differenceCount)
 })
 
-const tablesProblem = computed(() => describeProblem('tables-unreadable'))
-
 /** The kinds of differences that occur, and the chosen one even if it does not. */
 const kindOptions = computed(() => {
   const occurringKinds = new Set(comparison.value?.differences.map((each) => each.kind))
@@ -104,7 +102,13 @@ const explanation = computed(() => {
   const row = shown.value.find((each) => keyOf(each) === selectedKey.value) ?? shown.value[0]
   const group = comparison.value?.groups.find((each) => each.kind === row?.kind && each.severity === row.severity)
   const orphanId = row?.kind === 'orphan-region' ? row.regionId : undefined
-  return group && { ...describeProblem(group.kind, group.count, row), severity: group.severity, orphanId }
+  return (
+    group && {
+      ...describeProblem(group.kind, group.count, { ...row, isFromComparison: true }),
+      severity: group.severity,
+      orphanId,
+    }
+  )
 })
 
 const columns = computed<ReadonlyArray<GridColumn<RegionDifference>>>(() => [
@@ -223,7 +227,8 @@ provideCommands(
         {{ t('indexState.uncounted', { count: comparison.uncountedIndexes }) }}
       </p>
       <p v-if="!comparison.hasAllTables">
-        <strong>{{ t('overview.sentence', { text: tablesProblem.title }) }}</strong> {{ tablesProblem.text }}
+        <strong>{{ t('overview.sentence', { text: t('problem.tables-unreadable.title') }) }}</strong>
+        {{ t('problem.tables-unreadable.effect') }} {{ t('problem.tables-unreadable.advice') }}
       </p>
       <EmptyState
         v-if="comparison.differenceCount === 0 && !isOutdated"
@@ -236,7 +241,7 @@ provideCommands(
           <strong :class="{ alarm: explanation.severity === 'error' }">{{
             t('overview.sentence', { text: explanation.title })
           }}</strong
-          >{{ ' ' }}<AdviceText :text="explanation.text" />
+          >{{ ' ' }}<AdviceText :text="[explanation.effect, explanation.advice]" />
         </p>
         <DropOrphan
           v-if="explanation?.orphanId && session.capabilities.write"

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { RouterLink } from 'vue-router'
-import { describeDifferingKey, describeDifferingRows, type DifferingRow } from '#database/client/common/differing-rows'
+import { describeDifferingKey, adviceForDifferingRow, type DifferingRow } from '#database/client/common/differing-rows'
 import { text } from '#renderer/locales/text'
 import { keyCallsLink } from '#renderer/services/key-calls-link'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
@@ -22,7 +22,7 @@ const note = computed(() => {
     index: row.logIndex,
     time: formatDateTime(row.foundAtMs, locale.value),
   })
-  return translateText(t, [foundAtText, ...describeDifferingRows({ differences: [row] }).advice])
+  return translateText(t, [foundAtText, ...adviceForDifferingRow(row).advice])
 })
 const callsOf = (storeId: number) => keyCallsLink(storeId, row.columnFamily, row.storedKeyHex)
 </script>

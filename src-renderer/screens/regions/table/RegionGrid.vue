@@ -3,7 +3,6 @@
 
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionProblem } from '#locales/tools/problems'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import IndexState from '#renderer/parts/regions/IndexState.vue'
 import { downReplicasOf, useRowProblems } from '#renderer/parts/regions/region-problems'
@@ -11,6 +10,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount } from '#renderer/ui/format'
 import type { GridRange, GridSort } from '#renderer/ui/grid/data-grid'
 import DataGrid from '#renderer/ui/grid/DataGrid.vue'
+import type { RegionProblemKind } from '#tools/inspection/diagnosis/common/region-advice'
 import type { RegionRow } from '#tools/inspection/regions/region-row'
 import { useRegionRowsStore } from '../region-rows-store'
 import { columnsInSet, sortedStoreIds } from './region-columns'
@@ -58,7 +58,7 @@ const headingOf = (line: RegionLine) =>
     ? undefined
     : t('regions.groupHeading', { label: line.group.label, count: formatCount(line.group.count, locale.value) })
 
-function problemText(problem: RegionProblem, row: RegionRow): string {
+function problemText(problem: RegionProblemKind, row: RegionRow): string {
   const downStoreIds = problem === 'degraded' ? downReplicasOf(row, (id) => overview.downStoreIds.has(id)) : []
   if (downStoreIds.length === 0) return t(`problem.${problem}.label`)
   return t('regions.storesDown', { stores: downStoreIds.map(overview.storeName).join(', ') })

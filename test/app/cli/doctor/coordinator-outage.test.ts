@@ -94,7 +94,7 @@ describe('other outages of the coordinators', () => {
   it('are only a warning if the leader reaches those that do not answer here', async () => {
     const { cluster, run } = await setUp()
     for (const each of cluster.coordinators) if (each !== cluster.leaderOf('meta')) each.behaviour = 'silent'
-    expect((await run('doctor')).stdout).toMatch(/^Warning: 2 coordinators cannot be reached from here/)
+    expect((await run('doctor')).stdout).toMatch(/^Warning: Coordinators \S+ and \S+ cannot be reached from here/)
   })
 
   it('are not called a lost majority during an election', async () => {

@@ -59,11 +59,11 @@ describe('a table that has lost a region', () => {
     const dropRegion = await createTable(PAIRS)
     await run('table create other')
     const { client } = cluster
-    const overviews = new HealthMonitor(new ClusterReader({ kind: 'local', client }))
+    const overviews = new HealthMonitor(new ClusterReader({ kind: 'local', client }), new AbortController().signal)
     const problemsDuring = async (seconds: number) => {
       const kinds = new Set<string>()
       for (let second = 0; second < seconds; second++) {
-        for (const { kind } of (await overviews.read()).verdict.findings) kinds.add(kind)
+        for (const { kind } of (await overviews.read()).verdict.problems) kinds.add(kind)
         await client.clock.sleep(1_000)
       }
       return [...kinds]

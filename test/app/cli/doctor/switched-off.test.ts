@@ -4,8 +4,8 @@ import { guardRequest, mayWrite } from '#database/rpc/request-guard'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import type { Release } from '#test/support/fake-dingodb/releases'
 import { useInlineGzip } from '#test/support/inline-gzip'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { CommandLine } from '../support'
 
 const SPLIT = 'FLAGS_region_enable_auto_split'
@@ -42,12 +42,12 @@ async function watch(version: Release | 'main') {
   const { clock, cluster } = parts
   const client = cluster.client()
   const reader = new ClusterReader({ kind: 'remote', client }, clock)
-  const overviews = new OverviewReader(reader)
-  const conditionsAfter = async (ms: number) => {
+  const overviews = new QuickOverviews(reader)
+  const problemsAfter = async (ms: number) => {
     await clock.finish(clock.sleep(ms))
-    return (await clock.finish(overviews.read())).conditions
+    return (await clock.finish(overviews.read())).verdict.problems
   }
-  return { ...parts, conditionsAfter }
+  return { ...parts, problemsAfter }
 }
 
 describe('automatic work that is switched off', () => {
@@ -55,7 +55,7 @@ describe('automatic work that is switched off', () => {
     const { cluster, run, switchOff } = await setUp(version)
     switchOff()
     expect(await run('doctor')).toContain(
-      'Warning: Automatic splitting, merging, leader balancing and replica balancing are switched off',
+      'Warning: Automatic splitting, merging, leader balancing, and replica balancing are switched off',
     )
     expect(cluster.nodes.every(({ switches }) => switches.off.size === 2)).toBe(true)
   })
@@ -82,10 +82,10 @@ describe('automatic work that is switched off', () => {
     const { clock, cluster, switchOff, queries } = await setUp(version)
     const client = cluster.client({ readOnly: true })
     const reader = new ClusterReader({ kind: 'remote', client }, clock)
-    const overviews = new OverviewReader(reader)
+    const overviews = new QuickOverviews(reader)
     const kindsAfter = async (ms: number) => {
       await clock.finish(clock.sleep(ms))
-      return (await clock.finish(overviews.read())).conditions.map(({ kind }) => kind)
+      return (await clock.finish(overviews.read())).verdict.problems.map(({ kind }) => kind)
     }
     switchOff()
     expect(await kindsAfter(0)).toEqual(['switched-off'])
@@ -97,22 +97,24 @@ describe('automatic work that is switched off', () => {
   })
 
   it('is no longer shown once the backup has ended, although 4.0.0 is seldom asked', async () => {
-    const { cluster, switchOff, conditionsAfter } = await watch('4.0.0')
+    const { cluster, switchOff, problemsAfter } = await watch('4.0.0')
     switchOff()
     cluster.coordinators[0]!.running = { kind: 'backup', name: 'nightly-1' }
-    expect(await conditionsAfter(0)).toMatchObject([{ kind: 'switched-off', backup: { name: 'nightly-1' } }])
+    expect(await problemsAfter(0)).toMatchObject([
+      { kind: 'switched-off', advice: [{ parameters: { name: 'nightly-1' } }] },
+    ])
     for (const { switches } of cluster.nodes) switches.off.clear()
     cluster.coordinators[0]!.running = undefined
-    expect(await conditionsAfter(10_000)).toEqual([])
+    expect(await problemsAfter(10_000)).toEqual([])
   })
 
   it('is still shown if its store does not answer the next question', async () => {
-    const { cluster, conditionsAfter } = await watch('main')
+    const { cluster, problemsAfter } = await watch('main')
     const store = cluster.store(20_001)
     store.switches.off.add(SPLIT)
-    expect(await conditionsAfter(0)).toMatchObject([{ kind: 'switched-off' }])
+    expect(await problemsAfter(0)).toMatchObject([{ kind: 'switched-off' }])
     store.answers['ControlConfig'] = () => new Promise(() => undefined)
-    expect(await conditionsAfter(60_000)).toMatchObject([{ kind: 'switched-off' }])
+    expect(await problemsAfter(60_000)).toMatchObject([{ kind: 'switched-off' }, { kind: 'not-checked' }])
   })
 })
 

@@ -5,9 +5,9 @@ import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { verdicts } from '#test/support/fake-dingodb/verdicts'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 import { connectAssistant } from '../mcp/mcp-session'
@@ -38,11 +38,11 @@ const ofWholeCluster = {
 }
 const firstSentences: Record<Trouble, string> = {
   ...ofWholeCluster,
-  'store-down': 'Error: 1 store does not answer: 20003 (its process has ended).',
-  'store-suspended': 'Error: 1 store does not answer: 20003 (it hangs, or its machine or network is down).',
-  'two-stores-down': 'Error: 2 stores do not answer: 20002 and 20003.',
-  'leading-coordinator-down': 'Warning: 1 coordinator does not answer: 10.0.0.2:22002.',
-  'store-unreachable': 'Error: 1 store cannot be reached from here: 20003.',
+  'store-down': 'Error: Store 20003 does not answer: its process has ended.',
+  'store-suspended': 'Error: Store 20003 does not answer: it hangs, or its machine or network is down.',
+  'two-stores-down': 'Error: Stores 20002 and 20003 do not answer.',
+  'leading-coordinator-down': 'Warning: Coordinator 10.0.0.2:22002 does not answer.',
+  'store-unreachable': 'Error: Store 20003 cannot be reached from here.',
   'lock-of-three-hours': 'Warning: 3 transactions have locked rows for more than 10 minutes.',
   'lock-holds-safe-point': 'Warning: 3 old transactions hold back garbage collection with their locks.',
   'split-cancelled': 'Warning: 1 empty region is left over from a split that was cancelled or failed.',
@@ -167,7 +167,7 @@ describe('an operator who is called at night', () => {
     const { bytes } = await saveCluster(cluster.client(), clock, { name: 'a', keysPerRegion: 0, hideKeys: true })
     const { client, savedAtMs } = openSavedCluster(bytes, { clock, random: new SeededRandom(1) })
     const reader = new ClusterReader({ kind: 'saved', client, savedAtMs }, clock)
-    const { conditions } = await new OverviewReader(reader).read()
-    expect(conditions).toMatchObject([{ kind: 'read-only', shortages: [{ storeId: 20_002 }] }])
+    const { verdict } = await new QuickOverviews(reader).read()
+    expect(verdict.problems).toMatchObject([{ kind: 'read-only', storeIds: [20_002] }])
   })
 })

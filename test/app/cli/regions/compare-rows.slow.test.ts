@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { findingLines } from '#app/cli/mcp/doctor-tool'
+import { problemLines } from '#app/cli/mcp/doctor-tool'
 import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
 import type { OpenNode } from '#database/cluster/node/node-platform'
@@ -10,7 +10,7 @@ import { RawWriteBatch, type RawWriteOperation } from '#database/raw-engines/raw
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
-import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { CommandLine } from '../support'
 
@@ -323,8 +323,8 @@ describe('a known difference', () => {
 
   it('has a key and values for an assistant only with --rows', async () => {
     await startWithDifference()
-    const { findings } = JSON.parse((await run('doctor', '--json')).stdout) as { findings: DoctorFinding[] }
-    const told = (showsRows: boolean) => findings.flatMap((found) => findingLines(found, showsRows)).join('\n')
+    const { problems } = await cluster.run(diagnoseCluster(cluster.client))
+    const told = (showsRows: boolean) => problems.flatMap((problem) => problemLines(problem, showsRows, {})).join('\n')
     expect(told(true)).toContain('secret')
     expect(told(false)).toContain('have different rows')
     expect(told(false)).not.toMatch(/secret|ob\b|6f62/)

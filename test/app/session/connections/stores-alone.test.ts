@@ -4,10 +4,9 @@ import { testConnection } from '#app/session/connections/connection-test'
 import { RemoteCluster, type RemoteConnection } from '#app/session/connections/remote-cluster'
 import { ClusterClient } from '#database/client/cluster-client'
 import { CommandLine } from '#test/app/cli/support'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { verdictOf } from '#tools/inspection/diagnosis/common/verdict'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { RemoteWorld } from './remote-world'
 
 const COORDINATOR_ID = 22_001
@@ -25,11 +24,11 @@ function run(command: string, node = world.settings.coordinators.join()) {
 async function connect(settings: Partial<RemoteConnection> = {}) {
   const remote = await world.run(RemoteCluster.connect(world.parts, { ...world.connection, ...settings }))
   const reader = new ClusterReader(remote, world.env.clock)
-  const overviews = new OverviewReader(reader)
+  const overviews = new QuickOverviews(reader)
   async function poll() {
     await world.run(remote.check())
     const overview = await world.run(overviews.read())
-    return [remote.view.state, ...verdictOf({ overview }).findings.map(({ kind }) => kind)]
+    return [remote.view.state, ...overview.verdict.problems.map(({ kind }) => kind)]
   }
   return { remote, reader, overviews, poll, keys: keyspaceCalls(reader) }
 }

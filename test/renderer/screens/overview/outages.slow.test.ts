@@ -49,7 +49,7 @@ async function connect(cluster: FakeDingoDB): Promise<RemoteCluster> {
 async function openOverview(clock: SimulatedClock, cluster: FakeDingoDB): Promise<() => Promise<Said>> {
   const remote = await clock.finish(connect(cluster))
   const reader = new ClusterReader(remote, clock)
-  const overviews = new HealthMonitor(reader)
+  const overviews = new HealthMonitor(reader, new AbortController().signal)
   const api = new FakeApi()
   api.answers.set('inspection.remoteOverview', async () => readRemoteOverview(await readRegionFacts(reader), clock))
   api.answers.set('inspection.lastComparison', () => overviews.lastComparison())

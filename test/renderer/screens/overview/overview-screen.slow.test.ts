@@ -2,7 +2,7 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { defineComponent, h } from 'vue'
 import { shellQuote } from '#base/strings/shell-words'
-import { regionSquareStates } from '#database/model/region-choices'
+import { regionSquareStates, type RegionConcern } from '#database/model/region-choices'
 import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
 import OverviewScreen from '#renderer/screens/overview/OverviewScreen.vue'
 import { layOutSquares, squarePosition, squareAt } from '#renderer/screens/overview/region-map-layout'
@@ -10,15 +10,16 @@ import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useProblems } from '#renderer/shell/panel/use-problems'
-import { judged, someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
+import { judged, someOverview, someSession, someTile, type MoreEvidence } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { someHourEvent } from '#test/renderer/support/hour-event'
 import { keyBytes, keyView } from '#test/renderer/support/key-views'
 import { remoteSession } from '#test/renderer/support/remote-session'
-import { comparisonCoverage, overviewCoverage } from '#test/support/coverage'
+import { comparisonCoverage } from '#test/support/coverage'
 import { createTranslator } from '#test/support/translator'
+import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
-import type { Evidence } from '#tools/inspection/diagnosis/common/verdict'
+import { jobsCheck } from '#tools/inspection/diagnosis/checks/jobs'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { RemoteOverview } from '#tools/inspection/overview/remote-overview'
 import type { LockedRow } from '#tools/inspection/transactions/locks'
@@ -41,7 +42,6 @@ const healthy: RemoteOverview = {
     'index-incomplete': 0,
   },
   replicas: 3,
-  leaderless: { tableNames: [], moreTables: 0, keyCount: 0 },
   degraded: { count: 0, replicasLeft: undefined, storeId: undefined },
   tables: [{ tableId: 7, tableName: 'orders', otherTables: 0, regionCount: 3, squareCount: 3 }],
   regionsPerSquare: 1,
@@ -61,7 +61,7 @@ beforeEach(() => {
 })
 
 const agreed: ComparisonView = {
-  takenAtMs: 1,
+  takenAtMs: someOverview([]).takenAtMs,
   regionCount: 3,
   storeCount: 3,
   onlyMap: false,
@@ -80,11 +80,25 @@ const hour = {
   events: [someHourEvent({ kind: 'no-leader', count: 54, hasVaried: true })],
 }
 
+const NOW_MS = someOverview([]).takenAtMs
+
+/** Returns a comparison that has found a difference in some regions. */
+function differingIn(kind: RegionDifference['kind'], regionIds: readonly number[], foundAtMs = NOW_MS): ComparisonView {
+  const fields = { kind, severity: 'error', tableName: 'orders', storeId: 20_001, coordinators: '', store: '' } as const
+  const differences = regionIds.map((regionId) => ({ ...fields, regionId }))
+  return { ...agreed, differences, groups: groupDifferences(differences, foundAtMs), differenceCount: regionIds.length }
+}
+
 /** The comparison of the page that was opened last. */
 let compared = agreed
+let squares = healthy
 
-function receive(overview: ClusterOverview, evidence: Omit<Evidence, 'overview'> = {}): void {
-  useOverviewStore().receive(judged(overview, { comparison: compared, ...evidence }))
+function receive(overview: ClusterOverview, evidence: MoreEvidence = {}): void {
+  const regions = Array.from(squares.regionIds, (regionId, at) => {
+    const state = regionSquareStates[squares.states[at] ?? 0]
+    return someTile(regionId, { tableName: 'orders', concerns: state === 'healthy' ? [] : [state as RegionConcern] })
+  })
+  useOverviewStore().receive(judged(overview, { comparison: compared, regions, ...evidence }))
 }
 
 async function open(
@@ -95,6 +109,7 @@ async function open(
 ) {
   const api = new FakeApi()
   compared = comparison()
+  squares = regions
   api.answers.set('inspection.lastComparison', comparison)
   api.answers.set('inspection.remoteOverview', () => regions)
   api.answers.set('inspection.lastHour', () => hour)
@@ -124,8 +139,7 @@ describe('screen Overview', () => {
     const { page } = await open(healthy, undefined, () => agreed, { ...own, nodes })
     const key = { columnFamily: 'default', storedKeyHex: '72', key: 'ada', timestamp: '7' }
     const row = { ...key, regionId: 82, logIndex: 9, foundAtMs: 0, replicas: [] }
-    const conditions = [{ kind: 'rows-differ', differences: [row], seenSinceMs: 0 }] as const
-    receive({ ...someOverview([someTile(81), someTile(82)]), conditions })
+    receive({ ...someOverview([someTile(81), someTile(82)]), differingRows: [row] })
     await flushPromises()
     expect(page.get('[data-problem="error rows-differ"] > a').attributes('href')).toContain('/regions/82')
     expect(page.findAll('.regions .problems').map((label) => label.text())).toEqual(['', 'Rows differ'])
@@ -141,13 +155,11 @@ describe('screen Overview', () => {
     expect(page.get('h2').text()).toBe('All 3 regions are available.')
   })
 
-  const damage = [
-    { kind: 'node-damaged', nodes: [{ storeId: 20_002, address: '127.0.0.1:20002', reason: '' }], seenSinceMs: 0 },
-  ] as const
+  const damage = [{ kind: 'node-damaged', storeId: 20_002, address: '127.0.0.1:20002', reason: '' }] as const
 
   it('marks the squares that have a replica on a damaged store', async () => {
     const { page } = await open({ ...healthy, storeBits: Uint8Array.of(5, 7, 5) })
-    receive({ ...someOverview([]), conditions: damage })
+    receive({ ...someOverview([]), faults: damage })
     await flushPromises()
     const captions = []
     for (const key of ['Home', 'ArrowRight']) {
@@ -159,17 +171,16 @@ describe('screen Overview', () => {
 
   it('marks the cards that have a replica on a damaged store', async () => {
     const { page } = await open(healthy, undefined, () => agreed, someSession())
-    receive({ ...someOverview([someTile(81, { storeIds: [20_001] }), someTile(82)]), conditions: damage })
+    receive({ ...someOverview([someTile(81, { storeIds: [20_001] }), someTile(82)]), faults: damage })
     await flushPromises()
     expect(page.findAll('.regions .problems').map((label) => label.text())).toEqual(['', 'Damaged store'])
   })
 
   it('does not call a store running whose disk hangs', async () => {
     const { page } = await open(healthy)
-    const nodes = [{ storeId: 20_002, address: '127.0.0.1:20002', reason: '' }]
     receive({
       ...someOverview([]),
-      conditions: [{ kind: 'node-disk-hangs', nodes, seenSinceMs: 0 }],
+      faults: [{ ...damage[0], kind: 'node-disk-hangs' }],
     })
     await flushPromises()
     expect(page.findAll('.stores .condition').map((each) => each.text())).toEqual(['Running', 'Disk hangs', 'Running'])
@@ -262,20 +273,21 @@ describe('screen Overview', () => {
   })
 
   it.each([
-    [[2, 2, 2], 3, 'all keys'],
-    [[2, 0, 2], 3, 'keys in hash part 1 or 3 of 3'],
-    [[2, 0, 2], 1, 'keys in hash part 1 of 3 and other keys'],
-  ])('names the keys of all regions of a table that fail: %j, with %d known', async (states, knownCount, keys) => {
-    const { page } = await open({ ...healthy, states: Uint8Array.from(states) })
-    const tiles = [0, 1, 2].map((hashPart) => someTile(81 + hashPart, { keys: { hashPart, hashParts: 3 } }))
-    receive({ ...someOverview([]), tiles: tiles.slice(0, knownCount) })
+    ['all', false, 'all keys'],
+    [[0, 2], false, 'keys in hash part 1 or 3 of 3'],
+    [[0], true, 'keys in hash part 1 of 3 and other keys'],
+  ] as const)('names the keys of a table that fail: %j, with others: %s', async (parts, hasOtherKeys, words) => {
+    const { page } = await open(healthy)
+    const keys = parts === 'all' ? parts : parts.map((hashPart) => ({ hashPart, hashParts: 3 }))
+    const overview = someOverview([])
+    const tables = [{ name: 'orders', state: 'fails', keys, hasOtherKeys }] as const
+    useOverviewStore().receive({ ...overview, verdict: { ...overview.verdict, tables } })
     await flushPromises()
-    expect(page.get('.tables').text()).toBe(`orders${keys}fails`)
+    expect(page.get('.tables').text()).toBe(`orders${words}fails`)
   })
 
   it('lists a table as affected if its index fails although it has a leader', async () => {
-    const differences = [{ kind: 'index-failed', severity: 'error', regionId: 81 }]
-    const { page } = await open(healthy, undefined, () => ({ ...agreed, differences }) as unknown as typeof agreed)
+    const { page } = await open(healthy, undefined, () => differingIn('index-failed', [81]))
     expect(page.get('.tables').text()).toBe('ordersfails')
   })
 
@@ -344,7 +356,6 @@ describe('screen Overview', () => {
       {
         ...healthy,
         concerns: { ...healthy.concerns, 'no-leader': 2, degraded: 1 },
-        leaderless: { tableNames: ['orders'], moreTables: 0, keyCount: 41_200 },
         degraded: { count: 1, replicasLeft: 2, storeId: 20_003 },
         states: new Uint8Array([2, 1, 2]),
       },
@@ -354,7 +365,7 @@ describe('screen Overview', () => {
     expect(page.findAll('aside strong').map((title) => title.text())).toEqual([
       'Store 20003 does not answer',
       'Two regions have no leader',
-      'One region has two replicas',
+      'One region has a replica that is down',
     ])
     expect(page.findAll('aside a').map((link) => link.attributes('href'))).toEqual([
       '/regions?view=table&store=20003',
@@ -366,25 +377,21 @@ describe('screen Overview', () => {
     expect(page.get('tbody').text()).toContain('unknown')
   })
 
-  it('does not say how many replicas are left if the regions differ', async () => {
-    const { page } = await open({
-      ...healthy,
-      concerns: { ...healthy.concerns, degraded: 2 },
-      degraded: { count: 2, replicasLeft: undefined, storeId: undefined },
-    })
-    expect(page.get('aside strong').text()).toBe('Two regions have replicas that are down')
-  })
-
   it('says what to do about differences', async () => {
-    const { page } = await open(healthy, undefined, () => ({
-      ...agreed,
-      groups: [{ kind: 'missing-replica', severity: 'error', count: 2, regionId: 82, storeId: 20_001 }],
-    }))
+    const { page } = await open(healthy, undefined, () => differingIn('missing-replica', [82, 83]))
     expect(page.get('h2').text()).toBe('Two regions have missing replicas.')
     const item = page.get('aside li')
     expect(item.text()).toContain('dingo-sandbox region move 82 --from 20001')
     expect(item.get('a').attributes('href')).toBe('/regions?view=compare&problem=missing-replica')
     expect(page.get('.compared').text()).toContain('The metadata of all replicas was compared')
+  })
+
+  it('withdraws the advice to remove a replica when no newer verdict arrives', async () => {
+    vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { page } = await open(healthy, undefined, () => differingIn('missing-replica', [82]))
+    await vi.advanceTimersByTimeAsync(32_000)
+    expect(page.get('aside li details').text()).toMatch(/This was seen at .*, and may be over.*doctor$/)
   })
 
   it('says that it has not looked for vectors that an index lacks', async () => {
@@ -397,8 +404,7 @@ describe('screen Overview', () => {
   })
 
   it('does not call a problem of an index a difference between replicas', async () => {
-    const differences = [{ kind: 'index-incomplete', severity: 'error', regionId: healthy.regionIds[0] }]
-    const { page } = await open(healthy, undefined, () => ({ ...agreed, differences }) as unknown as typeof agreed)
+    const { page } = await open(healthy, undefined, () => differingIn('index-incomplete', [81]))
     expect(page.get('figcaption').text()).toContain('index problem')
     expect(page.get('figcaption').text()).not.toContain('replicas differ')
   })
@@ -413,12 +419,12 @@ describe('screen Overview', () => {
     expect(item.get('a').attributes('href')).toBe('/data/all?view=locks')
   })
 
-  it('links to the locks only once, and ends a shortened list of rows with one ellipsis', async () => {
+  it('links to the locks only once, and counts the rows that it leaves out', async () => {
     const rows = ['a', 'b', 'c', 'd'].map((key) => ({ key: keyView(keyBytes(100, key)), regionId: 100 }))
     const oldLocks = [{ startTs: 5n, startedAtMs: 1, rows } as unknown as OldLockHolder]
     const { page } = await open(healthy, undefined, () => ({ ...agreed, oldLocks }))
     expect(page.findAll('a[href="/data/all?view=locks"]')).toHaveLength(1)
-    expect(page.get('aside li').text()).toContain(', … Locked since')
+    expect(page.get('aside li').text()).toContain('and 1 more')
   })
 
   it('marks index and document nodes, which cannot lead the regions of the other stores', async () => {
@@ -456,16 +462,10 @@ describe('screen Overview', () => {
   })
 
   it('keeps a silent store in front after the comparison, and lists the same problems in the panel', async () => {
-    const missing = { kind: 'missing-replica', severity: 'error', regionId: 82, storeId: 20_001 } as const
     const { api, page } = await open(
       { ...healthy, concerns: { ...healthy.concerns, 'no-leader': 1 }, states: new Uint8Array([2, 0, 0]) },
       undefined,
-      () => ({
-        ...agreed,
-        groups: [{ ...missing, count: 1 }],
-        differences: [{ ...missing, tableName: 'orders', coordinators: '', store: '' }],
-        differenceCount: 1,
-      }),
+      () => differingIn('missing-replica', [82]),
     )
     const store = useOverviewStore(api.pinia)
     const voters = store.overview!.stores.map(({ storeId }, at) => ({
@@ -533,7 +533,7 @@ describe('screen Overview', () => {
 describe('squares of regions with a problem', () => {
   it('marks an index that lacks its vectors, also if no comparison has found it', async () => {
     const states = Uint8Array.of(regionSquareStates.indexOf('index-incomplete'), 0, 0)
-    const { page } = await open({ ...healthy, states })
+    const { page } = await open({ ...healthy, states, concerns: { ...healthy.concerns, 'index-incomplete': 1 } })
     expect(page.get('figcaption').text()).toContain('index problem')
     expect(page.get('.tables').text()).toBe('ordersfails')
   })
@@ -544,10 +544,8 @@ describe('Overview of our own cluster', () => {
 
   it('does not call the cluster healthy if its state is unknown', async () => {
     const { page } = await openOwn()
-    receive({
-      ...someOverview([someTile(81)]),
-      coverage: { ...overviewCoverage, jobs: { id: 'overview.checks.failed', parameters: { error: 'Refused.' } } },
-    })
+    const coverage = { id: 'overview.checks.failed', parameters: { error: 'Refused.' } } as const
+    receive(someOverview([someTile(81)]), { probed: new Map([[jobsCheck, { problems: [], coverage }]]) })
     await flushPromises()
     expect(page.get('h2').text()).toContain('One check is incomplete')
   })
@@ -620,25 +618,6 @@ describe('Overview of our own cluster', () => {
   })
 })
 
-it('shows switched-off work as a list, and names the same nodes once', async () => {
-  const { page } = await open(healthy)
-  const switches = (['split', 'merge'] as const).map((name) => ({ name, nodes: ['20001'], count: 1 }))
-  const conditions = [{ kind: 'switched-off', switches, seenSinceMs: 1 } as const]
-  receive({ ...someOverview([]), conditions })
-  await flushPromises()
-  expect(
-    page
-      .findAll('.point')
-      .slice(0, 3)
-      .map((point) => point.text()),
-  ).toEqual([
-    'Regions grow without limit.',
-    'Small regions accumulate.',
-    'Automatic splitting and merging are off on 1 node: 20001.',
-  ])
-  expect(page.get('aside details').text()).toContain('EnableSplitAndMerge')
-})
-
 describe('layout of the region map', () => {
   it('fits 8,000 squares of several tables into the width, and finds each by its place', () => {
     const layout = layOutSquares([5_000, 2_500, 500], 870)
@@ -681,5 +660,5 @@ it('says that the address of a silent coordinator is unknown', async () => {
   receive({ ...overview, coordinators: [...overview.coordinators, silent] })
   await flushPromises()
   expect(page.get('.coordinators').text()).toContain('address unknown')
-  expect(page.get('aside').text()).toContain('(address unknown).')
+  expect(page.get('aside').text()).toContain('(address unknown)')
 })

@@ -14,6 +14,7 @@ import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { verdicts } from '#test/support/fake-dingodb/verdicts'
 import { readComparison, type ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { Reading } from '#tools/inspection/diagnosis/check'
 import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 
@@ -28,12 +29,13 @@ async function watch(trouble: Trouble, wrap?: (channels: RpcChannels) => RpcChan
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
   useSessionStore(api.pinia).receive(remoteSession())
+  let reading: Reading
   const look = async (afterMs: number) => {
     await clock.advance(afterMs)
-    const overview = await clock.finish(overviews.read())
+    reading = await clock.finish(overviews.evidence.read())
     const regions = await clock.finish(readRegionFacts(reader).then((facts) => readRemoteOverview(facts, clock)))
     api.answers.set('inspection.remoteOverview', () => regions)
-    useOverviewStore(api.pinia).receive(judged(overview, { comparison }))
+    useOverviewStore(api.pinia).receive(judged(reading.overview, { ...reading, comparison }))
     await flushPromises()
     return page.get('h2').text()
   }
@@ -43,7 +45,7 @@ async function watch(trouble: Trouble, wrap?: (channels: RpcChannels) => RpcChan
   }
   const judgeAgain = async (evidence: Parameters<typeof judged>[1]) => {
     const store = useOverviewStore(api.pinia)
-    store.receive(judged(store.overview!, evidence))
+    store.receive(judged(reading.overview, { ...reading, ...evidence }))
     await flushPromises()
   }
   expect(await look(0)).toMatch(/^All \d+ regions have a leader/)
@@ -126,16 +128,6 @@ describe('Overview, for an operator who is called at night', () => {
     expect(await look(10_000)).toMatch(/^All /)
     await look(10_000)
     expect(attempts).toBe(1)
-  })
-
-  it('says since when it has seen that writes are refused, and forgets it afterwards', async () => {
-    const { look, page, cluster, clock } = await watch('disk-nearly-full')
-    await look(5_000)
-    const since = `Seen since ${formatTime(clock.wallTimeMs(), 'en')}.`
-    await look(60_000)
-    expect(page.get('aside li').text()).toContain(since)
-    cluster.store(20_002).shortage = undefined
-    expect(await look(5_000)).toMatch(/^All /)
   })
 
   it('notices a safe point that stays for an hour, however young it is', async () => {

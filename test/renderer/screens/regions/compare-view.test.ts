@@ -39,7 +39,7 @@ const comparisonOf = (differences: RegionDifference[], more: Partial<ComparisonV
   storeCount: 3,
   onlyMap: false,
   hasAllTables: true,
-  groups: [...groupDifferences(differences)],
+  groups: groupDifferences(differences, 1_795_385_000_000),
   differences,
   differenceCount: differences.length,
   unread: [],
@@ -105,10 +105,15 @@ describe('comparison of the coordinators with the stores', () => {
 
   it('says what to do about the clicked difference, and shows its region', async () => {
     const view = await open()
-    expect(view.get('.explained').text()).toMatch(/^1 region has a missing replica\. .* region move 1055 --from 20001/)
+    useSessionStore(api.pinia).receive(remoteSession())
+    await useComparisonStore(api.pinia).run()
+    await flushPromises()
+    expect(view.get('.explained').text()).toMatch(
+      /^One region has a missing replica\. .* region move 1055 --from 20001/,
+    )
     await view.findAll('[role=row]')[2]?.trigger('click')
     await flushPromises()
-    expect(view.get('.explained').text()).toMatch(/^1 region has a replica with another epoch\. /)
+    expect(view.get('.explained').text()).toMatch(/^One region has a replica with another epoch\. /)
     expect(api.router.currentRoute.value.query['inspect']).toBe('region-7')
   })
 

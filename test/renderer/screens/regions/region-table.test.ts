@@ -80,7 +80,7 @@ describe('table of regions', () => {
     const differences = [{ regionId: 80002 } as DifferingRow] as const
     useOverviewStore().receive({
       ...someOverview([]),
-      conditions: [{ kind: 'rows-differ', differences, seenSinceMs: 0 }],
+      differingRows: differences,
     })
     await flushPromises()
     const marked = screen.findAll('[role=row]').filter((row) => row.text().includes('Rows differ'))

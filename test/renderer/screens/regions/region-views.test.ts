@@ -8,7 +8,6 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { judged, someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
 import { answerEvents } from '#test/renderer/support/region-changes'
-import { overviewCoverage } from '#test/support/coverage'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import { someDetail, someFields } from './some-detail'
@@ -59,9 +58,9 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): JudgedOverview {
     regionCount: 1,
     tableCount: 1,
     tiles: [{ ...tile, leaderStoreId, concerns: [] }],
-    conditions: [],
+    faults: [],
+    differingRows: [],
     leaderless: undefined,
-    coverage: overviewCoverage,
     concerns: {
       'no-leader': 0,
       degraded: 0,

@@ -295,8 +295,7 @@ describe('comparing the rows of a region', () => {
     await flushPromises()
     expect(section(screen).text()).toMatch(/S3 was not compared.* S1 and S2 had the same rows at log entry 5/)
 
-    const conditions = [{ kind: 'rows-differ', differences: [difference], seenSinceMs: 0 }] as const
-    useOverviewStore(api.pinia).receive({ ...someOverview(tiles), conditions })
+    useOverviewStore(api.pinia).receive({ ...someOverview(tiles), differingRows: [difference] })
     await flushPromises()
     expect(headline(screen)).toBe('The replicas have different rows')
     expect(screen.get('nav [aria-current]').text()).toContain('Rows differ')

@@ -8,14 +8,14 @@ import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 async function setUp(trouble: Trouble, options?: FakeDingoDBOptions) {
   const world = await troubledCluster(trouble, undefined, options)
   const { clock, reader } = world
-  const monitor = new HealthMonitor(reader)
+  const monitor = new HealthMonitor(reader, new AbortController().signal)
   /** Reads every 5 s, and returns the kinds of the problems at the end. */
   async function problemsAfter(ms: number) {
     for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 5_000) {
       await clock.finish(monitor.read())
       await clock.advance(5_000)
     }
-    return monitor.latest()?.verdict.findings.map(({ kind }) => kind)
+    return monitor.latest()?.verdict.problems.map(({ kind }) => kind)
   }
   return { ...world, monitor, problemsAfter }
 }
@@ -96,6 +96,6 @@ describe('HealthMonitor', () => {
     const [first, second] = await clock.finish(Promise.all([monitor.compare(), monitor.compare()]))
     expect(first).toBe(second)
     expect(monitor.lastComparison()).toBe(first)
-    expect(monitor.latest()?.verdict.findings.map(({ kind }) => kind)).toEqual(['unknown-region', 'hole'])
+    expect(monitor.latest()?.verdict.problems.map(({ kind }) => kind)).toEqual(['unknown-region', 'hole'])
   })
 })

@@ -3,6 +3,7 @@ import { StoreRegionState } from '#proto/dingodb/common_pb'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
+import { verdictJson } from '#tools/inspection/diagnosis/findings'
 
 const COORDINATOR = 22_001
 const STORES = [20_001, 20_002, 20_003]
@@ -44,7 +45,7 @@ it.each(['drop', 'merge'] as const)('takes no %s for a loss while the coordinato
   const { client } = cluster
   for (const waitMs of [0, 60_000]) {
     await cluster.run(client.clock.sleep(waitMs))
-    const { findings } = await cluster.run(diagnoseCluster(client))
+    const { findings } = await cluster.run(diagnoseCluster(client).then(verdictJson))
     expect(findings.map(({ problem }) => problem)).not.toContain('region-on-no-store')
     expect(findings.flatMap(({ steps }) => steps.map(({ action }) => action))).toEqual(['repair-disk'])
   }
@@ -59,7 +60,7 @@ it('still reports the loss of a region that was being merged', async () => {
   await cluster.run(Promise.all(STORES.map((storeId) => host.startNode(storeId))))
   await cluster.run(client.clock.sleep(20_000))
   expect((await cluster.run(client.regions.get(regionId))).entry.state).toBe('REGION_MERGING')
-  const { findings } = await cluster.run(diagnoseCluster(client))
+  const { findings } = await cluster.run(diagnoseCluster(client).then(verdictJson))
   const loss = findings.find(({ problem }) => problem === 'region-on-no-store')
   expect(loss).toMatchObject({ regionIds: [regionId, otherId], steps: [{ action: 'restore-backup' }] })
 })
@@ -74,7 +75,7 @@ it('does not blame the network if a wiped store waits for a coordinator whose di
   simulated.machine(COORDINATOR).disk.faults.add({ fault: { kind: 'hang' } })
   await cluster.run(host.startNode(20_003))
   await cluster.run(client.clock.sleep(60_000))
-  const { findings } = await cluster.run(diagnoseCluster(client))
+  const { findings } = await cluster.run(diagnoseCluster(client).then(verdictJson))
   expect(findings.map(({ problem }) => problem)).toContain('missing-replica')
   expect(findings.flatMap(({ steps }) => steps.map(({ action }) => action))).toEqual(['repair-disk'])
 })

@@ -4,7 +4,7 @@ import { jobOf } from '#database/rpc/messages/job'
 import { storeOf } from '#database/rpc/messages/store'
 import { StoreSchema, StoreState } from '#proto/dingodb/common_pb'
 import { JobSchema, RegionCmdStatus, RegionCmdType } from '#proto/dingodb/coordinator_pb'
-import { findStuckJobs } from '#tools/inspection/diagnosis/stuck-jobs'
+import { findStuckJobs } from '#tools/inspection/diagnosis/open-jobs'
 
 const nowMs = Date.UTC(2027, 0, 5)
 const { CMD_SPLIT, CMD_CHANGE_PEER, CMD_HOLD_VECTOR_INDEX, CMD_DELETE } = RegionCmdType

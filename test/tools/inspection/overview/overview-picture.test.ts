@@ -13,7 +13,7 @@ function storeThatReports(own: { readonly systemTotalCapacity?: bigint; readonly
   const sources = {
     known: { facts: [], maps, concerns: {}, shares: new Map() },
     checks: { coordinators: new Map(), stores: new Map(), unreachableStores: new Map(), faults: [] },
-    remembered: { lastAnswers: new Map() },
+    remembered: { lastAnswers: new Map(), heartbeatsMs: new Map() },
     nowMs: 0,
     error: undefined,
   }

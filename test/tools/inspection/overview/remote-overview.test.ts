@@ -123,19 +123,7 @@ describe('overview of a remote cluster', () => {
     )
     expect([...overview.states]).toEqual([1, 2, 0])
     expect(overview.degraded).toEqual({ count: 1, replicasLeft: 2, storeId: 1003 })
-    expect(overview.leaderless).toMatchObject({ tableNames: ['ORDERS'], keyCount: undefined })
     expect([...overview.storeBits]).toEqual([0b0111, 0b0111, 0b1011])
-  })
-
-  it('names the same tables and indexes without a leader as its squares', async () => {
-    const { facts: known } = await overviewOf([
-      { ...orders, startKey: 'ra', leader: 0 },
-      { ...users, startKey: 'rb', leader: 0 },
-    ])
-    // The second region belongs to an index of the first table.
-    const facts = known.facts.map((region) => ({ ...region, tableName: 'ORDERS' }))
-    const { leaderless, tables } = await readRemoteOverview({ ...known, facts }, countingClock())
-    expect(leaderless.tableNames).toEqual(tables.map(({ tableName }) => tableName))
   })
 
   it('shows the worst state of several regions in one square when there are more than 8,000', async () => {

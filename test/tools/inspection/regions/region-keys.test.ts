@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 
 it('names the keys of each region, also after a split within a partition', async () => {
   const cluster = new FakeCluster()
@@ -20,7 +20,7 @@ it('names the keys of each region, also after a split within a partition', async
     [first!.id + 1, { from: 'm', to: '' }],
     [90_000, { from: 'g', to: 'm' }],
   ]
-  const { tiles } = await new OverviewReader(reader).read()
+  const { tiles } = await new QuickOverviews(reader).read()
   expect(tiles.map(({ regionId, keys }) => [regionId, keys])).toEqual(expected)
   const { segments } = await keyspaceCalls(reader).line()
   expect(new Map(segments.map(({ regionId, keys }) => [regionId, keys]))).toEqual(new Map(expected as never))
@@ -30,7 +30,7 @@ it('names the part of all hashes that a region of a table partitioned by hash ha
   const cluster = new FakeCluster()
   const client = cluster.client()
   await client.tables.create({ name: 'users', partitions: 2 })
-  const { tiles } = await new OverviewReader(new ClusterReader({ kind: 'local', client }, cluster.network.clock)).read()
+  const { tiles } = await new QuickOverviews(new ClusterReader({ kind: 'local', client }, cluster.network.clock)).read()
   expect(tiles.map(({ keys }) => keys)).toEqual([
     { hashPart: 0, hashParts: 2 },
     { hashPart: 1, hashParts: 2 },

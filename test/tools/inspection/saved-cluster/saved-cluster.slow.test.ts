@@ -7,13 +7,13 @@ import { SqlVariables } from '#database/client/sql-variables'
 import { SavedClusterSchema } from '#proto/sandbox/saved_cluster_pb'
 import { addDefects } from '#test/support/fake-dingodb/cli'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { untilDone } from '#test/support/sleep-driven-clock'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { ClusterSource } from '#tools/inspection/cluster-source'
 import { readComparison } from '#tools/inspection/comparison/comparison-view'
 import { readEngine } from '#tools/inspection/engines/engine'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
 import { compareClusters } from '#tools/inspection/saved-cluster/compare-clusters'
 import { openSavedCluster, type OpenedSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
@@ -40,7 +40,7 @@ const open = (file: Uint8Array): OpenedSavedCluster =>
 
 function viewsOf(source: ClusterSource) {
   const reader = new ClusterReader(source, cluster.clock)
-  return { reader, overviews: new OverviewReader(reader), keyspace: keyspaceCalls(reader) }
+  return { reader, overviews: new QuickOverviews(reader), keyspace: keyspaceCalls(reader) }
 }
 
 /** Everything that the file contains, as one text. */

@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { RegionChanges } from '#app/session/region-changes'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readKeyLocation } from '#tools/inspection/engines/engine'
 import { WHOLE_KEY_SPACE } from '#tools/inspection/keys/scan-pairs'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { readLogPage } from '#tools/inspection/regions/raft-log'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
 
@@ -31,7 +31,7 @@ describe('the screens, in a cluster with a vector table', () => {
   })
 
   it('show its region with the name of the table, and without a problem', async () => {
-    const overview = await cluster.run(new OverviewReader(reader).read())
+    const overview = await cluster.run(new QuickOverviews(reader).read())
     expect(overview).toMatchObject({ tableCount: 1, tiles: [{ regionId, tableName: 'points', concerns: [] }] })
     expect(await cluster.run(readRegionDetail(reader, regionId))).toMatchObject({ row: { regionId } })
     const log = await cluster.run(readLogPage(reader, { regionId, storeId: 20_001, fromIndex: 1, limit: 10 }))

@@ -5,11 +5,11 @@ import { SeededRandom, type Env } from '#base/env'
 import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
+import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls, tableCalls } from '#test/support/screen-calls'
 import { anyRegion } from '#test/tools/inspection/support/all-regions'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
-import { OverviewReader } from '#tools/inspection/overview/overview-reader'
 import { readLogEntry, readLogPage } from '#tools/inspection/regions/raft-log'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
@@ -27,7 +27,7 @@ function viewsOf(cluster: SimulatedCluster, channels: RpcChannels, env: Pick<Env
   const reader = new ClusterReader({ kind: 'local', client: own }, clock)
   return {
     reader,
-    overviews: new OverviewReader(reader),
+    overviews: new QuickOverviews(reader),
     rows: new RegionRowsReader(reader.clock),
     keyspace: keyspaceCalls(reader),
     tables: tableCalls(reader),

@@ -72,21 +72,17 @@ export interface DifferenceGroup {
   readonly severity: RegionDifference['severity']
   /** The number of affected regions, or for holes the number of key ranges. */
   readonly count: number
-  /** The region of the group's first difference. */
-  readonly regionId: number | undefined
-  /** The store of the group's first difference. */
-  readonly storeId: number | undefined
+  /** The wall time of the comparison that has found them. */
+  readonly foundAtMs: number
 }
 
 /** Groups differences by kind and severity, and keeps their order. */
-export function groupDifferences(
-  differences: readonly RegionDifference[],
-): ReadonlyArray<DifferenceGroup & { readonly differences: readonly RegionDifference[] }> {
+export function groupDifferences(differences: readonly RegionDifference[], foundAtMs: number): DifferenceGroup[] {
   const groups = groupBy(differences, ({ kind, severity }) => `${severity} ${kind}`)
   return [...groups.values()].map((group) => {
-    const { kind, severity, regionId, storeId } = group[0] as RegionDifference
+    const { kind, severity } = group[0] as RegionDifference
     const count = kind === 'hole' ? group.length : new Set(group.map(({ regionId }) => regionId)).size
-    return { kind, severity, count, regionId, storeId, differences: group }
+    return { kind, severity, count, foundAtMs }
   })
 }
 

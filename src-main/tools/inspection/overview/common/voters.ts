@@ -1,3 +1,5 @@
+import type { CommandParameter } from '#locales/text'
+
 /**
  * The part that a replica can take in an election:
  * - `voting`: its Raft node runs
@@ -15,7 +17,9 @@ export interface Voter {
 }
 
 /** The command lines that save the rows of a table which has lost a majority, in the order of their steps. */
-export interface RescueCommands extends Readonly<Record<'copy' | 'export' | 'import' | 'drop', readonly string[]>> {
+export interface RescueCommands extends Readonly<
+  Record<'copy' | 'export' | 'import' | 'drop', readonly CommandParameter[]>
+> {
   /** The name of the table. */
   readonly table: string
   /** Whether no voter has the region, so that the commands find its rows only if another region has them now. */

@@ -4,7 +4,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
-import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
+import { verdictJson, type DoctorFinding } from '#tools/inspection/diagnosis/findings'
 import type { FinalAccident } from '../actions'
 import type { RunParts } from '../run-parts'
 import { timeLimitsOf } from '../time-limits'
@@ -66,7 +66,7 @@ export async function checkFinalAccident(
 
   // A row that cannot be read needs an explanation, too.
   if ((await client.kv.get(key).catch(() => undefined)) !== undefined) return
-  const { findings } = await diagnoseCluster(client)
+  const { findings } = verdictJson(await diagnoseCluster(client))
   if (findings.some(({ problem }) => explanations[accident].includes(problem))) return
   monitor.report(
     'doctor',

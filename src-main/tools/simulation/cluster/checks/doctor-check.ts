@@ -5,21 +5,22 @@ import { rowLockedError } from '#database/client/transactions/transaction-errors
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { MAX_TSO_LEAD_MS } from '#tools/inspection/diagnosis/checks/timestamps'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
-import type { DoctorFinding } from '#tools/inspection/diagnosis/findings'
-import { MAX_TSO_LEAD_MS } from '#tools/inspection/diagnosis/read-conditions'
+import { verdictJson, type DoctorFinding } from '#tools/inspection/diagnosis/findings'
 import type { RunParts } from '../run-parts'
 import { advisedNodeIds, performSteps } from './perform-advice'
 
 type Problem = DoctorFinding['problem']
 
 /**
- * A run's expectation for each kind of problem:
+ * A run's expectation for the kinds of problems:
  * - `ends`: following all advice ends it
  * - `stays`: it can be true, and no step ends it within a run
- * - `false`: no fault of a run causes it
+ *
+ * No fault of a run causes the other kinds.
  */
-const expectations: Readonly<Record<Problem, 'ends' | 'stays' | 'false'>> = {
+const expectations: Readonly<Partial<Record<Problem, 'ends' | 'stays'>>> = {
   'coordinator-outage': 'ends',
   'no-coordinator': 'ends',
   'coordinator-offline': 'ends',
@@ -65,38 +66,6 @@ const expectations: Readonly<Record<Problem, 'ends' | 'stays' | 'false'>> = {
   'node-recovered': 'stays',
   'node-unchecked': 'stays',
   'node-lost-writes': 'stays',
-
-  'store-not-reached': 'false',
-  'coordinator-not-reached': 'false',
-  'other-node': 'false',
-  'stores-alone': 'false',
-  'only-folders': 'false',
-  'files-damaged': 'false',
-  'rows-not-in-folders': 'false',
-  'rows-missing': 'false',
-  'store-silent': 'false',
-  'store-not-read': 'false',
-  'disk-full': 'false',
-  'versions-differ': 'false',
-  'regions-left-out': 'false',
-  'node-refuses-version': 'false',
-  'node-engine-failed': 'false',
-  'engine-failed': 'false',
-  'read-only': 'false',
-  'forced-read-only': 'false',
-  'timestamps-ahead': 'false',
-  'gc-stopped': 'false',
-  'safe-point-stuck': 'false',
-  'switched-off': 'false',
-  'rows-differ': 'false',
-  'node-internal-error': 'false',
-  'node-diverged': 'false',
-  hole: 'false',
-  overlap: 'false',
-  'other-range': 'false',
-  'orphan-region': 'false',
-  'index-failed': 'false',
-  'index-incomplete': 'false',
 }
 
 /** One fault can hide another, so a user may have to ask `doctor` several times. */
@@ -133,7 +102,7 @@ export class DoctorCheck {
     try {
       // After a jump of a clock, this warning is true long after all repairs, and explains no outage.
       const hasJumped = parts.runner.maxClockAheadMs > MAX_TSO_LEAD_MS / 2
-      const { findings } = await diagnoseCluster(client)
+      const { findings } = verdictJson(await diagnoseCluster(client))
       // A run ends its slow links before it asks, and their warning lasts longer.
       const isOver = (problem: string) => problem === 'node-links-slow' || (hasJumped && problem === 'timestamps-ahead')
       return new DoctorCheck(
@@ -195,7 +164,7 @@ export class DoctorCheck {
     const { hasMetOtherCluster, restoredNodes } = this.#parts.runner.accidents
     if (problem === 'node-refuses-cluster') return hasMetOtherCluster
     if (problem === 'node-outdated' || problem === 'node-was-outdated') return restoredNodes.size > 0
-    return expectations[problem] !== 'false'
+    return expectations[problem] !== undefined
   }
 
   #namesCause(step: AdviceStep): boolean {

@@ -1,9 +1,14 @@
-import type { StuckJob } from '#database/client/common/stuck-job'
+// Tells the open jobs of the coordinators that are stuck from those that are in progress.
+
+import { groupBy } from '#base/collections'
 import { commandsOf, type Job } from '#database/model/job'
-import type { RegionCommand } from '#database/model/region-command'
+import { regionIdsOfCommand, type RegionCommand } from '#database/model/region-command'
 import type { Store } from '#database/model/store'
 import { regionChangeOf } from '../changes/region-change'
+import type { ClusterMaps } from '../cluster-reader'
+import { clusterTimeOf } from '../nodes/read-stores'
 import { missingStores } from '../regions/region-jobs'
+import type { ChangeInProgress } from './common/changes'
 
 /** A job counts as stuck once a command has failed this long. This allows for a DingoDB election, about 12 s. */
 const MAX_FAILING_MS = 30_000
@@ -13,6 +18,26 @@ const RETRY_INTERVAL_MS = 1_000
 const MAX_JOB_MS = 10 * 60_000
 /** The age at which a job that copies a replica or builds an index counts as stuck. */
 const MAX_COPYING_JOB_MS = 60 * 60_000
+
+/** A handover takes about a second. After this time, a region without a leader is a problem despite its job. */
+const MAX_HANDOVER_MS = 15_000
+
+/** A job of the coordinators that keeps failing, or does not end. */
+export interface StuckJob {
+  readonly jobId: number
+  /** The kind of the job, such as `SplitRegion`. */
+  readonly name: string
+  readonly regionId: number
+  readonly ageMs: number
+  /** The stores that the job waits for and that are down. */
+  readonly missingStoreIds: readonly number[]
+  /** Set if the first of these stores was drained or removed, so that it may never start again. */
+  readonly hasStoreLeft?: boolean
+  /** Set if the coordinators would refuse to cancel the job. */
+  readonly mustFinish?: boolean
+  /** The job's error, or undefined if the job only waits. `reason` is the store's message, which can quote keys. */
+  readonly failure: { readonly storeId: number; readonly reason: string } | undefined
+}
 
 interface StuckJobContext {
   readonly stores: readonly Store[]
@@ -55,6 +80,36 @@ export function findStuckJobs(jobs: readonly Job[], { stores, nowMs, hasOwnNodes
     ]
   })
   return stuckJobs.sort((left, right) => left.jobId - right.jobId)
+}
+
+/** Returns the regions that open jobs are changing, unless a job is stuck or waits for a store that is down. */
+export function findChangesInProgress(
+  jobs: readonly Job[],
+  maps: Pick<ClusterMaps, 'stores' | 'takenAtMs'>,
+): ChangeInProgress[] {
+  const { stores } = maps
+  const nowMs = clusterTimeOf(maps)
+  // No job explains a problem for ever, not even one that a breakpoint pauses.
+  const stuckIds = new Set(findStuckJobs(jobs, { stores, nowMs, hasOwnNodes: false }).map(({ jobId }) => jobId))
+  return jobs
+    .filter((job) => job.finishedAtMs === undefined && !stuckIds.has(job.id) && missingStores(job, stores).length === 0)
+    .flatMap((job) => {
+      const parts = commandsOf(job).flatMap((command) =>
+        regionIdsOfCommand(command).map((id) => ({ ...command, regionId: id })),
+      )
+      return Array.from(
+        groupBy(parts, ({ regionId }) => regionId),
+        ([regionId, commands]) => ({
+          regionId,
+          storeIds: commands.flatMap(({ type, storeId }) =>
+            type === 'CMD_CREATE' || type === 'CMD_DELETE' ? storeId : [],
+          ),
+          isHandover:
+            commands.some(({ type }) => type === 'CMD_TRANSFER_LEADER') &&
+            elapsedMs(job.createdAtMs, nowMs) < MAX_HANDOVER_MS,
+        }),
+      )
+    })
 }
 
 /** Whether our coordinators refuse to cancel a job, as far as its steps show that. `findCancelObstacle` has their rules. */

@@ -1,5 +1,5 @@
-// Decides what to do about a problem, for the terminal, the assistant and the window. Many problems are effects of
-// another one, and then get the advice for their cause. `describeClusterCondition` has the advice for conditions.
+// Decides what to do about a problem of a region. Many are effects of a store's problem, and then get the advice for that.
+// The checks of regions share these rules with the screens that show one region.
 
 import {
   commandOf,
@@ -9,33 +9,32 @@ import {
   type CommandStep,
   type ManualAction,
 } from '#database/client/common/advice-steps'
-import type { ClusterCondition } from '#database/client/common/cluster-conditions'
-import type { NodeNames } from '#database/model/node-names'
-import type { Text } from '#locales/text'
-import type { ProblemKind } from '#locales/tools/problems'
-import { text } from '#locales/tools/text'
-import { showsUnrecordedChange, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
+import type { NodeFaultKind } from '#database/model/node-fault'
+import type { RegionConcern } from '#database/model/region-choices'
+import type { Text, TextValue } from '#locales/text'
+import { text } from '#locales/tools/problem-text'
+import type { Capabilities } from '#tools/inspection/common/cluster-kind'
+import {
+  showsUnrecordedChange,
+  type DifferenceKind,
+  type RegionDifference,
+} from '#tools/inspection/comparison/common/region-differences'
 import type { RescueCommands, Voter, VoterState } from '#tools/inspection/overview/common/voters'
-import { storesWithFault } from './verdict'
+import { standardText, type Problem } from './problem'
 
-/** The advice for one place that has a problem. */
-export interface Advice {
-  /** The steps, in order. There are none if the user must investigate, or repair another problem first. */
-  readonly steps: readonly AdviceStep[]
-  /** The sentences that replace the standard advice for the kind of problem. */
-  readonly sentences?: readonly Text[]
-}
+/** The kinds of problems that a region can have. */
+export type RegionProblemKind = DifferenceKind | RegionConcern
+
+/** What to do about a problem, in sentences and as steps. */
+export type Advice = Pick<Problem, 'advice' | 'steps'>
+
+/** The result of a rule. Without sentences, the standard advice for the kind of problem applies. */
+type RuleResult = Pick<Advice, 'steps'> & Partial<Advice>
 
 /** The place that has a problem. */
 export interface ProblemPlace {
   readonly regionId?: number | undefined
   readonly storeId?: number | undefined
-  /** Whether the store may have stopped since its last heartbeat. */
-  readonly mayBeDown?: boolean
-  /** The `host:port` of a coordinator. */
-  readonly address?: string | undefined
-  /** A locked key, in hex. */
-  readonly keyHex?: string | undefined
   /** The voters of the region, if it has no leader and they were asked. */
   readonly voters?: readonly Voter[] | undefined
   readonly rescue?: RescueCommands | undefined
@@ -43,15 +42,20 @@ export interface ProblemPlace {
 
 /** The facts about a cluster on which advice depends. */
 export interface AdviceContext {
-  readonly hasOwnNodes: boolean
+  readonly ownNodes: boolean
   readonly stores: readonly AdvisedStore[]
-  readonly conditions: readonly ClusterCondition[]
-  /** The regions by id. The window knows only some regions of a large cluster. */
-  readonly regions: ReadonlyMap<number, AdvisedRegion>
+  readonly faults: readonly AdvisedFault[]
+  /** Finds a region. The window knows only some regions of a large cluster. */
+  readonly region: (regionId: number) => AdvisedRegion | undefined
+  /** Lists the regions that have a replica on a store. */
+  readonly regionsOn: (storeId: number) => readonly AdvisedRegion[]
   readonly differences: readonly RegionDifference[]
-  readonly names: NodeNames
-  /** Joins items to a list in the reader's language. */
-  readonly list: (items: readonly string[]) => string
+}
+
+/** A fault of a store or, without `storeId`, of a coordinator. */
+interface AdvisedFault {
+  readonly kind: NodeFaultKind
+  readonly storeId: number | undefined
 }
 
 interface AdvisedStore {
@@ -73,42 +77,69 @@ interface AdvisedRegion {
   readonly concerns: readonly string[]
 }
 
-type Rule = (place: ProblemPlace, context: AdviceContext) => Advice
+type Rule = (place: ProblemPlace, context: AdviceContext) => RuleResult
 
-/** Returns the advice for a problem at one place. */
-export const adviceFor = (kind: ProblemKind, place: ProblemPlace, context: AdviceContext): Advice =>
-  rules[kind](place, context)
+/** Returns the advice for a problem of some regions: the sentences for the first place, and the steps for all. */
+export function adviceForRegions(
+  kind: RegionProblemKind,
+  places: readonly ProblemPlace[],
+  context: AdviceContext,
+): Advice {
+  const [place = {}, ...others] = places
+  const { steps, advice = [standardAdvice(kind, place, steps)] } = rules[kind](place, context)
+  const all = joinAdvice([{ advice, steps }, ...others.map((each) => ({ ...rules[kind](each, context), advice: [] }))])
+  const hasMoreCommands = all.steps.slice(steps.length).some((step) => !('nodes' in step))
+  return hasMoreCommands ? { ...all, advice: [...advice, text('repairs.moreCommands')] } : all
+}
 
-/** Returns the first command of some advice, which its standard sentence has as `{command}`. */
-export const firstCommandOf = ({ steps: [step] }: Advice): string | undefined =>
-  step === undefined || 'nodes' in step ? undefined : commandOf(step)
+function standardAdvice(kind: RegionProblemKind, { regionId, storeId }: ProblemPlace, [step]: Advice['steps']): Text {
+  const command = step === undefined || 'nodes' in step ? '' : commandOf(step)
+  return standardText(kind, 'advice', {
+    command,
+    drop: text('repairs.place.drop', { command }),
+    jobs: text('repairs.place.jobs', { command: text.command`dingo-sandbox jobs --finished` }),
+    region: String(regionId ?? ''),
+    store: text.node(storeId ?? []),
+  })
+}
 
-const NO_STEPS: Advice = { steps: [] }
+/** Joins the advice for several places, with each sentence and each step once. */
+export function joinAdvice(parts: readonly Advice[]): Advice {
+  const unique = <Item>(items: readonly Item[]) => [
+    ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),
+  ]
+  return { advice: unique(parts.flatMap(({ advice }) => advice)), steps: unique(parts.flatMap(({ steps }) => steps)) }
+}
+
+/** Says where the user gives another address for a node. */
+export const routeOf = ({ recorded }: Pick<Capabilities, 'recorded'>): Text =>
+  text(recorded ? 'repairs.place.routeOfSaved' : 'repairs.place.route')
+
+/** Returns the ids of the stores that have one of these kinds of faults. */
+export const storesWithFault = (faults: readonly AdvisedFault[], ...kinds: readonly NodeFaultKind[]): number[] =>
+  faults.flatMap(({ kind, storeId }) => (kinds.includes(kind) ? (storeId ?? []) : []))
+
+const NO_STEPS: RuleResult = { steps: [] }
 const investigate: Rule = () => NO_STEPS
-const say = (sentence: Text, steps: readonly AdviceStep[] = []): Advice => ({ steps, sentences: [sentence] })
+const say = (sentence: Text, steps: readonly AdviceStep[] = []): Advice => ({ steps, advice: [sentence] })
 
-const onNode =
+const onStore =
   (action: ManualAction): Rule =>
-  ({ storeId, address }) => {
-    const node = storeId ?? address
-    return { steps: [{ action, nodes: node === undefined ? [] : [node] }] }
-  }
+  ({ storeId }) => ({ steps: [{ action, nodes: storeId === undefined ? [] : [storeId] }] })
 
 const onRegion =
   (action: 'drop-region' | 'rebuild-index'): Rule =>
   ({ regionId }) => ({ steps: regionId === undefined ? [] : [{ action, regionId }] })
 
-const resolveLock: Rule = ({ keyHex }) => ({ steps: keyHex === undefined ? [] : [{ action: 'resolve-lock', keyHex }] })
-
 const storeOf = (id: number | undefined, { stores }: AdviceContext) => stores.find(({ storeId }) => storeId === id)
-const regionOf = ({ regionId = 0 }: ProblemPlace, { regions }: AdviceContext) => regions.get(regionId)
+const regionOf = ({ regionId = 0 }: ProblemPlace, { region }: AdviceContext) => region(regionId)
 
 const storeList = (storeIds: readonly number[]): Text =>
   text('repairs.stores', { ids: text.node(storeIds), count: storeIds.length })
 
 /** Whether a store was drained or removed. The coordinators do not know which, and a removed store can never start again. */
-const hasLeft = (storeId: number | undefined, context: AdviceContext): boolean =>
-  context.hasOwnNodes && storeOf(storeId, context)?.isLeaving === true
+export const hasLeft = (storeId: number | undefined, context: AdviceContext): boolean =>
+  context.ownNodes && storeOf(storeId, context)?.isLeaving === true
 
 /** Returns the store with the fewest replicas that can take a replica of the region. */
 function findFreeStore({ regionId, storeIds }: AdvisedRegion, context: AdviceContext): AdvisedStore | undefined {
@@ -125,45 +156,38 @@ function findFreeStore({ regionId, storeIds }: AdvisedRegion, context: AdviceCon
 
 const ADD_STORE: CommandStep = { action: 'add-store' }
 
-const reviveStore: Rule = (place, context) => {
-  const { storeId } = place
-  if (storeId === undefined || !hasLeft(storeId, context)) return onNode('start-node')(place, context)
-  const store = String(storeId)
+/** Returns the advice for a store that does not answer, and {@link hasLeft}. */
+export function adviceForLeftStore(storeId: number, context: AdviceContext): Advice {
+  const store = text.node(storeId)
   if (storeOf(storeId, context)?.regionCount === 0) {
     const step: CommandStep = { action: 'remove-store', storeId }
-    return say(text('repairs.left.empty', { store: text.node(store), command: commandOf(step, context.names) }), [step])
+    return say(text('repairs.left.empty', { store, command: commandOf(step) }), [step])
   }
-  const regions = [...context.regions.values()].filter(({ storeIds }) => storeIds.includes(storeId))
+  const regions = context.regionsOn(storeId)
   const movable = regions.filter(({ concerns }) => !concerns.includes('no-leader'))
   if (movable.some((region) => findFreeStore(region, context) === undefined))
-    return say(text('repairs.left.noRoom', { store: text.node(store), command: commandOf(ADD_STORE) }), [ADD_STORE])
-  if (movable.length < regions.length) return say(text('repairs.left.noLeader', { store: text.node(store) }))
-  return say(text('repairs.left.moving', { store: text.node(store) }), stepsFor('wait', [storeId]))
+    return say(text('repairs.left.noRoom', { store, command: commandOf(ADD_STORE) }), [ADD_STORE])
+  if (movable.length < regions.length) return say(text('repairs.left.noLeader', { store }))
+  return say(text('repairs.left.moving', { store }), stepsFor('wait', [storeId]))
 }
 
 /** Points to the problem of a store whose own fault explains that of its replicas. */
-function brokenStoreFirst(storeIds: readonly number[], { conditions }: AdviceContext): Advice | undefined {
-  const brokenIds = storesWithFault(conditions, 'node-disk-hangs', 'node-damaged', 'node-failed', 'node-diverged')
+function brokenStoreFirst(storeIds: readonly number[], { faults }: AdviceContext): Advice | undefined {
+  const brokenIds = storesWithFault(faults, 'node-disk-hangs', 'node-damaged', 'node-failed', 'node-diverged')
   const store = brokenIds.find((id) => storeIds.includes(id))
   return store === undefined ? undefined : say(text('repairs.storeFirst', { store: text.node(store) }))
 }
 
 /** Without its disk, a leading coordinator can neither have replicas created nor record that they were removed. */
-const hasStalledCoordinator = ({ conditions }: AdviceContext): boolean =>
-  conditions.some(
-    (each) =>
-      (each.kind === 'node-disk-hangs' || each.kind === 'node-disk-slow') &&
-      each.nodes.some(({ storeId }) => storeId === undefined),
-  )
+const hasStalledCoordinator = ({ faults }: AdviceContext): boolean =>
+  faults.some(({ kind, storeId }) => storeId === undefined && (kind === 'node-disk-hangs' || kind === 'node-disk-slow'))
 
-const hasRestoredCoordinator = ({ conditions }: AdviceContext): boolean =>
-  conditions.some(
-    (each) => each.kind === 'node-was-outdated' && each.nodes.some(({ storeId }) => storeId === undefined),
-  )
+const hasRestoredCoordinator = ({ faults }: AdviceContext): boolean =>
+  faults.some(({ kind, storeId }) => storeId === undefined && kind === 'node-was-outdated')
 
 /** Returns the advice for stores that may lack a replica without a loss: they could not create it yet, or have merged it. */
 function explainAbsence(storeIds: readonly number[], place: ProblemPlace, context: AdviceContext): Advice | undefined {
-  const cutOffId = storesWithFault(context.conditions, 'node-cut-off').find((id) => storeIds.includes(id))
+  const cutOffId = storesWithFault(context.faults, 'node-cut-off').find((id) => storeIds.includes(id))
   if (cutOffId !== undefined) return say(text('repairs.storeFirst', { store: text.node(cutOffId) }))
   const state = storeIds.length > 0 ? regionOf(place, context)?.state : undefined
   const brokenAdvice = brokenStoreFirst(storeIds, context)
@@ -189,10 +213,10 @@ function storesFirst(place: ProblemPlace, context: AdviceContext): Advice | unde
     (id) => storeOf(id, context)?.answers !== true,
   )
   const leftId = silentIds.find((id) => hasLeft(id, context))
-  if (leftId !== undefined) return reviveStore({ storeId: leftId }, context)
+  if (leftId !== undefined) return adviceForLeftStore(leftId, context)
   if (silentIds.length > 0)
     return say(text('repairs.start', { stores: storeList(silentIds) }), stepsFor('start-node', silentIds))
-  const cutOffIds = storesWithFault(context.conditions, 'node-cut-off')
+  const cutOffIds = storesWithFault(context.faults, 'node-cut-off')
   const returnedId = storeIds.find((id) => storeOf(id, context)?.isUnheard === true && !cutOffIds.includes(id))
   return returnedId === undefined ? undefined : say(text('repairs.returned', { store: text.node(returnedId) }))
 }
@@ -222,16 +246,16 @@ const reconnect: Rule = (place, context) => ({
 const catchUp: Rule = (place, context) =>
   regionOf(place, context)?.concerns.includes('degraded') === true
     ? say(text('repairs.notReached'), reconnect(place, context).steps)
-    : onNode('wait')(place, context)
+    : onStore('wait')(place, context)
 
-const copyNotes = ({ hasOwnNodes }: AdviceContext) => (hasOwnNodes ? [] : [text('repairs.checksRows')])
+const copyNotes = ({ ownNodes }: AdviceContext) => (ownNodes ? [] : [text('repairs.checksRows')])
 
 const replaceReplica: Rule = ({ regionId, storeId }, context) => {
   if (regionId === undefined || storeId === undefined) return NO_STEPS
   if (regionOf({ regionId }, context)?.storeIds.length === 1)
     return say(text('repairs.onlyReplica'), stepsFor('restore-backup', [storeId]))
-  const { steps, commands } = replicaReplacement(regionId, storeId, context.names)
-  return { steps, sentences: [text('rowComparison.repair', commands), ...copyNotes(context)] }
+  const { steps, commands } = replicaReplacement(regionId, storeId)
+  return { steps, advice: [text('rowComparison.repair', commands), ...copyNotes(context)] }
 }
 
 /** The region is then under-replicated, whose advice adds the new replica once the store has left all its old regions. */
@@ -245,7 +269,7 @@ const removeMissing: Rule = ({ regionId, storeId }, { differences }) => {
 
 const restoreReplica: Rule = (place, context) => {
   const { storeId } = place
-  if (!context.hasOwnNodes || storeId === undefined) return removeMissing(place, context)
+  if (!context.ownNodes || storeId === undefined) return removeMissing(place, context)
   const copy = say(text('repairs.copies', { store: text.node(storeId) }), reconnect(place, context).steps)
   return explainAbsence([storeId], place, context) ?? storesFirst({ regionId: place.regionId }, context) ?? copy
 }
@@ -257,16 +281,16 @@ const addReplica: Rule = (place, context) => {
   const hasRemovable = context.differences.some(
     ({ kind, isIrremovable }) => kind === 'missing-replica' && !isIrremovable,
   )
-  if (hasRemovable && !context.hasOwnNodes) return say(text('repairs.missingFirst'))
+  if (hasRemovable && !context.ownNodes) return say(text('repairs.missingFirst'))
   const storeId = findFreeStore(region, context)?.storeId
   if (storeId !== undefined) {
     const step: CommandStep = { action: 'add-replica', regionId, storeId }
     return {
       steps: [step],
-      sentences: [text('repairs.addReplica', { command: commandOf(step, context.names) }), ...copyNotes(context)],
+      advice: [text('repairs.addReplica', { command: commandOf(step) }), ...copyNotes(context)],
     }
   }
-  return context.hasOwnNodes
+  return context.ownNodes
     ? say(text('repairs.addStore', { command: commandOf(ADD_STORE) }), [ADD_STORE])
     : say(text('repairs.noFreeStore'))
 }
@@ -277,7 +301,7 @@ function describeRescue(
 ): Text {
   const lines = Object.entries(steps).map(([step, commands]) => [
     step,
-    commands.map((each) => `\n    ${each}`).join(''),
+    commands.reduce<TextValue>((before, command) => text('repairs.line.command', { before, command }), ''),
   ])
   return text(id, { table, ...Object.fromEntries(lines) })
 }
@@ -295,14 +319,14 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   const votingIds = idsOf('voting')
   const counts = { region: String(regionId), voting: votingIds.length, count: voters.length }
   if (isMajority(votingIds.length)) {
-    const addresses = context.list(votingIds.map((id) => storeOf(id, context)?.raftAddress ?? ''))
+    const addresses = text.list(votingIds.map((id) => storeOf(id, context)?.raftAddress ?? ''))
     const sentence = text('repairs.election.connect', { ...about(votingIds), ...counts, addresses })
     return say(sentence, stepsFor('repair-network', votingIds))
   }
   if (isMajority(idsOf('voting', 'unknown').length)) return NO_STEPS
 
   // A replica from a restored folder stays closed until the others can do without it.
-  const outdatedIds = storesWithFault(context.conditions, 'node-outdated').filter((id) => idsOf('stopped').includes(id))
+  const outdatedIds = storesWithFault(context.faults, 'node-outdated').filter((id) => idsOf('stopped').includes(id))
   const emptyIds = [...idsOf('empty'), ...outdatedIds]
   if (idsOf('empty').length === voters.length && hasRestoredCoordinator(context))
     return say(text('repairs.mayBeReplaced', { region: String(regionId) }))
@@ -317,7 +341,7 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   if (!canRecover)
     return (
       explainAbsence(emptyIds, { regionId }, context) ?? {
-        sentences: [
+        advice: [
           ...sentences,
           rescue?.needsSuccessor === false
             ? describeRescue('repairs.election.rescue', rescue)
@@ -331,28 +355,14 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   const stoppedIds = idsOf('stopped').filter((id) => !outdatedIds.includes(id))
   if (silentIds.length > 0) sentences.push(text('repairs.start', about(silentIds)))
   if (stoppedIds.length > 0) sentences.push(text('repairs.election.stopped', about(stoppedIds)))
-  return { sentences, steps: [...stepsFor('start-node', silentIds), ...stepsFor('restart-node', stoppedIds)] }
+  return { advice: sentences, steps: [...stepsFor('start-node', silentIds), ...stepsFor('restart-node', stoppedIds)] }
 }
 
-const rules: Readonly<Record<ProblemKind, Rule>> = {
-  'store-offline': reviveStore,
-  'store-stopped': reviveStore,
-  'store-silent': onNode('start-node'),
-  'store-not-reached': (place, context) => {
-    if (hasLeft(place.storeId, context)) return reviveStore(place, context)
-    return place.mayBeDown === true ? say(text('repairs.mayBeDown')) : onNode('give-address')(place, context)
-  },
-  'other-node': onNode('give-address'),
-  'stores-alone': onNode('give-address'),
-  'coordinator-offline': onNode('start-node'),
-  'coordinator-cut-off': onNode('repair-network'),
-  'coordinator-not-reached': onNode('give-address'),
-  'disk-full': onNode('repair-disk'),
-
+const rules: Readonly<Record<RegionProblemKind, Rule>> = {
   'no-leader': electLeader,
   'region-on-no-store': restoreRegion,
   'region-replaced': ({ rescue }) => (rescue ? say(describeRescue('repairs.exportReplaced', rescue)) : NO_STEPS),
-  hole: onNode('restore-backup'),
+  hole: onStore('restore-backup'),
   'missing-replica': withLeader(restoreReplica),
   'other-range': withLeader(replaceReplica),
   'under-replicated': withLeader(addReplica),
@@ -365,24 +375,10 @@ const rules: Readonly<Record<ProblemKind, Rule>> = {
   'index-failed': onRegion('rebuild-index'),
   'index-not-ready': onRegion('rebuild-index'),
   'index-incomplete': onRegion('rebuild-index'),
-
-  deadlock: resolveLock,
-  'old-locks': resolveLock,
-  'blocking-locks': resolveLock,
-  'locks-hold-gc': resolveLock,
-
-  'no-coordinator': investigate,
   'unknown-region': investigate,
   overlap: investigate,
   'other-state': investigate,
   'extra-replica': investigate,
   'engine-failed': investigate,
   'rows-missing': investigate,
-  'versions-differ': investigate,
-  'store-not-read': investigate,
-  'store-not-compared': investigate,
-  'leaders-unconfirmed': investigate,
-  'tables-unreadable': investigate,
-  'regions-left-out': investigate,
-  'not-checked': investigate,
 }

@@ -1,16 +1,15 @@
-// Puts into words what the folders of stopped nodes lack: after a read, and among the findings of Overview and `doctor`.
+// Says what a read of the folders of stopped nodes lacks.
 
 import { bytesToHex } from '#base/bytes/hex'
-import type { FolderCondition } from '#database/client/common/cluster-conditions'
 import { rangesOverlap, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey, partitionIdOf } from '#database/model/keys/store-key'
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/text'
 import type { LockInfo } from '#proto/dingodb/store_pb'
-import type { FolderSource, MissingRows } from './folder-source'
-import { keyViewOf } from './keys/key-view'
-import { formatRangeForComparison } from './regions/region-keys'
-import type { Catalogue } from './tables/catalogue'
+import type { FolderSource, MissingRows } from '../folder-source'
+import { keyViewOf } from '../keys/key-view'
+import { formatRangeForComparison } from '../regions/region-keys'
+import type { Catalogue } from '../tables/catalogue'
 
 const MAX_NAMED_LOCKS = 20
 
@@ -81,62 +80,4 @@ export async function checkFolderRead(source: FolderSource, ranges: readonly Key
       hasAllPartitions,
     },
   }
-}
-
-/** Returns the findings about folders, as far as their files have been read. */
-export function folderConditions(source: FolderSource, names: Catalogue): readonly FolderCondition[] {
-  const { damage, absentRows, isVerified, tornFiles, hasCoordinator, pathsWithoutLogs } = source
-  const regionIds = [...new Set(damage.flatMap((each) => each.regionIds))].sort((left, right) => left - right)
-  const paths = new Set(damage.map(({ reason }) => reason.parameters['path'] ?? reason.id))
-  const tablesOf = (missing: readonly MissingRows[]) => [
-    ...new Set(missing.map(({ range }) => names.tableOfPartition(partitionIdOf(range.start) ?? 0)?.tableId ?? 0)),
-  ]
-  const affectsAllRows = damage.some(({ loses }) => loses === 'writes')
-  const damaged: FolderCondition = {
-    kind: 'files-damaged',
-    title: text('folders.damaged.title', { count: paths.size }),
-    effect: [
-      regionIds.length === 0
-        ? []
-        : text('folders.damaged.regions', { ids: regionIds.join(', '), count: regionIds.length }),
-      affectsAllRows ? text('folders.damaged.anyRow') : [],
-      damage.every(({ loses }) => loses === 'raft' || loses === 'nothing') ? text('folders.damaged.noRows') : [],
-    ].flat(),
-    advice: text('folders.damaged.advice'),
-    lines: damage.flatMap(({ reason, missingRows, loses }): readonly Text[] => {
-      if (missingRows.length > 0) return missingRows.map((each) => describeMissingRows(each, names))
-      return [loses === 'writes' ? text('folders.lostWrites', { reason }) : reason]
-    }),
-    regionIds,
-    tableIds: tablesOf(damage.flatMap(({ missingRows }) => missingRows)),
-    affectsAllRows,
-  }
-  const absent: FolderCondition = {
-    kind: 'rows-not-in-folders',
-    title: text('folders.absent.title', { count: absentRows.length }),
-    effect: text('folders.absent.effect'),
-    advice: text('folders.absent.advice'),
-    lines: absentRows.map((each) => describeMissingRows(each, names)),
-    regionIds: absentRows.flatMap(({ regionId }) => regionId ?? []),
-    tableIds: tablesOf(absentRows),
-  }
-  const limits: FolderCondition = {
-    kind: 'only-folders',
-    title: text(
-      !isVerified
-        ? 'folders.notVerified'
-        : damage.length + pathsWithoutLogs.size > 0
-          ? 'folders.onlyFolders'
-          : 'folders.noDamage',
-    ),
-    effect: text('folders.limits'),
-    advice: text(hasCoordinator ? 'folders.preferCluster' : 'folders.addCoordinator'),
-    lines: [
-      ...Array.from(pathsWithoutLogs, (path) => text('folders.noLogs', { path })),
-      ...(hasCoordinator ? [] : [text('folders.otherPartitions')]),
-      ...tornFiles.map((reason) => text('folders.torn', { reason })),
-    ],
-    regionIds: [],
-  }
-  return [...(damage.length > 0 ? [damaged] : []), ...(absentRows.length > 0 ? [absent] : []), limits]
 }

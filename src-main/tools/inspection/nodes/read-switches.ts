@@ -1,21 +1,27 @@
-import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
-import type { BackupState, SwitchedOff } from '#database/client/common/cluster-conditions'
-import { isSandboxVersion } from '#database/client/inspection-client'
+import { isSandboxVersion, type RunningBackup } from '#database/client/inspection-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import { switchFlags, type SwitchName } from '#database/model/switches'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterMaps } from '../cluster-reader'
-import { failureCoverage } from '../coverage'
-import { worstCoverage, type Coverage } from './common/checks'
+import { failureCoverage, ignoreCallFailure, worstCoverage, type Coverage } from '../coverage'
 
 const POLL_INTERVAL_MS = 30_000
 /** The longer polling interval for DingoDB 4.0.0, which responds but logs an error for each setting. */
 const SLOW_POLL_INTERVAL_MS = 600_000
 const TIMEOUT_MS = 2_000
-const MAX_NAMED_NODES = 3
 /** A backup's name comes from the cluster and can have any length. */
 const MAX_NAME_LENGTH = 100
+
+/** The running backup, if there is one. The state is `none` only if all coordinators have said so. */
+export type BackupState = RunningBackup | 'none' | 'unknown'
+
+/** Automatic work that is switched off on at least one node. */
+export interface SwitchedOff {
+  readonly name: SwitchName
+  /** The affected nodes, as ids of stores or addresses of coordinators. */
+  readonly nodes: readonly string[]
+}
 
 type NodeMaps = Pick<ClusterMaps, 'coordinators' | 'stores' | 'takenAtMs'>
 
@@ -138,7 +144,7 @@ async function readOtherNodesSwitches(
 function groupBySwitch(offByNode: ReadonlyMap<string, readonly SwitchName[]>): SwitchedOff[] {
   return (Object.keys(switchFlags) as SwitchName[]).flatMap((name) => {
     const nodes = [...offByNode].filter(([, off]) => off.includes(name)).map(([node]) => node)
-    return nodes.length === 0 ? [] : { name, nodes: nodes.sort().slice(0, MAX_NAMED_NODES), count: nodes.length }
+    return nodes.length === 0 ? [] : { name, nodes: nodes.sort() }
   })
 }
 
@@ -159,11 +165,4 @@ export async function readBackupState(
   const running = responses.find((response) => typeof response === 'object')
   if (running !== undefined) return { kind: running.kind, name: running.name.slice(0, MAX_NAME_LENGTH) }
   return responses.length > 0 && responses.every((response) => response === 'none') ? 'none' : 'unknown'
-}
-
-/**
- * Turns a failed call into undefined, for use in `catch`. An unknown backup only changes the advice.
- */
-function ignoreCallFailure(thrown: unknown): undefined {
-  if (['CANCELLED', 'CLIENT_CLOSED'].includes(SandboxError.from(thrown).code)) throw thrown
 }

@@ -1,0 +1,105 @@
+// Adds up the impacts of all problems for each table. "Works" needs evidence: without it, a table's state is unknown.
+
+import { getOrInsert } from '#base/collections'
+import type { RegionFacts } from '../regions/region-facts'
+import type { RegionKeys } from '../regions/region-keys'
+import { ownTableIdOf } from '../regions/region-map'
+import { keysOfRegion } from '../regions/region-row'
+import { labelOfTable } from '../tables/catalogue'
+import type { Evidence } from './check'
+import { tableStates, type Impact, type Problem, type TableState } from './common/problem'
+
+/** A table or an index that a problem affects. */
+export interface AffectedTable {
+  readonly name: string
+  /** The state of its worst region. */
+  readonly state: TableState
+  /** If requests fail or rows are missing: the keys of the first such regions, or `all`. Otherwise none. */
+  readonly keys: 'all' | ReadonlyArray<NonNullable<RegionKeys>>
+  /** Whether `keys` leaves out some of these regions. */
+  readonly hasOtherKeys: boolean
+}
+
+const MAX_LISTED_REGIONS = 12
+
+const worse = (left: TableState, right: TableState): TableState =>
+  tableStates.indexOf(right) < tableStates.indexOf(left) ? right : left
+
+/** Returns the tables that some problems affect, the worst first. */
+export function findAffectedTables(problems: readonly Problem[], evidence: Evidence): AffectedTable[] {
+  const impacts = problems.flatMap((problem) => problem.impacts)
+  if (impacts.length === 0) return []
+  const { facts, maps } = evidence.known
+  const stateOf = regionJudge(impacts, evidence)
+  const tables = new Map<number, { name: string; state: TableState; isAffected: boolean; regions: RegionFacts[] }>()
+  const tableOf = (id: number, name: string) =>
+    getOrInsert(tables, id, () => ({ name, state: 'works' as const, isAffected: false, regions: [] }))
+  for (const region of facts) {
+    if (region.ownTableName === undefined) continue
+    const table = tableOf(ownTableIdOf(region.entry), region.ownTableName)
+    const { state, isAffected } = stateOf(region)
+    table.regions.push(region)
+    table.state = worse(table.state, state)
+    table.isAffected ||= isAffected
+  }
+  // Keys that have no region belong to a table, too.
+  for (const { state, tableIds = [] } of impacts) {
+    for (const id of tableIds) {
+      const name = tables.get(id)?.name ?? labelOfTable(maps.names, id)
+      if (name === undefined || state === 'weakened') continue
+      const table = tableOf(id, name)
+      Object.assign(table, { isAffected: true, state: worse(table.state, state) })
+    }
+  }
+  return [...tables.values()]
+    .filter(({ isAffected }) => isAffected)
+    .map(({ name, state, regions }): AffectedTable => {
+      const hasKeys = state === 'fails' || state === 'rows-missing'
+      const worst = hasKeys ? regions.filter((region) => stateOf(region).state === state) : []
+      // A region that lacks some rows still has others.
+      if (state === 'fails' && worst.length === regions.length) return { name, state, keys: 'all', hasOtherKeys: false }
+      const keys = worst.slice(0, MAX_LISTED_REGIONS).flatMap(({ entry }) => keysOfRegion(entry, maps.names) ?? [])
+      return { name, state, keys, hasOtherKeys: keys.length < worst.length }
+    })
+    .sort((left, right) => tableStates.indexOf(left.state) - tableStates.indexOf(right.state))
+}
+
+/** Returns a function that gives the state of a region, and whether any of these impacts concerns it. */
+function regionJudge(impacts: readonly Impact[], evidence: Evidence) {
+  const unreliableIds = new Set(impacts.flatMap(({ storeIds = [] }) => storeIds))
+  const isProven = proofOfService(evidence, unreliableIds)
+  const stateByRegion = new Map<number, TableState>()
+  let stateOfAll: TableState | undefined
+  for (const { state: claimed, regionIds, tableIds, storeIds } of impacts) {
+    const state = claimed === 'weakened' ? 'works' : claimed
+    if ((regionIds ?? tableIds ?? storeIds) === undefined) stateOfAll = worse(stateOfAll ?? state, state)
+    for (const id of regionIds ?? []) stateByRegion.set(id, worse(stateByRegion.get(id) ?? state, state))
+  }
+  return (region: RegionFacts) => {
+    const ownState = stateByRegion.get(region.entry.id)
+    return {
+      state: worse(worse(ownState ?? 'works', stateOfAll ?? 'works'), isProven(region) ? 'works' : 'unknown'),
+      isAffected: (ownState ?? stateOfAll) !== undefined || region.storeIds.some((id) => unreliableIds.has(id)),
+    }
+  }
+}
+
+/**
+ * Returns a function that says whether a region is known to serve requests. Its leader must just have said that it reaches
+ * a majority, and that majority must be on stores without a fault. Writes also need the coordinators.
+ */
+function proofOfService({ leaders, probed, comparison, overview }: Evidence, unreliableIds: ReadonlySet<number>) {
+  const hasAnswered = (name: string) =>
+    [...probed].some(([check, { coverage = 'complete' }]) => check.name === name && typeof coverage !== 'object')
+  const lacksRegions =
+    overview.regionsLeftOut !== undefined || comparison?.differenceCount !== comparison?.differences.length
+  if (lacksRegions || leaders?.coverage !== 'complete' || !hasAnswered('writes') || !hasAnswered('timestamps'))
+    return () => false
+  return ({ entry, leaderStoreId, storeIds, learnerStoreIds, isStepped }: RegionFacts): boolean => {
+    if (entry.state !== 'REGION_NORMAL' || isStepped === true || leaderStoreId === undefined) return false
+    if (leaders.leaderless.has(entry.id) || leaders.unconfirmed.has(entry.id)) return false
+    const voterIds = storeIds.filter((id) => !learnerStoreIds.includes(id))
+    const reliableCount = voterIds.filter((id) => !unreliableIds.has(id)).length
+    return !unreliableIds.has(leaders.elected.get(entry.id) ?? leaderStoreId) && 2 * reliableCount > voterIds.length
+  }
+}

@@ -1,0 +1,88 @@
+import { groupBy } from '#base/collections'
+import { stepsFor, type ManualAction } from '#database/client/common/advice-steps'
+import type { NodeFaultKind } from '#database/model/node-fault'
+import { text } from '#locales/tools/problem-text'
+import type { ClusterOverview, ReportedFault } from '../../overview/overview'
+import type { Check } from '../check'
+import { createProblem, MAX_NAMED_NODES, standardText, type Impact, type Problem } from '../common/problem'
+
+interface FaultRule {
+  readonly severity: Problem['severity']
+  /** The action that ends the fault. There is none if the user must decide what to do. */
+  readonly action?: ManualAction
+  /** Whether requests that need the node can fail. */
+  readonly isUnreliable?: true
+}
+
+const rules: Readonly<Record<NodeFaultKind, FaultRule>> = {
+  'node-diverged': { severity: 'error', isUnreliable: true },
+  'node-damaged': { severity: 'error', action: 'repair-disk', isUnreliable: true },
+  'node-failed': { severity: 'error', action: 'restart-node', isUnreliable: true },
+  'node-disk-hangs': { severity: 'error', action: 'repair-disk', isUnreliable: true },
+  'node-cut-off': { severity: 'error', action: 'repair-network', isUnreliable: true },
+  'node-outdated': { severity: 'error', isUnreliable: true },
+  'node-lost-writes': { severity: 'error', isUnreliable: true },
+  'node-engine-failed': { severity: 'error' },
+  'node-refuses-version': { severity: 'error', isUnreliable: true },
+  'node-refuses-cluster': { severity: 'warning' },
+  'node-disk-slow': { severity: 'warning', action: 'repair-disk', isUnreliable: true },
+  'node-links-slow': { severity: 'warning', action: 'repair-network', isUnreliable: true },
+  'node-errors': { severity: 'warning' },
+  'node-internal-error': { severity: 'warning' },
+  'node-restored': { severity: 'warning', action: 'delete-old-files' },
+  'node-was-outdated': { severity: 'warning', action: 'delete-old-files' },
+  'node-recovered': { severity: 'warning', action: 'delete-old-files' },
+  'node-unchecked': { severity: 'warning', action: 'restart-node' },
+}
+
+/** A workspace has up to five coordinators and nine stores. */
+const MAX_RESTORED_NODES = 14
+
+/** Reports the faults that nodes know of, although they still answer. */
+export const nodeFaultsCheck: Check = {
+  name: 'nodes',
+  judge: ({ overview }) => ({
+    problems: Array.from(
+      groupBy(overview.faults, ({ kind }) => kind),
+      ([kind, faults]) => faultProblem(kind, faults, overview),
+    ),
+  }),
+}
+
+function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], overview: ClusterOverview): Problem {
+  const { severity, action, isUnreliable } = rules[kind]
+  // Each restored node has its own old files, and may name other regions that have lost writes.
+  const limit = kind === 'node-was-outdated' ? MAX_RESTORED_NODES : MAX_NAMED_NODES
+  const named = faults.slice(0, limit).map(({ storeId, address, reason }) => ({
+    node:
+      storeId === undefined
+        ? text('repairs.subject.coordinator', { address: text.node(address) })
+        : text('repairs.subject.store', { store: text.node(storeId) }),
+    reason,
+  }))
+  const nodes = text.list([...named.map(({ node }) => node), ...(faults.length > limit ? ['…'] : [])])
+  const storeIds = faults.flatMap(({ storeId }) => storeId ?? [])
+  const addresses = faults.flatMap(({ storeId, address }) => (storeId === undefined ? address : []))
+  const hitsLeader = overview.coordinators.some((each) => each.isLeader && addresses.includes(each.serverAddress))
+  // All writes need the leading coordinator's timestamps.
+  const impact: Impact = hitsLeader ? { state: 'unknown' } : { state: 'weakened', storeIds }
+  return createProblem(kind, overview.takenAtMs, {
+    severity,
+    parameters: { nodes, count: faults.length },
+    // A saved cluster with hidden keys has no reasons.
+    effect: [
+      standardText(kind, 'effect'),
+      ...named.filter(({ reason }) => reason !== '').map((each) => text('conditions.nodeReason', each)),
+    ],
+    steps:
+      action === undefined
+        ? []
+        : stepsFor(
+            action,
+            faults.map(({ storeId, address }) => storeId ?? address),
+          ),
+    storeIds,
+    addresses,
+    impacts: isUnreliable ? [impact] : [],
+  })
+}
