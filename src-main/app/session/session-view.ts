@@ -6,10 +6,10 @@ import type {
   DelayedLink,
   SlowDisk,
 } from '#database/cluster/cluster-events'
+import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import type { RawEngineName } from '#database/cluster/engines/raw-engine-registry'
 import type { EngineEdit, PrintedLine } from '#database/cluster/engines/user-code'
-import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import type { Capabilities } from '#tools/inspection/common/cluster-kind'
 import type { LoadPattern } from './common/write-load'
@@ -122,16 +122,11 @@ export interface OpenRequest {
 }
 
 /**
- * An {@link OpenRequest} that can name a user's engine. It must never come from a page, because the engine runs with
- * the user's rights.
+ * An {@link OpenRequest} that has the other options of a cluster, and so can name a user's engine. It must never come
+ * from a page, because the engine runs with the user's rights.
  */
-export interface TrustedOpenRequest extends Omit<OpenRequest, 'engine'> {
-  readonly engine: RawEngineSpec | undefined
-  /** The engines of individual stores. See {@link ClusterOptions.storeEngines}. */
-  readonly storeEngines?: readonly RawEngineSpec[] | undefined
-  /** The modules of the Engines to add to all stores. See {@link ClusterOptions.addedEngines}. */
-  readonly addedEngines?: readonly string[] | undefined
-}
+export type TrustedOpenRequest = Omit<OpenRequest, 'engine'> &
+  Omit<ClusterOptions, 'env' | 'entries' | 'directory' | 'settings' | 'schedulers'>
 
 /** An entry in the list of recently opened clusters. */
 export interface RecentWorkspace {

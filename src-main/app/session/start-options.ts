@@ -38,7 +38,7 @@ export async function buildOpenRequest(
     basePort: options['base-port'],
     keepVersionsMs: keepVersions === undefined ? undefined : parseKeepVersions(keepVersions),
     exampleTable: true,
-  }
+  } satisfies Partial<TrustedOpenRequest>
   if (options.ephemeral) return { where: { kind: 'ephemeral' }, ...clusterOptions }
   const directory =
     namedWorkspaceDirectory({ option: options.workspace, environment, workingDirectory }) ??
