@@ -40,7 +40,7 @@ const table = {
   tools: {
     inspection: {
       mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client'],
-      mayImportTypes: ['raft/core', 'cluster/node'],
+      mayImportTypes: ['raft/core', 'tracing', 'cluster'],
     },
     folders: {
       mayImport: [

@@ -2,6 +2,7 @@ import { appTexts } from '#locales/app/text'
 import { typedParameters } from '#locales/database/parameters'
 import { loadTexts, type IdsIn } from '#locales/text'
 import { problemTexts } from '#locales/tools/problem-text'
+import { timelineTexts } from '#locales/tools/timeline-text'
 import { workbenchTexts } from '#locales/tools/workbench-text'
 import { en as data } from './data/en'
 import { en as error } from './errors/en'
@@ -20,6 +21,7 @@ export const pageTexts = {
   ...appTexts,
   ...workbenchTexts,
   ...problemTexts,
+  ...timelineTexts,
   data,
   newTable,
   live,

@@ -39,6 +39,7 @@ import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import { zhCN as storeView } from '#locales/tools/store-view/zh-cn'
 import { zhCN as story } from '#locales/tools/story/zh-cn'
+import { zhCN as timeline } from '#locales/tools/timeline/zh-cn'
 import { zhCN as toolErrors } from '#locales/tools/tool-errors/zh-cn'
 import { zhCN as upperTests } from '#locales/tools/upper-tests/zh-cn'
 import { zhCN as violations } from '#locales/tools/violations/zh-cn'
@@ -160,6 +161,7 @@ export const zhCN: Messages = {
   traceErrors,
   addedEngines,
   upperTests,
+  timeline,
   toolErrors,
   operations,
   storeRequests,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { regionChangeOf } from '#tools/inspection/changes/region-change'
-import { NO_TABLES } from '#tools/inspection/keys/key-view'
-import { historyOf } from '#tools/inspection/regions/region-history'
 import { jobDetail } from '#tools/inspection/regions/region-jobs'
+import { jobsOfRegion } from '#tools/inspection/timeline/filter-events'
+import { eventsOfJobs } from '#tools/inspection/timeline/job-events'
 import { RecordedCluster } from './recorded-cluster'
 
 describe('changes of regions in a real DingoDB', () => {
@@ -35,12 +35,12 @@ describe('changes of regions in a real DingoDB', () => {
 
   it.each([
     ['split', 'the split', 80_008, ['split', 'done']],
-    ['merge', 'the merge', 80_002, ['merge', 'done']],
-    ['leader-transfer', '', 80_001, ['leader', 'done']],
+    ['merge', 'the merge', 80_002, ['merged', 'done']],
+    ['leader-transfer', '', 80_001, ['led', 'done']],
   ] as const)('are in the history of the region (%s) with their outcome', async (file, state, regionId, newest) => {
     const cluster = new RecordedCluster(file, state, 60_000)
     const jobs = await cluster.clock.finish(cluster.client().inspection.jobs({ finished: true }))
-    const [event] = historyOf(jobs, regionId, NO_TABLES)
-    expect([event?.kind, event?.state]).toEqual(newest)
+    const event = jobsOfRegion(eventsOfJobs(jobs), regionId).at(-1)
+    expect([event?.kind, event?.job.state]).toEqual(newest)
   })
 })

@@ -38,9 +38,9 @@ export const absentCluster = (parts: Partial<OpenCluster>): OpenCluster =>
   absentPart<OpenCluster>({
     local: undefined,
     reader: absentPart<ClusterReader>({ lastNames: NO_TABLES }),
-    monitor: absentPart<OpenCluster['monitor']>({ lastHour: absentPart() }),
+    monitor: absentPart(),
     poller: absentPart(),
-    history: absentPart(),
+    timeline: absentPart(),
     tableJobs: absentPart(),
     ...parts,
   })

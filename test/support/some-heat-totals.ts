@@ -1,5 +1,5 @@
 import { bytesToHex } from '#base/bytes/hex'
-import type { HotRegion, HeatTotals } from '#database/model/heat-map'
+import type { HotRegion, HeatTotals } from '#tools/inspection/heat-map/common/heat-map'
 
 /** A key of the first partition of `people`, in hex. */
 export const peopleKeyHex = (key: string): string => `72000000000000ea61${bytesToHex(new TextEncoder().encode(key))}`

@@ -1,20 +1,22 @@
-import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '#database/model/heat-map'
 import { MAX_REGIONS_PER_RESPONSE, type ClusterReader } from '#tools/inspection/cluster-reader'
+import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '#tools/inspection/heat-map/common/heat-map'
 import { HeatView, type HeatRecording } from '#tools/inspection/heat-map/heat-view'
-import type { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
+import type { LogGrowth } from '#tools/inspection/heat-map/log-growth'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
+import type { EventLister } from '#tools/inspection/timeline/event-lister'
 import type { MetricsRecorder } from './metrics-recorder'
-import { RegionChangeLog } from './region-change-log'
 
 const LOCAL_INTERVAL_MS = 1_000
 /** The usual interval between samples of a remote cluster. DingoDB's stores report their regions with every third heartbeat. */
 const REMOTE_INTERVAL_MS = 20_000
 const LARGE_CLUSTER_INTERVAL_MS = 300_000
 
-export interface ClusterHeatParts {
+export interface HeatSources {
   readonly reader: ClusterReader
   readonly metrics: Pick<MetricsRecorder, 'heatColumns'> | undefined
-  readonly lastHour: Pick<HourRecorder, 'logGrowth'>
+  /** The growth of a remote cluster's logs, which stands in for the counts of `metrics`. */
+  readonly growth: LogGrowth | undefined
+  readonly events: EventLister
 }
 
 /**
@@ -23,23 +25,19 @@ export interface ClusterHeatParts {
  * `map` and `spot` throw the client's errors if its regions were never read.
  */
 export class ClusterHeat {
-  /** The log of region changes, which both the heat map's marks and the event list show. */
-  readonly changes: RegionChangeLog
-  readonly #parts: ClusterHeatParts
+  readonly #sources: HeatSources
   readonly #view: HeatView
 
-  constructor(parts: ClusterHeatParts) {
-    this.#parts = parts
-    this.#view = new HeatView(parts.reader.clock)
-    this.changes = new RegionChangeLog(parts.reader)
+  constructor(sources: HeatSources) {
+    this.#sources = sources
+    this.#view = new HeatView(sources.reader.clock)
   }
 
   /** Returns the load on the keys within a window of time and keys. The map is empty if nothing is recorded. */
   async map(window: HeatWindow): Promise<HeatMap> {
     const recording = await this.#readRecording()
     if (recording === undefined) return this.#emptyMap(window)
-    const changes = recording.source === 'own' ? await this.changes.recent() : recording.changes
-    return this.#view.map({ ...recording, changes }, window)
+    return this.#view.map(recording, window, await this.#sources.events.recent())
   }
 
   /** Returns the metrics of a cell of the heat map, or undefined if there is no map. */
@@ -49,25 +47,24 @@ export class ClusterHeat {
   }
 
   async #readRecording(): Promise<HeatRecording | undefined> {
-    const { reader, metrics, lastHour } = this.#parts
+    const { reader, metrics, growth } = this.#sources
     const columns = metrics?.heatColumns
     if (columns !== undefined) {
       const clusterFacts = await readRegionFacts(reader)
       const measures = ['writes', 'reads'] as const
-      return { source: 'own', measures, columns, clusterFacts, usualIntervalMs: LOCAL_INTERVAL_MS, changes: [] }
+      return { source: 'own', measures, columns, clusterFacts, usualIntervalMs: LOCAL_INTERVAL_MS }
     }
-    const growth = lastHour.logGrowth()
     if (growth?.clusterFacts === undefined) return undefined
-    const { clusterFacts, changes, history } = growth
+    const { clusterFacts, history } = growth
     const usualIntervalMs =
       clusterFacts.facts.length > MAX_REGIONS_PER_RESPONSE ? LARGE_CLUSTER_INTERVAL_MS : REMOTE_INTERVAL_MS
     const measures = ['entries'] as const
-    return { source: 'remote', measures, columns: history.columns, clusterFacts, usualIntervalMs, changes }
+    return { source: 'remote', measures, columns: history.columns, clusterFacts, usualIntervalMs }
   }
 
   /** Returns a map without data, for example for a remote cluster whose first overview has not been read yet. */
   #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
-    const { source, nowMs } = this.#parts.reader
+    const { source, nowMs } = this.#sources.reader
     const expectsData = source.kind === 'remote'
     const totals = {
       count: 0,

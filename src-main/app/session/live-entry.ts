@@ -1,8 +1,8 @@
 import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
 import type { RequestProgress } from '#database/tracing/tracing-views'
 import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { LessonProgress } from '#tools/lessons/lesson'
-import type { HistoryEvent } from './cluster-history'
 
 /** The state of the nodes, links and disks. */
 export interface ClusterScene {
@@ -22,7 +22,7 @@ export type LiveChange =
   | {
       readonly kind: 'cluster'
       readonly cluster: ClusterScene
-      readonly fault?: HistoryEvent | undefined
+      readonly fault?: TimelineEvent | undefined
       /** The regions that were watched at the time of the fault. */
       readonly regionIds?: readonly number[]
     }

@@ -8,9 +8,9 @@ import type { StageEvent } from '#database/tracing/stage-event'
 import type { RequestProgress } from '#database/tracing/tracing-views'
 import type { TableNames } from '#tools/inspection/keys/key-view'
 import { replicaMoment, rowMoment, type ReplicaMoment, type RowMoment } from '#tools/inspection/regions/live-region'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { BoundedLog } from './bounded-log'
-import type { HistoryEvent } from './cluster-history'
 import type { ClusterScene, LiveChange, LiveEntries } from './live-entry'
 
 /** How long changes that have no moment of their own are collected. This limits the page's work, and orders nothing. */
@@ -91,8 +91,8 @@ export class LiveLog {
     })
   }
 
-  /** Logs an event of the cluster. `news` is what the history has made of it. */
-  record({ id: { nodeId }, atMs, body }: CausedEvent<LoggedEvent>, news: readonly HistoryEvent[]): void {
+  /** Logs an event of the cluster. `news` is what the timeline has made of it. */
+  record({ id: { nodeId }, atMs, body }: CausedEvent<LoggedEvent>, news: readonly TimelineEvent[]): void {
     this.#atMs = Math.max(this.#atMs, atMs)
     switch (body.kind) {
       case 'replica': {
@@ -116,7 +116,7 @@ export class LiveLog {
         if (body.kind === 'node' && body.node.state === 'starting')
           this.#append({ kind: 'unknown', storeId: body.node.nodeId })
         const cluster = (this.#cluster = clusterAfter(this.#cluster, body))
-        const faults = news.filter(({ regions }) => regions.length === 0)
+        const faults = news.filter(({ regionIds }) => regionIds.length === 0)
         if (faults.length === 0) this.#append({ kind: 'cluster', cluster })
         for (const fault of faults)
           this.#appendNews({ kind: 'cluster', cluster, fault, regionIds: [...this.#subscriberCounts.keys()] })

@@ -11,9 +11,9 @@ import { withScreenReads } from '#database/rpc/screen-reads'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
+import type { LogRecorder } from '#tools/inspection/timeline/log-recorder'
 import { ClusterStepping } from '#tools/stepping/cluster-stepping'
 import { steppedRegionIds } from '#tools/stepping/stepped-regions'
-import type { ClusterHistory } from './cluster-history'
 import { LiveLog } from './live-log'
 import { MetricsRecorder } from './metrics-recorder'
 import { EngineCalls } from './workbench/engine-calls'
@@ -85,10 +85,10 @@ export class LocalNodes {
     ]
   }
 
-  /** Passes each event of the nodes, from their start on, to the history and then to Live's log. */
-  record(history: ClusterHistory): void {
+  /** Passes each event of the nodes, from their start on, to the timeline and then to Live's log. */
+  record(recorder: LogRecorder): void {
     const record = (event: CausedEvent<LoggedEvent>) => {
-      this.liveLog.record(event, history.record(event))
+      this.liveLog.record(event, recorder.record(event))
       if (event.body.kind === 'leaders') this.#activity.fire()
     }
     for (const event of this.#startEvents) record(event)

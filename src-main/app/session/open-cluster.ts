@@ -5,13 +5,16 @@ import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
+import { EventLister } from '#tools/inspection/timeline/event-lister'
+import { LogRecorder } from '#tools/inspection/timeline/log-recorder'
+import { PollRecorder } from '#tools/inspection/timeline/poll-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
+import type { TimelineFile } from '#tools/inspection/timeline/timeline-file'
 import { ImportRecovery } from '#tools/operations/import-recovery'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { ClusterHeat } from './cluster-heat'
-import { ClusterHistory } from './cluster-history'
 import type { ExternalCluster } from './connections/past-cluster'
 import type { RemoteCluster } from './connections/remote-cluster'
-import { EventLister } from './event-lister'
 import type { LocalNodes } from './local-nodes'
 import { OverviewPoller } from './overview-poller'
 import { RegionChanges } from './region-changes'
@@ -24,6 +27,8 @@ const MAX_IMPORTS = 16
 export interface ClusterOrigin {
   /** The nodes, if this program runs them. */
   readonly local?: LocalNodes | undefined
+  /** The file of their workspace that keeps the timeline. The session closes it before it unlocks the workspace. */
+  readonly timelineFile?: TimelineFile | undefined
   /** The connection, file, folders or moment of the Lab, if it does not. */
   readonly external?: ExternalCluster | undefined
 }
@@ -38,7 +43,9 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   readonly external: ExternalCluster | undefined
   readonly monitor: HealthMonitor
   readonly poller: OverviewPoller
-  readonly history = new ClusterHistory()
+  readonly timeline: Timeline
+  /** The source of the timeline's events if the cluster is remote. */
+  readonly polls: PollRecorder | undefined
   readonly events: EventLister
   readonly heat: ClusterHeat
   readonly regionRows: RegionRowsReader
@@ -51,19 +58,26 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   /** Aborts when the cluster begins to close. */
   readonly signal = this.#closing.signal
 
-  constructor(reader: ClusterReader, { local, external }: ClusterOrigin = {}) {
+  constructor(reader: ClusterReader, { local, external, timelineFile }: ClusterOrigin = {}) {
     const { clock } = reader
     const connection = external?.kind === 'remote' ? external : undefined
     this.reader = reader
     this.local = local
     this.external = external
-    this.monitor = new HealthMonitor(reader, this.signal, () => local?.stepping.controller.state.isFrozen === true)
-    const { lastHour } = this.monitor
-    if (external?.kind === 'saved' && external.lastHour) lastHour.restore(reader.client, external.lastHour)
+    this.timeline = new Timeline(this.signal, external?.kind === 'saved' ? external.lastHour : undefined)
+    timelineFile?.attach(this.timeline)
+    const polls = connection && new PollRecorder(this.timeline, reader)
+    this.polls = polls
+    this.monitor = new HealthMonitor(
+      reader,
+      this.signal,
+      () => local?.stepping.controller.state.isFrozen === true,
+      polls,
+    )
     // The outage is recorded here, because the check that noticed it may reconnect at once.
-    connection?.onChange(() => connection.connectionError && lastHour.recordNoResponse())
-    this.heat = new ClusterHeat({ reader, metrics: local?.metrics, lastHour })
-    this.events = new EventLister({ reader, history: this.history, lastHour, changes: this.heat.changes })
+    connection?.onChange(() => connection.connectionError && polls?.recordNoResponse())
+    this.events = new EventLister(this.timeline, reader)
+    this.heat = new ClusterHeat({ reader, metrics: local?.metrics, events: this.events, growth: polls?.growth })
     this.regionRows = new RegionRowsReader(clock)
     this.tableJobs = new TableJobs(clock)
     this.regionChanges = new RegionChanges(reader)
@@ -74,11 +88,11 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
     this.poller = new OverviewPoller({
       reader,
       connection,
-      connect: async () => connection === undefined || lastHour.recordCheck(() => connection.check()),
+      connect: async () => (connection && polls?.recordCheck(() => connection.check())) ?? true,
       monitor: this.monitor,
       onActivity: activity.event,
     })
-    local?.record(this.history)
+    local?.record(new LogRecorder(this.timeline))
   }
 
   get client(): ClusterClient {

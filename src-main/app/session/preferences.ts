@@ -20,9 +20,9 @@ export interface Preferences {
   /** The ids of the finished lessons, in the order of their first completion. */
   readonly finishedLessons: readonly string[]
   /** The numbers of the statements that the user has seen in the tour. */
-  readonly seenStatements?: readonly number[] | undefined
+  readonly seenStatements?: readonly number[]
   /** The columns that the user has resized, with the latest last. */
-  readonly columnWidths?: readonly ColumnWidth[] | undefined
+  readonly columnWidths?: readonly ColumnWidth[]
 }
 
 export const defaultPreferences: Preferences = { theme: 'system', language: 'system', finishedLessons: [] }
@@ -116,8 +116,8 @@ const storedPreferences = z.object({
   theme: z.enum(themePreferences).catch(defaultPreferences.theme),
   language: z.enum(languagePreferences).catch(defaultPreferences.language),
   finishedLessons: validItems(z.string()).catch([]),
-  seenStatements: validItems(z.number()).optional().catch(undefined),
+  seenStatements: validItems(z.number()).catch([]).exactOptional(),
   columnWidths: validItems(z.object({ table: z.string(), column: z.string(), widthPx: z.number().positive() }))
-    .optional()
-    .catch(undefined),
+    .catch([])
+    .exactOptional(),
 })

@@ -35,7 +35,7 @@ export class SavedClusters {
     options: Omit<SaveOptions, 'name' | 'lastHour'>,
   ): Promise<SavedFile & { readonly fileName: string }> {
     const { clock, session } = this.#parts
-    const { client, reader, external, monitor } = cluster
+    const { client, reader, external, timeline } = cluster
     if (reader.source.kind === 'folders') throw new SandboxError('INVALID_ARGUMENT', text('folders.needsCluster'))
     if (!reader.capabilities.live) {
       throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.alreadyInFile'), {
@@ -43,7 +43,7 @@ export class SavedClusters {
       })
     }
     const name = external?.view.name ?? session.view.workspace?.name ?? 'cluster'
-    const file = await saveCluster(client, clock, { ...options, name, lastHour: monitor.lastHour.view() })
+    const file = await saveCluster(client, clock, { ...options, name, lastHour: timeline.lastHour() })
     const day = formatWallTime(clock.wallTimeMs()).slice(0, 10)
     return { fileName: `${name.replace(/[^\p{L}\p{N}._-]+/gu, '-')}-${day}${fileExtensions.savedCluster}`, ...file }
   }

@@ -5,6 +5,7 @@ import { rawEngineTitle } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/app/text'
 import type { TextId } from '#locales/text'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
+import type { TimelineFile } from '#tools/inspection/timeline/timeline-file'
 import type { OpenCluster } from './open-cluster'
 import type { SessionView, SessionWarning, WorkspaceReference } from './session-view'
 
@@ -13,6 +14,7 @@ export interface SessionEntry {
   phase: Exclude<SessionView['phase'], 'closed'>
   /** The cluster, once it serves clients. */
   cluster?: OpenCluster
+  timelineFile?: TimelineFile | undefined
   workspace?: WorkspaceReference
   host?: ClusterHost
   progress?: ClusterProgress

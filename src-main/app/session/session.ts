@@ -4,14 +4,17 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import type { ClusterEvent, ClusterNodeInfo, LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
+import { TIMELINE_FILE_NAME } from '#database/cluster/cluster-record'
 import type { PrintedLine } from '#database/cluster/engines/user-code'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import { deleteWorkspace } from '#database/cluster/workspace/delete-workspace'
+import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { text } from '#locales/app/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { offersFolders } from '#tools/inspection/folder-source'
+import { TimelineFile } from '#tools/inspection/timeline/timeline-file'
 import type { ExternalCluster, PastCluster } from './connections/past-cluster'
 import { LocalNodes, type LocalNodesOptions } from './local-nodes'
 import { OpenCluster } from './open-cluster'
@@ -326,13 +329,14 @@ export class Session {
     const stopCollecting = host.log.onEvent((event) => startEvents.push(event))
     try {
       await this.#options.startsAfter
+      const timelineFile = await this.#openTimelineFile(entry)
       if (entry.ending !== undefined) return
       const { readyMs } = await host.start()
       if (entry.ending !== undefined) return
       const local = new LocalNodes(this.#options, host, startEvents)
-      const cluster = new OpenCluster(local.reader, { local })
+      const cluster = new OpenCluster(local.reader, { local, timelineFile })
       local.writeLoad.onChange(() => this.#publishView())
-      Object.assign(entry, { phase: 'running', cluster, readyMs } satisfies Partial<SessionEntry>)
+      Object.assign(entry, { phase: 'running', cluster, timelineFile, readyMs } satisfies Partial<SessionEntry>)
       this.#publishView()
       // The example table comes after the start, so that the window is ready sooner.
       if (needsExampleTable) createExampleTable(cluster)
@@ -343,6 +347,13 @@ export class Session {
     } finally {
       stopCollecting()
     }
+  }
+
+  async #openTimelineFile({ workspace }: SessionEntry): Promise<TimelineFile | undefined> {
+    if (workspace?.directory === undefined) return undefined
+    const { clock, disk } = this.#options
+    const path = joinDiskPath(toDiskPath(workspace.directory), TIMELINE_FILE_NAME)
+    return TimelineFile.open({ clock, disk, path, warn: (error) => this.warn(error) })
   }
 
   /** Closes a cluster, only once. `error` is the reason, or undefined if the user closes it. */
@@ -362,7 +373,11 @@ export class Session {
     try {
       await entry.opened
       // The nodes must stop even if the cluster cannot resume one that does not answer.
-      const closings = [entry.cluster, entry.host].map(async (part) => part?.close())
+      const closeHost = async () => {
+        await entry.timelineFile?.close()
+        await entry.host?.close()
+      }
+      const closings = [entry.cluster?.close() ?? Promise.resolve(), closeHost()]
       await Promise.allSettled(closings)
       await Promise.all(closings)
     } catch (thrown) {

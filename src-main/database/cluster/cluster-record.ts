@@ -81,6 +81,8 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
 }
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
+/** The file next to it in which the window keeps the cluster's faults and elections. The nodes do not need it. */
+export const TIMELINE_FILE_NAME = 'timeline.json'
 
 /** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {

@@ -58,6 +58,11 @@ export function intersectRanges(left: KeyRange, right: KeyRange): KeyRange | und
 
 /** The maximum length of a key in bytes, with namespace and partition id. Stores refuse longer keys. */
 export const MAX_KEY_LENGTH = 58_239
+/**
+ * The length in bytes up to which a store's sample keeps a key whole. A checksum of 4 bytes replaces the rest of a
+ * longer key, so that such keys still differ.
+ */
+export const MAX_SAMPLED_KEY_LENGTH = 96
 
 /** The maximum number of value bytes with which a store describes a log entry. It is enough for a row's first columns. */
 export const MAX_LOGGED_VALUE_BYTES = 256

@@ -68,15 +68,8 @@ export const en = {
   gone: 'No region contains these keys any more.',
   open: 'Open region {region} as it is now',
   showOnMap: 'Show on the map',
-  kind: { split: 'Split', merge: 'Merge', move: 'Replica moved', transfer: 'New leader' },
-  change: {
-    split: 'Region {region} was split.',
-    merge: 'Region {region} was merged with its neighbour.',
-    move: 'A replica of region {region} moved to {store}.',
-    transfer: '{store} became the leader of region {region}.',
-  },
-  otherStore: 'another store',
-  andMore: '{sentence} And {count} more nearby.',
+  kind: { split: 'Split', merged: 'Merge', moved: 'Replica moved', led: 'New leader' },
+  andMore: '{sentence}, and {count} more nearby',
   noMap: { title: 'This cluster has no heat map.', text: 'The program records one only while a cluster runs.' },
   empty: {
     writes: { title: 'No key is busy yet.', text: 'Start a load, and watch the pattern that it draws.' },

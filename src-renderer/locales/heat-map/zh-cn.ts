@@ -65,15 +65,8 @@ export const zhCN: Texts<typeof en> = {
   gone: '已没有 Region 包含这些 key。',
   open: '查看 Region {region} 的现状',
   showOnMap: '在图上显示',
-  kind: { split: '分裂', merge: '合并', move: '副本迁移', transfer: '更换 leader' },
-  change: {
-    split: 'Region {region} 已分裂。',
-    merge: 'Region {region} 已与相邻的 Region 合并。',
-    move: 'Region {region} 的一个副本迁移到了 {store}。',
-    transfer: 'Region {region} 的 leader 换成了 {store}。',
-  },
-  otherStore: '另一个 Store',
-  andMore: '{sentence}附近还有 {count} 次。',
+  kind: { split: '分裂', merged: '合并', moved: '副本迁移', led: '更换 leader' },
+  andMore: '{sentence}，附近还有 {count} 次',
   noMap: { title: '这个集群没有热力图。', text: '程序只在集群运行时记录热力图。' },
   empty: {
     writes: { title: '还没有繁忙的 key。', text: '启动一种负载，看看它画出什么图案。' },

@@ -1,16 +1,16 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import type { ListedEvent } from '#app/session/list-events'
 import type { Entity } from '#renderer/services/entity'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { describeError } from '#renderer/services/messages/describe-error'
+import { useEventMessages } from '#renderer/services/messages/event-messages'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatDateTime, formatDay } from '#renderer/ui/format'
+import { COORDINATOR_GROUP_ID, toneOf, type TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import EntityChip from '../frame/EntityChip.vue'
 import { eventIcon } from './event-icon'
-import { COORDINATOR_GROUP_ID, useEventMessages } from './event-messages'
 import { useEvents } from './use-events'
 
 /** Lists the events of the cluster, or of one region, table or node, newest first. The slot replaces the links of an event. */
@@ -35,16 +35,16 @@ const { events, error } = useEvents(() => props)
 const shownPageCount = ref(1)
 
 const eventsInRange = computed(() =>
-  events.value.filter(({ atMs = 0 }) => atMs >= (props.sinceMs ?? 0) && atMs <= (props.untilMs ?? Infinity)),
+  events.value.filter(({ atMs }) => atMs >= (props.sinceMs ?? 0) && atMs <= (props.untilMs ?? Infinity)),
 )
 const shownEvents = computed(() => eventsInRange.value.slice(0, shownPageCount.value * PAGE_SIZE))
 const nextPageSize = computed(() => Math.min(PAGE_SIZE, eventsInRange.value.length - shownEvents.value.length))
 
-const formatEventTime = (atMs: number | undefined) =>
-  atMs === undefined ? '–' : formatDay(atMs, overview.overview?.takenAtMs ?? atMs, locale.value)
+const formatEventTime = (atMs: number) =>
+  atMs === 0 ? '–' : formatDay(atMs, overview.overview?.takenAtMs ?? atMs, locale.value)
 
 /** Returns the region or node that an event concerns, unless the whole list is about that one. */
-function subjectOf({ regionIds, nodeIds }: ListedEvent): Entity | undefined {
+function subjectOf({ regionIds, nodeIds }: TimelineEvent): Entity | undefined {
   const regionId = regionIds.find((id) => id !== COORDINATOR_GROUP_ID && id !== props.regionId)
   if (regionId !== undefined && regionIds.length <= 2) return { kind: 'region', regionId }
   const [nodeId, ...otherNodeIds] = nodeIds
@@ -60,7 +60,7 @@ const rows = computed(() =>
     event,
     sentence: describeEvent(event, props.regionId),
     subject: subjectOf(event),
-    change: event.source === 'change' ? event.change : undefined,
+    job: event.job,
   })),
 )
 </script>
@@ -74,27 +74,25 @@ const rows = computed(() =>
       {{ t(sinceMs === undefined ? 'history.list.none' : 'history.list.noneThen') }}
     </p>
     <ol :aria-label="t('history.list.title')">
-      <li v-for="{ event, sentence, subject, change } in rows" :key="event.id" class="stack" :class="event.tone">
-        <time
-          class="numbers quiet"
-          :title="event.atMs === undefined ? undefined : formatDateTime(event.atMs, locale)"
-          >{{ formatEventTime(event.atMs) }}</time
-        >
+      <li v-for="{ event, sentence, subject, job } in rows" :key="event.id" class="stack" :class="toneOf(event)">
+        <time class="numbers quiet" :title="event.atMs === 0 ? undefined : formatDateTime(event.atMs, locale)">{{
+          formatEventTime(event.atMs)
+        }}</time>
         <i aria-hidden="true"><component :is="eventIcon(event)" v-if="roomy" :size="15" /></i>
         <div class="what">
           <span class="sentence breaks">
             {{ sentence }}
-            <small v-if="change && change.state !== 'done'" class="quiet">
-              · {{ t(`history.list.${change.state}`) }}
-              <template v-if="change.error">· {{ translateText(t, change.error) }}</template>
+            <small v-if="job && job.state !== 'done'" class="quiet">
+              · {{ t(`history.list.${job.state}`) }}
+              <template v-if="job.error">· {{ translateText(t, job.error) }}</template>
             </small>
           </span>
           <span class="links row gap-1">
             <slot :event>
               <EntityChip
-                v-if="change?.jobId"
-                :entity="{ kind: 'job', jobId: change.jobId }"
-                :label="t('history.list.job', { job: change.jobId })"
+                v-if="job"
+                :entity="{ kind: 'job', jobId: job.id }"
+                :label="t('history.list.job', { job: job.id })"
               />
               <EntityChip v-if="subject" :entity="subject" />
             </slot>

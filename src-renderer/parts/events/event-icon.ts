@@ -15,15 +15,13 @@ import {
   Vote,
 } from '@lucide/vue'
 import type { Component } from 'vue'
-import type { HistoryEventKind } from '#app/session/cluster-history'
-import type { ListedEvent } from '#app/session/list-events'
-import type { RegionHistoryEvent } from '#tools/inspection/regions/region-history'
+import { isFailure, type EventKind, type TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 
-const iconByKind: Readonly<Record<HistoryEventKind | RegionHistoryEvent['kind'], Component>> = {
+const iconByKind: Readonly<Partial<Record<EventKind, Component>>> = {
   'node-killed': Power,
   'node-stopped': Power,
-  'node-added': Play,
-  'node-started': Play,
+  joined: Play,
+  restarted: Play,
   'node-paused': Pause,
   'node-resumed': Play,
   'node-failed': TriangleAlert,
@@ -34,21 +32,20 @@ const iconByKind: Readonly<Record<HistoryEventKind | RegionHistoryEvent['kind'],
   'disk-repaired': Gauge,
   warning: TriangleAlert,
   'election-started': Vote,
-  'leader-elected': Crown,
+  'coordinator-elected': Crown,
   'leader-lost': TriangleAlert,
-  create: Plus,
-  delete: Minus,
+  created: Plus,
+  'region-created': Plus,
+  deleted: Minus,
+  'region-deleted': Minus,
   split: Split,
-  merge: Merge,
-  move: ArrowRightLeft,
-  add: Plus,
-  remove: Minus,
-  leader: Crown,
+  merged: Merge,
+  moved: ArrowRightLeft,
+  'replica-added': Plus,
+  'replica-removed': Minus,
+  led: Crown,
 }
 
 /** Returns the icon for the kind of an event. */
-export function eventIcon(event: ListedEvent): Component {
-  if (event.source === 'history') return iconByKind[event.history.kind]
-  if (event.source === 'change') return iconByKind[event.change.kind]
-  return event.tone === 'alarm' ? TriangleAlert : CircleDot
-}
+export const eventIcon = (event: TimelineEvent): Component =>
+  iconByKind[event.kind] ?? (isFailure(event) ? TriangleAlert : CircleDot)

@@ -1,11 +1,10 @@
 import { computed } from 'vue'
-import type { EventFilter } from '#app/session/list-events'
 import { useApiQuery } from '#renderer/services/connection/queries'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
-import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { isChangeFinding } from '#tools/inspection/last-hour/common/last-hour'
+import { useTimelineStore } from '#renderer/services/stores/timeline-store'
+import { isChange } from '#tools/inspection/timeline/common/timeline-event'
+import type { EventFilter } from '#tools/inspection/timeline/filter-events'
 
 /** The interval at which the list is read again while a job runs, or after a failure. */
 const POLL_INTERVAL_MS = 3_000
@@ -14,12 +13,11 @@ const POLL_INTERVAL_MS = 3_000
 export function useEvents(filter: () => EventFilter = () => ({})) {
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const history = useHistoryStore()
-  const lastHour = useLastHourStore()
+  const timeline = useTimelineStore()
 
   function input(): EventFilter {
-    const { regionId, tableId, nodeId } = filter()
-    return { regionId, tableId, nodeId }
+    const { regionId, tableId, nodeId, withSteps } = filter()
+    return { regionId, tableId, nodeId, withSteps }
   }
 
   /** A fingerprint of everything that announces new events. */
@@ -28,10 +26,9 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
     const tiles = overview.overview?.tiles.filter((tile) => (regionId ?? tile.regionId) === tile.regionId) ?? []
     const placements = tiles.map((tile) => [tile.regionId, tile.leaderStoreId, tile.term, tile.storeIds])
     // For one region, a remote cluster sends all its jobs, so a poll that finds nothing new must not cause a read.
-    const failures = lastHour.hour?.events.filter((event) => !isChangeFinding(event))
-    const polls =
-      regionId === undefined ? lastHour.hour : failures?.map(({ id, kind, isLasting }) => [id, kind, isLasting])
-    return JSON.stringify([history.revision, overview.overview?.regionCount, placements, polls])
+    const failures = regionId === undefined ? undefined : timeline.hour?.events.filter((event) => !isChange(event))
+    const news = failures?.map(({ id, kind, period }) => [id, kind, period.isLasting]) ?? timeline.revision
+    return JSON.stringify([news, overview.overview?.regionCount, placements])
   })
 
   const { data: list, error } = useApiQuery('inspection.events', {

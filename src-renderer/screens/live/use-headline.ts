@@ -14,7 +14,7 @@ import { isRunningIn, leaderIn } from '#renderer/services/live/scene'
 import { rangeCommandOf } from '#renderer/services/live/traced-changes'
 import { isConditional, isDeletion, readResultOf, tracedKeyOf } from '#renderer/services/live/traced-values'
 import { describeError } from '#renderer/services/messages/describe-error'
-import { useHistoryMessages } from '#renderer/services/messages/history-messages'
+import { useEventMessages } from '#renderer/services/messages/event-messages'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { formatBytes, formatDurationMs, formatSeconds } from '#renderer/ui/format'
@@ -37,7 +37,7 @@ export function useLiveHeadline(region: LiveRegion) {
   const session = useSessionStore()
   const { runningMs } = useTracingStore()
   const tracedRows = useTracedRows()
-  const historyText = useHistoryMessages()
+  const faultText = useEventMessages()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveMessages()
   const tableJob = useTableJobMessages()
   const { view } = useLiveView()
@@ -57,7 +57,7 @@ export function useLiveHeadline(region: LiveRegion) {
       const replica = isTimeout ? { ...trigger.replica, silentMs: runningMs(leaderlessSinceMs, atMs) } : trigger.replica
       return eventText(replica, reasonOf(trigger)) ?? ''
     }
-    if (trigger?.kind === 'fault') return historyText(trigger.event)
+    if (trigger?.kind === 'fault') return faultText(trigger.event)
     if (request?.step !== undefined) return stepText(request.step, request)
     // The diagram of a table job stays on screen after the job ends, so its result stays in the headline.
     if (request && tableJob.aboutText(request))

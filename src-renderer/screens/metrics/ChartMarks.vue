@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ListedEvent } from '#app/session/list-events'
-import { useEventMessages } from '#renderer/parts/events/event-messages'
+import { useEventMessages } from '#renderer/services/messages/event-messages'
 import { formatTime } from '#renderer/ui/format'
+import { toneOf, type TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import { groupMarks, labelSides } from './chart-marks'
 import type { Period } from './fault-cost'
 import { useMarkLabel } from './use-mark-label'
@@ -11,7 +11,7 @@ import { useMarkLabel } from './use-mark-label'
 /** Marks events above the plot area of a chart or the cells of the heat map. */
 const { events, shown, widthPx } = defineProps<{
   /** The events, newest first. */
-  events: readonly ListedEvent[]
+  events: readonly TimelineEvent[]
   shown: Period
   widthPx: number
   hasLabels: boolean
@@ -31,18 +31,16 @@ const styleOf = ({ fromMs, toMs }: Period) => ({
   left: percent(shareOf(fromMs)),
   right: percent(1 - shareOf(toMs)),
 })
-const lineOf = (event: ListedEvent) => `${formatTime(event.atMs ?? 0, locale.value)}  ${sentenceOf(event)}`
-
-const isElection = ({ source, regionIds }: ListedEvent) => source === 'history' && regionIds.length > 0
+const lineOf = (event: TimelineEvent) => `${formatTime(event.atMs, locale.value)}  ${sentenceOf(event)}`
 
 const marks = computed(() => {
   const ungroupedMarks = events
-    .filter(({ atMs = 0 }) => atMs > shown.fromMs && atMs <= shown.toMs)
+    .filter(({ atMs }) => atMs > shown.fromMs && atMs <= shown.toMs)
     .reverse()
     .map((event) => ({
       event,
-      leftPx: shareOf(event.atMs ?? 0) * widthPx,
-      isByUser: event.tone === 'user',
+      leftPx: shareOf(event.atMs) * widthPx,
+      isByUser: toneOf(event) === 'user',
     }))
   const groupedMarks = groupMarks(ungroupedMarks).map((group) => {
     const lines = group.slice(0, MAX_SENTENCES).map(({ event }) => lineOf(event))
@@ -53,7 +51,7 @@ const marks = computed(() => {
   })
   const sides = labelSides(groupedMarks, widthPx)
   // Elections are mere consequences of other events, so they do not get a second row of labels.
-  const secondRowMarks = groupedMarks.filter(({ event }, index) => sides[index] === undefined && !isElection(event))
+  const secondRowMarks = groupedMarks.filter(({ event }, index) => sides[index] === undefined && !event.terms)
   const secondRowSides = labelSides(secondRowMarks, widthPx)
   return groupedMarks.map((mark, index) => ({
     ...mark,
@@ -71,7 +69,7 @@ const marks = computed(() => {
       v-for="{ event, leftPx, side, isLower, label, lines } in marks"
       :key="event.id"
       class="event quiet"
-      :class="event.tone"
+      :class="toneOf(event)"
       :style="{ left: `${leftPx}px` }"
       :title="lines.join('\n')"
     >

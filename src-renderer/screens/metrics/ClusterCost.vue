@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useWriteLoad } from '#renderer/parts/requests/write-load'
 import WriteLoadMenu from '#renderer/parts/requests/WriteLoadMenu.vue'
+import { useEventMessages } from '#renderer/services/messages/event-messages'
 import { useStoreFaults } from '#renderer/services/store-faults'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -29,8 +30,10 @@ const MIN_CALLS = 60
 const ROWS = ['writes', 'errors', 'slowest'] as const
 
 const { t, locale } = useI18n()
-const { samples, at, shownPeriod, measuredPeriod, range, cost, selectedPeriod, cursorAtMs, events } = useMetricsWindow()
+const { samples, at, shownPeriod, measuredPeriod, range, cost, selectedPeriod, cursorAtMs, events, unrepaired } =
+  useMetricsWindow()
 const messages = useCostMessages()
+const describeEvent = useEventMessages()
 const writeLoad = useWriteLoad()
 const shortfall = useShortfall()
 const session = useSessionStore()
@@ -38,6 +41,7 @@ const overview = useOverviewStore()
 const { runningStoreIds, killItem, slowDiskItem, repair } = useStoreFaults()
 
 const isEmpty = computed(() => {
+  if ((cost.value ?? unrepaired.value) !== undefined) return false
   if (writeLoad.value !== 'off' || samples.value.some((sample) => totalsOf(sample).writesPerSecond)) return false
   const calls = samples.value.map((sample) => ((totalsOf(sample).callsPerSecond ?? 0) * sample.intervalMs) / 1000)
   return calls.reduce((total, callCount) => total + callCount, 0) < MIN_CALLS
@@ -75,11 +79,13 @@ const periodText = computed(() => {
   const isSinceLoad = cost.value === undefined && measuredPeriod.value.fromMs > shownPeriod.value.fromMs
   return t(isSinceLoad ? 'metrics.sinceLoad' : `metrics.last.${minutes}`)
 })
-/** Warns that the charts can show no errors during an outage. */
+/** Warns that the charts can show no errors during an outage, or names a fault from before the period. */
 const outageNote = computed(() => {
   if (cost.value?.leaderless !== undefined) return t('metrics.onlyAnswers')
   const lacksLeader = overview.overview?.tiles.some(({ concerns }) => concerns.includes('no-leader'))
-  return lacksLeader === true ? `${t('metrics.fewer.leaderless')} ${t('metrics.onlyAnswers')}` : ''
+  if (lacksLeader === true) return `${t('metrics.fewer.leaderless')} ${t('metrics.onlyAnswers')}`
+  const fault = cost.value === undefined ? unrepaired.value : undefined
+  return fault === undefined ? '' : t('metrics.unrepaired', { fault: describeEvent(fault) })
 })
 </script>
 

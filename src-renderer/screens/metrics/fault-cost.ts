@@ -1,8 +1,11 @@
-import type { HistoryEvent, HistoryEventKind } from '#app/session/cluster-history'
-import type { ListedEvent } from '#app/session/list-events'
 import { maxOf } from '#base/collections'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
+import {
+  COORDINATOR_GROUP_ID,
+  type EventKind,
+  type TimelineEvent,
+} from '#tools/inspection/timeline/common/timeline-event'
 import { totalsOf } from './cluster-totals'
 
 /** A period of wall time, in ms. */
@@ -28,7 +31,7 @@ export interface Phase extends Period, PeriodMetrics {
 
 /** The effects of a fault on the cluster's clients. */
 export interface FaultCost {
-  readonly event: HistoryEvent
+  readonly event: TimelineEvent
   /** The period in which regions had no leader, and accepted no writes. */
   readonly leaderless: (Period & { readonly regionCount: number; readonly isOver: boolean }) | undefined
   /** The phases in order, without those that have not begun. */
@@ -36,30 +39,45 @@ export interface FaultCost {
 }
 
 /** The kinds of events that end each kind of fault. */
-const repairs: Readonly<Partial<Record<HistoryEventKind, readonly HistoryEventKind[]>>> = {
-  'node-killed': ['node-started'],
-  'node-stopped': ['node-started'],
-  'node-failed': ['node-started'],
-  'node-paused': ['node-resumed', 'node-started'],
+const repairs: Readonly<Partial<Record<EventKind, readonly EventKind[]>>> = {
+  'node-killed': ['restarted'],
+  'node-stopped': ['restarted'],
+  'node-failed': ['restarted'],
+  'node-paused': ['node-resumed', 'restarted'],
   'links-cut': ['links-repaired'],
   'links-slowed': ['links-repaired'],
   'disk-slowed': ['disk-repaired'],
 }
-const COORDINATOR_REGION_ID = 0
 /** The time after a fault within which a leader change is attributed to it. */
 const CAUSED_WITHIN_MS = 30_000
 /** The length of the baseline phase before a fault. It fits a whole sample even in the one-hour view. */
 const BASELINE_MS = 20_000
 
+/** Returns the events of the log since the cluster was last opened, oldest first. Opening has repaired the earlier faults. */
+export function loggedSinceOpening(newestFirst: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  const events = newestFirst.filter(({ job, period }) => (job ?? period) === undefined).reverse()
+  return events.slice(events.findLastIndex(({ kind }) => kind === 'reopened') + 1)
+}
+
+/** Returns the last fault that no later event has ended. The events begin with the oldest. */
+export const lastUnrepairedFault = (events: readonly TimelineEvent[]): TimelineEvent | undefined =>
+  events.findLast((event) => repairs[event.kind] !== undefined && repairOf(event, events) === undefined)
+
+const repairOf = (fault: TimelineEvent, events: readonly TimelineEvent[]): TimelineEvent | undefined =>
+  events.find(
+    ({ id, kind, nodeIds }) =>
+      id > fault.id && repairs[fault.kind]?.includes(kind) && nodeIds.some((nodeId) => fault.nodeIds.includes(nodeId)),
+  )
+
 /**
  * Calculates the cost of the last fault in a period. Returns undefined if there was none.
- * @param events All events, oldest first, including those before the period.
+ * @param events The events of the log, oldest first, including those before the period.
  * @param loadStartedMs The start of the write load. The phase that contains it ignores the time before it.
  * @param regions The cluster's regions. A region without Raft has no elections, so the events do not name it.
  */
 export function costOfLastFault(
   samples: readonly MetricsSample[],
-  events: readonly HistoryEvent[],
+  events: readonly TimelineEvent[],
   { fromMs, toMs }: Period,
   loadStartedMs = 0,
   regions: readonly RegionTile[] = [],
@@ -67,10 +85,8 @@ export function costOfLastFault(
   const pastEvents = events.filter(({ atMs }) => atMs <= toMs)
   const event = pastEvents.findLast(({ kind, atMs }) => repairs[kind] !== undefined && atMs >= fromMs)
   if (event === undefined) return undefined
-  const repair = pastEvents.find(
-    ({ id, kind, nodeId }) => id > event.id && nodeId === event.nodeId && repairs[event.kind]?.includes(kind) === true,
-  )
-  const stoppedNodeId = event.kind.startsWith('node-') ? event.nodeId : undefined
+  const repair = repairOf(event, pastEvents)
+  const stoppedNodeId = event.kind.startsWith('node-') ? event.nodeIds[0] : undefined
   const strandedIds = regions.flatMap(({ regionId, hasRaft, storeIds, createdAtMs = 0 }) =>
     !hasRaft && storeIds[0] === stoppedNodeId && createdAtMs <= (repair?.atMs ?? toMs) ? regionId : [],
   )
@@ -98,8 +114,8 @@ export function costOfLastFault(
  * @param strandedIds The regions that have no leader until the fault is repaired.
  */
 function leaderlessAfter(
-  event: HistoryEvent,
-  events: readonly HistoryEvent[],
+  event: TimelineEvent,
+  events: readonly TimelineEvent[],
   strandedIds: readonly number[],
   repairedMs: number | undefined,
   toMs: number,
@@ -108,14 +124,14 @@ function leaderlessAfter(
   const previouslyLedRegions = new Set<number>()
   /** The time at which each affected region got a new leader, or undefined if it has none yet. */
   const electedAtByRegion = new Map(strandedIds.map((regionId) => [regionId, repairedMs]))
-  for (const { id, kind, atMs, regions } of events) {
-    for (const { regionId } of regions) {
-      if (regionId === COORDINATOR_REGION_ID) continue
+  for (const { id, kind, atMs, regionIds } of events) {
+    for (const regionId of regionIds) {
+      if (regionId === COORDINATOR_GROUP_ID) continue
       if (id < event.id) {
-        if (kind === 'leader-elected') previouslyLedRegions.add(regionId)
+        if (kind === 'led') previouslyLedRegions.add(regionId)
       } else if (kind === 'leader-lost') {
         if (atMs <= untilMs && !electedAtByRegion.has(regionId)) electedAtByRegion.set(regionId, undefined)
-      } else if (kind === 'leader-elected') {
+      } else if (kind === 'led') {
         // Followers elect a new leader before a disconnected leader notices its loss.
         const isCaused = electedAtByRegion.has(regionId) || (atMs <= untilMs && previouslyLedRegions.has(regionId))
         if (isCaused && electedAtByRegion.get(regionId) === undefined) electedAtByRegion.set(regionId, atMs)
@@ -131,7 +147,7 @@ function leaderlessAfter(
   return { fromMs: event.atMs, toMs: endMs, regionCount: waitingCount || electionTimes.length, isOver }
 }
 
-const disturbingChanges = ['split', 'merge', 'move', 'leader'] as const
+const disturbingChanges = ['split', 'merged', 'moved', 'led'] as const
 /** A kind of region change that can briefly cause client errors. */
 export type DisturbingChange = (typeof disturbingChanges)[number]
 /** The time after a change during which clients may get errors, until they have fetched the new route. */
@@ -140,7 +156,7 @@ const ERRORS_WITHIN_MS = 5_000
 /** Returns the kind of change during which all errors of a period occurred; undefined if there is no such kind. */
 export function changeDuringErrors(
   samples: readonly MetricsSample[],
-  events: readonly ListedEvent[],
+  events: readonly TimelineEvent[],
   { fromMs, toMs }: Period,
 ): DisturbingChange | undefined {
   const samplesWithErrors = samples.filter(
@@ -148,9 +164,7 @@ export function changeDuringErrors(
   )
   if (samplesWithErrors.length === 0) return undefined
   return disturbingChanges.find((kind) => {
-    const timesMs = events.flatMap((event) =>
-      event.source === 'change' && event.change.kind === kind ? (event.atMs ?? []) : [],
-    )
+    const timesMs = events.flatMap((event) => (event.job !== undefined && event.kind === kind ? event.atMs : []))
     return samplesWithErrors.every(({ atMs, intervalMs }) =>
       timesMs.some((changedMs) => changedMs <= atMs && atMs - intervalMs < changedMs + ERRORS_WITHIN_MS),
     )

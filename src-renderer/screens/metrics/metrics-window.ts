@@ -1,9 +1,7 @@
 import { useEventListener } from '@vueuse/core'
 import { computed, inject, provide, ref, shallowRef, watch, type ComputedRef, type InjectionKey, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ListedEvent } from '#app/session/list-events'
 import { useEvents } from '#renderer/parts/events/use-events'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -11,7 +9,8 @@ import { afterPaint } from '#renderer/ui/after-paint'
 import { formatTime } from '#renderer/ui/format'
 import { useInView } from '#renderer/ui/in-view'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
-import { costOfLastFault, type FaultCost, type Period } from './fault-cost'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
+import { costOfLastFault, lastUnrepairedFault, loggedSinceOpening, type FaultCost, type Period } from './fault-cost'
 import { sampleIndexAt, samplesOfWindow, type WindowMinutes } from './sample-window'
 
 /** The time window, cursor and selection that all charts of the Metrics screen share. */
@@ -31,7 +30,9 @@ export interface MetricsWindow {
   readonly selectedPeriod: Ref<Period | undefined>
   readonly isSelecting: Ref<boolean>
   /** The events of the whole cluster, newest first. */
-  readonly events: ComputedRef<readonly ListedEvent[]>
+  readonly events: ComputedRef<readonly TimelineEvent[]>
+  /** The last fault that is still in effect, even if it began before the shown period. */
+  readonly unrepaired: ComputedRef<TimelineEvent | undefined>
   /** The cost of the last fault in the selected period, or else in the shown one. */
   readonly cost: ComputedRef<FaultCost | undefined>
 }
@@ -42,7 +43,6 @@ const metricsWindowKey: InjectionKey<MetricsWindow> = Symbol('metrics window')
 export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindow {
   const { t, locale } = useI18n()
   const metrics = useMetricsStore()
-  const history = useHistoryStore()
   const overview = useOverviewStore()
   const session = useSessionStore()
   const isInView = useInView()
@@ -71,6 +71,8 @@ export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindo
   const period = computed(() => selectedPeriod.value ?? shownPeriod.value)
   const loadStartedMs = computed(() => session.view?.writeLoad?.startedAtMs ?? 0)
   const timeText = (ms: number) => formatTime(ms, locale.value)
+  const { events: eventsWithSteps } = useEvents(() => ({ withSteps: true }))
+  const logged = computed(() => loggedSinceOpening(eventsWithSteps.value))
   const metricsWindow: MetricsWindow = {
     samples,
     timesMs: computed(() => samples.value.map(({ atMs }) => atMs)),
@@ -85,8 +87,9 @@ export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindo
     selectedPeriod,
     isSelecting,
     events: useEvents().events,
+    unrepaired: computed(() => (session.view?.needsRepair ? lastUnrepairedFault(logged.value) : undefined)),
     cost: computed(() =>
-      costOfLastFault(samples.value, history.events, period.value, loadStartedMs.value, overview.overview?.tiles),
+      costOfLastFault(samples.value, logged.value, period.value, loadStartedMs.value, overview.overview?.tiles),
     ),
   }
   provide(metricsWindowKey, metricsWindow)

@@ -1,9 +1,9 @@
 import { useI18n } from 'vue-i18n'
-import type { HistoryEvent } from '#app/session/cluster-history'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { formatCount, formatDurationMs, formatMeasurement } from '#renderer/ui/format'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { FaultCost, DisturbingChange, PeriodMetrics, Phase } from './fault-cost'
 
 /** The factor by which latency must grow before the headline mentions it. */
@@ -26,10 +26,10 @@ export function useCostMessages() {
     return t('metrics.seconds', { seconds: seconds.format(ms / 1000) }, seconds.format(ms / 1000) === '1' ? 1 : 2)
   }
 
-  function causeText({ kind, nodeId, links }: HistoryEvent): string {
+  function causeText({ kind, nodeIds, links = [] }: TimelineEvent): string {
     const ends = links.map(({ from, to }) => [from, to])
     const isolated = ends[0]?.find((id) => new Set(ends.flat()).size > 2 && ends.every((pair) => pair.includes(id)))
-    const node = nameOf(nodeId ?? isolated)
+    const node = nameOf(links.length === 0 ? nodeIds[0] : isolated)
     switch (kind) {
       case 'node-killed':
       case 'node-stopped':
@@ -79,7 +79,8 @@ export function useCostMessages() {
     return t(tiles.length < regionCount ? 'metrics.cost.nothingWithRaft' : 'metrics.cost.nothing', { cause })
   }
 
-  function phaseText({ id, storeCount }: Phase, { kind, nodeId }: HistoryEvent): string {
+  function phaseText({ id, storeCount }: Phase, { kind, nodeIds, links }: TimelineEvent): string {
+    const [nodeId] = links === undefined ? nodeIds : []
     const node = nameOf(nodeId)
     if (id === 'before' || id === 'leaderless') return t(`metrics.phase.${id}`)
     if (nodeId === undefined || kind === 'disk-slowed')

@@ -3,17 +3,17 @@ import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
-import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTimelineStore } from '#renderer/services/stores/timeline-store'
 import { formatTime } from '#renderer/ui/format'
+import { HOUR_MS, type LastHour } from '#tools/inspection/timeline/common/last-hour'
 import {
   bySeverity,
-  HOUR_MS,
-  isChangeFinding,
+  isChange,
   isFailure,
-  type HourEvent,
-  type LastHour,
-} from '#tools/inspection/last-hour/common/last-hour'
+  type EventKind,
+  type PolledEvent,
+} from '#tools/inspection/timeline/common/timeline-event'
 import { packIntoLines } from './pack-into-lines'
 import { useHourRows, type HourRow } from './use-hour-rows'
 
@@ -21,7 +21,7 @@ import { useHourRows, type HourRow } from './use-hour-rows'
 const props = defineProps<{ hour: LastHour }>()
 
 const { t, locale } = useI18n()
-const lastHour = useLastHourStore()
+const timeline = useTimelineStore()
 const session = useSessionStore()
 const isStoresAlone = computed(() => session.remote?.state === 'stores-alone')
 const rows = useHourRows()
@@ -40,7 +40,7 @@ const MIN_BAR_PX = 8
 /** The width of a wide letter in the labels. Chinese characters count twice. */
 const CHARACTER_PX = 6.6
 /** The failures drawn pale, because requests still work or another failure is the cause. */
-const paleKinds: ReadonlyArray<HourEvent['kind']> = [
+const paleKinds: readonly EventKind[] = [
   'no-leader',
   'job-stuck',
   'timestamps-ahead',
@@ -51,7 +51,7 @@ const paleKinds: ReadonlyArray<HourEvent['kind']> = [
 
 const spanMs = computed(() => {
   const { sinceMs, untilMs, events } = props.hour
-  const firstMs = events.reduce((first, event) => Math.min(first, event.fromMs), sinceMs)
+  const firstMs = events.reduce((first, event) => Math.min(first, event.atMs), sinceMs)
   return SHORT_SPANS_MS.find((span) => untilMs - firstMs <= span) ?? HOUR_MS
 })
 const fromMs = computed(() => props.hour.untilMs - spanMs.value)
@@ -64,17 +64,15 @@ const sinceText = computed(() => formatClockTime(props.hour.sinceMs))
 
 function markOf(row: HourRow) {
   const { event, label, when } = row
-  const widthPx = Math.max(
-    MIN_BAR_PX,
-    xOf(event.isLasting ? props.hour.untilMs : (event.toMs ?? event.lastMs)) - xOf(event.fromMs),
-  )
-  const leftPx = Math.min(xOf(event.fromMs), plotPx.value - widthPx)
+  const { isLasting, lastMs, toMs = lastMs } = event.period
+  const widthPx = Math.max(MIN_BAR_PX, xOf(isLasting ? props.hour.untilMs : toMs) - xOf(event.atMs))
+  const leftPx = Math.min(xOf(event.atMs), plotPx.value - widthPx)
   const labelPx = label.replace(/[\u2e80-\uffef]/g, '..').length * CHARACTER_PX + 12
   const roomAfterPx = plotPx.value - leftPx - widthPx
   // The label of a short bar goes after it or, near the right edge, before it.
   const outerSide = labelPx < roomAfterPx || roomAfterPx > leftPx ? 'after' : 'before'
   const roomPx = outerSide === 'after' ? roomAfterPx : leftPx
-  const side = !isChangeFinding(event) && widthPx >= Math.min(labelPx, roomPx) ? 'in' : outerSide
+  const side = !isChange(event) && widthPx >= Math.min(labelPx, roomPx) ? 'in' : outerSide
   return {
     ...row,
     side,
@@ -85,7 +83,7 @@ function markOf(row: HourRow) {
   }
 }
 
-function laneOf(belongsToLane: (event: HourEvent) => boolean, maxLines: number) {
+function laneOf(belongsToLane: (event: PolledEvent) => boolean, maxLines: number) {
   const laneMarks = rows.value.filter(({ event }) => belongsToLane(event)).map(markOf)
   const marks = packIntoLines(laneMarks, maxLines, (one, other) => bySeverity(one.event, other.event))
   return {
@@ -100,14 +98,14 @@ function laneOf(belongsToLane: (event: HourEvent) => boolean, maxLines: number) 
 }
 
 const failures = computed(() => laneOf(isFailure, MAX_FAILURE_LINES))
-const changes = computed(() => laneOf(isChangeFinding, MAX_CHANGE_LINES))
+const changes = computed(() => laneOf(isChange, MAX_CHANGE_LINES))
 const gaps = computed(() => rows.value.filter(({ event }) => event.kind === 'gap').map(markOf))
 const crowded = computed(() => [...failures.value.marks, ...changes.value.marks].filter(({ isCrowded }) => isCrowded))
 const leadUpStyle = computed(() => {
-  const newestFailure = props.hour.events.findLast((event) => isFailure(event) && event.afterMs !== undefined)
+  const newestFailure = props.hour.events.findLast((event) => isFailure(event) && event.period.afterMs !== undefined)
   if (newestFailure === undefined || changes.value.marks.length === 0) return undefined
-  const leftPx = xOf(Math.max(props.hour.sinceMs, newestFailure.fromMs - LEAD_UP_MS))
-  return { left: `${leftPx}px`, width: `${xOf(newestFailure.fromMs) - leftPx}px` }
+  const leftPx = xOf(Math.max(props.hour.sinceMs, newestFailure.atMs - LEAD_UP_MS))
+  return { left: `${leftPx}px`, width: `${xOf(newestFailure.atMs) - leftPx}px` }
 })
 const ticks = computed(() =>
   Array.from({ length: TICK_COUNT }, (_, index) => ({
@@ -134,12 +132,12 @@ const ticks = computed(() =>
           class="mark bar"
           :class="[
             bar.side,
-            { shown: event.id === lastHour.pastCluster?.eventId, pale: paleKinds.includes(event.kind) },
+            { shown: event.id === timeline.pastCluster?.eventId, pale: paleKinds.includes(event.kind) },
           ]"
           :style="[bar.style, { top: `${bar.line * LINE_PX}px` }]"
           :title="bar.title"
-          :disabled="!event.hasPast"
-          @click="lastHour.showPast(event.id)"
+          :disabled="!event.period.hasPast"
+          @click="timeline.showPast(event.id)"
         >
           <span v-if="!bar.isCrowded">{{ bar.label }}</span>
         </button>

@@ -20,9 +20,9 @@ import WriteLoadMenu from '#renderer/parts/requests/WriteLoadMenu.vue'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { useHostNowMs, usePastMoment } from '#renderer/services/host-age'
 import { useStoreFaults } from '#renderer/services/store-faults'
-import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTimelineStore } from '#renderer/services/stores/timeline-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CopyButton from '#renderer/ui/CopyButton.vue'
 import { formatCount, formatList, formatTime, formatExactAge } from '#renderer/ui/format'
@@ -52,9 +52,9 @@ const comparison = useComparisonStore()
 const isInView = useInView()
 const selectedStoreId = ref<number>()
 
-const lastHour = useLastHourStore()
-const pastMoment = computed(() => lastHour.pastCluster)
-const returnToNow = createEscapeHandler(() => pastMoment.value !== undefined, lastHour.showNow)
+const timeline = useTimelineStore()
+const pastMoment = computed(() => timeline.pastCluster)
+const returnToNow = createEscapeHandler(() => pastMoment.value !== undefined, timeline.showNow)
 const regions = computed(() => store.regions)
 const isOwn = computed(() => session.remote === undefined)
 /** Whether the screen can be shown. A local cluster always can, to restart nodes while no coordinator responds. */
@@ -102,7 +102,7 @@ const savedAt = usePastMoment()
 const heartbeatAge = useHeartbeatAge()
 const answeredAtMs = useHostNowMs()
 /** The current time. It also follows the last hour's record, which continues while the cluster is silent. */
-const nowMs = computed(() => Math.max(answeredAtMs.value, lastHour.hour?.untilMs ?? 0))
+const nowMs = computed(() => Math.max(answeredAtMs.value, timeline.hour?.untilMs ?? 0))
 /** A sentence on whether and when the replicas were compared, so that unchecked ones do not look healthy. */
 const comparisonText = computed(() => {
   const last = comparison.comparison
@@ -185,7 +185,7 @@ function refresh(): void {
     </template>
     <template v-if="!isReady">
       <!-- After a reload, the rest takes long if the coordinators do not answer. -->
-      <LastHour v-if="lastHour.hour?.events.length" :hour="lastHour.hour" />
+      <LastHour v-if="timeline.hour?.events.length" :hour="timeline.hour" />
       <ErrorCard v-if="error && !regions" :error :retry="refresh" />
       <LoadingNote v-else :text="t('overview.loading')" />
     </template>
@@ -202,10 +202,10 @@ function refresh(): void {
         <WriteLoadMenu class="nowrap" />
       </div>
       <NodeFailures class="failures-of-nodes" />
-      <LastHour v-if="lastHour.hour" :hour="lastHour.hour" />
+      <LastHour v-if="timeline.hour" :hour="timeline.hour" />
       <p v-if="pastMoment" class="past row gap-2 bold accent pb-3" @keydown.esc="returnToNow">
         {{ t('overview.hour.past', { time: formatTime(pastMoment.overview.takenAtMs, locale) }) }}
-        <ActionButton @click="lastHour.showNow">{{ t('live.toNow') }}</ActionButton>
+        <ActionButton @click="timeline.showNow">{{ t('live.toNow') }}</ActionButton>
       </p>
       <RegionCards v-if="hasCards" :picture :store-id="selectedStoreId" />
       <RegionMap

@@ -1,7 +1,7 @@
 import type { ShownProblem } from '#renderer/parts/problems/shown-problems'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
-import { isFailure } from '#tools/inspection/last-hour/common/last-hour'
+import { isFailure } from '#tools/inspection/timeline/common/timeline-event'
 import type { ShownTable } from './affected-tables'
 import { useHourRows } from './use-hour-rows'
 

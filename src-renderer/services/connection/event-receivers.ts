@@ -1,9 +1,7 @@
 import type { Topic, TopicData } from '#app/api/events/topics'
 import { useLiveStore } from '../live/live-store'
 import { useEngineCallsStore } from '../stores/engine-calls-store'
-import { useHistoryStore } from '../stores/history-store'
 import { useLabStore } from '../stores/lab-store'
-import { useLastHourStore } from '../stores/last-hour-store'
 import { useLessonStore } from '../stores/lesson-store'
 import { useMetricsStore } from '../stores/metrics-store'
 import { useOverviewStore } from '../stores/overview-store'
@@ -11,6 +9,7 @@ import { usePreferencesStore } from '../stores/preferences-store'
 import { useSessionStore } from '../stores/session-store'
 import { useSystemStore } from '../stores/system-store'
 import { useTableJobsStore } from '../stores/table-jobs-store'
+import { useTimelineStore } from '../stores/timeline-store'
 import { useTracingStore } from '../stores/tracing-store'
 import { useWorkbenchStore } from '../stores/workbench-store'
 
@@ -33,12 +32,11 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
   const preferences = usePreferencesStore()
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const lastHour = useLastHourStore()
+  const timeline = useTimelineStore()
   const metrics = useMetricsStore()
   const tableJobs = useTableJobsStore()
   const tracing = useTracingStore()
   const lesson = useLessonStore()
-  const history = useHistoryStore()
   const live = useLiveStore()
   const workbench = useWorkbenchStore()
   const engineCalls = useEngineCallsStore()
@@ -55,16 +53,14 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
     session: (data) => {
       session.receive(data)
       if (data.phase !== 'running') tracing.clear()
-      if (data.phase === 'closed') history.clear()
     },
     overview: overview.receive,
-    lastHour: lastHour.receive,
+    timeline: timeline.receive,
     metrics: metrics.receive,
     fastMetrics: metrics.receive,
     tableJob: tableJobs.receive,
     tracing: tracing.receive,
     lesson: lesson.receive,
-    history: history.receive,
     live: live.receive,
     workbench: workbench.receive,
     engineCalls: engineCalls.receive,
@@ -83,6 +79,7 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
       void tracing.load()
       void lesson.load()
       void live.load()
+      timeline.load()
     } else {
       // The page may have missed that the cluster closed.
       tracing.clear()
@@ -91,8 +88,6 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
     if (workbench.view !== undefined) void workbench.load()
     if (lab.view !== undefined) void lab.load()
     if (engineCalls.recording !== undefined) void engineCalls.loadRecording()
-    if (session.isRunning) void history.load()
-    else history.clear()
     return hasResponded
   }
 

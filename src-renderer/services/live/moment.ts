@@ -1,5 +1,5 @@
-import type { HistoryEvent } from '#app/session/cluster-history'
 import type { ReplicaMoment, RowMoment } from '#tools/inspection/regions/live-region'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { hasEnded, type RequestMoment } from './request-moment'
 import type { Scene } from './scene'
@@ -15,7 +15,7 @@ export type MomentEvent =
       readonly isBeforeReplication?: boolean
     }
   /** A fault or repair of nodes, links or disks, mostly caused by the user. */
-  | { readonly kind: 'fault'; readonly event: HistoryEvent }
+  | { readonly kind: 'fault'; readonly event: TimelineEvent }
   /** The shown request has taken a step. */
   | { readonly kind: 'step' }
   /** The shown request has ended. */

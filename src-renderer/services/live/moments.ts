@@ -1,7 +1,6 @@
 // The moments of Live are a pure function of the log; see docs/contributing/event-log.md. Each entry changes the state.
 // A vote, a fault, a step and a result also begin a new moment. Any other entry only brings the last moment up to date.
 
-import type { HistoryEvent } from '#app/session/cluster-history'
 import type { LiveEntry } from '#app/session/live-entry'
 import { isChangeOperation } from '#database/tracing/common/change-steps'
 import type { EngineOfRegion } from '#database/tracing/common/request-engine'
@@ -9,6 +8,7 @@ import { tableJobKindOf } from '#database/tracing/common/table-steps'
 import { sortCausally, stageId } from '#database/tracing/common/trace-order'
 import type { RequestProgress, StepChoices } from '#database/tracing/tracing-views'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import { isOnLive } from '../stores/lesson-store'
 import { isNotableEvent, isOnlyHeartbeat, type Moment, type MomentEvent, type MomentState } from './moment'
 import { endingOf } from './request-ending'
@@ -171,7 +171,7 @@ function withoutSettledVote(story: Story): Story {
 }
 
 /** Cutting off a store cuts its links one by one. They share a moment, unless something has happened in between. */
-function withFault(story: Story, event: HistoryEvent): Story {
+function withFault(story: Story, event: TimelineEvent): Story {
   const { trigger } = story.moments.at(-1) ?? {}
   const isSameFault = trigger?.kind === 'fault' && trigger.event.id === event.id
   return withMoment(isSameFault ? { ...story, moments: story.moments.slice(0, -1) } : story, { kind: 'fault', event })

@@ -1,13 +1,15 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { ClusterHeat } from '#app/session/cluster-heat'
 import { MetricsRecorder } from '#app/session/metrics-recorder'
-import type { HeatMap, HeatMeasure } from '#database/model/heat-map'
 import { storeIdsOf } from '#database/model/region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { upTo } from '#test/support/turns'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
-import { HOUR_MS } from '#tools/inspection/last-hour/common/last-hour'
+import type { HeatMap, HeatMeasure } from '#tools/inspection/heat-map/common/heat-map'
+import { HOUR_MS } from '#tools/inspection/timeline/common/last-hour'
+import { EventLister } from '#tools/inspection/timeline/event-lister'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 
@@ -28,7 +30,12 @@ async function recorded(stores = 3) {
   onTestFinished(() => metrics.close())
   metrics.watch()
   const reader = new ClusterReader({ kind: 'local', client }, clock)
-  const heat = new ClusterHeat({ reader, metrics, lastHour: { logGrowth: () => undefined } })
+  const heat = new ClusterHeat({
+    reader,
+    metrics,
+    growth: undefined,
+    events: new EventLister(new Timeline(new AbortController().signal), reader),
+  })
   const advance = (timeMs: number) => cluster.simulated.simulation.clock.advance(timeMs)
   // Simulated time would not wait for it.
   await import('#tools/inspection/heat-map/heat-view')
@@ -126,12 +133,14 @@ describe('the heat map of an own cluster', () => {
     await marked(regions.merge(childId, regionId, wait))
     await marked(regions.planTransfer(regionId, second, wait))
     const { marks } = await marked(regions.setStores(regionId, [leaderId!, second, free], wait))
-    expect(marks.map((mark) => [mark.kind, mark.regionId, mark.toStoreId, mark.count, mark.decision])).toEqual([
+    expect(
+      marks.map((mark) => [mark.kind, mark.regionIds[0], mark.nodeIds[0], mark.changeCount, mark.job?.decision]),
+    ).toEqual([
       ['split', regionId, undefined, 1, undefined],
-      ['transfer', childId, first, 1, undefined],
-      ['merge', childId, undefined, 1, undefined],
-      ['transfer', regionId, second, 1, undefined],
-      ['move', regionId, free, 1, undefined],
+      ['led', childId, first, 1, undefined],
+      ['merged', childId, undefined, 1, undefined],
+      ['led', regionId, second, 1, undefined],
+      ['moved', regionId, free, 1, undefined],
     ])
     expect(marks[2]?.row).toBe(marks[0]?.row)
   })
@@ -175,8 +184,8 @@ describe('the heat map of an own cluster', () => {
   })
 
   it.each([
-    ['move', 4, 'replicas'],
-    ['transfer', 3, 'leaders'],
+    ['moved', 4, 'replicas'],
+    ['led', 3, 'leaders'],
   ] as const)('marks an automatic %s in the row of its region', async (kind, stores, left) => {
     const { cluster, advance, map } = await recorded(stores)
     const { scheduling } = cluster.client
@@ -189,9 +198,9 @@ describe('the heat map of an own cluster', () => {
     await advance(3_000)
     const { marks, rows } = await map('writes', HOUR_MS)
     expect(marks.map((mark) => mark.kind)).toContain(kind)
-    for (const { row, regionId, decision, toStoreId } of marks) {
-      expect(rows[row]?.regionId).toBe(regionId)
-      expect(decision).toMatchObject({ scheduler: 'drain', fromStoreId: leaving, toStoreId })
+    for (const { row, regionIds, job, nodeIds } of marks) {
+      expect(rows[row]?.regionId).toBe(regionIds[0])
+      expect(job?.decision).toMatchObject({ scheduler: 'drain', fromStoreId: leaving, toStoreId: nodeIds[0] })
     }
   })
 
@@ -207,8 +216,8 @@ describe('the heat map of an own cluster', () => {
     await cluster.until(async () => (await cluster.client.inspection.regionCount()) === 4)
     await advance(3_000)
     const { marks, rows, totals } = await map()
-    expect(marks).toMatchObject([{ kind: 'split', count: 1, decision: { reason: 'too-large' } }])
-    expect(`people/${rows[marks[0]!.row]?.label}`).toBe(marks[0]?.decision?.splitKey)
+    expect(marks).toMatchObject([{ kind: 'split', changeCount: 1, job: { decision: { reason: 'too-large' } } }])
+    expect(`people/${rows[marks[0]!.row]?.label}`).toBe(marks[0]?.keyLabel)
     expect(totals).toMatchObject({ count: 100, regionCount: 4, activeRegionCount: 2 })
 
     await cluster.run(Promise.all(pairs.slice(1, -1).map(({ key }) => kv.delete(key))))
@@ -216,6 +225,6 @@ describe('the heat map of an own cluster', () => {
     await cluster.until(async () => (await cluster.client.inspection.regionCount()) === 3)
     await advance(3_000)
     const [split, merge] = (await map('writes', HOUR_MS)).marks
-    expect(merge).toMatchObject({ kind: 'merge', row: split?.row, decision: { scheduler: 'merge' } })
+    expect(merge).toMatchObject({ kind: 'merged', row: split?.row, job: { decision: { scheduler: 'merge' } } })
   })
 })

@@ -3,10 +3,12 @@ import { ClusterHeat } from '#app/session/cluster-heat'
 import type { LoadPattern } from '#app/session/common/write-load'
 import { MetricsRecorder } from '#app/session/metrics-recorder'
 import { WriteLoad } from '#app/session/write-load'
-import type { HeatTotals } from '#database/model/heat-map'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
+import type { HeatTotals } from '#tools/inspection/heat-map/common/heat-map'
+import { EventLister } from '#tools/inspection/timeline/event-lister'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 
 /** A simulated cluster with the three regions of `people` on three stores, and a load. */
 async function loaded(pattern: LoadPattern) {
@@ -20,7 +22,12 @@ async function loaded(pattern: LoadPattern) {
   onTestFinished(() => metrics.close())
   metrics.watch()
   const reader = new ClusterReader({ kind: 'local', client }, clock)
-  const heat = new ClusterHeat({ reader, metrics, lastHour: { logGrowth: () => undefined } })
+  const heat = new ClusterHeat({
+    reader,
+    metrics,
+    growth: undefined,
+    events: new EventLister(new Timeline(new AbortController().signal), reader),
+  })
   // Simulated time would not wait for it.
   await import('#tools/inspection/heat-map/heat-view')
   const load = new WriteLoad({ reader, stepping, metrics })

@@ -1,4 +1,3 @@
-import { ClusterHistory } from '#app/session/cluster-history'
 import type { LiveEntry } from '#app/session/live-entry'
 import { LiveLog } from '#app/session/live-log'
 import { simulatedEnv } from '#base/env/simulated'
@@ -6,12 +5,14 @@ import { DelayedEvents } from '#test/support/delayed-events'
 import { TestCluster } from '#test/support/test-cluster'
 import { NO_TABLES } from '#tools/inspection/keys/key-view'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import { LogRecorder } from '#tools/inspection/timeline/log-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { ClusterStepping } from '#tools/stepping/cluster-stepping'
 
 /** A simulated cluster with a region, whose replicas are watched. */
 export class WatchedCluster extends TestCluster {
-  readonly history: ClusterHistory
+  readonly timeline = new Timeline(new AbortController().signal)
   readonly live: LiveLog
   readonly stepping: ClusterStepping
   readonly delays: DelayedEvents
@@ -25,7 +26,7 @@ export class WatchedCluster extends TestCluster {
     super(simulated)
     const { host, env } = simulated
     this.delays = new DelayedEvents(host, env.clock)
-    this.history = new ClusterHistory()
+    const recorder = new LogRecorder(this.timeline)
     this.stepping = new ClusterStepping({
       ...env,
       nodes: host,
@@ -36,7 +37,7 @@ export class WatchedCluster extends TestCluster {
     this.stepping.controller.watch()
     const { controller } = this.stepping
     this.live = new LiveLog({ clock: env.clock, logId: 'log', host, controller, tables: NO_TABLES })
-    host.log.onEvent((event) => this.live.record(event, this.history.record(event)))
+    host.log.onEvent((event) => this.live.record(event, recorder.record(event)))
     this.live.onEntries(({ entries }) => {
       for (const entry of entries) {
         this.entries.push(entry)

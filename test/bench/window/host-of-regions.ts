@@ -81,7 +81,7 @@ function withSyntheticRegions(sandbox: Sandbox, count: number): Sandbox {
       mapsOrLast: () => Promise.resolve({ maps: absentPart<ClusterMaps>(), error: undefined }),
       catalogue: () => Promise.resolve(buildCatalogue([], 'UTC', { unreadableEntries: 0, sqlError: undefined })),
     }),
-    monitor: absentPart<HealthMonitor>({ read: () => Promise.resolve(regions.overview), lastHour: absentPart() }),
+    monitor: absentPart<HealthMonitor>({ read: () => Promise.resolve(regions.overview) }),
     regionRows: absentPart<RegionRowsReader>({ page: (_, query) => Promise.resolve(regions.page(query)) }),
   })
   return { ...sandbox, session: sessionShowing(cluster, { view: runningSession }) }

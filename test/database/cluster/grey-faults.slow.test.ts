@@ -9,7 +9,7 @@ import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { verdictJson } from '#tools/inspection/diagnosis/findings'
-import { findNodeFailures, UnresponsiveStoreTracker } from '#tools/inspection/last-hour/find-failures'
+import { findNodeFailures, SilentStoreTracker } from '#tools/inspection/timeline/find-failures'
 import { transferLeader } from '#tools/operations/steps/transfer-leader'
 
 const HOUR_MS = 3_600_000
@@ -205,9 +205,9 @@ it('names a store that is cut off from the coordinators', async () => {
   const overview = await cluster.run(
     new QuickOverviews(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)).read(),
   )
-  expect(findNodeFailures(overview, overview.verdict.problems, new UnresponsiveStoreTracker())).toMatchObject([
-    { kind: 'store-faulty', subject: '20002' },
-  ])
+  expect(
+    findNodeFailures({ overview, verdict: overview.verdict, maps: { stores: [] } }, new SilentStoreTracker()),
+  ).toMatchObject([{ kind: 'store-faulty', nodeIds: [20002] }])
 })
 
 it('hands out timestamps although a commit takes longer than their reserve', async () => {

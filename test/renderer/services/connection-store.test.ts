@@ -4,7 +4,6 @@ import { createApp } from 'vue'
 import { useConnectionStore } from '#renderer/services/connection/connection-store'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useEngineCallsStore } from '#renderer/services/stores/engine-calls-store'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
@@ -37,7 +36,7 @@ beforeEach(() => {
 const always = [
   'host',
   'lab',
-  'lastHour',
+  'timeline',
   'preferences',
   'session',
   'tableJob',
@@ -45,7 +44,6 @@ const always = [
   'live',
   'lesson',
   'openedItem',
-  'history',
   'workbench',
   'callRecording',
 ]
@@ -206,16 +204,6 @@ describe('hidden page', () => {
 
 describe('another cluster', () => {
   const cluster = (readyMs: number) => ({ ...closedSession, phase: 'running' as const, clusterId: 7, readyMs })
-
-  it('forgets what happened in the last one, also if both changes arrive together', async () => {
-    await connected()
-    const history = useHistoryStore()
-    history.receive({ id: 1, atMs: 5, by: 'user', kind: 'node-killed', nodeId: 20001, links: [], regions: [] })
-    const views = [closedSession, { ...closedSession, phase: 'starting' as const }]
-    const events = views.map((data) => ({ topic: 'session' as const, data }))
-    door.stream.onData({ id: 'life.2', data: { events, missed: false } })
-    expect(history.events).toEqual([])
-  })
 
   it('notices another cluster even if all events between were missed', () => {
     session.receive(cluster(812.5))

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createApp } from 'vue'
-import type { HistoryEvent } from '#app/session/cluster-history'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { someSession } from '../support/cluster-scene'
 import { closedSession, FakeApi } from '../support/fake-api'
@@ -137,13 +137,13 @@ describe('the moments of a region', () => {
   it('adds links that join an event to its moment, unless something has happened in between', () => {
     const cut = (...storeIds: number[]) => {
       const links = storeIds.map((to) => ({ from: 20_001, to, isCut: true, delayMs: 0 }))
-      log.cluster(someSession(), { id: 99, kind: 'links-cut', links } as unknown as HistoryEvent)
+      log.cluster(someSession(), { id: 99, kind: 'links-cut', links } as unknown as TimelineEvent)
     }
     cut(20_002)
     cut(20_002, 20_003)
     log.kill(20_002)
     cut(20_002, 20_003, 20_004)
-    expect(live.moments.map(({ trigger }) => trigger?.kind === 'fault' && trigger.event.links.length)).toEqual([
+    expect(live.moments.map(({ trigger }) => trigger?.kind === 'fault' && trigger.event.links?.length)).toEqual([
       2, 0, 3,
     ])
   })

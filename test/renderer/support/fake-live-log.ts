@@ -1,12 +1,13 @@
 import { onTestFinished } from 'vitest'
 import { BoundedLog } from '#app/session/bounded-log'
-import type { HistoryEvent } from '#app/session/cluster-history'
 import type { ClusterScene, LiveChange, LiveEntries } from '#app/session/live-entry'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { RequestProgress } from '#database/tracing/tracing-views'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { stageEvent } from '#test/database/tracing/stage-event'
+import { someFault } from '#test/support/timeline-events'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import { someSession } from './cluster-scene'
 import type { FakeApi } from './fake-api'
 import { someHold, someSummary } from './some-trace'
@@ -40,13 +41,13 @@ export class FakeLiveLog {
     this.add(replica.event ? { kind: 'raft', replica } : { kind: 'replicas', replicas: [replica] }, replica.atMs)
   }
 
-  cluster({ nodes, cutLinks, delayedLinks, slowDisks }: ClusterScene, fault?: HistoryEvent): void {
+  cluster({ nodes, cutLinks, delayedLinks, slowDisks }: ClusterScene, fault?: TimelineEvent): void {
     this.add({ kind: 'cluster', cluster: { nodes, cutLinks, delayedLinks, slowDisks }, fault }, fault?.atMs)
   }
 
   /** Logs that the user has killed a store, and that all others run. */
   kill(nodeId: number, atMs = 1): void {
-    const fault = { atMs, by: 'user', kind: 'node-killed', nodeId, links: [], regions: [] } as const
+    const fault = someFault('node-killed', atMs, { nodeIds: [nodeId] })
     this.cluster(someSession({ [nodeId]: 'killed' }), { ...fault, id: this.stored.lastPosition })
   }
 

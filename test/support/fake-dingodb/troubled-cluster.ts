@@ -3,6 +3,8 @@ import { SimulatedClock } from '#base/env/simulated'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { QuickOverviews } from '#test/support/quick-overviews'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { PollRecorder } from '#tools/inspection/timeline/poll-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 import { FakeDingoDB, type FakeDingoDBOptions } from './fake-dingodb'
 import { needsLocks, troubles, type Trouble } from './troubles'
 
@@ -18,5 +20,7 @@ export async function troubledCluster(
   const client = cluster.client({ readOnly: true, channels: wrap(cluster.channels()) })
   const reader = new ClusterReader({ kind: 'remote', client }, clock)
   const begin = () => clock.finish(Promise.resolve(troubles[trouble](cluster)))
-  return { clock, cluster, client, reader, overviews: new QuickOverviews(reader), begin }
+  const timeline = new Timeline(new AbortController().signal)
+  const polls = new PollRecorder(timeline, reader)
+  return { clock, cluster, client, reader, timeline, polls, overviews: new QuickOverviews(reader, polls), begin }
 }

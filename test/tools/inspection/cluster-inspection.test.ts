@@ -11,9 +11,10 @@ import { compactEngine, flushEngine, readEngine, readKeyLocation } from '#tools/
 import { readLogEntry, readLogPage } from '#tools/inspection/regions/raft-log'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
-import { readRegionHistory } from '#tools/inspection/regions/region-history'
 import { jobDetail } from '#tools/inspection/regions/region-jobs'
 import { RegionRowsReader, type RegionRowsQuery } from '#tools/inspection/regions/region-rows'
+import { jobsOfRegion } from '#tools/inspection/timeline/filter-events'
+import { eventsOfJobs } from '#tools/inspection/timeline/job-events'
 import { anyRegion } from './support/all-regions'
 
 const cluster = await TestCluster.start({ coordinators: 3, stores: 3 })
@@ -22,6 +23,9 @@ const reader = new ClusterReader({ kind: 'local', client }, env.clock)
 const overviews = new QuickOverviews(reader)
 const everything: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 let regionId = 0
+/** Returns the jobs of a region, newest first. */
+const jobsOf = async (id: number) =>
+  jobsOfRegion(eventsOfJobs(await cluster.run(client.inspection.jobs({ finished: true }))), id).reverse()
 
 describe('inspection of a cluster', () => {
   beforeAll(async () => {
@@ -92,7 +96,7 @@ describe('inspection of a cluster', () => {
         definition: { range: { start_key: detail.startKey.text, end_key: detail.endKey.text } },
       })
     }
-    expect((await cluster.run(readRegionHistory(reader, regionId)))[0]).toMatchObject({ kind: 'create', state: 'done' })
+    expect((await jobsOf(regionId))[0]).toMatchObject({ kind: 'region-created', job: { state: 'done' } })
     expect(detail.changes.length).toBeGreaterThan(0)
     expect(detail.changes.every(({ atMs }) => Math.abs((atMs ?? 0) - detail.takenAtMs) < 3_600_000)).toBe(true)
     expect(detail.peerStates.moves).toContainEqual({ from: 'NEW', to: 'NORMAL' })
@@ -104,7 +108,7 @@ describe('inspection of a cluster', () => {
   })
 
   it('shows a job with its tasks, and rejects an unknown one', async () => {
-    const [{ jobId = 0 } = {}] = await cluster.run(readRegionHistory(reader, regionId))
+    const jobId = (await jobsOf(regionId))[0]?.job.id ?? 0
     const job = await cluster.run(readJob(reader.client, jobId).then(jobDetail))
     expect(job).toMatchObject({
       jobId,
@@ -125,20 +129,11 @@ describe('inspection of a cluster', () => {
   it('follows the history of a region to the one that it was split from, and shows the checks of the job', async () => {
     const key = new TextEncoder().encode('r-test--m')
     const childId = await cluster.run(client.regions.split(key, { wait: true }))
-    const [split, created, ...others] = await cluster.run(readRegionHistory(reader, childId))
-    expect(split).toMatchObject({
-      kind: 'split',
-      state: 'done',
-      before: { regionIds: [regionId] },
-      after: { regionIds: [childId, regionId] },
-    })
-    expect(created).toMatchObject({
-      kind: 'create',
-      regionId,
-      after: { storeIds: [expect.any(Number), expect.any(Number), expect.any(Number)] },
-    })
+    const [split, created, ...others] = await jobsOf(childId)
+    expect(split).toMatchObject({ kind: 'split', regionIds: [regionId, childId], job: { state: 'done' } })
+    expect(created).toMatchObject({ kind: 'region-created', regionIds: [regionId], nodeIds: [20_001, 20_002, 20_003] })
     expect(others).toEqual([])
-    const { tasks } = await cluster.run(readJob(reader.client, split?.jobId ?? 0).then(jobDetail))
+    const { tasks } = await cluster.run(readJob(reader.client, split?.job.id ?? 0).then(jobDetail))
     expect(tasks.flatMap(({ checks }) => checks)).toEqual([
       { storeId: undefined, regionId: childId, waitsFor: 'leader', isDone: true },
     ])

@@ -259,10 +259,7 @@ describe('LessonRunner', () => {
       const { host } = room.shown
       const [first, second] = host.nodes().flatMap(({ role, nodeId }) => (role === 'store' ? nodeId : []))
       const killedIds = () =>
-        session
-          .requireShown()
-          .history.list({})
-          .flatMap(({ kind, nodeId }) => (kind === 'node-killed' ? nodeId : []))
+        session.requireShown().timeline.events.flatMap(({ kind, nodeIds }) => (kind === 'node-killed' ? nodeIds : []))
       await room.run(host.killNode(first!))
       const { logId } = room.shown.liveLog.read(undefined)
       await room.start('two-of-three')

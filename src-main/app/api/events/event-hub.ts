@@ -33,6 +33,7 @@ function subjectOf(event: ApiEvent): string | undefined {
   switch (event.topic) {
     case 'session':
     case 'overview':
+    case 'timeline':
     case 'tracing':
     case 'lesson':
     case 'workbench':
@@ -44,8 +45,6 @@ function subjectOf(event: ApiEvent): string | undefined {
       return `engineCalls ${event.data.nodeId}`
     case 'tableJob':
       return `tableJob ${event.data.jobId}`
-    case 'history':
-      return `history ${event.data.id}`
     case 'live':
       // These events are large and frequent. A page notices a gap, and reads the log itself.
       return `live ${event.data.after % MAX_LIVE_EVENTS}`

@@ -52,8 +52,7 @@ export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
     // This comes after the topic `session`, so that a page knows a cluster before it gets its events.
     session.follow((cluster) => [
       onDemand('overview', () => cluster.poller.onOverview(publisher('overview'))),
-      cluster.monitor.lastHour.onHour(publisher('lastHour')),
-      cluster.history.onEvent(publisher('history')),
+      cluster.timeline.onChange(() => publisher('timeline')({ lastHour: cluster.timeline.lastHour() })),
       cluster.tableJobs.onJob(publisher('tableJob')),
       ...(cluster.local ? publishLocal(cluster.local) : []),
     ]),

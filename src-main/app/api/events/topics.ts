@@ -1,4 +1,3 @@
-import type { HistoryEvent } from '#app/session/cluster-history'
 import type { OpenedItem } from '#app/session/file-opener'
 import type { LabView } from '#app/session/lab/lab-state'
 import type { LiveEntries } from '#app/session/live-entry'
@@ -9,9 +8,9 @@ import type { EngineCallBatch } from '#app/session/workbench/engine-calls'
 import type { WorkbenchView } from '#app/session/workbench/workbench-view'
 import type { TracingState } from '#database/tracing/tracing-views'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
-import type { LastHour } from '#tools/inspection/last-hour/common/last-hour'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 import type { TableJob } from '#tools/inspection/tables/tables'
+import type { LastHour } from '#tools/inspection/timeline/common/last-hour'
 import type { LessonProgress } from '#tools/lessons/lesson'
 
 /** The payload of each topic of the event stream. A new topic must also be listed in {@link topics}. */
@@ -25,12 +24,10 @@ export interface TopicData {
   readonly session: SessionView
   /** The cluster overview with its verdict, sent when it changes. It is read only while this topic has subscribers. */
   readonly overview: JudgedOverview
-  /** The last hour of a remote cluster. It is sent with each overview, and while the coordinators do not answer. */
-  readonly lastHour: LastHour
+  /** The notice that the timeline has changed, so that `inspection.events` has news. Each poll of a remote cluster sends one. */
+  readonly timeline: { readonly lastHour: LastHour | undefined }
   /** A new entry of Live's log. A page that lacks earlier ones reads them with `inspection.liveLog`. */
   readonly live: LiveEntries
-  /** An event of the cluster's history. It replaces an earlier event with the same id. */
-  readonly history: HistoryEvent
   /** A sample of the open cluster's metrics, sent every 2 s, or every 10 s while the stores are idle. */
   readonly metrics: MetricsSample
   /** The samples of `metrics`, taken every 250 ms. Sampling costs time, so only pages that draw them subscribe. */
@@ -57,9 +54,8 @@ export const topics = [
   'openedItem',
   'session',
   'overview',
-  'lastHour',
+  'timeline',
   'live',
-  'history',
   'metrics',
   'fastMetrics',
   'tableJob',

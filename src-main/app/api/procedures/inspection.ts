@@ -1,14 +1,13 @@
 import { z } from 'zod'
-import { heatMeasures, MAX_HEAT_COLUMNS, MAX_HEAT_ROWS } from '#database/model/heat-map'
 import { MAX_KEY_LENGTH } from '#database/model/key-range'
 import { regionConcerns, regionGroupings, regionSortFields } from '#database/model/region-choices'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { compactEngine, flushEngine, readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
 import { readTracedCalls } from '#tools/inspection/engines/engine-call'
 import { readStoreContents } from '#tools/inspection/engines/store-contents'
+import { heatMeasures, MAX_HEAT_COLUMNS, MAX_HEAT_ROWS } from '#tools/inspection/heat-map/common/heat-map'
 import { readKeyVersions } from '#tools/inspection/keys/key-versions'
 import { resolveKeyInput } from '#tools/inspection/keys/keyspace'
-import { HOUR_MS } from '#tools/inspection/last-hour/common/last-hour'
 import { readSummary } from '#tools/inspection/nodes/cluster-summary'
 import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readLogEntry, readLogPage } from '#tools/inspection/regions/raft-log'
@@ -20,6 +19,7 @@ import { readStoreCommands } from '#tools/inspection/stores/store-commands'
 import { readStoreRecords } from '#tools/inspection/stores/store-records'
 import { readStoreServer } from '#tools/inspection/stores/store-server'
 import { storeSource } from '#tools/inspection/stores/store-source'
+import { HOUR_MS } from '#tools/inspection/timeline/common/last-hour'
 import { readSelectedLocks } from '#tools/inspection/transactions/locks'
 import { endTransaction, planEndTransaction } from '#tools/operations/end-transaction'
 import { entriesForPage } from '../stage-shape'
@@ -75,12 +75,12 @@ export const inspectionRouter = router({
   remoteOverview: clusterProcedure.query(async ({ ctx }) =>
     readRemoteOverview(await readRegionFacts(ctx.reader), ctx.reader.clock),
   ),
-  /** Returns the recent failures and changes of a remote or saved cluster. The topic `lastHour` sends updates. */
-  lastHour: clusterProcedure.query(({ ctx }) => ctx.cluster.monitor.lastHour.view()),
+  /** Returns the recent failures and changes of a remote or saved cluster. The topic `timeline` sends updates. */
+  lastHour: clusterProcedure.query(({ ctx }) => ctx.cluster.timeline.lastHour()),
   /** Returns the cluster's state at the worst moment of a failure in the last hour. */
   pastCluster: clusterProcedure
     .input(z.strictObject({ eventId: id }))
-    .query(({ ctx, input }) => ctx.cluster.monitor.lastHour.past(input.eventId)),
+    .query(({ ctx, input }) => ctx.cluster.polls?.past(input.eventId)),
   regionRows: clusterProcedure.input(regionRowsInput).query(async ({ ctx, input: { tableId, storeId, ...rest } }) => {
     const { maps } = await ctx.reader.mapsOrLast()
     return ctx.cluster.regionRows.page(maps, { ...rest, tableId, storeId })
@@ -102,7 +102,14 @@ export const inspectionRouter = router({
     .query(async ({ ctx, input }) => readStoreCommands(await sourceOf(ctx.reader, input.storeId), input)),
   /** Returns the one list of events: of the cluster, or of a region, a table or a node. */
   events: clusterProcedure
-    .input(z.strictObject({ regionId: id.optional(), tableId: id.optional(), nodeId: id.optional() }))
+    .input(
+      z.strictObject({
+        regionId: id.optional(),
+        tableId: id.optional(),
+        nodeId: id.optional(),
+        withSteps: z.boolean().optional(),
+      }),
+    )
     .query(({ ctx, input }) => ctx.cluster.events.list(input)),
   /** Returns the differences between the coordinators and the stores. If there are any, it takes 10 s longer. */
   compare: clusterProcedure.query(({ ctx }) => ctx.cluster.monitor.compare()),
@@ -129,10 +136,6 @@ export const inspectionRouter = router({
       if (input.traceId !== undefined) liveLog.openRequest(input.traceId, input.isChosen ?? false)
       return entriesForPage(liveLog.read(input.known), reader.lastNames)
     }),
-  /** Returns the events, oldest first. The topic `history` sends later events. */
-  history: clusterProcedure
-    .input(z.strictObject({ regionId: z.int().min(0).optional(), sinceMs: z.number().optional() }))
-    .query(({ ctx, input }) => ctx.cluster.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
   job: clusterProcedure
     .input(z.strictObject({ jobId: id }))
     .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client, input.jobId), ctx.reader.nodeNames)),

@@ -5,8 +5,11 @@ import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { EvidenceReader } from '#tools/inspection/diagnosis/evidence-reader'
-import { eventText } from '#tools/inspection/last-hour/common/hour-event-text'
-import { bySeverity, HOUR_MS, type HourEvent, type LastHour } from '#tools/inspection/last-hour/common/last-hour'
+import { eventText } from '#tools/inspection/timeline/common/event-text'
+import { HOUR_MS, type LastHour } from '#tools/inspection/timeline/common/last-hour'
+import { bySeverity, isFailure, type PolledEvent } from '#tools/inspection/timeline/common/timeline-event'
+import { PollRecorder } from '#tools/inspection/timeline/poll-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 import { openSavedFile } from '../cluster/saved-file'
 import { unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
@@ -68,7 +71,9 @@ export class LastHourPoller {
     const { signal } = this.#context
     return new Promise((resolve, reject) => {
       this.whenClosed = withClient(this.#context, this.#options, 'reads', (client, { reader, reconnect }) => {
-        const overviews = new EvidenceReader(reader)
+        const timeline = new Timeline(signal)
+        const polls = new PollRecorder(timeline, reader)
+        const overviews = new EvidenceReader(reader, polls)
         const ping = () =>
           client.inspection.coordinatorMap({ signal, timeoutMs: CHECK_TIMEOUT_MS }).then(Boolean, () => false)
         const check = async () => {
@@ -76,9 +81,9 @@ export class LastHourPoller {
           return (!awaitsCoordinators && (await ping())) || reconnect().then(ping, () => false)
         }
         resolve(async () => {
-          if (await overviews.lastHour.recordCheck(check)) await overviews.read()
+          if (await polls.recordCheck(check)) await overviews.read()
           this.nodeNames = reader.nodeNames
-          return overviews.lastHour.view()
+          return timeline.lastHour()
         })
         // Keep the connection open until the signal aborts.
         return new Promise<never>(() => undefined)
@@ -122,7 +127,7 @@ function hourLines({ sinceMs, untilMs, events }: LastHour, nodes: NodeNames): re
   const seconds = Math.round((untilMs - fromMs) / 1000)
   const durationText = seconds < 120 ? pluralize(seconds, 'second') : pluralize(Math.round(seconds / 60), 'minute')
   // Gaps in the recording are never left out first, or the list would look complete.
-  const gapRank = ({ kind }: HourEvent) => Number(kind === 'gap')
+  const gapRank = ({ kind }: PolledEvent) => Number(kind === 'gap')
   const shownEvents = events
     .toSorted((one, other) => gapRank(other) - gapRank(one) || bySeverity(one, other))
     .slice(0, MAX_SHOWN_EVENTS)
@@ -136,12 +141,15 @@ function hourLines({ sinceMs, untilMs, events }: LastHour, nodes: NodeNames): re
   ]
 }
 
-function eventLine(event: HourEvent, nodes: NodeNames): string {
-  const { subject, afterMs, fromMs, toMs, isLasting } = event
-  const description = nodes.english(
-    eventText({ ...event, subject: /^\d{0,20}$/.test(subject) ? subject : quoteUntrusted(subject) }),
-  )
-  const endText = isLasting ? ', ongoing' : toMs === undefined ? '' : ` to ${timeText(toMs)}`
-  const note = afterMs === undefined ? ' (already when watching began)' : ''
-  return `${timeText(fromMs)}${endText}: ${description}${note}`
+function eventLine(event: PolledEvent, nodes: NodeNames): string {
+  const { name, atMs, period } = event
+  const description = nodes.english(eventText({ ...event, name: name && quoteUntrusted(name) }))
+  const unprovenEnd = isFailure(event) ? ', end not seen' : ''
+  const endText = period.isLasting
+    ? ', ongoing'
+    : period.toMs === undefined
+      ? unprovenEnd
+      : ` to ${timeText(period.toMs)}`
+  const note = period.afterMs === undefined ? ' (already when watching began)' : ''
+  return `${timeText(atMs)}${endText}: ${description}${note}`
 }

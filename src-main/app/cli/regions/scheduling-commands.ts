@@ -6,7 +6,9 @@ import { ownNodeNames } from '#database/model/node-names'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '#database/model/scheduling'
 import { describeDecision, decisionMessages } from '#locales/tools/decisions'
 import { schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
-import { historyOf, type RegionHistory, type RegionHistoryEvent } from '#tools/inspection/regions/region-history'
+import { eventText } from '#tools/inspection/timeline/common/event-text'
+import { withKeyLabel } from '#tools/inspection/timeline/filter-events'
+import { eventsOfJobs, type JobEvent } from '#tools/inspection/timeline/job-events'
 import { configureSchedulers, awaitDrain } from '#tools/operations/schedulers'
 import { explainUnknownStore, parseStore } from '../cluster/store-commands'
 import { defineCommand, printResult } from '../command'
@@ -84,8 +86,8 @@ const schedulersCommand = defineCommand({
         )
       }
       if (regionId === undefined) return printResult(context, options, view, (width) => formatScheduling(view, width))
-      const history = historyOf(await inspection.jobs({ finished: true, signal }), regionId, names)
-      const userChanges = userChangesOf(history, regionId, view)
+      const changes = eventsOfJobs(await inspection.jobs({ finished: true, signal }))
+      const userChanges = userChangesOf(changes, regionId, view).map((change) => withKeyLabel(change, names))
       return printResult(context, options, { ...view, userChanges }, () => regionText(regionId, view, userChanges))
     })
   },
@@ -122,50 +124,26 @@ function formatRecentChanges({ decisions }: SchedulingView): string {
 
 const changeLine = (atMs: number, text: string): string => `${formatWallTime(atMs).slice(0, 19)}  ${text}`
 
-/** Returns the splits, merges and moves of a region that no scheduler has decided. */
-function userChangesOf(
-  history: RegionHistory,
-  regionId: number,
-  { decisions }: SchedulingView,
-): readonly RegionHistoryEvent[] {
+/** Returns the splits, merges and moves of a region that no scheduler has decided, newest first. */
+function userChangesOf(changes: readonly JobEvent[], regionId: number, { decisions }: SchedulingView): JobEvent[] {
   const schedulerJobIds = new Set(decisions.map(({ jobId }) => jobId))
-  return history.filter(({ jobId, state, kind, before, after, ...event }) => {
-    // The history also has earlier changes of the region that this one was split from.
-    const involvesRegion = [event.regionId, ...before.regionIds, ...after.regionIds].includes(regionId)
-    return involvesRegion && state !== 'failed' && kind !== 'create' && kind !== 'delete' && !schedulerJobIds.has(jobId)
-  })
+  return changes
+    .filter(({ kind, regionIds }) => regionIds.includes(regionId) && !kind.startsWith('region-'))
+    .filter(({ job }) => job.state !== 'failed' && !schedulerJobIds.has(job.id))
+    .map((change): JobEvent => ({ ...change, by: 'user' }))
+    .reverse()
 }
 
-function regionText(
-  regionId: number,
-  { decisions }: SchedulingView,
-  userChanges: readonly RegionHistoryEvent[],
-): string {
+function regionText(regionId: number, { decisions }: SchedulingView, userChanges: readonly JobEvent[]): string {
+  const describe = (change: JobEvent) =>
+    `${ownNodeNames.english(eventText(change))}, as a user asked (job ${change.job.id}).`
   const changes = [
     ...decisions.map((decision) => ({ ...decision, text: formatDecision(decision) })),
-    ...userChanges.map((event) => ({ ...event, text: describeUserChange(event) })),
+    ...userChanges.map((change) => ({ jobId: change.job.id, atMs: change.atMs, text: describe(change) })),
   ]
   if (changes.length === 0) return `The coordinators know of no split, merge or move of region ${regionId}.`
   const recentChanges = changes.sort((left, right) => left.jobId - right.jobId).slice(-MAX_SHOWN_CHANGES)
-  return recentChanges.map(({ atMs = 0, text }) => changeLine(atMs, text)).join('\n')
-}
-
-/** Describes a user's change, as in `A user moved a replica of region 80001 from S1 to S4 (job 7).` */
-function describeUserChange({ jobId, kind, regionId, before, after, key = '' }: RegionHistoryEvent): string {
-  const region = `region ${regionId}`
-  const from = ownNodeNames.list(before.storeIds.filter((id) => !after.storeIds.includes(id)))
-  const to = ownNodeNames.list(after.storeIds.filter((id) => !before.storeIds.includes(id)))
-  const texts: Readonly<Record<typeof kind, string>> = {
-    split: `split ${region} at ${key} into ${after.regionIds.join(' and ')}`,
-    merge: `merged ${region} into region ${after.regionIds.join()}`,
-    move: `moved a replica of ${region} from ${from} to ${to}`,
-    add: `added a replica of ${region} on ${to}`,
-    remove: `removed the replica of ${region} from ${from}`,
-    leader: `made ${to} the leader of ${region} in place of ${from}`,
-    create: `created ${region}`,
-    delete: `deleted ${region}`,
-  }
-  return `A user ${texts[kind]} (job ${jobId}).`
+  return recentChanges.map(({ atMs, text }) => changeLine(atMs, text)).join('\n')
 }
 
 const formatDecision = (decision: DecisionView): string => describeDecision(decision, 'en', ownNodeNames.phrase)

@@ -1,5 +1,5 @@
 import type { PastSource } from '#tools/inspection/cluster-source'
-import type { LastHour } from '#tools/inspection/last-hour/common/last-hour'
+import type { LastHour } from '#tools/inspection/timeline/common/last-hour'
 import type { RemoteClusterView } from './connection'
 import type { RemoteCluster } from './remote-cluster'
 

@@ -43,6 +43,8 @@ const STEPS: readonly FormatStep[] = [
   { command: markExpiryBySafePoint },
   // 8 to 9: format 8 would ignore those marks, and drop a region's `historyStartTs`. Both may be absent.
   {},
+  // 9 to 10: a workspace may have `timeline.json`, which format 9 would leave behind when it deletes the cluster.
+  {},
 ]
 
 /** The format of everything in a workspace folder: its record, the Raft logs and snapshots, and the keys in the raw engines. */

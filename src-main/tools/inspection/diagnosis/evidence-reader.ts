@@ -3,12 +3,12 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { failureCoverage, ignoreCallFailure } from '../coverage'
-import { HourRecorder } from '../last-hour/hour-recorder'
 import { explainOutage } from '../nodes/explain-outage'
 import { clusterTimeOf } from '../nodes/read-stores'
 import type { ClusterOverview } from '../overview/overview'
 import { OverviewReader } from '../overview/overview-reader'
 import { probeLeaders } from '../regions/probe-leaders'
+import type { PollRecorder } from '../timeline/poll-recorder'
 import { checks } from './all-checks'
 import type { Check, Findings, Probe, ProbeContext, Reading } from './check'
 import { findChangesInProgress } from './open-jobs'
@@ -23,7 +23,7 @@ export const presentMsOf = ({ source, clock, nowMs }: ClusterReader): number =>
 
 /** Reads the cheap evidence about one cluster: an overview, and meanwhile the calls that checks make themselves. */
 export class EvidenceReader {
-  readonly lastHour: HourRecorder
+  readonly #polls: PollRecorder | undefined
   readonly #reader: ClusterReader
   readonly #overviews: OverviewReader
   readonly #probes = checks.flatMap((check): Array<[Check, Probe]> =>
@@ -31,8 +31,9 @@ export class EvidenceReader {
   )
   #probed: Reading['probed'] = new Map()
 
-  constructor(reader: ClusterReader) {
-    this.lastHour = new HourRecorder(reader)
+  /** `polls` records each {@link read} of a remote cluster in its timeline. */
+  constructor(reader: ClusterReader, polls?: PollRecorder) {
+    this.#polls = polls
     this.#reader = reader
     this.#overviews = new OverviewReader(reader)
   }
@@ -42,7 +43,7 @@ export class EvidenceReader {
    * @throws the errors of {@link ClusterReader.mapsOrLast}
    */
   read(signal?: AbortSignal): Promise<Reading> {
-    return this.lastHour.recordOverview(async () => {
+    const read = async () => {
       const reader = this.#reader
       const { maps, error } = await reader.mapsOrLast({ forVerdict: true })
       const canAsk = error !== undefined && !reader.isDisconnected
@@ -51,7 +52,8 @@ export class EvidenceReader {
         canAsk ? await explainOutage(reader.client, error, maps.coordinators.addresses) : error,
         signal,
       )
-    })
+    }
+    return this.#polls?.recordRead(read) ?? read()
   }
 
   /** Reads for a command, and never falls back to earlier maps. @throws the errors of the client */

@@ -10,10 +10,10 @@ import { MAX_REGIONS_PER_RESPONSE, type ClusterReader } from '../cluster-reader'
 import { differenceKinds, type RegionDifference } from '../comparison/common/region-differences'
 import { readComparison, type ComparisonView } from '../comparison/comparison-view'
 import type { Coverage } from '../coverage'
-import type { HourRecorder } from '../last-hour/hour-recorder'
 import { withLoadPause } from '../load-pause'
 import { readVersions, type NodeVersions } from '../nodes/node-versions'
 import type { ClusterOverview } from '../overview/overview'
+import type { PollRecorder } from '../timeline/poll-recorder'
 import type { Reading } from './check'
 import type { Problem } from './common/problem'
 import { EvidenceReader, presentMsOf } from './evidence-reader'
@@ -50,7 +50,6 @@ interface Comparison {
 
 /** Reads overviews of one cluster with their verdicts, until its signal aborts. */
 export class HealthMonitor {
-  readonly lastHour: HourRecorder
   readonly #reader: ClusterReader
   readonly #signal: AbortSignal
   readonly #isFrozen: () => boolean
@@ -82,12 +81,11 @@ export class HealthMonitor {
   #uncleanCount = 0
 
   /** `isFrozen` returns whether the user has paused time. A comparison would take a paused request for a problem. */
-  constructor(reader: ClusterReader, signal: AbortSignal, isFrozen = () => false) {
+  constructor(reader: ClusterReader, signal: AbortSignal, isFrozen = () => false, polls?: PollRecorder) {
     this.#reader = reader
     this.#signal = signal
     this.#isFrozen = isFrozen
-    this.#evidence = new EvidenceReader(reader)
-    this.lastHour = this.#evidence.lastHour
+    this.#evidence = new EvidenceReader(reader, polls)
     signal.addEventListener('abort', () => this.#running?.abort(), { once: true })
   }
 

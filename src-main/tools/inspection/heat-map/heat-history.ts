@@ -1,5 +1,5 @@
-import type { HeatColumn, HeatKeyRange, HeatMeasure } from '#database/model/heat-map'
-import { HOUR_MS } from '../last-hour/common/last-hour'
+import { HOUR_MS } from '../timeline/common/last-hour'
+import type { HeatColumn, HeatKeyRange, HeatMeasure } from './common/heat-map'
 
 /** The maximum number of columns. The last minute then has one per second, and the oldest is about a minute wide. */
 const MAX_COLUMNS = 300

@@ -7,8 +7,8 @@
 //    several rows (region-cuts.ts). Otherwise neighbours share a row, if possible only within a table.
 
 import { maxOf, pushAll } from '#base/collections'
-import type { HeatGroup, HeatKeyRange, HeatMap, HeatRow } from '#database/model/heat-map'
 import type { Catalogue } from '../tables/catalogue'
+import type { HeatGroup, HeatKeyRange, HeatMap, HeatRow } from './common/heat-map'
 import type { KeySample } from './heat-history'
 import { edgeLabel, keysWithin, overlappingIndexes, tableNameOfPart, type AxisPart } from './key-axis'
 import { heightsOfCuts, type RegionCut } from './region-cuts'

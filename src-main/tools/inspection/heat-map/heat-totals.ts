@@ -1,7 +1,7 @@
 import { lowerBound } from '#base/collections'
-import type { HotKey, HotRegion, HeatKeyRange, HeatTotals } from '#database/model/heat-map'
 import type { ClusterMaps } from '../cluster-reader'
 import { listedTableIdOf } from '../regions/region-map'
+import type { HotKey, HotRegion, HeatKeyRange, HeatTotals } from './common/heat-map'
 import type { KeySample } from './heat-history'
 import { sampleWithin } from './heat-rows'
 import { edgeLabel, keyLabel, tableNameOfPart, type AxisPart } from './key-axis'

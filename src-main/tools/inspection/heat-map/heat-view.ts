@@ -2,6 +2,8 @@ import { groupBy, minOf } from '#base/collections'
 import type { Clock } from '#base/env'
 import { endOfTurn } from '#base/env/time/end-of-turn'
 import { sortInSlices } from '#base/env/time/in-slices'
+import type { ClusterFacts } from '../regions/region-facts'
+import type { TimelineEvent } from '../timeline/common/timeline-event'
 import {
   UNKNOWN_HEAT,
   type HeatMap,
@@ -9,14 +11,12 @@ import {
   type HeatSpot,
   type HeatSpotQuery,
   type HeatWindow,
-} from '#database/model/heat-map'
-import type { ClusterFacts } from '../regions/region-facts'
+} from './common/heat-map'
 import type { KeySample, RecordedColumn } from './heat-history'
-import { heatMarks, placeOwnChanges, type OwnChanges } from './heat-marks'
+import { heatMarks } from './heat-marks'
 import { keysAround, layOutRows, sampleWithin, type RowLayout } from './heat-rows'
 import { heatTotals } from './heat-totals'
 import { edgeLabel, partsWithin, regionAxis, tableNameOfPart, type AxisPart } from './key-axis'
-import type { PlacedChange } from './log-growth'
 import { findRecentPeriod, RECENT_HEAT_MS } from './recent-period'
 import { RegionCuts } from './region-cuts'
 import { LoadSpreader, shareOfColumn } from './spread-load'
@@ -32,7 +32,6 @@ export interface HeatRecording {
   readonly clusterFacts: ClusterFacts
   /** The interval to assume until there is a column. */
   readonly usualIntervalMs: number
-  readonly changes: readonly PlacedChange[] | OwnChanges
 }
 
 type ViewClock = Pick<Clock, 'atEndOfTurn' | 'wallTimeMs'>
@@ -47,8 +46,8 @@ export class HeatView {
     this.#clock = clock
   }
 
-  /** Builds the heat map for a window of time and keys. */
-  async map(recording: HeatRecording, window: HeatWindow): Promise<HeatMap> {
+  /** Builds the heat map for a window of time and keys, with marks for the events, which begin with the oldest. */
+  async map(recording: HeatRecording, window: HeatWindow, events: readonly TimelineEvent[] = []): Promise<HeatMap> {
     const { source, measures, clusterFacts } = recording
     const { names } = clusterFacts.maps
     const measure = measures.includes(window.measure) ? window.measure : measures[0]
@@ -85,9 +84,8 @@ export class HeatView {
       window.untilMs === undefined
         ? await findRecentPeriod(wholeWindow, recentMs, totalsSince)
         : { ...wholeWindow, isCurrent: false }
-    const allChanges = 'jobs' in recording.changes ? placeOwnChanges(recording.changes, axis, names) : recording.changes
     // The coordinators also remember changes from before the cluster was opened.
-    const changes = allChanges.filter(({ atMs }) => atMs >= (recording.columns[0]?.fromMs ?? fromMs))
+    const changes = events.filter(({ atMs }) => atMs >= (recording.columns[0]?.fromMs ?? fromMs))
     // Take the interval from the last three columns, because the newest may span a pause.
     const widthsMs = recording.columns.slice(-3).map((column) => column.toMs - column.fromMs)
     return {
@@ -105,7 +103,7 @@ export class HeatView {
       groups: layout.groups,
       columns: columnGroups.map(timesOf),
       most: cells.reduce((peak, cell) => Math.max(peak, cell), 0),
-      marks: heatMarks(changes, layout.rows, fromMs, window.spanMs),
+      marks: heatMarks(changes, { axis, rows: layout.rows, fromMs, spanMs: window.spanMs }, names),
       around: keysAround(axis, window.keys),
     }
   }

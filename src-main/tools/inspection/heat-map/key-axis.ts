@@ -3,12 +3,12 @@ import { bytesToHex, hexToBytes } from '#base/bytes/hex'
 import { getOrInsert, lowerBound } from '#base/collections'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
-import { withoutChecksum, type HeatKeyRange } from '#database/model/heat-map'
 import { isEmptyRange } from '#database/model/key-range'
 import { keyViewOf, type TableNames } from '../keys/key-view'
 import { factsInKeyOrder, type ClusterFacts, type RegionFacts } from '../regions/region-facts'
 import { regionKeys } from '../regions/region-keys'
 import type { Catalogue } from '../tables/catalogue'
+import { withoutChecksum, type HeatKeyRange } from './common/heat-map'
 
 /** A segment of the heat map's key axis: a current region, or a part of one. */
 export interface AxisPart extends HeatKeyRange {

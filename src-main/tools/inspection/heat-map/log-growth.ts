@@ -14,24 +14,17 @@
 import { bytesToHex } from '#base/bytes/hex'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
-import type { HeatKeyRange, HeatMark } from '#database/model/heat-map'
 import { isSameRange, type KeyRange } from '#database/model/key-range'
-import { HOUR_MS } from '../last-hour/common/last-hour'
 import type { StoreReport } from '../metrics/report-reducer'
 import { runningStoreIds } from '../nodes/read-stores'
 import type { ClusterFacts, RegionFacts } from '../regions/region-facts'
+import type { HeatKeyRange } from './common/heat-map'
 import { HeatHistory, LoadSum } from './heat-history'
 
 /** The maximum time between two reports. DingoDB refreshes a report at least every five minutes. */
 const MAX_REPORT_INTERVAL_MS = 330_000
 /** The time after which an unchanged report without a timestamp counts as new: an idle store's next one looks the same. */
 const IDLE_AFTER_MS = 60_000
-const MAX_CHANGES = 5_000
-
-/** A change of a region, at a key in hex. */
-export interface PlacedChange extends Omit<HeatMark, 'row' | 'count'> {
-  readonly key: string
-}
 
 interface StoreRecord {
   readonly report: StoreReport
@@ -64,8 +57,6 @@ interface Growth {
  */
 export class LogGrowth {
   readonly history = new HeatHistory()
-  /** The changes of regions in the last hour, oldest first. */
-  changes: readonly PlacedChange[] = []
   /** The facts from the latest `update`. */
   clusterFacts: ClusterFacts | undefined
   readonly #stores = new Map<number, StoreRecord>()
@@ -74,12 +65,10 @@ export class LogGrowth {
   #lastColumnEndMs: number | undefined
   #updateQueue: Promise<void> = Promise.resolve()
 
-  /** Updates the history. Call it with every set of maps that is read, and the changes since the previous one. */
-  update(known: ClusterFacts, changes: readonly PlacedChange[], clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
-    const nowMs = known.maps.takenAtMs
+  /** Updates the history. Call it with every set of maps that is read. */
+  update(known: ClusterFacts, clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
     const hasNewReports = known.maps.reports !== this.clusterFacts?.maps.reports && known.maps.reports.size > 0
     this.clusterFacts = known
-    this.changes = [...this.changes.filter(({ atMs }) => atMs > nowMs - HOUR_MS), ...changes].slice(-MAX_CHANGES)
     if (hasNewReports) this.#updateQueue = this.#updateQueue.then(() => this.#processReports(known, clock))
     return this.#updateQueue
   }

@@ -1,5 +1,5 @@
-import type { HeatTotals, HeatSummary } from '#database/model/heat-map'
 import { heatFinding } from './common/heat-finding'
+import type { HeatTotals, HeatSummary } from './common/heat-map'
 
 /**
  * The period by which a current load is judged: long enough to even out noise and recognize appends, short enough to

@@ -9,8 +9,8 @@
 
 import { LRUCache } from 'lru-cache'
 import { lowerBound } from '#base/collections'
-import { withoutChecksum, type HeatKeyRange } from '#database/model/heat-map'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import { withoutChecksum, type HeatKeyRange } from './common/heat-map'
 import type { KeySample } from './heat-history'
 
 /**

@@ -1,7 +1,7 @@
 import { getOrInsert, lowerBound } from '#base/collections'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
-import type { HeatKeyRange } from '#database/model/heat-map'
+import type { HeatKeyRange } from './common/heat-map'
 import type { ColumnLoad, RecordedColumn } from './heat-history'
 import { keysWithin, overlappingIndexes, type AxisPart } from './key-axis'
 

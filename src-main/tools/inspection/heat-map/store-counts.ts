@@ -2,8 +2,8 @@ import { bytesToHex } from '#base/bytes/hex'
 import type { Clock } from '#base/env'
 import { endOfTurn } from '#base/env/time/end-of-turn'
 import { forEachInSlices } from '#base/env/time/in-slices'
-import type { HeatKeyRange } from '#database/model/heat-map'
 import type { KeyLoads, RegionLoad } from '#proto/sandbox/inspection_pb'
+import type { HeatKeyRange } from './common/heat-map'
 import { HeatHistory, LoadSum } from './heat-history'
 
 /** This is below a second, because metrics are sampled every 250 ms at most, and not exactly on time. */

@@ -6,7 +6,7 @@
 
 import type { KeyValue } from '#base/bytes/bytes'
 import { decodeText, textOfBytes, visibleText } from '#base/strings/visible-text'
-import { MAX_SAMPLED_KEY_LENGTH } from '#database/model/heat-map'
+import { MAX_SAMPLED_KEY_LENGTH } from '#database/model/key-range'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { cellText, isUnreadable, type Cell } from '#database/model/rows/cells'
 import { decodeTruncatedKey, decodeKeyPrefix, decodeRow, decodeRowKey } from '#database/model/rows/decode-row'

@@ -2,22 +2,23 @@ import { create } from '@bufbuild/protobuf'
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { text } from '#locales/tools/text'
 import { SavedHourSchema, type SavedHour, type SavedHourEvent } from '#proto/sandbox/saved_cluster_pb'
-import {
-  hourEventKinds,
-  limitEvents,
-  MAX_HOUR_EVENTS,
-  type HourEvent,
-  type LastHour,
-} from '../last-hour/common/last-hour'
+import { limitEvents, MAX_HOUR_EVENTS, type LastHour } from '../timeline/common/last-hour'
+import { changeKinds, failureKinds, newEvent, type PolledEvent } from '../timeline/common/timeline-event'
 import { damagedSavedFileError } from './saved-file'
 
 const MAX_SUBJECT_LENGTH = 200
 /** This leaves room for files of later versions that keep more events. */
 const MAX_READ_EVENTS = 10 * MAX_HOUR_EVENTS
+/** The kinds whose subject in the file is a list of store ids. That of the others is an address or a table's name. */
+const STORE_KINDS = /^(store|short|replica)-|^(read-only|joined|restarted|moved|led)$/
+const savedKinds = [...failureKinds, ...changeKinds, 'gap'] as const
 
 /** Converts the events of the last hour to the message that a saved cluster stores. */
 export function toSavedHour({ sinceMs, untilMs, events }: LastHour): SavedHour {
-  return create(SavedHourSchema, { sinceMs, untilMs, events: events.map(({ id: _, hasPast: __, ...event }) => event) })
+  const savedEvents = events.map(({ kind, name, nodeIds, count, atMs, period: { hasPast: _, ...period } }) => {
+    return { kind, subject: name ?? nodeIds.join(', '), count, fromMs: atMs, ...period }
+  })
+  return create(SavedHourSchema, { sinceMs, untilMs, events: savedEvents })
 }
 
 /**
@@ -27,27 +28,20 @@ export function toSavedHour({ sinceMs, untilMs, events }: LastHour): SavedHour {
 export function readSavedHour({ sinceMs, untilMs, events }: SavedHour): LastHour {
   checkTimesAscend([sinceMs, untilMs])
   const knownEvents = events.slice(-MAX_READ_EVENTS).flatMap((event, id) => readEvent(event, id, untilMs) ?? [])
-  return { sinceMs, untilMs, events: limitEvents(knownEvents) }
+  return { sinceMs, untilMs, events: limitEvents(knownEvents, MAX_HOUR_EVENTS) }
 }
 
-function readEvent(event: SavedHourEvent, id: number, untilMs: number): HourEvent | undefined {
-  const { subject, count, afterMs, fromMs, lastMs, toMs, isLasting, hasVaried } = event
-  const kind = hourEventKinds.find((each) => each === event.kind)
+function readEvent(event: SavedHourEvent, id: number, untilMs: number): PolledEvent | undefined {
+  const { count, afterMs, fromMs, lastMs, toMs, isLasting, hasVaried } = event
+  const kind = savedKinds.find((each) => each === event.kind)
   if (kind === undefined) return undefined
   checkTimesAscend([afterMs ?? fromMs, fromMs, lastMs, toMs ?? lastMs, untilMs])
-  return {
-    id,
-    kind,
-    subject: subject.slice(0, MAX_SUBJECT_LENGTH),
-    count,
-    afterMs,
-    fromMs,
-    lastMs,
-    toMs,
-    isLasting: isLasting && toMs === undefined,
-    hasVaried,
-    hasPast: false,
-  }
+  const subject = event.subject.slice(0, MAX_SUBJECT_LENGTH)
+  const nodeIds =
+    STORE_KINDS.test(kind) && /^\d[\d, …]*$/.test(subject) ? (subject.match(/\d+/g) ?? []).map(Number) : []
+  const name = nodeIds.length > 0 || subject === '' ? undefined : subject
+  const period = { afterMs, lastMs, toMs, isLasting: isLasting && toMs === undefined, hasVaried, hasPast: false }
+  return { ...newEvent(kind, fromMs, { nodeIds, name, count }), id, period }
 }
 
 function checkTimesAscend(timesMs: readonly number[]): void {

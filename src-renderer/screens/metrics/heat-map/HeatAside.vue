@@ -3,16 +3,21 @@ import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { ListedEvent } from '#app/session/list-events'
-import type { HeatMark, HeatSpot, HeatSpotQuery } from '#database/model/heat-map'
 import EventList from '#renderer/parts/events/EventList.vue'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { entityAddress } from '#renderer/services/entity'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatPercentage, formatTime } from '#renderer/ui/format'
 import IconButton from '#renderer/ui/IconButton.vue'
+import {
+  hasHeatMark,
+  type HeatMark,
+  type HeatSpot,
+  type HeatSpotQuery,
+} from '#tools/inspection/heat-map/common/heat-map'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { HeatLayout } from './heat-layout'
-import { signKindOf, spotOfCell } from './heat-view'
+import { spotOfCell } from './heat-view'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatMessages } from './use-heat-messages'
 
@@ -35,11 +40,11 @@ const open = (regionId: number) => router.push(entityAddress({ kind: 'region', r
 const spotOf = ({ row, atMs }: HeatMark) => spotOfCell(layout.map, row, layout.columnAt(atMs))
 
 /** Returns an event's mark as a list of one, or an empty list if its keys are outside the map. */
-function marksOf(event: ListedEvent): readonly HeatMark[] {
-  const distanceMs = ({ atMs }: HeatMark) => Math.abs(atMs - (event.atMs ?? 0))
+function marksOf(event: TimelineEvent): readonly HeatMark[] {
+  const distanceMs = ({ atMs }: HeatMark) => Math.abs(atMs - event.atMs)
   return layout.map.marks
     .filter(
-      ({ kind, regionId, count }) => kind === signKindOf(event) && (count > 1 || event.regionIds.includes(regionId)),
+      ({ kind, id, changeCount }) => hasHeatMark(event) && kind === event.kind && (changeCount > 1 || id === event.id),
     )
     .sort((left, right) => distanceMs(left) - distanceMs(right))
     .slice(0, 1)

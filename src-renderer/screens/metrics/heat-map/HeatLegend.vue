@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { HeatMap } from '#database/model/heat-map'
+import type { HeatMap } from '#tools/inspection/heat-map/common/heat-map'
 import { HEAT_MIDDLE } from './heat-scale'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatMessages } from './use-heat-messages'

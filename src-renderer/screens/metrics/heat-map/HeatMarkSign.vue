@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { ArrowRight, Crown, Merge, Scissors } from '@lucide/vue'
-import type { HeatMark } from '#database/model/heat-map'
+import type { HeatMark } from '#tools/inspection/heat-map/common/heat-map'
 
 /** The symbol for a split, merge, move or transfer. */
 defineProps<{ kind: HeatMark['kind'] }>()
-const icons = { split: Scissors, merge: Merge, move: ArrowRight, transfer: Crown }
+const icons = { split: Scissors, merged: Merge, moved: ArrowRight, led: Crown }
 </script>
 
 <template>

@@ -2,14 +2,14 @@
 import { useDevicePixelRatio, useElementSize, useMutationObserver } from '@vueuse/core'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ListedEvent } from '#app/session/list-events'
-import type { HeatMark, HeatSpotQuery } from '#database/model/heat-map'
 import { formatTime } from '#renderer/ui/format'
+import { hasHeatMark, type HeatMark, type HeatSpotQuery } from '#tools/inspection/heat-map/common/heat-map'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import ChartMarks from '../ChartMarks.vue'
 import type { HeatBox, HeatLayout } from './heat-layout'
 import { neighbourSpot, type HeatNavigator } from './heat-navigator'
 import { drawHeat } from './heat-scale'
-import { signKindOf, spotOfCell, type HeatZoom } from './heat-view'
+import { spotOfCell, type HeatZoom } from './heat-view'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatGestures, type HeatPoint } from './use-heat-gestures'
 import { useHeatMessages } from './use-heat-messages'
@@ -18,7 +18,7 @@ import { useHeatMessages } from './use-heat-messages'
 const { layout, events, moves, top, zoom, selected } = defineProps<{
   layout: HeatLayout
   /** The events, newest first. */
-  events: readonly ListedEvent[]
+  events: readonly TimelineEvent[]
   moves: HeatNavigator
   /** The value that gets the strongest colour. */
   top: number
@@ -60,11 +60,11 @@ const boxStyle = (box: HeatBox) => ({
   width: percent(box.right - box.left),
   height: percent(box.bottom - box.top),
 })
-const markY = ({ kind, row }: HeatMark) => (kind === 'split' || kind === 'merge' ? layout.y(row) : layout.middle(row))
+const markY = ({ kind, row }: HeatMark) => (kind === 'split' || kind === 'merged' ? layout.y(row) : layout.middle(row))
 const time = (atMs: number) => formatTime(atMs, locale.value)
 
 /** The events drawn as lines across the map. The others get a symbol at their keys. */
-const lineEvents = computed(() => events.filter((event) => signKindOf(event) === undefined))
+const lineEvents = computed(() => events.filter((event) => !hasHeatMark(event)))
 const borders = computed(() => layout.borders())
 /** The x positions of a remote cluster's column borders, which a steady load would otherwise hide. */
 const columnBorders = computed(() => {

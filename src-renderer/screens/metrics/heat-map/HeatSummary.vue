@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { UNKNOWN_HEAT, type HeatMap } from '#database/model/heat-map'
 import { heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
+import { UNKNOWN_HEAT, type HeatMap } from '#tools/inspection/heat-map/common/heat-map'
 import { useHeatSummaryMessages } from './use-summary-messages'
 
 /** The sentence above the heat map, which says where the load goes. */

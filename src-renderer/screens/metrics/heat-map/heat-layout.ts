@@ -1,5 +1,5 @@
 import { maxOf } from '#base/collections'
-import type { HeatKeyRange, HeatMap, HeatMark, HeatSpotQuery } from '#database/model/heat-map'
+import type { HeatKeyRange, HeatMap, HeatMark, HeatSpotQuery } from '#tools/inspection/heat-map/common/heat-map'
 
 /** The minimum span of the time axis. Above it, a short recording is stretched over the whole width. */
 const MIN_SHOWN_MS = 20_000

@@ -1,4 +1,4 @@
-import type { HeatSpotQuery } from '#database/model/heat-map'
+import type { HeatSpotQuery } from '#tools/inspection/heat-map/common/heat-map'
 import type { HeatBox, HeatLayout } from './heat-layout'
 import { keysOfRows, clampSpan, spotOfCell, untilOrLive, type HeatZoom } from './heat-view'
 

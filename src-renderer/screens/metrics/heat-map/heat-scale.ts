@@ -1,4 +1,4 @@
-import type { HeatMap } from '#database/model/heat-map'
+import type { HeatMap } from '#tools/inspection/heat-map/common/heat-map'
 import type { HeatLayout } from './heat-layout'
 
 /** The number of colour tokens, from `--color-heat-1`. Their lightness changes evenly, so the order needs no hue. */

@@ -1,6 +1,5 @@
 import type { LocationQuery } from 'vue-router'
-import type { ListedEvent } from '#app/session/list-events'
-import type { HeatKeyRange, HeatMap, HeatMark, HeatSpotQuery } from '#database/model/heat-map'
+import type { HeatKeyRange, HeatMap, HeatSpotQuery } from '#tools/inspection/heat-map/common/heat-map'
 
 const MIN_SPAN_MS = 10_000
 const MAX_SPAN_MS = 3_600_000
@@ -75,11 +74,3 @@ export function spotOfCell(map: HeatMap, row: number, column: number): HeatSpotQ
 /** Returns `untilMs`, or undefined once it reaches the newest column, so that the map is live again. */
 export const untilOrLive = (untilMs: number, newestMs: number): number | undefined =>
   untilMs >= newestMs - 500 ? undefined : untilMs
-
-/** Returns the kind of sign that an event has at its key. Other events are lines across the map. */
-export function signKindOf(event: ListedEvent): HeatMark['kind'] | undefined {
-  if (event.source !== 'change' || event.change.state === 'failed') return undefined
-  const { kind } = event.change
-  if (kind === 'leader') return 'transfer'
-  return kind === 'split' || kind === 'merge' || kind === 'move' ? kind : undefined
-}

@@ -1,10 +1,10 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useRoute } from 'vue-router'
-import type { HeatMap, HeatSpotQuery } from '#database/model/heat-map'
 import { useQueryChange } from '#renderer/services/change-query'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useApiQuery, useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import type { HeatMap, HeatSpotQuery } from '#tools/inspection/heat-map/common/heat-map'
 import { heatScaleTop } from './heat-scale'
 import {
   heatZoomFields,

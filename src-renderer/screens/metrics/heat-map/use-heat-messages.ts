@@ -1,14 +1,13 @@
 import { useI18n } from 'vue-i18n'
-import type { HeatGroup, HeatMap, HeatMark, HeatMeasure } from '#database/model/heat-map'
-import { describeDecision } from '#locales/tools/decisions'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useEventMessages } from '#renderer/services/messages/event-messages'
 import { formatCount, formatMeasurement } from '#renderer/ui/format'
+import type { HeatGroup, HeatMap, HeatMark, HeatMeasure } from '#tools/inspection/heat-map/common/heat-map'
 
 /** Provides functions that describe the rows, rates and marks of a heat map. */
 export function useHeatMessages() {
   const { t, locale } = useI18n()
-  const overview = useOverviewStore()
+  const describeEvent = useEventMessages()
   const keysText = useRegionKeysText()
   const formatNumber = (value: number) =>
     (Number.isInteger(value) ? formatCount : formatMeasurement)(value, locale.value)
@@ -56,13 +55,11 @@ export function useHeatMessages() {
     },
     regionsText,
     /** Describes a change of a region, with the reason, if the cluster reports it. */
-    mark({ kind, regionId, toStoreId, decision, count }: HeatMark): string {
-      const store = toStoreId === undefined ? t('heatMap.otherStore') : overview.storeName(toStoreId)
-      const sentence =
-        decision === undefined
-          ? t(`heatMap.change.${kind}`, { region: regionId, store })
-          : describeDecision(decision, locale.value.startsWith('zh') ? 'zhCN' : 'en', overview.storeName)
-      return count > 1 ? t('heatMap.andMore', { sentence, count: formatNumber(count - 1) }) : sentence
+    mark(mark: HeatMark): string {
+      const sentence = describeEvent(mark)
+      return mark.changeCount > 1
+        ? t('heatMap.andMore', { sentence, count: formatNumber(mark.changeCount - 1) })
+        : sentence
     },
   }
 }

@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
-import type { HotRegion, HeatMap } from '#database/model/heat-map'
 import { formatAge, formatCount, formatDurationMs, formatList, formatTime } from '#renderer/ui/format'
 import { contiguousRangeOf, heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
+import type { HotRegion, HeatMap } from '#tools/inspection/heat-map/common/heat-map'
 
 const MAX_NAMES = 3
 

@@ -153,8 +153,8 @@ it('shows which changes of a region were made by a user', async () => {
   await run('drain', to)
   const lines = (await shown()).split('\n').map((line) => line.slice(21).replace(/job \d+/, 'job N'))
   expect(lines.slice(0, 3)).toEqual([
-    `A user split region ${region} at r-test--c into ${child} and ${region} (job N).`,
-    `A user moved a replica of region ${region} from ${from} to ${to} (job N).`,
+    `Region ${region} was split at r-test--c into ${child} and ${region}, as a user asked (job N).`,
+    `A replica of region ${region} moved from ${from} to ${to}, as a user asked (job N).`,
     expect.stringMatching(`^A replica of region ${region} moved from ${to} to ${from} because`),
   ])
 })

@@ -7,6 +7,8 @@ import { CommandLine } from '#test/app/cli/support'
 import { QuickOverviews } from '#test/support/quick-overviews'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { PollRecorder } from '#tools/inspection/timeline/poll-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 import { RemoteWorld } from './remote-world'
 
 const COORDINATOR_ID = 22_001
@@ -24,13 +26,14 @@ function run(command: string, node = world.settings.coordinators.join()) {
 async function connect(settings: Partial<RemoteConnection> = {}) {
   const remote = await world.run(RemoteCluster.connect(world.parts, { ...world.connection, ...settings }))
   const reader = new ClusterReader(remote, world.env.clock)
-  const overviews = new QuickOverviews(reader)
+  const timeline = new Timeline(new AbortController().signal)
+  const overviews = new QuickOverviews(reader, new PollRecorder(timeline, reader))
   async function poll() {
     await world.run(remote.check())
     const overview = await world.run(overviews.read())
     return [remote.view.state, ...overview.verdict.problems.map(({ kind }) => kind)]
   }
-  return { remote, reader, overviews, poll, keys: keyspaceCalls(reader) }
+  return { remote, reader, overviews, timeline, poll, keys: keyspaceCalls(reader) }
 }
 
 const killCoordinator = () => world.run(world.host.killNode(COORDINATOR_ID))
@@ -120,12 +123,12 @@ it('reads each row of a split table once without its definition, and never denie
 })
 
 it('notices the split of a known region from the stores alone', async () => {
-  const { overviews, poll } = await connect({ coordinators: [store] })
+  const { timeline, poll } = await connect({ coordinators: [store] })
   await poll()
   await run('region split 3 --table T')
   await world.run(world.env.clock.sleep(10_000))
   await poll()
-  expect(overviews.lastHour.view()?.events).toMatchObject([{ kind: 'split', subject: 'T' }])
+  expect(timeline.lastHour()?.events).toMatchObject([{ kind: 'split', name: 'T' }])
 })
 
 it('does not read a table of the coordinators under a name in another case', async () => {

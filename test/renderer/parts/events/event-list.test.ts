@@ -1,46 +1,36 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, expect, it } from 'vitest'
-import type { HistoryEvent } from '#app/session/cluster-history'
-import { fromHistory, fromHour } from '#app/session/list-events'
 import EventList from '#renderer/parts/events/EventList.vue'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
-import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTimelineStore } from '#renderer/services/stores/timeline-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import { someHourEvent } from '#test/renderer/support/hour-event'
-import { answerEvents, someChange, someSplit } from '#test/renderer/support/region-changes'
-import type { RegionHistoryEvent } from '#tools/inspection/regions/region-history'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
+import { someElection, someFailure, someFault, someJob, someSplit } from '#test/support/timeline-events'
+import type { NewEvent } from '#tools/inspection/timeline/common/timeline-event'
 
 let api: FakeApi
-let changes: RegionHistoryEvent[]
 beforeEach(() => {
   api = new FakeApi()
-  changes = []
-  answerEvents(api, () => changes)
 })
 
 const tiles = [someTile(80_001, { tableId: 1 }), someTile(80_002, { tableId: 2, storeIds: [20_002] })]
 
-async function open(history: ReadonlyArray<Partial<HistoryEvent>>, props = {}) {
+async function open(events: NewEvent[] | undefined, props = {}) {
+  if (events !== undefined) fakeTimeline(api, events)
   const list = mount(EventList, { props, global: { plugins: [api.plugin()] } })
   useSessionStore().receive(someSession())
   useOverviewStore().receive(someOverview(tiles))
-  const usual = { by: 'cluster', kind: 'leader-elected', nodeId: 20_002, links: [], regions: [] } as const
-  for (const [at, event] of history.entries()) {
-    useHistoryStore().receive({ ...usual, id: at, atMs: 1000 * (at + 1), ...event })
-  }
   await flushPromises()
   return list
 }
 const sentences = (list: Awaited<ReturnType<typeof open>>) => list.findAll('.sentence').map((each) => each.text())
-const regions = (...ids: number[]) => ids.map((regionId) => ({ regionId, term: 3 }))
-const killed = { kind: 'node-killed', by: 'user', nodeId: 20_001 } as const
+const killed = someFault('node-killed', 1000)
+const elected = (...regionIds: number[]) => someElection('led', 2000, 20_002, ...regionIds)
 
 it('lists faults, elections and changes of regions together, newest first', async () => {
-  changes = [someSplit(1500)]
-  const list = await open([killed, { regions: regions(80_001) }])
+  const list = await open([killed, someSplit(1500), elected(80_001)])
   expect(sentences(list)).toEqual([
     'S2 was elected leader of region 80001 in term 3',
     'Region 80001 was split at people/m into 80003 and 80001, as you asked',
@@ -50,32 +40,27 @@ it('lists faults, elections and changes of regions together, newest first', asyn
 })
 
 it('names the store in each job that deletes a region', async () => {
-  const deletion = (jobId: number, storeId: number) =>
-    someChange({ kind: 'delete', jobId, atMs: 1000 * jobId, before: { regionIds: [], storeIds: [storeId] } })
-  changes = [deletion(2, 20_002), deletion(1, 20_001)]
-  expect(sentences(await open([]))).toEqual(['Region 80001 was deleted from S2', 'Region 80001 was deleted from S1'])
-})
-
-it('counts an election as a part of the handover that ends after it', async () => {
-  const sides = { before: { regionIds: [], storeIds: [20_001] }, after: { regionIds: [], storeIds: [20_002] } }
-  changes = [someChange({ kind: 'leader', startedAtMs: 500, atMs: 1500, ...sides })]
-  expect(sentences(await open([{ regions: regions(80_001) }]))).toHaveLength(1)
-})
-
-it('shows only the last step of an election', async () => {
-  const lost = { kind: 'leader-lost', nodeId: 20_001, regions: regions(80_001, 80_002) } as const
-  const list = await open([lost, { kind: 'election-started', regions: regions(80_001) }, { regions: regions(80_001) }])
-  expect(sentences(list)).toEqual([
-    'S2 was elected leader of region 80001 in term 3',
-    'S1 no longer leads region 80002',
+  const deletions = [20_001, 20_002].map((storeId) => someJob('region-deleted', 1000, { nodeIds: [storeId] }))
+  expect(sentences(await open(deletions))).toEqual([
+    'Region 80001 was deleted from S2',
+    'Region 80001 was deleted from S1',
   ])
 })
 
-it('shows a handover and its election as one event', async () => {
-  const side = (storeId: number) => ({ regionIds: [], storeIds: [storeId] })
-  changes = [someChange({ kind: 'leader', jobId: 7, atMs: 900, before: side(20_001), after: side(20_002) })]
-  const list = await open([{ regions: regions(80_001) }])
-  expect(sentences(list)).toEqual(['S1 handed the leadership of region 80001 over to S2, as you asked'])
+it('shows only the last step of an election', async () => {
+  const lost = someElection('leader-lost', 1000, 20_001, 80_001, 80_002)
+  expect(
+    sentences(await open([lost, someElection('election-started', 1500, 20_002, 80_001), elected(80_001)])),
+  ).toEqual(['S2 was elected leader of region 80001 in term 3', 'S1 no longer leads region 80002'])
+})
+
+it.each([1500, 2500])('shows a handover that ends at %i and its election as one event', async (atMs) => {
+  const handover = someJob('led', atMs, { by: 'user', nodeIds: [20_002] }, { fromNodeIds: [20_001] })
+  const events = [killed, handover, elected(80_001)].sort((left, right) => left.atMs - right.atMs)
+  expect(sentences(await open(events))).toEqual([
+    'S1 handed the leadership of region 80001 over to S2, as you asked',
+    'You killed S1',
+  ])
 })
 
 it.each([
@@ -84,41 +69,43 @@ it.each([
   [{ nodeId: 20_001 }, ['You killed S1']],
   [{ untilMs: 1000 }, ['You killed S1']],
 ])('selects the events for %o', async (props, expected) => {
-  expect(sentences(await open([killed, { regions: regions(80_001, 80_002) }], props))).toEqual(expected)
+  expect(sentences(await open([killed, elected(80_001, 80_002)], props))).toEqual(expected)
 })
 
 it('leaves out the faults from before a region was created', async () => {
-  changes = [someChange({ kind: 'create', atMs: 1500, after: { regionIds: [], storeIds: [20_001] } })]
-  expect(sentences(await open([killed], { regionId: 80_001 }))).toEqual(['Region 80001 was created on S1'])
+  const events = [killed, someJob('region-created', 1500, { nodeIds: [20_001] })]
+  expect(sentences(await open(events, { regionId: 80_001 }))).toEqual(['Region 80001 was created on S1'])
 })
 
 it('lists the first election of a new region only in the events of that region', async () => {
-  changes = [someSplit(500)]
-  const elections = [{ regions: regions(80_003) }, { nodeId: 20_001, regions: regions(80_003) }]
-  expect(sentences(await open(elections))).toEqual([
+  const events = [killed, someSplit(1500), elected(80_003), someElection('led', 3000, 20_001, 80_003)]
+  expect(sentences(await open(events))).toEqual([
     'S1 was elected leader of region 80003 in term 3',
     expect.stringContaining('was split'),
+    'You killed S1',
   ])
-  expect(sentences(await open(elections, { regionId: 80_003 }))).toHaveLength(3)
+  expect(sentences(await open(events, { regionId: 80_003 }))).toHaveLength(3)
 })
 
 it('reads the failures of a remote store again after a poll', async () => {
-  const list = await open([], { nodeId: 20_003 })
-  const failure = someHourEvent({ id: 1, kind: 'store-down', subject: '20003' })
-  api.answers.set('inspection.events', () => ({ events: [fromHour(failure)] }))
-  useLastHourStore().receive({ sinceMs: 0, untilMs: 60_000, events: [failure] })
+  const events: NewEvent[] = []
+  const list = await open(events, { nodeId: 20_003 })
+  const failure = someFailure({ nodeIds: [20_003] })
+  events.push(failure)
+  useTimelineStore().receive({ lastHour: { sinceMs: 0, untilMs: 60_000, events: [failure] } })
   await flushPromises()
   expect(list.get('li.alarm').text()).toContain('S3 does not answer')
 })
 
 it('does not say that a failed change was made', async () => {
-  changes = [{ ...someSplit(1500), state: 'failed', error: 'No leader.' }]
-  expect(sentences(await open([]))[0]).toMatch(/^Split region 80001 at people\/m\s+· failed\s+· No leader\.$/)
+  const list = await open([someSplit(1500, { state: 'failed', error: 'No leader.' })])
+  expect(sentences(list)[0]).toMatch(/^Split region 80001 at people\/m\s+· failed\s+· No leader\.$/)
 })
 
 it('reads the changes again when the regions have changed, and not otherwise', async () => {
-  const list = await open([])
-  changes = [someSplit(1500)]
+  const events: NewEvent[] = []
+  const list = await open(events)
+  events.push(someSplit(1500))
   useOverviewStore().receive(someOverview(tiles))
   await flushPromises()
   expect(list.text()).toContain('The program has seen no events yet.')
@@ -128,10 +115,9 @@ it('reads the changes again when the regions have changed, and not otherwise', a
 })
 
 it('says that changes may be missing if they cannot be read', async () => {
-  const events = [fromHistory({ ...killed, id: 1, atMs: 0, links: [], regions: [] })]
   const error = { code: 'RPC_UNAVAILABLE', message: 'No answer.', details: {} }
-  api.answers.set('inspection.events', () => ({ events, error }))
-  const list = await open([])
+  api.answers.set('inspection.events', () => ({ events: [killed], error }))
+  const list = await open(undefined)
   expect(list.text()).toContain('Splits, merges and moves may be missing.')
   expect(sentences(list)).toEqual(['You killed S1'])
 })

@@ -1,22 +1,24 @@
 import { describe, expect, it } from 'vitest'
-import type { HistoryEvent } from '#app/session/cluster-history'
 import { groupMarks, labelSides } from '#renderer/screens/metrics/chart-marks'
 import { costOfLastFault } from '#renderer/screens/metrics/fault-cost'
 import { someMethod, someSample, someStoreSample } from '#test/renderer/support/metrics-samples'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 
 const START_MS = 1_000_000
 const minute = { fromMs: START_MS, toMs: START_MS + 60_000 }
 
 /** In order of their times, in seconds after the start. */
-function history(...events: ReadonlyArray<readonly [kind: HistoryEvent['kind'], seconds: number, regions?: number[]]>) {
-  return events.map(([kind, seconds, regions = []], at): HistoryEvent => ({
+function history(
+  ...events: ReadonlyArray<readonly [kind: TimelineEvent['kind'], seconds: number, regions?: number[]]>
+) {
+  return events.map(([kind, seconds, regions = []], at): TimelineEvent => ({
     id: at + 1,
     atMs: START_MS + seconds * 1000,
     by: regions.length === 0 ? 'user' : 'cluster',
     kind,
-    nodeId: kind.startsWith('links') ? undefined : kind === 'leader-elected' ? 20002 : 20001,
-    links: [],
-    regions: regions.map((regionId) => ({ regionId, term: 2 })),
+    nodeIds: [kind === 'led' ? 20002 : 20001],
+    regionIds: regions,
+    count: 1,
   }))
 }
 
@@ -32,11 +34,11 @@ const samples = (stoppedFrom: number, stoppedTo: number) =>
 describe('the cost of a disturbance', () => {
   it('compares writes before a store was killed, without a leader, with fewer stores, and after its return', () => {
     const events = history(
-      ['leader-elected', -100, [7]],
+      ['led', -100, [7]],
       ['node-killed', 25],
       ['leader-lost', 25, [7]],
-      ['leader-elected', 27, [7]],
-      ['node-started', 45],
+      ['led', 27, [7]],
+      ['restarted', 45],
     )
     const cost = costOfLastFault(samples(25, 27), events, minute)
     expect(cost?.leaderless).toEqual({
@@ -62,36 +64,36 @@ describe('the cost of a disturbance', () => {
   })
 
   it('does not count that time either if the load started after a repair', () => {
-    const events = history(['node-killed', 5], ['node-started', 10])
+    const events = history(['node-killed', 5], ['restarted', 10])
     const phases = costOfLastFault(samples(0, 50), events, minute, START_MS + 50_000)?.phases
     expect(phases?.at(-1)).toMatchObject({ id: 'repaired', writesPerSecond: 100 })
   })
 
   it('counts a region as leaderless until the end if it has no new leader', () => {
-    const events = history(['node-killed', 25], ['leader-lost', 25, [7, 8]], ['leader-elected', 27, [8]])
+    const events = history(['node-killed', 25], ['leader-lost', 25, [7, 8]], ['led', 27, [8]])
     const cost = costOfLastFault(samples(25, 60), events, minute)
     expect(cost?.leaderless).toMatchObject({ toMs: minute.toMs, regionCount: 1, isOver: false })
     expect(cost?.phases.map(({ id }) => id)).toEqual(['before', 'leaderless'])
   })
 
   it('notices a new leader even if the old one is cut off and does not know it', () => {
-    const events = history(['leader-elected', -100, [7]], ['links-cut', 10], ['leader-elected', 12, [7]])
+    const events = history(['led', -100, [7]], ['links-cut', 10], ['led', 12, [7]])
     expect(costOfLastFault([], events, minute)?.leaderless).toMatchObject({ toMs: START_MS + 12_000, isOver: true })
   })
 
   it('ignores new regions, later changes of leaders, and coordinators', () => {
     const events = history(
-      ['leader-elected', -100, [7]],
+      ['led', -100, [7]],
       ['node-killed', 10],
       ['leader-lost', 10, [0]],
-      ['leader-elected', 12, [9]],
-      ['leader-elected', 50, [7]],
+      ['led', 12, [9]],
+      ['led', 50, [7]],
     )
     expect(costOfLastFault([], events, minute)?.leaderless).toBeUndefined()
   })
 
   it('takes the last disturbance in the selected period', () => {
-    const events = history(['node-killed', 10], ['node-started', 20], ['node-paused', 40])
+    const events = history(['node-killed', 10], ['restarted', 20], ['node-paused', 40])
     expect(costOfLastFault([], events, minute)?.event.kind).toBe('node-paused')
     expect(costOfLastFault([], events, { ...minute, toMs: START_MS + 30_000 })?.event.kind).toBe('node-killed')
     expect(costOfLastFault([], events, { ...minute, fromMs: START_MS + 50_000 })).toBeUndefined()

@@ -1,16 +1,16 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { HeatMap, HeatSpot } from '#database/model/heat-map'
 import { HeatLayout } from '#renderer/screens/metrics/heat-map/heat-layout'
 import { heatScaleTop } from '#renderer/screens/metrics/heat-map/heat-scale'
 import HeatMapView from '#renderer/screens/metrics/heat-map/HeatMapView.vue'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import { answerEvents, someSplit } from '#test/renderer/support/region-changes'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
 import { someHeatTotals } from '#test/support/some-heat-totals'
+import { someFault, someSplit } from '#test/support/timeline-events'
+import type { HeatMap, HeatSpot } from '#tools/inspection/heat-map/common/heat-map'
 
 const hex = (number: number) => number.toString(16).padStart(4, '0')
 const rowsOf = (count: number) =>
@@ -244,10 +244,8 @@ describe('heat map', () => {
   })
 
   it('explains log entries and lists changes on a remote cluster', async () => {
-    const marks = [
-      { kind: 'split', atMs: 70_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
-    ] as const
-    answerEvents(door, () => [someSplit(70_000)])
+    const marks = [{ ...someSplit(70_000), kind: 'split', id: 1, row: 2, changeCount: 1 }] as const
+    fakeTimeline(door, [someSplit(70_000)])
     const { screen } = await open(someMap({ source: 'remote', measure: 'entries', ageMs: 120_000, marks }))
     useSessionStore().receive(someSession())
     await flushPromises()
@@ -256,17 +254,14 @@ describe('heat map', () => {
     expect(screen.get('.changes').text()).toContain('Region 80001 was split at people/m into 80003 and 80001')
     await screen.get('[aria-label="Show on the map"]').trigger('click')
     await flushPromises()
-    expect(screen.get('.spot').text()).toContain('Region 80003 was split.')
+    expect(screen.get('.spot').text()).toContain('Region 80001 was split at people/m')
   })
 
   it('marks faults and elections with lines, and lists them', async () => {
-    answerEvents(door)
+    fakeTimeline(door, [someFault('node-paused', 1_000), someFault('node-failed', 80_000)])
     const { screen } = await open()
     useSessionStore().receive(someSession())
     useOverviewStore().receive(someOverview([]))
-    const event = { by: 'cluster', nodeId: 20_001, links: [], regions: [] } as const
-    useHistoryStore().receive({ ...event, id: 1, atMs: 1_000, kind: 'node-paused' })
-    useHistoryStore().receive({ ...event, id: 2, atMs: 80_000, kind: 'node-failed' })
     await flushPromises()
     expect(screen.findAll('.marks .event').map((mark) => mark.attributes('title'))).toEqual([
       expect.stringContaining('S1 failed'),
@@ -275,11 +270,9 @@ describe('heat map', () => {
   })
 
   it('explains a selected mark', async () => {
-    const marks = [
-      { kind: 'split', atMs: 80_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
-    ] as const
+    const marks = [{ ...someSplit(80_000), kind: 'split', id: 1, row: 2, changeCount: 1 }] as const
     const { screen } = await open(someMap({ marks }), '&spot=0002-0003-70000-100000')
-    expect(screen.get('.spot').text()).toContain('Region 80003 was split.')
+    expect(screen.get('.spot').text()).toContain('Region 80001 was split at people/m')
   })
 
   it('says when the selected spot has left the map', async () => {

@@ -1,9 +1,9 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { beforeEach, expect, it } from 'vitest'
-import type { HeatMap, HeatTotals } from '#database/model/heat-map'
 import HeatSummary from '#renderer/screens/metrics/heat-map/HeatSummary.vue'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { someHeatTotals } from '#test/support/some-heat-totals'
+import type { HeatMap, HeatTotals } from '#tools/inspection/heat-map/common/heat-map'
 
 const hotRange = someHeatTotals([[860], [140]])
 const halves = someHeatTotals([[200], [260], [260], [100], [180]], { regionCount: 600 })

@@ -1,8 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import type { HistoryEvent } from '#app/session/cluster-history'
 import MetricsScreen from '#renderer/screens/metrics/MetricsScreen.vue'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -10,16 +8,19 @@ import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { someOverview, someTile } from '#test/renderer/support/cluster-scene'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
 import { someMethod, someSample, someStoreSample } from '#test/renderer/support/metrics-samples'
-import { answerEvents, someSplit } from '#test/renderer/support/region-changes'
 import { someTracing } from '#test/renderer/support/some-trace'
+import { someElection, someFault, someSplit } from '#test/support/timeline-events'
 
 // There is no canvas here; test/window tests the charts.
 vi.mock('uplot', () => ({ default: vi.fn() }))
 
 let door: FakeApi
+let record: ReturnType<typeof fakeTimeline>
 beforeEach(() => {
   door = new FakeApi()
+  record = fakeTimeline(door)
 })
 
 const START_MS = 1_000_000
@@ -45,15 +46,6 @@ async function open(address = '/metrics', count = 3, perSecond = 10) {
 type Screen = Awaited<ReturnType<typeof open>>
 const button = (screen: Screen, words: string) => screen.findAll('button').find((each) => each.text() === words)
 const writes = (screen: Screen) => screen.get('.charts strong').text()
-const someEvent = (id: number, kind: HistoryEvent['kind'], atMs: number): HistoryEvent => ({
-  id,
-  atMs,
-  kind,
-  by: 'user',
-  nodeId: 20001,
-  links: [],
-  regions: [],
-})
 
 describe('metrics screen', () => {
   it('asks for frequent samples only while it is open', async () => {
@@ -135,20 +127,39 @@ describe('metrics screen', () => {
   it('names the last disturbance in the headline', async () => {
     const screen = await open()
     expect(screen.get('h2').text()).toBe('10 writes per second, no errors')
-    useHistoryStore().receive(someEvent(1, 'node-paused', START_MS + 1000))
+    record(someFault('node-paused', START_MS + 1000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Pausing S1 did not stop any writes')
     expect(screen.get('.phases').text()).toContain('Before')
+  })
+
+  it.each([
+    [START_MS + 1000, 'Killing S1'],
+    [START_MS - 600_000, 'Not repaired yet: You killed S1.'],
+  ])('shows the charts of an idle cluster with a store that was killed at %i', async (atMs, words) => {
+    const screen = await open('/metrics', 3, 0)
+    useSessionStore().receive({ ...running, needsRepair: true })
+    record(someFault('node-killed', atMs))
+    await flushPromises()
+    expect(screen.text()).not.toContain('Nothing to measure yet.')
+    expect(screen.text()).toContain(words)
+  })
+
+  it('takes no fault from before the cluster was opened again for a present one', async () => {
+    const screen = await open()
+    record(someFault('node-killed', START_MS + 1000), someFault('reopened', START_MS + 2000, { nodeIds: [] }))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('10 writes per second, no errors')
   })
 
   it('counts a region without Raft as stopped until its store is back', async () => {
     const screen = await open('/metrics', 10)
     const alone = someTile(80_002, { hasRaft: false, storeIds: [20_001] })
     useOverviewStore().receive(someOverview([someTile(80_001), alone]))
-    useHistoryStore().receive(someEvent(1, 'node-killed', START_MS + 8000))
+    record(someFault('node-killed', START_MS + 8000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions. No new leader for 10.0 seconds.')
-    useHistoryStore().receive(someEvent(2, 'node-started', START_MS + 12_000))
+    record(someFault('restarted', START_MS + 12_000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 4.0 seconds')
     const later = someTile(80_003, { hasRaft: false, storeIds: [20_001], createdAtMs: START_MS + 13_000 })
@@ -162,20 +173,19 @@ describe('metrics screen', () => {
     useOverviewStore().receive(
       someOverview([someTile(80_001), someTile(80_002, { hasRaft: false, storeIds: [20_001] })]),
     )
-    const regions = [{ regionId: 80_001, term: 2 }]
-    useHistoryStore().receive(someEvent(1, 'node-killed', START_MS + 8000))
-    useHistoryStore().receive({ ...someEvent(2, 'leader-lost', START_MS + 8100), regions })
-    useHistoryStore().receive({ ...someEvent(3, 'leader-elected', START_MS + 9500), nodeId: 20002, regions })
+    record(someFault('node-killed', START_MS + 8000))
+    record(someElection('leader-lost', START_MS + 8100, 20_001, 80_001))
+    record(someElection('led', START_MS + 9500, 20_002, 80_001))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions. No new leader for 10.0 seconds.')
-    useHistoryStore().receive(someEvent(4, 'node-started', START_MS + 16_000))
+    record(someFault('restarted', START_MS + 16_000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 8.0 seconds')
   })
 
   it('does not say that no writes stopped if the overview leaves out regions', async () => {
     const screen = await open('/metrics', 10)
-    useHistoryStore().receive(someEvent(1, 'node-killed', START_MS + 8000))
+    record(someFault('node-killed', START_MS + 8000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 did not stop any writes')
     useOverviewStore().receive({ ...someOverview([someTile(80_001)]), regionCount: 401 })
@@ -191,7 +201,7 @@ describe('metrics screen', () => {
   })
 
   it('marks a split in each chart, and says that the errors came with it', async () => {
-    answerEvents(door, () => [someSplit(START_MS + 5000)])
+    fakeTimeline(door, [someSplit(START_MS + 5000)])
     const screen = await open()
     const failing = { ...someMethod('KvPut', 10), errorsPerSecond: 3.5 }
     useMetricsStore().receive(someSample(START_MS + 6000, [someStoreSample(20001, [failing])]))
@@ -209,13 +219,11 @@ describe('metrics screen', () => {
   it('says how long a region accepted no writes', async () => {
     const screen = await open('/metrics', 10)
     const killedMs = START_MS + 8000
-    const regions = [{ regionId: 7, term: 2 }]
-    const history = useHistoryStore()
-    history.receive(someEvent(1, 'node-killed', killedMs))
-    history.receive({ ...someEvent(2, 'leader-lost', killedMs), regions })
+    record(someFault('node-killed', killedMs))
+    record(someElection('leader-lost', killedMs, 20_001, 7))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions. No new leader for 10.0 seconds.')
-    history.receive({ ...someEvent(3, 'leader-elected', killedMs + 1600), regions })
+    record(someElection('led', killedMs + 1600, 20_001, 7))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 1.6 seconds')
     expect(screen.get('.shortfall').text()).toContain('Only answers from stores count.')

@@ -6,16 +6,16 @@ import { regionSquareStates, type RegionConcern } from '#database/model/region-c
 import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
 import OverviewScreen from '#renderer/screens/overview/OverviewScreen.vue'
 import { layOutSquares, squarePosition, squareAt } from '#renderer/screens/overview/region-map-layout'
-import { useLastHourStore } from '#renderer/services/stores/last-hour-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTimelineStore } from '#renderer/services/stores/timeline-store'
 import { useProblems } from '#renderer/shell/panel/use-problems'
 import { judged, someOverview, someSession, someTile, type MoreEvidence } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import { someHourEvent } from '#test/renderer/support/hour-event'
 import { keyBytes, keyView } from '#test/renderer/support/key-views'
 import { remoteSession } from '#test/renderer/support/remote-session'
 import { comparisonCoverage } from '#test/support/coverage'
+import { someFailure } from '#test/support/timeline-events'
 import { createTranslator } from '#test/support/translator'
 import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
@@ -77,7 +77,7 @@ const agreed: ComparisonView = {
 const hour = {
   sinceMs: 0,
   untilMs: 60_000,
-  events: [someHourEvent({ kind: 'no-leader', count: 54, hasVaried: true })],
+  events: [someFailure({ kind: 'no-leader', count: 54 }, { hasVaried: true })],
 }
 
 const NOW_MS = someOverview([]).takenAtMs
@@ -325,8 +325,10 @@ describe('screen Overview', () => {
 
   it('labels the worst of many failures at the same time, and lists all in order', async () => {
     const { api, page } = await open(healthy)
-    const stores = Array.from({ length: 9 }, (_, id) => someHourEvent({ id, subject: String(id) }))
-    useLastHourStore(api.pinia).receive({ ...hour, events: [...stores, someHourEvent({ id: 9, kind: 'read-only' })] })
+    const stores = Array.from({ length: 9 }, (_, id) => someFailure({ id, nodeIds: [id] }))
+    useTimelineStore(api.pinia).receive({
+      lastHour: { ...hour, events: [...stores, someFailure({ id: 9, kind: 'read-only' })] },
+    })
     await flushPromises()
     expect(page.findAll('.hour button')).toHaveLength(10)
     expect(page.get('.failures').text()).toContain('Writes refused')
@@ -338,7 +340,7 @@ describe('screen Overview', () => {
         .join(''),
     ).toBe('012345678')
     useSessionStore(api.pinia).receive(remoteSession({ connectionId: 'c2' }))
-    expect(useLastHourStore(api.pinia).hour).toBeUndefined()
+    expect(useTimelineStore(api.pinia).hour).toBeUndefined()
   })
 
   it('names a store of this program in the legend as the other screens do', async () => {
@@ -647,7 +649,7 @@ describe('layout of the region map', () => {
 
 it('does not claim that nothing has changed while it reads from the stores alone', async () => {
   const { api, page } = await open(healthy, undefined, undefined, remoteSession({ state: 'stores-alone' }))
-  useLastHourStore(api.pinia).hour = { ...hour, events: [] }
+  useTimelineStore(api.pinia).hour = { ...hour, events: [] }
   await flushPromises()
   expect(page.text()).not.toContain('Nothing has failed or changed')
   expect(page.text()).toContain('creating or deleting a table is not noticed')

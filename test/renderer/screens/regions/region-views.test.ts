@@ -7,7 +7,8 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { judged, someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
-import { answerEvents } from '#test/renderer/support/region-changes'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
+import { someSplit } from '#test/support/timeline-events'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import { someDetail, someFields } from './some-detail'
@@ -206,18 +207,7 @@ describe('the tabs of a region', () => {
   })
 
   it('reads the history of a region, which can be many, only to show them', async () => {
-    const split = {
-      jobId: 7,
-      regionId: 80001,
-      atMs: 0,
-      state: 'done',
-      kind: 'split',
-      key: 'people/m',
-      before: { regionIds: [80001], storeIds: [] },
-      after: { regionIds: [80002, 80001], storeIds: [] },
-      error: undefined,
-    } as const
-    answerEvents(door, () => [split])
+    fakeTimeline(door, [{ ...someSplit(0), regionIds: [80_001, 80_002] }])
     const calls = () => door.calls.filter(({ procedure }) => procedure === 'inspection.events')
     const screen = await open()
     useSessionStore().receive(someSession())

@@ -1,18 +1,17 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { defineComponent, h, KeepAlive, ref } from 'vue'
-import type { HistoryEvent } from '#app/session/cluster-history'
 import type { DifferingRow } from '#database/client/common/differing-rows'
 import { text } from '#renderer/locales/text'
 import RegionsScreen from '#renderer/screens/regions/RegionsScreen.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
-import { useHistoryStore } from '#renderer/services/stores/history-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
-import { answerEvents } from '#test/renderer/support/region-changes'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
 import { remoteSession } from '#test/renderer/support/remote-session'
+import { someFault, someJob } from '#test/support/timeline-events'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { detailWithLogs, pageOf, type SketchedLog } from './some-logs'
 import { somePage } from './some-regions'
@@ -172,31 +171,9 @@ describe('regions screen', () => {
   })
 
   it('begins the history of a region when it was created', async () => {
-    const before = { regionIds: [], storeIds: [] }
-    const after = { regionIds: [], storeIds: [20_001, 20_002, 20_003] }
-    const created = {
-      jobId: 1,
-      regionId: 80_001,
-      atMs: 5000,
-      state: 'done',
-      kind: 'create',
-      before,
-      after,
-      error: undefined,
-    } as const
-    answerEvents(api, () => [created])
+    const killed = (atMs: number, nodeId: number) => someFault('node-killed', atMs, { nodeIds: [nodeId] })
+    fakeTimeline(api, [killed(4000, 20_001), someJob('region-created', 5000), killed(6000, 20_002)])
     const screen = await open('/regions/80001?view=history')
-    const killed = (id: number, atMs: number, nodeId: number): HistoryEvent => ({
-      id,
-      atMs,
-      by: 'user',
-      kind: 'node-killed',
-      nodeId,
-      links: [],
-      regions: [],
-    })
-    useHistoryStore(api.pinia).receive(killed(1, 4000, 20_001))
-    useHistoryStore(api.pinia).receive(killed(2, 6000, 20_002))
     await flushPromises()
     expect(screen.text()).toContain('You killed S2')
     expect(screen.text()).not.toContain('You killed S1')

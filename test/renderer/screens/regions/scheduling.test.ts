@@ -6,7 +6,8 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import { answerEvents } from '#test/renderer/support/region-changes'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
+import { someJob } from '#test/support/timeline-events'
 import type { SchedulingView } from '#tools/inspection/changes/scheduling-view'
 import { someDetail, someFields } from './some-detail'
 
@@ -39,19 +40,8 @@ let api: FakeApi
 beforeEach(() => {
   api = new FakeApi()
   api.answers.set('inspection.regionDetail', () => someDetail({}, [someFields(), someFields(), someFields()]))
-  const before = { regionIds: [], storeIds: [20_001] }
-  const after = { regionIds: [], storeIds: [20_003] }
-  const move = {
-    jobId: 9,
-    regionId: 80_001,
-    atMs: balance.atMs,
-    state: 'done',
-    kind: 'move',
-    before,
-    after,
-    error: undefined,
-  } as const
-  answerEvents(api, () => [{ ...move, decision: balance }])
+  const job = { id: 9, fromNodeIds: [20_001], decision: balance }
+  fakeTimeline(api, [someJob('moved', balance.atMs, { nodeIds: [20_003] }, job)])
   for (const procedure of ['configure', 'run', 'setLeaving'])
     api.answers.set(`scheduling.${procedure}`, () => undefined)
   return () => (document.body.innerHTML = '')

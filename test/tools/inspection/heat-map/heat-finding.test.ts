@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { HeatTotals } from '#database/model/heat-map'
 import { peopleKeyHex, someHeatTotals } from '#test/support/some-heat-totals'
 import { contiguousRangeOf, heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
+import type { HeatTotals } from '#tools/inspection/heat-map/common/heat-map'
 
 const three = (first: number, second: number, third: number, more: Partial<HeatTotals> = {}) =>
   someHeatTotals([[first], [second], [third]], more)

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
-import { UNKNOWN_HEAT, type HeatMap } from '#database/model/heat-map'
+import { someFailure } from '#test/support/timeline-events'
 import { upTo } from '#test/support/turns'
+import { UNKNOWN_HEAT, type HeatMap } from '#tools/inspection/heat-map/common/heat-map'
 import { heatMarks } from '#tools/inspection/heat-map/heat-marks'
+import { NO_TABLES } from '#tools/inspection/keys/key-view'
 import { heatKey, HeatWorld } from './heat-world'
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
@@ -140,16 +142,10 @@ describe('the heat map', () => {
   it('marks no change from before the recording, for which the map has no place', async () => {
     const world = new HeatWorld(['m'])
     await world.pass()
-    const change = {
-      kind: 'split',
-      key: bytesToHex(heatKey('m')),
-      regionId: 1,
-      toStoreId: 1,
-      decision: undefined,
-    } as const
-    const changes = [-30_000, 500].map((atMs) => ({ ...change, atMs }))
+    const change = { kind: 'split', key: bytesToHex(heatKey('m')), regionIds: [1] } as const
+    const changes = [-30_000, 500].map((atMs) => someFailure({ ...change, atMs }))
     const window = { measure: 'writes', spanMs: 60_000, rows: 90, columns: 60 } as const
-    expect((await world.view.map({ ...world.recording, changes }, window)).marks).toMatchObject([{ atMs: 500 }])
+    expect((await world.view.map(world.recording, window, changes)).marks).toMatchObject([{ atMs: 500 }])
   })
 
   it('names the key at which a zoomed map ends', async () => {
@@ -162,10 +158,10 @@ describe('the heat map', () => {
     const world = new HeatWorld(upTo(89, 10).map(String))
     const changes = upTo(5_000).map((at) => {
       const key = bytesToHex(world.ranges[(at * 7) % 90]!.start)
-      return { kind: 'move', atMs: at * 10, key, regionId: 1, toStoreId: 1, decision: undefined } as const
+      return someFailure({ kind: 'moved', atMs: at * 10, key, regionIds: [1] })
     })
-    const marks = heatMarks(changes, (await world.map()).rows, 0, 60_000)
+    const marks = heatMarks(changes, { axis: [], rows: (await world.map()).rows, fromMs: 0, spanMs: 60_000 }, NO_TABLES)
     expect(marks.length).toBeLessThanOrEqual(200)
-    expect(marks.reduce((sum, { count }) => sum + count, 0)).toBe(5_000)
+    expect(marks.reduce((sum, { changeCount }) => sum + changeCount, 0)).toBe(5_000)
   })
 })

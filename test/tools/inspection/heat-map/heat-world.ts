@@ -1,9 +1,9 @@
 import { create } from '@bufbuild/protobuf'
 import type { Clock } from '#base/env'
-import type { HeatWindow } from '#database/model/heat-map'
 import type { KeyRange } from '#database/model/key-range'
 import { KeyLoad } from '#database/store/inspection/key-load'
 import { KeyLoadsSchema, type KeyLoads } from '#proto/sandbox/inspection_pb'
+import type { HeatWindow } from '#tools/inspection/heat-map/common/heat-map'
 import { HeatView, type HeatRecording } from '#tools/inspection/heat-map/heat-view'
 import { StoreCounts } from '#tools/inspection/heat-map/store-counts'
 import { NO_TABLES } from '#tools/inspection/keys/key-view'
@@ -70,7 +70,7 @@ export class HeatWorld {
   get recording(): HeatRecording {
     const { columns } = this.counts.history
     const clusterFacts = this.#known!
-    return { source: 'own', measures: ['writes'], columns, clusterFacts, usualIntervalMs: 1_000, changes: [] }
+    return { source: 'own', measures: ['writes'], columns, clusterFacts, usualIntervalMs: 1_000 }
   }
 
   map(window: Partial<HeatWindow> = {}) {

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { ClusterHeat } from '#app/session/cluster-heat'
 import { bytesToHex } from '#base/bytes/hex'
-import { UNKNOWN_HEAT, type HeatMap } from '#database/model/heat-map'
 import { wrapChannels } from '#database/rpc/rpc-channel'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
+import { UNKNOWN_HEAT, type HeatMap } from '#tools/inspection/heat-map/common/heat-map'
+import { EventLister } from '#tools/inspection/timeline/event-lister'
 
 /** One region gets 100 entries per second. Stores report every 18 s, and the program reads every 7 s. */
 async function loaded() {
   const calls: string[] = []
-  const { clock, cluster, reader, overviews } = await troubledCluster('gc-off', (channels) =>
+  const { clock, cluster, reader, timeline, polls, overviews } = await troubledCluster('gc-off', (channels) =>
     wrapChannels(channels, (channel) => (method, request, options) => {
       calls.push(method.name)
       return channel.unary(method, request, options)
@@ -18,7 +19,12 @@ async function loaded() {
   for (const { id } of [...cluster.regions.values()].slice(24)) cluster.regions.delete(id)
   const perSecond = ({ id }: { id: number }) => (id === hot.id ? 100 : 0)
   cluster.load = { sinceMs: clock.wallTimeMs() - 60_000, reportEveryMs: 18_000, perSecond }
-  const heat = new ClusterHeat({ reader, metrics: undefined, lastHour: overviews.lastHour })
+  const heat = new ClusterHeat({
+    reader,
+    metrics: undefined,
+    growth: polls.growth,
+    events: new EventLister(timeline, reader),
+  })
   const look = async (times: number) => {
     for (let done = 0; done < times; done++) {
       await clock.finish(overviews.read())
@@ -61,7 +67,7 @@ describe('the heat map of a remote cluster', () => {
     const shown = await map()
     expect(shown.marks.map(({ kind, row }) => [kind, shown.rows[row]?.start])).toEqual([
       ['split', bytesToHex(key)],
-      ['transfer', bytesToHex(key)],
+      ['led', bytesToHex(key)],
     ])
     expect(shown.most).toBeLessThan(150)
     expect(cellsOf(shown, 99_000).at(-1)).toBe(0)

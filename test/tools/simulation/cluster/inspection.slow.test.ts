@@ -13,8 +13,9 @@ import { readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
 import { readLogEntry, readLogPage } from '#tools/inspection/regions/raft-log'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
-import { readRegionHistory } from '#tools/inspection/regions/region-history'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
+import { jobsOfRegion } from '#tools/inspection/timeline/filter-events'
+import { eventsOfJobs } from '#tools/inspection/timeline/job-events'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 
 const NONE = new Uint8Array(0)
@@ -52,7 +53,10 @@ const views: readonly View[] = [
   async ({ reader, rows }) => rows.page((await reader.mapsOrLast()).maps, allRows),
   ({ reader }, { regionId }) => readRegionDetail(reader, regionId),
   async ({ reader }, { regionId }) =>
-    readJob(reader.client, (await readRegionHistory(reader, regionId))[0]?.jobId ?? 0),
+    readJob(
+      reader.client,
+      jobsOfRegion(eventsOfJobs(await reader.client.inspection.jobs({ finished: true })), regionId).at(-1)?.job.id ?? 0,
+    ),
   ({ reader }, { regionId, storeId }) => readLogPage(reader, { regionId, storeId, fromIndex: 0, limit: 100 }),
   ({ reader }, { regionId, storeId }) => readLogEntry(reader, { regionId, storeId, index: 2 }),
   ({ reader }, { storeId }) => readEngine(reader, storeId),

@@ -1,5 +1,5 @@
-import type { HotKey, HotRegion, HeatTotals } from '#database/model/heat-map'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import type { HotKey, HotRegion, HeatTotals } from './heat-map'
 
 /** The minimum number of requests from which a load is classified. */
 const MIN_REQUESTS = 100

@@ -1,20 +1,22 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import { groupBy } from '#base/collections'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
 import { isEmptyRange, rangeCovers } from '#database/model/key-range'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf } from '#database/model/region'
-import type { PlacedChange } from '../heat-map/log-growth'
 import type { StoreView } from '../overview/overview'
 import type { ClusterFacts, RegionFacts } from '../regions/region-facts'
 import type { Catalogue } from '../tables/catalogue'
-import { changeKinds, HOUR_MS, type ChangeKind, type HourFinding } from './common/last-hour'
+import { HOUR_MS } from './common/last-hour'
+import { eventKinds, type NewEvent } from './common/timeline-event'
 
-/** The maximum number of stores or tables listed separately for one kind of change. More are merged into one finding. */
-const MAX_SUBJECTS = 3
+/** The most changes of one kind and store or table that are separate events. A poll of a large cluster can find thousands. */
+const MAX_SEPARATE_CHANGES = 100
 
-type CountChange = (kind: ChangeKind, subject: string | number | undefined) => void
+type Change = Pick<NewEvent, 'kind'> & Partial<Pick<NewEvent, 'nodeIds' | 'regionIds' | 'count' | 'name' | 'key'>>
+type Report = (change: Change) => void
 
 /** Detects changes in a cluster by comparing its maps with the previous ones. Makes no calls. */
 export class ChangeDetector {
@@ -30,29 +32,19 @@ export class ChangeDetector {
   /** For each region, the store that got a replica last. A move adds a replica, and removes another one later. */
   readonly #lastAddedReplicas = new Map<number, { readonly storeId: number; readonly atMs: number }>()
 
-  readonly #placedChanges: PlacedChange[] = []
-
-  /** Returns and clears the splits, merges, moves and leader changes found so far, each with its key. */
-  takePlacedChanges(): readonly PlacedChange[] {
-    return this.#placedChanges.splice(0)
-  }
-
   /** Returns the changes since the previous call. The first call only sets the baseline. */
   async detect(
     { maps, facts }: ClusterFacts,
     stores: readonly StoreView[],
     clock: Pick<Clock, 'atEndOfTurn'>,
-  ): Promise<ReadonlyArray<HourFinding<ChangeKind>>> {
-    const countsByKind = new Map(changeKinds.map((kind) => [kind, new Map<string, number>()]))
-    const countChange: CountChange = (kind, subject = '') => {
-      const countsBySubject = countsByKind.get(kind)
-      countsBySubject?.set(String(subject), (countsBySubject.get(String(subject)) ?? 0) + 1)
-    }
-    this.#compareStores(stores, countChange)
+  ): Promise<readonly Change[]> {
+    const changes: Change[] = []
+    const report: Report = (change) => changes.push(change)
+    this.#compareStores(stores, report)
     // From the stores alone, stores and tables come and go with the stores that answer.
     if (maps.outage === undefined) {
-      this.#compareMembers(maps, countChange)
-      this.#compareTables(maps.names, countChange)
+      this.#compareMembers(maps, report)
+      this.#compareTables(maps.names, report)
     }
     for (const [regionId, { atMs }] of this.#lastAddedReplicas)
       if (maps.takenAtMs - atMs > HOUR_MS) this.#lastAddedReplicas.delete(regionId)
@@ -63,84 +55,81 @@ export class ChangeDetector {
       const { id } = newRegion.entry
       while ((before[previousIndex]?.entry.id ?? id) < id) previousIndex += 1
       const oldRegion = before[previousIndex]
-      if (oldRegion?.entry.id === id) this.#compareRegion(oldRegion, newRegion, maps.takenAtMs, countChange)
+      if (oldRegion?.entry.id === id) this.#compareRegion(oldRegion, newRegion, maps.takenAtMs, report)
     })
-    return [...countsByKind].flatMap(([kind, countsBySubject]) => {
-      const findings = [...countsBySubject].map(([subject, count]) => ({ kind, subject, count }))
-      if (findings.length <= MAX_SUBJECTS) return findings
-      return { kind, subject: '', count: findings.reduce((sum, { count }) => sum + count, 0) }
-    })
+    changes.sort((one, other) => eventKinds.indexOf(one.kind) - eventKinds.indexOf(other.kind))
+    return [...groupBy(changes, ({ kind, nodeIds, name }) => [kind, nodeIds, name].join()).values()].flatMap(joinIfMany)
   }
 
-  #compareStores(stores: readonly StoreView[], countChange: CountChange): void {
+  #compareStores(stores: readonly StoreView[], report: Report): void {
     const previousPeaks = this.#peakMemoryBytes
     this.#peakMemoryBytes = new Map()
     for (const { storeId, peakMemoryBytes } of stores) {
       // The peak of a process never falls, so a lower one means a restart.
-      if ((peakMemoryBytes ?? Infinity) < (previousPeaks.get(storeId) ?? 0)) countChange('restarted', storeId)
+      if ((peakMemoryBytes ?? Infinity) < (previousPeaks.get(storeId) ?? 0))
+        report({ kind: 'restarted', nodeIds: [storeId] })
       this.#peakMemoryBytes.set(storeId, peakMemoryBytes ?? previousPeaks.get(storeId))
     }
   }
 
-  #compareMembers({ stores, coordinators: { leaderAddress } }: ClusterFacts['maps'], countChange: CountChange): void {
-    for (const { id } of stores) if (this.#storeIds?.has(id) === false) countChange('joined', id)
+  #compareMembers({ stores, coordinators: { leaderAddress } }: ClusterFacts['maps'], report: Report): void {
+    for (const { id } of stores) if (this.#storeIds?.has(id) === false) report({ kind: 'joined', nodeIds: [id] })
     this.#storeIds = new Set(stores.map(({ id }) => id))
-    if (leaderAddress === undefined) return
-    if ((this.#leaderAddress ?? leaderAddress) !== leaderAddress) countChange('coordinator-elected', leaderAddress)
+    if (leaderAddress === '') return
+    if ((this.#leaderAddress ?? leaderAddress) !== leaderAddress)
+      report({ kind: 'coordinator-elected', name: leaderAddress })
     this.#leaderAddress = leaderAddress
   }
 
-  #compareTables({ tables, sqlError }: Catalogue, countChange: CountChange): void {
+  #compareTables({ tables, sqlError }: Catalogue, report: Report): void {
     // If the SQL catalogue cannot be read, its tables would wrongly count as deleted.
     if (sqlError !== undefined) return
     const currentNames = new Map(tables.map(({ tableId, name }) => [tableId, name]))
     const previousNames = this.#previousTableNames ?? currentNames
     this.#previousTableNames = currentNames
-    for (const [tableId, name] of previousNames) if (!currentNames.has(tableId)) countChange('deleted', name)
-    for (const [tableId, name] of currentNames) if (!previousNames.has(tableId)) countChange('created', name)
+    for (const [tableId, name] of previousNames) if (!currentNames.has(tableId)) report({ kind: 'deleted', name })
+    for (const [tableId, name] of currentNames) if (!previousNames.has(tableId)) report({ kind: 'created', name })
   }
 
   /** Only regions in both maps are compared: the others could belong to a table that is being created or dropped. */
-  #compareRegion(oldRegion: MappedRegion, newRegion: RegionFacts, atMs: number, countChange: CountChange): void {
+  #compareRegion(oldRegion: MappedRegion, newRegion: RegionFacts, atMs: number, report: Report): void {
     const oldRange = oldRegion.entry.range
     const newRange = newRegion.entry.range
     // A region has an empty range while a split prepares it, and after a merge.
     if (isEmptyRange(oldRange) || isEmptyRange(newRange)) return
-    const recordAtKey = (kind: PlacedChange['kind'], key: Uint8Array, toStoreId?: number) =>
-      this.#placedChanges.push({
-        kind,
-        atMs,
-        key: bytesToHex(key),
-        regionId: newRegion.entry.id,
-        toStoreId,
-        decision: undefined,
-      })
+    const regionIds = [newRegion.entry.id]
+    const ofTable = { regionIds, name: newRegion.tableName }
     if (!rangeCovers(newRange, oldRange)) {
-      countChange('split', newRegion.tableName)
-      recordAtKey('split', compareBytes(newRange.start, oldRange.start) > 0 ? newRange.start : newRange.end)
+      const key = compareBytes(newRange.start, oldRange.start) > 0 ? newRange.start : newRange.end
+      report({ kind: 'split', ...ofTable, key: bytesToHex(key) })
     }
     if (!rangeCovers(oldRange, newRange)) {
-      countChange('merged', newRegion.tableName)
-      recordAtKey('merge', compareBytes(newRange.start, oldRange.start) < 0 ? oldRange.start : oldRange.end)
+      const key = compareBytes(newRange.start, oldRange.start) < 0 ? oldRange.start : oldRange.end
+      report({ kind: 'merged', ...ofTable, key: bytesToHex(key) })
     }
     const oldLeaderId = oldRegion.status.lastLeaderId
     const leaderId = newRegion.status.lastLeaderId
     // A newly elected coordinator leader knows no region leaders at first.
-    if (oldLeaderId !== undefined && leaderId !== undefined && oldLeaderId !== leaderId) {
-      countChange('led', leaderId)
-      recordAtKey('transfer', newRange.start, leaderId)
-    }
+    if (oldLeaderId !== undefined && leaderId !== undefined && oldLeaderId !== leaderId)
+      report({ kind: 'led', regionIds, nodeIds: [leaderId] })
     const oldStoreIds = storeIdsOf(oldRegion.entry)
     const addedStoreIds = newRegion.storeIds.filter((storeId) => !oldStoreIds.includes(storeId))
     for (const removedStoreId of oldStoreIds.filter((storeId) => !newRegion.storeIds.includes(storeId))) {
       const target = addedStoreIds.pop() ?? this.#lastAddedReplicas.get(newRegion.entry.id)?.storeId ?? removedStoreId
       this.#lastAddedReplicas.delete(newRegion.entry.id)
-      countChange(target === removedStoreId ? 'replica-removed' : 'moved', target)
-      if (target !== removedStoreId) recordAtKey('move', newRange.start, target)
+      report({ kind: target === removedStoreId ? 'replica-removed' : 'moved', regionIds, nodeIds: [target] })
     }
     for (const storeId of addedStoreIds) {
       this.#lastAddedReplicas.set(newRegion.entry.id, { storeId, atMs })
-      countChange('replica-added', storeId)
+      report({ kind: 'replica-added', regionIds, nodeIds: [storeId] })
     }
   }
+}
+
+/** Joins similar changes into one if they are many, or are elections, which the log of a local cluster joins as well. */
+function joinIfMany(changes: readonly Change[]): readonly Change[] {
+  const [first] = changes
+  if (first === undefined || (first.kind !== 'led' && changes.length <= MAX_SEPARATE_CHANGES)) return changes
+  const regionIds = changes.flatMap((change) => change.regionIds ?? [])
+  return [{ ...first, regionIds, count: changes.length, key: undefined }]
 }

@@ -6,22 +6,24 @@ import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import type { FakeRegion } from '#test/support/fake-dingodb/regions'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
-import { HOUR_MS, MAX_HOUR_EVENTS } from '#tools/inspection/last-hour/common/last-hour'
-import { createFailure } from '#tools/inspection/last-hour/find-failures'
-import { HourLog } from '#tools/inspection/last-hour/hour-log'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 import { readSavedHour } from '#tools/inspection/saved-cluster/saved-hour'
+import { HOUR_MS, MAX_HOUR_EVENTS } from '#tools/inspection/timeline/common/last-hour'
+import { newEvent, periodAt, type NewEvent } from '#tools/inspection/timeline/common/timeline-event'
+import { FailureTracker } from '#tools/inspection/timeline/failure-tracker'
+import type { Failure, Poll } from '#tools/inspection/timeline/find-failures'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 
 /** A healthy cluster after its first overview. */
 async function watched(trouble: Trouble = 'gc-off') {
   const world = await troubledCluster(trouble)
-  const { clock, overviews } = world
-  const events = () => overviews.lastHour.view()?.events ?? []
+  const { clock, overviews, timeline } = world
+  const events = () => timeline.lastHour()?.events ?? []
   const look = async (afterMs = 10_000) => {
     await clock.advance(afterMs)
     await clock.finish(overviews.read())
-    return events().map(({ kind, subject, count }) => `${kind} ${subject} ${count}`)
+    return events().map(({ kind, name, nodeIds, count }) => `${kind} ${name ?? nodeIds.join()} ${count}`)
   }
   expect(await look()).toEqual([])
   return { ...world, events, look }
@@ -29,7 +31,7 @@ async function watched(trouble: Trouble = 'gc-off') {
 
 describe('the last hour of a remote cluster', () => {
   it('keeps the worst of a failure, after its cause, with the cluster as it was then', async () => {
-    const { cluster, clock, overviews, begin, look, events } = await watched('two-stores-down')
+    const { cluster, clock, polls, begin, look, events } = await watched('two-stores-down')
     await begin()
     await look()
     await look()
@@ -42,8 +44,8 @@ describe('the last hour of a remote cluster', () => {
       'store-down 20003 1',
       `no-leader  ${all}`,
     ])
-    expect(events().filter(({ isLasting }) => isLasting)).toEqual([])
-    const past = await clock.finish(overviews.lastHour.past(events().find(({ kind }) => kind === 'no-leader')!.id))
+    expect(events().filter(({ period }) => period.isLasting)).toEqual([])
+    const past = await clock.finish(polls.past(events().find(({ kind }) => kind === 'no-leader')!.id))
     expect(past?.regions.concerns['no-leader']).toBe(all)
   })
 
@@ -66,19 +68,19 @@ describe('the last hour of a remote cluster', () => {
     cluster.store(20_003).behaviour = 'silent'
     await look()
     expect(events().filter(({ kind }) => kind !== 'led')).toMatchObject([
-      { kind: 'store-down', toMs: clock.wallTimeMs() },
+      { kind: 'store-down', period: { toMs: clock.wallTimeMs() } },
     ])
   })
 
   it('blames no store while the coordinators do not answer, and takes slow checks for no gap', async () => {
-    const { cluster, clock, overviews, look, events } = await watched()
+    const { cluster, clock, polls, look, events } = await watched()
     for (const node of cluster.nodes) await cluster.stop(node)
-    await clock.finish(overviews.lastHour.recordCheck(() => clock.sleep(45_000).then(() => false)))
+    await clock.finish(polls.recordCheck(() => clock.sleep(45_000).then(() => false)))
     await look()
     for (const node of cluster.nodes) await cluster.start(node)
     expect(await look()).toEqual(['no-coordinator  1'])
-    expect(events()[0]?.toMs).toBe(clock.wallTimeMs())
-    await clock.finish(overviews.lastHour.recordCheck(() => Promise.resolve(true)))
+    expect(events()[0]?.period.toMs).toBe(clock.wallTimeMs())
+    await clock.finish(polls.recordCheck(() => Promise.resolve(true)))
     expect(await look(25_000)).toContain('gap  1')
   })
 
@@ -116,17 +118,17 @@ describe('the last hour of a remote cluster', () => {
     await look()
     expect(await look(600_000)).toEqual(['gc-stopped  1', 'gap  1', 'gc-stopped  1'])
     const [before, gap, after] = events()
-    expect(before).toMatchObject({ isLasting: false, toMs: undefined })
-    expect(gap).toMatchObject({ fromMs: before?.lastMs, toMs: after?.fromMs })
-    expect(after).toMatchObject({ isLasting: true, afterMs: undefined })
+    expect(before?.period).toMatchObject({ isLasting: false, toMs: undefined })
+    expect(gap).toMatchObject({ atMs: before?.period.lastMs, period: { toMs: after?.atMs } })
+    expect(after?.period).toMatchObject({ isLasting: true, afterMs: undefined })
   })
 
   it('is saved with the cluster', async () => {
-    const { begin, look, overviews } = await watched()
+    const { begin, look, timeline } = await watched()
     await begin()
     await look()
     await look(600_000)
-    const lastHour = overviews.lastHour.view()!
+    const lastHour = timeline.lastHour()!
     const options = { name: 'a', keysPerRegion: 0, hideKeys: false, lastHour }
     // Compressing takes real time.
     const cluster = await FakeDingoDB.open()
@@ -135,65 +137,105 @@ describe('the last hour of a remote cluster', () => {
     const { bytes } = await saveCluster(cluster.client(), clock, options)
     expect(openSavedCluster(bytes, { clock, random: new SeededRandom(1) }).lastHour).toEqual({
       ...lastHour,
-      events: lastHour.events.map((event, id) => ({ ...event, id, hasPast: false })),
+      events: lastHour.events.map((event, id) => ({ ...event, id, period: { ...event.period, hasPast: false } })),
     })
   })
 })
 
-describe('HourLog', () => {
-  const leaderless = (count: number) => (count === 0 ? [] : [createFailure('no-leader', { count, weight: count })])
+describe('the last hour of a timeline', () => {
+  const failure = (kind: Failure['kind'], given: Partial<Failure> = {}): Failure => ({
+    kind,
+    isOver: () => true,
+    ...given,
+  })
+  const leaderless = (count: number) => (count === 0 ? [] : [failure('no-leader', { count, weight: count })])
+
+  function recorded() {
+    const timeline = new Timeline(new AbortController().signal)
+    const tracker = new FailureTracker(timeline)
+    timeline.commit(0)
+    const poll = (atMs: number, failures: readonly Failure[]) => {
+      tracker.record('nodes', failures, atMs, {} as Poll)
+      timeline.commit(atMs)
+    }
+    const change = (kind: NewEvent['kind'], atMs: number, given: Partial<NewEvent>) => {
+      timeline.add(newEvent(kind, atMs, { ...given, period: periodAt(atMs - 1, atMs) }))
+      timeline.commit(atMs)
+    }
+    return { poll, change, events: () => timeline.lastHour()?.events ?? [] }
+  }
 
   it('keeps the highest count of a failure, and lists it again when it returns', () => {
-    const log = new HourLog(0)
-    for (const [at, count] of [0, 3, 54, 7, 0, 7, 0].entries())
-      log.recordFailures('regions', leaderless(count), at * 2_000)
-    expect(log.view.events).toMatchObject([
-      { count: 54, hasVaried: true, afterMs: 0, fromMs: 2_000, lastMs: 6_000, toMs: 8_000 },
-      { count: 7, hasVaried: false, afterMs: 8_000, fromMs: 10_000, lastMs: 10_000, toMs: 12_000 },
+    const { poll, events } = recorded()
+    for (const [at, count] of [0, 3, 54, 7, 0, 7, 0].entries()) poll(at * 2_000, leaderless(count))
+    expect(events()).toMatchObject([
+      { count: 54, atMs: 2_000, period: { hasVaried: true, afterMs: 0, lastMs: 6_000, toMs: 8_000 } },
+      { count: 7, atMs: 10_000, period: { hasVaried: false, afterMs: 8_000, lastMs: 10_000, toMs: 12_000 } },
     ])
   })
 
   it('keeps the order of events if the clock is set back', () => {
-    const log = new HourLog(0)
-    log.recordChanges([{ kind: 'created', subject: 'first', count: 1 }], 500_000, 600_000)
-    log.recordChanges([{ kind: 'created', subject: 'second', count: 1 }], 600_000, 10_000)
-    expect(log.view.events.map(({ subject }) => subject)).toEqual(['first', 'second'])
+    const { change, events } = recorded()
+    change('created', 600_000, { name: 'first' })
+    change('created', 10_000, { name: 'second' })
+    expect(events().map(({ name }) => name)).toEqual(['first', 'second'])
   })
 
   it('joins similar changes, but not across the beginning of a failure', () => {
-    const log = new HourLog(0)
-    const move = (atMs: number) => log.recordChanges([{ kind: 'moved', subject: '1', count: 2 }], atMs - 1, atMs)
+    const { poll, change, events } = recorded()
+    const move = (atMs: number) => change('moved', atMs, { nodeIds: [1], regionIds: [7, 8], count: 2 })
     move(10)
     move(20)
-    log.recordFailures('regions', leaderless(1), 30)
+    poll(30, leaderless(1))
     move(40)
-    expect(log.view.events.map(({ kind, count }) => `${kind} ${count}`)).toEqual(['moved 4', 'no-leader 1', 'moved 2'])
+    expect(events().map(({ kind, count }) => `${kind} ${count}`)).toEqual(['moved 4', 'no-leader 1', 'moved 2'])
+  })
+
+  it('names no store if one poll has found changes of many', () => {
+    const { change, events } = recorded()
+    for (const storeId of [1, 2, 3, 4]) change('moved', 10, { nodeIds: [storeId], regionIds: [storeId] })
+    expect(events()).toMatchObject([{ kind: 'moved', count: 4, nodeIds: [], regionIds: [] }])
   })
 
   it('forgets what is older than an hour, but not what still fails', () => {
-    const log = new HourLog(0)
-    log.recordFailures('nodes', [createFailure('gc-stopped'), createFailure('read-only')], 0)
-    for (const atMs of [10, HOUR_MS + 20]) log.recordFailures('nodes', [createFailure('gc-stopped')], atMs)
-    expect(log.view.events).toMatchObject([{ kind: 'gc-stopped' }])
+    const { poll, events } = recorded()
+    poll(0, [failure('gc-stopped'), failure('read-only')])
+    for (const atMs of [10, HOUR_MS + 20]) poll(atMs, [failure('gc-stopped')])
+    expect(events()).toMatchObject([{ kind: 'gc-stopped' }])
   })
 
   it('keeps the worst of too many failures', () => {
-    const log = new HourLog(0)
-    const stores = Array.from({ length: 500 }, (_, at) => createFailure('store-unreachable', { key: String(at) }))
-    log.recordFailures('nodes', [...stores, createFailure('read-only')], 0)
-    expect(log.view.events).toHaveLength(MAX_HOUR_EVENTS)
-    expect(log.view.events.at(-1)?.kind).toBe('read-only')
+    const { poll, events } = recorded()
+    const stores = Array.from({ length: 500 }, (_, at) => failure('store-unreachable', { identity: String(at) }))
+    poll(0, [...stores, failure('read-only')])
+    expect(events()).toHaveLength(MAX_HOUR_EVENTS)
+    expect(events().at(-1)?.kind).toBe('read-only')
   })
 })
 
 describe('the last hour in a file', () => {
-  const event = { kind: 'split', fromMs: 1, lastMs: 2 }
+  const event = { kind: 'split', subject: '', fromMs: 1, lastMs: 2 }
   const read = (events: ReadonlyArray<typeof event>) =>
     readSavedHour(create(SavedHourSchema, { untilMs: 5, events: [...events] })).events
 
+  it('has the ids of stores and the names of tables in one field, as earlier releases have saved them', () => {
+    const subjects = {
+      'short-of-disk': '1, 2, 3 …',
+      led: '20002',
+      created: '2024',
+      'coordinator-silent': '10.0.0.1:22001',
+    }
+    expect(read(Object.entries(subjects).map(([kind, subject]) => ({ ...event, kind, subject })))).toMatchObject([
+      { nodeIds: [1, 2, 3], name: undefined },
+      { nodeIds: [20_002], name: undefined },
+      { nodeIds: [], name: '2024' },
+      { nodeIds: [], name: '10.0.0.1:22001' },
+    ])
+  })
+
   it('is limited, and leaves out unknown kinds', () => {
     const events = read(Array.from({ length: 5_000 }, () => ({ ...event, subject: 'x'.repeat(1_000) })))
-    expect([events.length, events[0]?.subject.length]).toEqual([MAX_HOUR_EVENTS, 200])
+    expect([events.length, events[0]?.name?.length]).toEqual([MAX_HOUR_EVENTS, 200])
     expect(read([{ ...event, kind: '__proto__' }])).toEqual([])
   })
 

@@ -1,15 +1,15 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { ClusterHistory, type HistoryEvent } from '#app/session/cluster-history'
-import { Emitter } from '#base/emitter'
 import type { LoggedEvent, ClusterNodeInfo } from '#database/cluster/cluster-events'
 import type { LeaderChange } from '#database/cluster/node/leader-changes'
-import type { CausedEvent } from '#database/tracing/events/event-source'
-import { WatchedCluster } from './watched-cluster'
+import { WatchedCluster } from '#test/app/session/watched-cluster'
+import { filterEvents } from '#tools/inspection/timeline/filter-events'
+import { LogRecorder } from '#tools/inspection/timeline/log-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 
-describe('ClusterHistory of a cluster', () => {
+describe('the log of a cluster in its timeline', () => {
   let cluster: WatchedCluster
   let beganMs: number
-  const since = () => cluster.history.list({ regionId: cluster.regionId, sinceMs: beganMs })
+  const since = () => cluster.timeline.events.filter(({ atMs }) => atMs >= beganMs)
   beforeEach(async () => {
     cluster = await WatchedCluster.withRegion()
     await cluster.simulated.simulation.clock.advance(5_000)
@@ -24,10 +24,10 @@ describe('ClusterHistory of a cluster', () => {
     const winner = cluster.leaderId
     await cluster.until(() => since().length === 4)
     expect(since()).toMatchObject([
-      { by: 'user', kind: 'node-killed', nodeId: killed, regions: [] },
-      { by: 'cluster', kind: 'leader-lost', nodeId: killed, regions: [{ regionId, term }] },
-      { by: 'cluster', kind: 'election-started', nodeId: winner, regions: [{ regionId, term: term + 1 }] },
-      { by: 'cluster', kind: 'leader-elected', nodeId: winner, regions: [{ regionId, term: term + 1 }] },
+      { by: 'user', kind: 'node-killed', nodeIds: [killed], regionIds: [] },
+      { by: 'cluster', kind: 'leader-lost', nodeIds: [killed], terms: { [regionId]: term } },
+      { by: 'cluster', kind: 'election-started', nodeIds: [winner], terms: { [regionId]: term + 1 } },
+      { by: 'cluster', kind: 'led', nodeIds: [winner], terms: { [regionId]: term + 1 } },
     ])
   })
 
@@ -48,26 +48,22 @@ describe('ClusterHistory of a cluster', () => {
     await cluster.run(cluster.host.faults.disconnectLink(third, first))
     await cluster.run(cluster.host.faults.disconnectLink(third, second))
     await cluster.run(cluster.host.faults.reconnectAll())
-    const links = since().filter((event) => event.links.length > 0)
-    expect(links.map((event) => [event.by, event.kind, event.links.length])).toEqual([
+    const links = since().filter((event) => event.links !== undefined)
+    expect(links.map((event) => [event.by, event.kind, event.links?.length])).toEqual([
       ['user', 'links-cut', 4],
       ['user', 'links-repaired', 4],
     ])
   })
 })
 
-describe('ClusterHistory', () => {
-  const clusterEvents = new Emitter<CausedEvent<LoggedEvent>>()
+describe('LogRecorder', () => {
+  let timeline: Timeline
+  let recorder: LogRecorder
   const log = (body: LoggedEvent, nodeId = 0) =>
-    clusterEvents.fire({ id: { nodeId, incarnation: 1, sequence: 1 }, causes: [], atMs: 1, body })
-  let reports: HistoryEvent[]
-  let history: ClusterHistory
+    recorder.record({ id: { nodeId, incarnation: 1, sequence: 1 }, causes: [], atMs: 1, body })
   beforeEach(() => {
-    clusterEvents.clear()
-    reports = []
-    history = new ClusterHistory()
-    clusterEvents.event((event) => history.record(event))
-    history.onEvent((event) => reports.push(event))
+    timeline = new Timeline(new AbortController().signal)
+    recorder = new LogRecorder(timeline)
     log({ kind: 'progress', progress: { phase: 'ready', done: 1, total: 1 } })
   })
 
@@ -77,7 +73,7 @@ describe('ClusterHistory', () => {
   const enters = (nodeId: number, state: ClusterNodeInfo['state']) => {
     log({ kind: 'node', node: { nodeId, state } as ClusterNodeInfo })
   }
-  const summary = () => history.list({}).map((event) => [event.kind, event.nodeId, event.regions.length])
+  const summary = () => timeline.events.map((event) => [event.kind, event.nodeIds[0], event.regionIds.length])
 
   it('reports each disk that the user slows down, and when it is fast again', () => {
     const slow = (...disks: ReadonlyArray<readonly [nodeId: number, delayMs: number]>) =>
@@ -87,7 +83,7 @@ describe('ClusterHistory', () => {
     slow([1, 50], [2, 500])
     slow([1, 50])
     slow()
-    expect(history.list({}).map(({ by, kind, nodeId }) => [by, kind, nodeId])).toEqual([
+    expect(timeline.events.map(({ by, kind, nodeIds }) => [by, kind, ...nodeIds])).toEqual([
       ['user', 'disk-slowed', 1],
       ['user', 'disk-slowed', 2],
       ['user', 'disk-slowed', 1],
@@ -107,32 +103,32 @@ describe('ClusterHistory', () => {
       changes(winner, 'elected', [regionId], 6)
     }
     expect(summary()).toEqual([
-      ['leader-elected', 1, 1_000],
+      ['led', 1, 1_000],
       ['node-killed', 1, 0],
       ['leader-lost', 1, 1_000],
       ['election-started', 3, 500],
-      ['leader-elected', 3, 500],
+      ['led', 3, 500],
       ['election-started', 2, 500],
-      ['leader-elected', 2, 500],
+      ['led', 2, 500],
     ])
-    expect(history.list({ regionId: 7 }).at(-1)).toMatchObject({ nodeId: 3, regions: [{ regionId: 7, term: 6 }] })
-    expect(reports.at(-1)?.id).toBe(history.list({}).at(-1)?.id)
+    expect(filterEvents(timeline.events, { regionId: 7 }, []).at(-1)).toMatchObject({
+      nodeIds: [3],
+      regionIds: [7],
+      terms: { 7: 6 },
+    })
   })
 
   it('keeps two elections of the same region apart', () => {
     changes(1, 'election-started', [7], 5)
     changes(1, 'election-started', [7], 6)
-    expect(history.list({}).map(({ regions }) => regions)).toEqual([
-      [{ regionId: 7, term: 5 }],
-      [{ regionId: 7, term: 6 }],
-    ])
+    expect(timeline.events.map(({ terms }) => terms)).toEqual([{ 7: 5 }, { 7: 6 }])
   })
 
   it('does not report a lost leader when the former one hears of its successor', () => {
     changes(1, 'elected', [7], 5)
     changes(2, 'elected', [7], 6)
     changes(1, 'stepped-down', [7], 6)
-    expect(summary().map(([kind]) => kind)).toEqual(['leader-elected', 'leader-elected'])
+    expect(summary().map(([kind]) => kind)).toEqual(['led', 'led'])
   })
 
   it('blames the user for a killed node, but not for one that crashed or did not stop in time', () => {
@@ -149,12 +145,12 @@ describe('ClusterHistory', () => {
       'killed',
     ] as const)
       enters(1, state)
-    expect(history.list({}).map(({ by, kind }) => `${by} ${kind}`)).toEqual([
+    expect(timeline.events.map(({ by, kind }) => `${by} ${kind}`)).toEqual([
       'user node-killed',
-      'user node-started',
+      'user restarted',
       'cluster node-failed',
       'cluster node-killed',
-      'user node-started',
+      'user restarted',
       'user node-stopped',
       'cluster node-killed',
     ])

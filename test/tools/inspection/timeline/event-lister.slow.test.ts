@@ -1,9 +1,5 @@
 import { isMessage } from '@bufbuild/protobuf'
 import { describe, expect, it } from 'vitest'
-import { ClusterHistory } from '#app/session/cluster-history'
-import { EventLister } from '#app/session/event-lister'
-import type { EventFilter, ListedEvent } from '#app/session/list-events'
-import { RegionChangeLog } from '#app/session/region-change-log'
 import { simulatedEnv } from '#base/env/simulated'
 import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
 import { GetStoreMapResponseSchema } from '#proto/dingodb/coordinator_pb'
@@ -12,26 +8,27 @@ import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import { HourRecorder } from '#tools/inspection/last-hour/hour-recorder'
+import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
+import { EventLister } from '#tools/inspection/timeline/event-lister'
+import type { EventFilter } from '#tools/inspection/timeline/filter-events'
+import { LogRecorder } from '#tools/inspection/timeline/log-recorder'
+import { Timeline } from '#tools/inspection/timeline/timeline'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 
-function kindOf(event: ListedEvent): string {
-  if (event.source === 'history') return event.history.kind
-  return event.source === 'change' ? event.change.kind : event.hour.kind
-}
+const kindOf = ({ kind }: TimelineEvent): string => kind
 
 /** Starts a cluster with a region on three stores. `kinds` returns the kinds of its events, oldest first. */
 async function localCluster() {
   const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology: { coordinators: 1, stores: 3 } })
   const { host, env } = simulated
-  const history = new ClusterHistory()
-  host.log.onEvent((event) => history.record(event))
+  const timeline = new Timeline(new AbortController().signal)
+  const recorder = new LogRecorder(timeline)
+  host.log.onEvent((event) => recorder.record(event))
   await simulated.run(host.start())
   const cluster = new TestCluster(simulated)
   const regionId = await cluster.createRegion()
   const reader = new ClusterReader({ kind: 'local', client: cluster.client }, env.clock)
-  const changes = new RegionChangeLog(reader)
-  const lister = new EventLister({ reader, history, lastHour: new HourRecorder(reader), changes })
+  const lister = new EventLister(timeline, reader)
   const list = (filter: EventFilter = {}) => cluster.run(lister.list(filter))
   const kinds = async (filter?: EventFilter) => {
     await cluster.run(env.clock.sleep(100).then(() => reader.maps()))
@@ -39,7 +36,7 @@ async function localCluster() {
   }
   const { lastLeaderId } = (await cluster.run(cluster.client.regions.get(regionId))).status
   const followerId = lastLeaderId === 20_001 ? 20_002 : 20_001
-  return { cluster, host, changes, regionId, followerId, list, kinds, before: await kinds() }
+  return { cluster, host, regionId, followerId, list, kinds, before: await kinds() }
 }
 
 describe('the events of a local cluster', () => {
@@ -48,19 +45,19 @@ describe('the events of a local cluster', () => {
     await cluster.run(host.killNode(followerId))
     await cluster.run(host.startNode(followerId))
     await cluster.run(host.killNode(followerId))
-    expect(await kinds({ nodeId: followerId })).toEqual(['create', 'node-killed', 'node-started', 'node-killed'])
+    expect(await kinds({ nodeId: followerId })).toEqual(['region-created', 'node-killed', 'restarted', 'node-killed'])
   })
 
   it('have one event for a creation, a handover or a split, without the elections that these cause', async () => {
     const { cluster, regionId, followerId, kinds, before } = await localCluster()
     const { regions } = cluster.client
-    expect(before).toEqual(['leader-elected', 'create'])
+    expect(before).toEqual(['coordinator-elected', 'region-created'])
     await cluster.run(regions.planTransfer(regionId, followerId, { wait: true }))
     const childId = await cluster.run(regions.split(keyOf('m'), { wait: true }))
     await cluster.put('a', '1')
-    expect(await kinds()).toEqual([...before, 'leader', 'split'])
+    expect(await kinds()).toEqual([...before, 'led', 'split'])
     // The history of a new region includes the jobs of its parent.
-    expect((await kinds({ regionId: childId })).toSorted()).toEqual(['create', 'leader', 'leader-elected', 'split'])
+    expect((await kinds({ regionId: childId })).toSorted()).toEqual(['led', 'led', 'region-created', 'split'])
   })
 
   it('keep their order if the clock is set back', async () => {
@@ -71,8 +68,8 @@ describe('the events of a local cluster', () => {
     for (const node of cluster.simulated.simulation.nodes) node.clock.setWallOffset(-3_600_000)
     await cluster.run(cluster.client.regions.split(keyOf('m'), { wait: true }))
     await cluster.put('a', '1')
-    const listedKinds = (await kinds()).filter((kind) => kind !== 'leader-elected' && kind !== 'warning')
-    expect(listedKinds).toEqual([before.at(-1), 'node-killed', 'node-started', 'split'])
+    const listedKinds = (await kinds()).filter((kind) => !['led', 'coordinator-elected', 'warning'].includes(kind))
+    expect(listedKinds).toEqual([before.at(-1), 'node-killed', 'restarted', 'split'])
   })
 
   it('do not wait for coordinators that hang, keep the known changes, and say that others may be missing', async () => {
@@ -81,7 +78,7 @@ describe('the events of a local cluster', () => {
     const startedAtMs = cluster.env.clock.monotonicMs()
     const { events, isPending } = await list()
     expect(cluster.env.clock.monotonicMs() - startedAtMs).toBeLessThan(1_000)
-    expect([events.map(kindOf).slice(0, 2), isPending]).toEqual([['node-paused', 'create'], true])
+    expect([events.map(kindOf).slice(0, 2), isPending]).toEqual([['node-paused', 'region-created'], true])
     await cluster.run(cluster.env.clock.sleep(3_000))
     expect((await list()).error).toBeDefined()
   })
@@ -89,13 +86,8 @@ describe('the events of a local cluster', () => {
 
 describe('the events of a remote cluster', () => {
   async function remoteCluster(wrap?: (channels: RpcChannels) => RpcChannels) {
-    const { clock, cluster, reader, overviews } = await troubledCluster('gc-off', wrap)
-    const lister = new EventLister({
-      reader,
-      history: { list: () => [] },
-      lastHour: overviews.lastHour,
-      changes: new RegionChangeLog(reader),
-    })
+    const { clock, cluster, reader, timeline, overviews } = await troubledCluster('gc-off', wrap)
+    const lister = new EventLister(timeline, reader)
     const poll = async (afterMs = 10_000) => {
       await clock.advance(afterMs)
       await clock.finish(overviews.read())

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { TestCluster } from '#test/support/test-cluster'
-import { NO_TABLES } from '#tools/inspection/keys/key-view'
-import { changesOfJobs } from '#tools/inspection/regions/region-history'
+import { eventsOfJobs } from '#tools/inspection/timeline/job-events'
 
 it('dates the deletion on a store that was down after its return', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 3 })
@@ -15,7 +14,7 @@ it('dates the deletion on a store that was down after its return', async () => {
   await cluster.run(host.startNode(20_003))
   await cluster.run(env.clock.sleep(20_000))
 
-  const changes = changesOfJobs(await cluster.run(client.inspection.jobs({ finished: true })), NO_TABLES)
-  const later = changes.filter(({ atMs = 0 }) => atMs >= returnedAtMs)
-  expect(later).toMatchObject([{ kind: 'delete', state: 'done', before: { storeIds: [20_003] } }])
+  const changes = eventsOfJobs(await cluster.run(client.inspection.jobs({ finished: true })))
+  const later = changes.filter(({ atMs }) => atMs >= returnedAtMs)
+  expect(later).toMatchObject([{ kind: 'region-deleted', nodeIds: [20_003], job: { state: 'done' } }])
 })

@@ -1,6 +1,7 @@
 // The types of the heat map, which shows a cluster's load with key ranges as rows and time as columns.
 
-import type { DecisionView } from './decision-view'
+import { MAX_SAMPLED_KEY_LENGTH } from '#database/model/key-range'
+import type { TimelineEvent } from '../../timeline/common/timeline-event'
 
 /**
  * The kinds of load that a heat map can show. Clusters that this program runs count written and read keys; remote ones
@@ -13,11 +14,6 @@ export type HeatMeasure = (typeof heatMeasures)[number]
 export const UNKNOWN_HEAT = -1
 export const MAX_HEAT_ROWS = 400
 export const MAX_HEAT_COLUMNS = 400
-/**
- * The length in bytes up to which a store's sample keeps a key whole. A checksum of 4 bytes replaces the rest of a
- * longer key, so that such keys still differ.
- */
-export const MAX_SAMPLED_KEY_LENGTH = 96
 
 /** Returns a sampled key in hex without its checksum. Only this part says where the key is among the others. */
 export const withoutChecksum = (key: string): string => key.slice(0, 2 * MAX_SAMPLED_KEY_LENGTH)
@@ -72,23 +68,19 @@ export interface HeatColumn {
   readonly toMs: number
 }
 
-/** A marker for region changes of one kind, in one row and at about the same time. */
-export interface HeatMark {
-  readonly kind: 'split' | 'merge' | 'move' | 'transfer'
-  /** The wall time of the change, or on a remote cluster the time at which the program noticed it. */
-  readonly atMs: number
+const markedKinds = ['split', 'merged', 'moved', 'led'] as const
+type MarkedEvent = TimelineEvent & { readonly kind: (typeof markedKinds)[number] }
+
+/** Whether an event has a sign at its key. The others, which include the elections in the log, are lines across the map. */
+export const hasHeatMark = (event: TimelineEvent): event is MarkedEvent =>
+  markedKinds.some((kind) => kind === event.kind) && event.terms === undefined && event.job?.state !== 'failed'
+
+/** The newest of the changes that are close together on the map. */
+export interface HeatMark extends MarkedEvent {
   /** The position in `rows`. A split or merge concerns the upper edge of its row. */
   readonly row: number
-  readonly count: number
-  /** The region of the newest change, which the fields below describe, too. */
-  readonly regionId: number
-  /** The store that got the replica or the leadership. */
-  readonly toStoreId: number | undefined
-  /**
-   * The scheduler's decision behind the change. It is undefined if a user made the change, and on remote clusters,
-   * which do not report who did.
-   */
-  readonly decision: DecisionView | undefined
+  /** The number of changes that share the mark. */
+  readonly changeCount: number
 }
 
 /** A region as it is now, and the load on its keys in the window. */

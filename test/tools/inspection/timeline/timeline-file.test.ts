@@ -1,0 +1,38 @@
+import { beforeEach, expect, it } from 'vitest'
+import { SessionWorld } from '#test/app/session/session-world'
+
+let world: SessionWorld
+beforeEach(() => {
+  world = new SessionWorld()
+})
+
+async function open() {
+  await world.open('/cluster')
+  await world.until('running')
+  return world.session.requireShown()
+}
+
+it('has the kills and partitions of a workspace when it is opened again, but not the stop of its nodes', async () => {
+  const { host } = (await open()).requireLocal()
+  await world.cluster.run(host.killNode(20_002))
+  await world.cluster.run(host.faults.disconnectLink(20_001, 20_003))
+  await world.cluster.run(world.cluster.clock.sleep(100))
+  const before = world.session.requireShown().timeline.events
+  expect(before.map(({ kind }) => kind)).toEqual(['node-killed', 'links-cut'])
+  await world.cluster.run(world.session.close())
+  expect((await open()).timeline.events).toEqual([...before, expect.objectContaining({ kind: 'reopened' })])
+
+  await world.cluster.run(world.session.remove('/cluster'))
+  expect(await world.cluster.env.disk.status('/cluster')).toBeUndefined()
+})
+
+it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
+  'opens a workspace whose timeline is %s',
+  async (json) => {
+    await open()
+    await world.cluster.run(world.session.close())
+    await world.cluster.env.disk.replaceFile('/cluster/timeline.json', new TextEncoder().encode(json))
+    expect((await open()).timeline.events).toEqual([])
+    expect(world.session.view.warnings[0]?.warning.message).toContain('cannot be read from /cluster/timeline.json')
+  },
+)
