@@ -32,10 +32,10 @@ export default {
         '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       },
     },
-    // The command line is English only, so its own errors need no catalogue.
+    // The command line and the library are English only, so their own errors need no catalogue.
     {
       files: ['src-{main,renderer}/**/*.ts'],
-      excludeFiles: ['src-main/app/{cli,options}/**'],
+      excludeFiles: ['src-main/app/{cli,options,library}/**'],
       rules: { 'local/error-texts': 'error' },
     },
     {

@@ -1,6 +1,5 @@
 import { zhCN as fileErrors } from '#locales/app/file-errors/zh-cn'
 import { zhCN as indexState } from '#locales/app/index-state/zh-cn'
-import { zhCN as libraryErrors } from '#locales/app/library-errors/zh-cn'
 import { zhCN as programErrors } from '#locales/app/program-errors/zh-cn'
 import { zhCN as addressErrors } from '#locales/base/address-errors/zh-cn'
 import { zhCN as advice } from '#locales/base/advice/zh-cn'
@@ -170,7 +169,6 @@ export const zhCN: Messages = {
   argumentErrors,
   fileErrors,
   programErrors,
-  libraryErrors,
   engines,
   error,
   learn,

@@ -18,8 +18,7 @@ import { listOptions, type Option, type OptionTable } from '../options/option-ta
 import type { Options, ParsedOptions } from '../options/parse-options'
 import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
-import type { clusterOptions } from './options'
-import { type JsonOptions } from './options'
+import type { clusterOptions, JsonOptions } from './options'
 
 export interface ConnectionOptions {
   /** The addresses of the coordinators, each as `host:port`. */

@@ -14,7 +14,6 @@ import { resolveEngineAlias, type TableDescription } from '#database/model/rows/
 import { partitionBoundary } from '#database/model/rows/table-rows'
 import { AddressMap } from '#database/rpc/address-map'
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
-import { text } from '#locales/app/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { findingOf } from '#tools/inspection/diagnosis/findings'
@@ -49,8 +48,8 @@ export async function connectLibraryClient(given: string | readonly string[], op
     .map((address) => address.trim())
   const invalid = coordinators.length === 0 ? '' : coordinators.find((address) => !isHostPort(address))
   if (invalid !== undefined) {
-    throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.invalidAddress', { address: invalid }), {
-      advice: text('libraryErrors.invalidAddressAdvice'),
+    throw new SandboxError('INVALID_ARGUMENT', `"${invalid}" is not an address.`, {
+      advice: ['Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001.'],
     })
   }
   const rules = Object.entries(addresses).map(([from, to]) => ({ from, to }))
@@ -104,8 +103,13 @@ export function openLibraryClient(
       return open(await findTableById(reader, (await plan.run()).tableId))
     },
     async transaction(work) {
-      if (typeof work !== 'function') throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.noWork'))
-      if (client.isReadOnly) throw new SandboxError('CLIENT_READ_ONLY', text('libraryErrors.transactionNeedsChanges'))
+      if (typeof work !== 'function')
+        throw new SandboxError('INVALID_ARGUMENT', 'transaction() takes a function, which receives the transaction.')
+      if (client.isReadOnly)
+        throw new SandboxError(
+          'CLIENT_READ_ONLY',
+          'A transaction takes a new timestamp even if it only reads, so connect with allowChanges.',
+        )
       let last: ClientTransaction | undefined
       const result = await client.transactions.run((transaction) => work(transactionOf(parts, (last = transaction))))
       // The caller may close the client next, which would leave the other rows locked.
@@ -155,9 +159,13 @@ function readTableDescription(name: string, options: unknown): TableDescription 
 
 async function runTrace(env: ClientEnv, connection: Connection, client: ClusterClient, { request }: TracedRowRequest) {
   // Tracing has clients of its own, and even a traced read takes control of the nodes.
-  if (client.isReadOnly) throw new SandboxError('CLIENT_READ_ONLY', text('libraryErrors.traceNeedsChanges'))
+  if (client.isReadOnly)
+    throw new SandboxError('CLIENT_READ_ONLY', 'Tracing takes control of the nodes, so connect with allowChanges.')
   if (!(await client.inspection.isSandbox()))
-    throw new SandboxError('RPC_FAILED', text('libraryErrors.traceNeedsSandbox'))
+    throw new SandboxError(
+      'RPC_FAILED',
+      'Only clusters of this program can be traced: DingoDB does not report its stages.',
+    )
   const { listTraceableNodes, openRemoteStepping } = await import('#tools/stepping/remote-stepping')
   const nodes = await listTraceableNodes(client)
   const remote = await openRemoteStepping(env, grpcTransport, { ...connection, nodes, describeKey: formatStoreKey })

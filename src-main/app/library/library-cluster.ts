@@ -9,7 +9,6 @@ import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thr
 import { openRealCluster } from '#database/cluster/real-cluster-parts'
 import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
 import { shortNodeName } from '#database/model/node-number'
-import { text } from '#locales/app/text'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
 import type { Cluster, NodeName } from './library-types'
 import { type readClusterOptions, expectNoNodes, readDelay, readNode, readOptions } from './read-options'
@@ -69,7 +68,7 @@ async function findRawEngine({ name, settings }: NonNullable<ClusterChoices['eng
   const engine = await resolveStoreEngine(name, [])
   if (typeof engine === 'object') return { ...engine, settings }
   if (Object.keys(settings).length === 0) return engine
-  throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.noSettings', { engine }))
+  throw new SandboxError('INVALID_ARGUMENT', `The engine ${engine} takes no settings. Only your own engines do.`)
 }
 
 function clusterOf(host: ClusterHost, client: Cluster['client']): Cluster {

@@ -99,7 +99,10 @@ export class LibraryTable implements Table {
   /** Returns a table for a transaction. It must be of the same client, because another cluster can have the same ids. */
   static open(parts: TableParts, table: unknown) {
     if (!(table instanceof LibraryTable) || table.#parts !== parts)
-      throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.otherTable'))
+      throw new SandboxError(
+        'INVALID_ARGUMENT',
+        'A transaction needs a table that the same client has found or created.',
+      )
     return { definition: table.#definition, scanWith: table.#scanWith.bind(table) }
   }
 
@@ -152,7 +155,7 @@ export class LibraryTable implements Table {
   async putMany(pairs: Iterable<readonly [Bytes, Bytes]>, options = {}): Promise<void> {
     const writes = listOf('putMany', pairs).map((pair) => {
       if (Array.isArray(pair) && pair.length === 2) return writeOfPair(this.#definition, pair[0], pair[1])
-      throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.notPairs'))
+      throw new SandboxError('INVALID_ARGUMENT', 'putMany() takes a Map, or a list of pairs such as [key, value].')
     })
     return this.#putMany(writes, readTtl('putMany', options))
   }
@@ -163,7 +166,7 @@ export class LibraryTable implements Table {
         return writeOfRow(this.#definition, row)
       } catch (thrown) {
         if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
-        const message = text('libraryErrors.inRow', { index, reason: thrown.fullText })
+        const message = text.inline`The row at index ${index} is not valid, so nothing was written. ${thrown.fullText}`
         throw new SandboxError('INVALID_ARGUMENT', message, { details: { ...thrown.details, index } })
       }
     })
@@ -231,7 +234,9 @@ export class LibraryTable implements Table {
       await snapshot.verify()
       const check = await checkListedRows(client, snapshot, { skipsComparison: options?.compareReplicas === false })
       if (check?.outcome === 'incomplete')
-        throw new SandboxError('CLIENT_INCOMPLETE_READ', check.notes, { advice: text('libraryErrors.acceptRows') })
+        throw new SandboxError('CLIENT_INCOMPLETE_READ', check.notes, {
+          advice: ['If rows were deleted in the last five minutes, scan again later, or with compareReplicas: false.'],
+        })
       for (const note of check?.notes ?? []) notes.push(english(note))
     }
     let hasFailed = false
@@ -309,7 +314,7 @@ export class LibraryTable implements Table {
     if (!regions.some(({ entry }) => entry.id === regionId))
       throw new SandboxError(
         'CLIENT_NOT_FOUND',
-        text('libraryErrors.otherRegion', { table: this.name, region: String(regionId) }),
+        `The table ${this.name} has no region ${regionId}. See regions() for its ids.`,
       )
     const change = checkedChange()
     change.expectAllRows(await (await planMove(this.#reader, { regionId, from, to }, change)).run())
@@ -413,7 +418,11 @@ function checkedChange() {
   return {
     onWarning: (warning: readonly Text[]) => pushAll(warnings, warning),
     expectAllRows({ lacksRows }: JobOutcome): void {
-      if (lacksRows) throw new SandboxError('CLIENT_UNSAFE_MOVE', [text('libraryErrors.changeDone'), ...warnings])
+      if (lacksRows)
+        throw new SandboxError('CLIENT_UNSAFE_MOVE', [
+          'The change was made, but a replica lacks rows now.',
+          ...warnings,
+        ])
     },
   }
 }

@@ -1,7 +1,6 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
 import type { LibraryRoot, ScanBatches } from './library-worker'
 import { ObjectLink, Opaque, withStack } from './object-link'
 
@@ -30,7 +29,9 @@ export class LibraryThread {
     this.#exited = new Promise((resolve) => {
       this.#worker.on('exit', () => {
         if (LibraryThread.#current === this) LibraryThread.#current = undefined
-        this.#link.close(new SandboxError('CLIENT_CLOSED', text('libraryErrors.closed')))
+        this.#link.close(
+          new SandboxError('CLIENT_CLOSED', 'The cluster or the client was closed. Use it only before close().'),
+        )
         resolve()
       })
     })
@@ -84,7 +85,7 @@ export class LibraryThread {
 }
 
 const threadError = (cause: Error): SandboxError =>
-  new SandboxError('INTERNAL', text('libraryErrors.threadFailed', { reason: cause.message }), { cause })
+  new SandboxError('INTERNAL', `The worker thread of the library has failed: ${cause.message}`, { cause })
 
 function scanOf(open: (args: unknown[], site: Error) => Promise<unknown>, args: unknown[], site: Error) {
   const notes: string[] = []

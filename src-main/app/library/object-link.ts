@@ -5,7 +5,6 @@ import { AsyncResource } from 'node:async_hooks'
 import { Buffer } from 'node:buffer'
 import { isDate, isUint8Array } from 'node:util/types'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
 
 type Fields = ReadonlyArray<readonly [name: string, value: Wire]>
 type Methods = ReadonlyArray<readonly [name: string, isEnumerable: boolean]>
@@ -90,7 +89,11 @@ export class ObjectLink {
       try {
         this.#end.post({ kind: 'call', call, id, name, args: this.#encode(args) })
       } catch (cause) {
-        throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.notPassable', { method: name }), { cause })
+        throw new SandboxError(
+          'INVALID_ARGUMENT',
+          `An argument of ${name}() contains itself or a symbol, or cannot be read.`,
+          { cause },
+        )
       }
       this.#calls.set(call, (kind, wire) => {
         this.#calls.delete(call)

@@ -22,10 +22,10 @@ export function readOptions<Shape extends Record<string, z.ZodMiniType>>(
 ) {
   const advice = text('advice.oneOf', { names: Object.keys(shape).join(', ') })
   if (typeof options !== 'object' || options === null || Array.isArray(options))
-    throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.notOptions', { method }), { advice })
+    throw new SandboxError('INVALID_ARGUMENT', `${method}() takes its options as an object.`, { advice })
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(shape, name))
   if (unknown === undefined) return validate(z.partial(z.object(shape)), options, `${method}()`)
-  throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.unknownOption', { method, option: unknown }), {
+  throw new SandboxError('INVALID_ARGUMENT', `${method}() has no option ${unknown}.`, {
     advice,
     details: { field: unknown },
   })
@@ -70,14 +70,18 @@ export function readClusterOptions(options: unknown) {
 export function readNode(node: NodeName): number {
   const nodeId = parseNodeName(String(node))
   if (nodeId !== undefined) return nodeId
-  throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.invalidNode', { node: String(node) }))
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    `"${node}" is not a node. Give a name such as S1 or C1, or an id such as 20001.`,
+  )
 }
 
 /** Refuses further nodes, which a method would ignore. @throws SandboxError INVALID_ARGUMENT */
 export function expectNoNodes(method: string, extraArguments: readonly unknown[]): void {
   // `nodes.map(cluster.kill)` also passes an index and the list.
   const node = extraArguments.find((each) => typeof each === 'string')
-  if (node !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('libraryErrors.extraNode', { method, node }))
+  if (node !== undefined)
+    throw new SandboxError('INVALID_ARGUMENT', `${method}() would ignore the argument "${node}", so nothing was done.`)
 }
 
 /** Reads the milliseconds of a fault. @throws SandboxError INVALID_ARGUMENT */
@@ -90,6 +94,6 @@ export function readBytes(given: Bytes): Uint8Array {
   if (given instanceof Uint8Array) return new Uint8Array(given)
   throw new SandboxError(
     'INVALID_ARGUMENT',
-    text('libraryErrors.notBytes', { type: given === null ? 'null' : typeof given }),
+    `A key or value must be a string or a Uint8Array, not ${given === null ? 'null' : typeof given}.`,
   )
 }

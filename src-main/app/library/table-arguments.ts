@@ -29,7 +29,7 @@ export const keysOf = (table: CatalogueTable, key: Bytes): PossibleKeys => ({
 export function writeOfPair(table: CatalogueTable, key: Bytes, value: Bytes): Write {
   const pair = { key: readBytes(key), value: readBytes(value) }
   assertTableWritable(table)
-  expectPairFits(table, pair, text('libraryErrors.useRows'))
+  expectPairFits(table, pair, ['Use putRow(), putRows() or putRowIfAbsent().'])
   return { table, keys: [pair.key], value: pair.value }
 }
 
@@ -43,7 +43,8 @@ export const keysOfRow = (table: CatalogueTable, key: RowKey): PossibleKeys => (
 export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
   const { columns } = formatOf(table)
   assertTableWritable(table)
-  if (typeof row !== 'object' || row === null || Symbol.iterator in row) throw invalid(text('libraryErrors.notRow'))
+  if (typeof row !== 'object' || row === null || Symbol.iterator in row)
+    throw invalid('A row must be an object with the names of its columns.')
   const cells = new Map<number, Cell>()
   for (const [name, value] of Object.entries(row)) {
     const index = findColumnIndex(columns, name)
@@ -63,7 +64,8 @@ export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
 export function rowOfPair(table: CatalogueTable, { key, value }: Row): TypedRow {
   const format = formatOf(table)
   const cells = decodeRow(format, key, value)?.cells
-  if (cells === undefined) throw invalid(text('libraryErrors.plainPair', { table: fullName(table) }))
+  if (cells === undefined)
+    throw invalid(`The table ${fullName(table)} has a key that belongs to no row. Read it with scan().`)
   return Object.fromEntries(
     format.columns.flatMap((column, index) =>
       isVisibleColumn(column)
@@ -113,7 +115,7 @@ export function listOf<Item>(method: string, items: Iterable<Item>): Item[] {
   // A string and a Buffer are iterable, too.
   if (typeof items === 'object' && items !== null && Symbol.iterator in items && !ArrayBuffer.isView(items))
     return [...items]
-  throw invalid(text('libraryErrors.notList', { method }))
+  throw invalid(`${method}() takes a list.`)
 }
 
 const isScalar = (value: unknown) =>
@@ -123,7 +125,9 @@ const isScalar = (value: unknown) =>
 export function cellOf(column: string, value: unknown): Cell {
   if (value === undefined || value === null) return null
   if (Array.isArray(value) ? value.every(isScalar) : isScalar(value)) return value as Cell
-  throw invalid(text('libraryErrors.notCell', { column }))
+  throw invalid(
+    `The value for ${column} must be a string, number, bigint, boolean or Uint8Array, a list of these, or null. Give a date as text.`,
+  )
 }
 
-const invalid = (message: ReturnType<typeof text>) => new SandboxError('INVALID_ARGUMENT', message)
+const invalid = (message: string) => new SandboxError('INVALID_ARGUMENT', message)

@@ -3,7 +3,6 @@ import { loadTexts, type IdsIn } from '../text'
 import { toolsTexts } from '../tools/text'
 import { en as fileErrors } from './file-errors/en'
 import { en as indexState } from './index-state/en'
-import { en as libraryErrors } from './library-errors/en'
 import { en as programErrors } from './program-errors/en'
 
 export { english } from '../text'
@@ -13,7 +12,6 @@ export const appTexts = {
   ...toolsTexts,
   indexState,
   programErrors,
-  libraryErrors,
   fileErrors,
 }
 

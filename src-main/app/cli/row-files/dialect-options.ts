@@ -1,7 +1,6 @@
 import { MAX_INTEGER, type OptionTable } from '#app/options/option-table'
 import { usageError, type Options } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
 import { ambiguities } from '#tools/row-files/common/ambiguity'
 import { DELIMITERS, dialectFromFileName } from '#tools/row-files/common/detect-dialect'
 import type { Dialect, DialectOverrides } from '#tools/row-files/common/dialect'
@@ -104,11 +103,13 @@ export function withOptionHint(error: SandboxError): SandboxError {
   const { code, details } = error
   const ambiguity = ambiguities.find((each) => each === details['ambiguity'])
   if (ambiguity !== undefined && error.text !== undefined && error.advice !== undefined) {
-    const lines = { above: Number(details['line']) - 1, otherAbove: Number(details['otherLine']) - 1 }
-    return new SandboxError(code, [error.text, text(`rowFiles.addOption.${ambiguity}`, lines)], {
-      details,
-      cause: error,
-    })
+    const hints = {
+      start: `Add --skip ${Number(details['line']) - 1} to keep both lines, or --skip ${Number(details['otherLine']) - 1} to begin with the later one. If the file has only one column, add --delimiter ";" instead.`,
+      header: 'Add --header or --no-header.',
+      quotes: 'Add --quotes if they are one row, or --no-quotes if quotes are ordinary characters.',
+      comments: 'Add --comments to skip all lines that begin with #, or --no-comments to import them.',
+    }
+    return new SandboxError(code, [error.text, hints[ambiguity]], { details, cause: error })
   }
   return details['encoding'] === undefined
     ? error

@@ -17,13 +17,6 @@ export const en = {
     quotes: 'Under "Quotes", choose what they mean.',
     comments: 'Under "Lines with #", choose what they are.',
   },
-  addOption: {
-    start:
-      'Add --skip {above} to keep both lines, or --skip {otherAbove} to begin with the later one. If the file has only one column, add --delimiter ";" instead.',
-    header: 'Add --header or --no-header.',
-    quotes: 'Add --quotes if they are one row, or --no-quotes if quotes are ordinary characters.',
-    comments: 'Add --comments to skip all lines that begin with #, or --no-comments to import them.',
-  },
   strayLineBreak:
     'Line {line} ({words}) may be one row or several, because it contains another kind of line break than the file uses. Save the file with one kind of line break, or put the value in quotes.',
   repeatedBytes:

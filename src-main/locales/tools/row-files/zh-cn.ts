@@ -18,13 +18,6 @@ export const zhCN: Texts<typeof en> = {
     quotes: '请在“引号”中选择它们的含义。',
     comments: '请在“以 # 开头的行”中选择它们的含义。',
   },
-  addOption: {
-    start:
-      '加上 --skip {above} 可保留这两行，加上 --skip {otherAbove} 则从后一行开始。如果文件只有一列，请改用 --delimiter ";"。',
-    header: '请加上 --header 或 --no-header。',
-    quotes: '如果是一行数据，请加上 --quotes；如果引号是普通字符，请加上 --no-quotes。',
-    comments: '加上 --comments 可跳过所有以 # 开头的行，加上 --no-comments 则导入它们。',
-  },
   strayLineBreak:
     '第 {line} 行（{words}）可能是一行数据，也可能是多行，因为其中的换行符与文件所用的不同。请用同一种换行符保存文件，或给该值加上引号。',
   repeatedBytes:
