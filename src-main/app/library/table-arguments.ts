@@ -5,6 +5,7 @@ import { decodeRow } from '#database/model/rows/decode-row'
 import { encodeKeyPrefix } from '#database/model/rows/encode-row'
 import { isVisibleColumn, type RowFormat } from '#database/model/rows/row-columns'
 import { text } from '#locales/app/text'
+import type { Text } from '#locales/text'
 import { type PossibleKeys, typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { fullName } from '#tools/operations/find-table'
@@ -130,4 +131,4 @@ export function cellOf(column: string, value: unknown): Cell {
   )
 }
 
-const invalid = (message: string) => new SandboxError('INVALID_ARGUMENT', message)
+const invalid = (message: Text | string) => new SandboxError('INVALID_ARGUMENT', message)

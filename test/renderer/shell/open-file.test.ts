@@ -3,6 +3,7 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { OpenedItem } from '#app/session/file-opener'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { english } from '#locales/text'
 import { text } from '#renderer/locales/text'
 import { notice } from '#renderer/services/notice'
 import { openedCode } from '#renderer/services/opened-code'
@@ -81,6 +82,8 @@ describe('a file that is dropped on the page', () => {
 })
 
 describe('code that is dropped on the page', () => {
+  const noticeText = () => (notice.value?.kind === 'reason' ? english(notice.value.text) : '')
+
   const example = (path: string) => new File([readFileSync(`resources/${path}`, 'utf8')], path.split('/')[1] ?? '')
   function pretendWebsite(): void {
     delete document.documentElement.dataset['served']
@@ -97,16 +100,12 @@ describe('code that is dropped on the page', () => {
   it('gets the command that tests it if the website cannot run it', async () => {
     pretendWebsite()
     await drag('drop', [example('engines/my-engine.ts')])
-    await expect
-      .poll(() => notice.value)
-      .toMatchObject({ text: expect.stringContaining('run: dingo-sandbox engine test ./my-engine.ts') as string })
+    await expect.poll(noticeText).toContain('run: dingo-sandbox engine test ./my-engine.ts')
   })
 
   it('does not run outside the website', async () => {
     await drag('drop', [example('engines/my-engine.mjs')])
-    await expect
-      .poll(() => notice.value)
-      .toMatchObject({ text: expect.stringContaining('with your permissions') as string })
+    await expect.poll(noticeText).toContain('with your permissions')
     expect([openedCode.value, api.calls]).toEqual([undefined, []])
   })
 })

@@ -37,9 +37,9 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
     },
   })
 
-/** Formats the severity, kind, title and effect of a problem as one line. */
+/** Formats the severity, kind, title and effect of a problem as one line, which never shows a key. */
 export const problemHeadline = (problem: Problem, rendering: Rendering): string =>
-  `${problem.severity} ${problem.kind}: ${sanitizeLine(findingOf({ ...problem, details: [] }, rendering).message)}`
+  `${problem.severity} ${problem.kind}: ${sanitizeLine(findingOf({ ...problem, details: [] }, { ...rendering, ...hiddenKeys }).message)}`
 
 /** Formats a problem with its details and advice. Keys, and details that may quote them, are hidden unless `showsRows` is set. */
 export function problemLines(problem: Problem, showsRows: boolean, rendering: Rendering): readonly string[] {

@@ -26,8 +26,7 @@ import { bytesJson } from '#tools/row-files/common/cell-json'
 import { parseStore } from '../cluster/store-commands'
 import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
-import type { jsonOption } from '../options'
-import { writingOptions } from '../options'
+import { writingOptions, type jsonOption } from '../options'
 import {
   findSelectedVectorTable,
   hexOption,

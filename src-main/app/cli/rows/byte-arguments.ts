@@ -12,8 +12,7 @@ import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { findWritableTable, findVectorTable } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
-import type { jsonOption } from '../options'
-import { schemaOption, type ReachOptions } from '../options'
+import { schemaOption, type jsonOption, type ReachOptions } from '../options'
 
 export const hexOption = { hex: { help: 'read and print keys and values in hex' } } as const satisfies OptionTable
 

@@ -7,8 +7,7 @@ import { partitionBoundary } from '#database/model/rows/table-rows'
 import { type CreatedTable, planCreation } from '#tools/operations/change-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import type { CommandContext, Output } from '../command'
-import type { jsonOption, writingOptions } from '../options'
-import { schemaOption } from '../options'
+import { schemaOption, type jsonOption, type writingOptions } from '../options'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
 import {
   engineOption,
