@@ -32,6 +32,8 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
     const indexes = /\nINDEX .*\nMEMBERS\.BY_CITY +1113 /.test((await run('table', 'show', 'SHOP.MEMBERS')).stdout)
     expect(indexes).toBe(release !== '0.8.0')
     expect((await run('region', 'show', '1055')).stdout).toMatch(/^Name: T_1006_ORDERS_part_1106/m)
+    expect((await run('region', 'show', '1055')).stdout).toMatch(/^PART_ID: 1106$/m)
+    expect(await json('region', 'show', '1055')).toMatchObject({ schemaId: '1006', partitionId: '1106' })
     expect(await json('get', '3', '--table', 'SHOP.MEMBERS')).toMatchObject({
       found: true,
       row: { ID: 3, MAIL: 'm3@example.org', CITY: 'Porto', JOINED: '2013-01-04' },

@@ -4,12 +4,10 @@ import { truncateUtf8, printableLine } from '#base/strings/visible-text'
 import { addressOf } from '#database/client/cluster-client'
 import type { Epoch } from '#database/model/epoch'
 import type { KeyRange } from '#database/model/key-range'
-import type { Peer } from '#database/model/peer'
 import type { RegionStateName } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { keyViewOf, type TableNames } from '#tools/inspection/keys/key-view'
-import type { RegionFacts } from '#tools/inspection/regions/region-facts'
 import { formatTableRange } from '#tools/inspection/regions/region-keys'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { bytesJson } from '#tools/row-files/common/cell-json'
@@ -28,34 +26,6 @@ export const epochJson = (epoch: Epoch | undefined) =>
   epoch === undefined ? null : { confVersion: String(epoch.confVersion), version: String(epoch.version) }
 
 export const addressJson = (location: NodeLocation | undefined): string | null => addressOf(location) ?? null
-
-const peerJson = (peer: Peer) => ({
-  storeId: String(peer.storeId),
-  role: peer.role.toUpperCase(),
-  server: addressJson(peer.serverLocation),
-  raft: addressJson(peer.raftLocation),
-})
-
-/** Returns a region as `--json` prints it. */
-export const regionJson = ({ entry, leaderStoreId, concerns, stats, index }: RegionFacts) => ({
-  id: String(entry.id),
-  name: entry.name,
-  state: stateName(entry.state),
-  /** The region's problems, under the names that `doctor` uses. */
-  problems: concerns,
-  epoch: epochJson(entry.epoch),
-  range: rangeJson(entry.range),
-  /** The region's size, or null if its leader has not reported it. */
-  sizeBytes: stats?.sizeBytes ?? null,
-  keyCount: stats?.keyCount ?? null,
-  leaderStoreId: leaderStoreId === undefined ? null : String(leaderStoreId),
-  peers: entry.peers.map(peerJson),
-  schemaId: String(entry.schemaId),
-  tableId: String(entry.tableId),
-  partitionId: String(entry.partitionId),
-  /** The vector index, which only a region with vectors has. */
-  ...(index && { index }),
-})
 
 /** Returns a state without its prefix: `NORMAL` for REGION_NORMAL. */
 export const stateName = (state: RegionStateName): string => state.replace('REGION_', '')

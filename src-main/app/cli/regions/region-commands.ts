@@ -25,7 +25,7 @@ import { createRegion, dropRegion } from '#tools/operations/create-and-drop-regi
 import { defineCommand, printResult, unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, writingOptions } from '../options'
-import { addressJson, rangeTexts, regionJson, stateName, textTable } from '../output/format'
+import { addressJson, rangeTexts, stateName, textTable } from '../output/format'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
 import {
   engineOption,
@@ -38,6 +38,7 @@ import {
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
 import { leaderHeading } from '../tables/table-regions'
 import { readDifferingRows, readRegions } from './read-regions'
+import { regionFieldLines, regionJson } from './region-output'
 import { recordsText, replicasJson, replicasText } from './replica-text'
 
 const problemsOf = (
@@ -266,6 +267,7 @@ function regionText(facts: RegionFacts, { names, incompleteInFolders }: ClusterM
     `from ${start} up to ${end}`,
     `Name: ${printableLine(entry.name)}`,
     ...(incompleteInFolders ? [] : [sizeText(facts)]),
+    ...regionFieldLines(facts),
     ...indexLines(facts, program),
     ...problems,
   ].join('\n')

@@ -1,4 +1,3 @@
-// The shape of a region in the API. To add a column to the Regions screen, see docs/contributing/add-a-screen.md.
 import { bytesToHex } from '#base/bytes/hex'
 import type { Epoch } from '#database/model/epoch'
 import type { IndexSummary } from '#database/model/index-summary'
@@ -8,13 +7,15 @@ import { usesRaft, type Region } from '#database/model/region'
 import type { RegionConcern } from '#database/model/region-choices'
 import { keyViewOf } from '../keys/key-view'
 import type { Catalogue } from '../tables/catalogue'
+// The shape of a region in the API. To add a column to the Regions screen, see docs/contributing/add-a-screen.md.
+import { mapRegionFields, type RegionFieldValues } from './common/region-fields'
 import type { RegionFacts } from './region-facts'
 import { regionKeys, type RegionKeys } from './region-keys'
 import { listedTableIdOf, ownTableIdOf } from './region-map'
 import { lagOf, type ReplicaRaftStatus } from './replica-raft'
 
 /** A region as the API lists it: one row of the grid on the Regions screen. */
-export interface RegionRow extends MeasuredSize {
+export interface RegionRow extends MeasuredSize, RegionFieldValues {
   readonly regionId: number
   readonly name: string
   readonly epoch: Epoch
@@ -34,11 +35,9 @@ export interface RegionRow extends MeasuredSize {
   readonly keys: RegionKeys
   /** Whether the region holds keys of transactions, which DingoDB does not count. */
   readonly isTransactional: boolean
-  readonly schemaId: number
   /** The region's table, if it has one. For a region of an index, this is the indexed table. */
   readonly tableId: number | undefined
   readonly tableName: string | undefined
-  readonly partitionId: number
   readonly hasVectors?: true
   /** The state of the leader's index, only for a region with vectors in DingoDB. */
   readonly index?: IndexSummary | undefined
@@ -69,10 +68,6 @@ export interface RegionRow extends MeasuredSize {
   readonly lag: number | undefined
   /** The log index at which the leader last measured the size. */
   readonly metricsIndex: number | undefined
-  /** The wall time at which the region was created, if the coordinators report it. */
-  readonly createdAtMs?: number | undefined
-  /** Wall time of the last update of the region's status; undefined if there was none. */
-  readonly updatedAtMs: number | undefined
 }
 
 /** The start or end key of a region. Much smaller than a `KeyView`, because a page has up to 2,000 of them. */
@@ -111,13 +106,12 @@ export function regionRow(facts: RegionFacts, names: Catalogue): RegionRow {
   const rangeEnd = (key: Uint8Array): RangeEnd => ({ text: keyViewOf(key, names).text, hex: bytesToHex(key) })
   return {
     ...regionTile(facts, names),
+    ...mapRegionFields(facts, (value) => value),
     epoch: entry.epoch,
     type: entry.type,
     startKey: rangeEnd(entry.range.start),
     endKey: rangeEnd(entry.range.end),
     isTransactional: isTransactionalKey(entry.range.start),
-    schemaId: entry.schemaId,
-    partitionId: entry.partitionId,
     storeEngine: entry.storeEngine,
     rawEngine: entry.rawEngine,
     raftStatus: status.raftStatus,
@@ -126,7 +120,6 @@ export function regionRow(facts: RegionFacts, names: Catalogue): RegionRow {
     sizeBytes: stats?.sizeBytes,
     keyCount: stats?.keyCount,
     metricsIndex: stats?.metricsIndex,
-    updatedAtMs: status.updatedAtMs,
   }
 }
 

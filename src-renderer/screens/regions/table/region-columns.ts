@@ -2,6 +2,7 @@ import { formatEpoch } from '#database/model/epoch'
 import type { RegionSortField } from '#database/model/region-choices'
 import type { en } from '#renderer/locales/regions/en'
 import { formatRegionBound } from '#renderer/parts/regions/region-keys-text'
+import { regionFieldNames, regionFields } from '#tools/inspection/regions/common/region-fields'
 import type { RegionRow } from '#tools/inspection/regions/region-row'
 import type { ReplicaRaftStatus } from '#tools/inspection/regions/replica-raft'
 import type { ColumnSet } from './region-query'
@@ -151,22 +152,6 @@ export const regionColumns: readonly RegionColumn[] = [
     sortBy: 'tableName',
     sets: ['metrics'],
     value: ({ tableId = 0, tableName }) => (tableName === undefined ? String(tableId) : `${tableName} ${tableId}`),
-  },
-  {
-    id: 'schema',
-    fieldName: 'SCHEMA_ID',
-    width: 96,
-    kind: 'text',
-    sets: [],
-    value: ({ schemaId }) => String(schemaId),
-  },
-  {
-    id: 'partition',
-    fieldName: 'PART_ID',
-    width: 88,
-    kind: 'text',
-    sets: ['metrics'],
-    value: ({ partitionId }) => String(partitionId),
   },
   {
     id: 'engine',
@@ -319,22 +304,13 @@ export const regionColumns: readonly RegionColumn[] = [
     sets: ['metrics'],
     value: ({ metricsIndex }) => metricsIndex,
   },
-  {
-    id: 'createdAt',
-    fieldName: 'CREATE_TIME',
-    width: 184,
-    kind: 'time',
-    sets: ['metrics'],
-    value: ({ createdAtMs }) => createdAtMs,
-  },
-  {
-    id: 'updatedAt',
-    fieldName: 'UPDATE_TIME',
-    width: 184,
-    kind: 'time',
-    sets: ['metrics'],
-    value: ({ updatedAtMs }) => updatedAtMs,
-  },
+  ...regionFieldNames.map((id): RegionColumn => {
+    const { heading, kind } = regionFields[id]
+    const column = { id, fieldName: heading, sets: ['metrics'] } as const
+    return kind === 'time'
+      ? { ...column, width: 184, kind, value: (row) => row[id] }
+      : { ...column, width: 96, kind: 'text', value: (row) => row[id]?.toString() }
+  }),
 ]
 
 export function columnsInSet(set: ColumnSet): readonly RegionColumn[] {
