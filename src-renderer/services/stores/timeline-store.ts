@@ -33,10 +33,14 @@ export const useTimelineStore = defineStore('timeline', () => {
     changeCount.value += 1
   }
 
-  /** Catches up after the page has missed changes, or shows another cluster. */
+  function loadRemoteHour(): void {
+    if (session.isRunning && !session.capabilities.hosted) void loadHour()
+  }
+
+  /** Catches up after the page has missed changes. */
   function load(): void {
     changeCount.value += 1
-    if (session.isRunning && !session.capabilities.hosted) void loadHour()
+    loadRemoteHour()
   }
 
   function showPast(eventId: number): Promise<void> {
@@ -49,13 +53,7 @@ export const useTimelineStore = defineStore('timeline', () => {
   }
 
   // This watcher is not synchronous, because the session updates its view only after its generation.
-  watch(
-    () => session.generation,
-    () => {
-      if (session.isRunning && !session.capabilities.hosted) void loadHour()
-    },
-    { immediate: true },
-  )
+  watch(() => session.generation, loadRemoteHour, { immediate: true })
 
   return { hour, revision, pastCluster: past.data, receive, load, showPast, showNow }
 })

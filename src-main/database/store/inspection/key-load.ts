@@ -1,8 +1,7 @@
 import { copyBytes, noBytes } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import { mixBits } from '#base/bytes/murmur-hash'
-import { rangeContains, type KeyRange } from '#database/model/key-range'
-import { MAX_SAMPLED_KEY_LENGTH } from '#database/model/key-range'
+import { MAX_SAMPLED_KEY_LENGTH, rangeContains, type KeyRange } from '#database/model/key-range'
 
 const MAX_SAMPLES_PER_REGION = 128
 /** The total number of sampled keys above which each further region gets only one sample. */

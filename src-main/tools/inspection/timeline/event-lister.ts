@@ -116,8 +116,9 @@ export class EventLister {
         if (earlier !== undefined) timeline.remove(earlier.id)
         const message = decisionsByJobId.get(event.job.id)
         const decision = message && decisionView(plainOf(message), this.#reader.lastNames)
-        // Regions are created and deleted with their tables, also by the program itself.
-        const isByUser = decision === undefined && event.kind !== 'region-created' && event.kind !== 'region-deleted'
+        // Regions are created and deleted with their tables, also by the program itself. In the Lab, a run makes all changes.
+        const isByUser =
+          decision === undefined && !event.kind.startsWith('region-') && this.#reader.capabilities.control
         return { ...event, by: isByUser ? 'user' : 'cluster', job: { ...event.job, decision } } as const
       })
       insertByTime(timeline, changes, this.#lastEventId)

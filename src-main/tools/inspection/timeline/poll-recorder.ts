@@ -91,7 +91,8 @@ export class PollRecorder {
     const areCoordinatorsLost = outage !== undefined && namesCoordinators(outage)
     this.#failures.record('connection', areCoordinatorsLost ? [noCoordinator] : [], atMs, poll)
     this.#failures.record('nodes', findNodeFailures(poll, this.#silentStores), atMs, poll, capture)
-    const [lastMapsMs, mapsMs] = [this.#mapsTakenAtMs, facts.maps.takenAtMs]
+    const lastMapsMs = this.#mapsTakenAtMs
+    const mapsMs = facts.maps.takenAtMs
     // An earlier read can have fetched newer maps.
     if (lastMapsMs === undefined || mapsMs >= lastMapsMs || atMs < lastMapsMs) {
       this.#mapsTakenAtMs = mapsMs

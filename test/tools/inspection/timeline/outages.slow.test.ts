@@ -7,7 +7,8 @@ import { firstSeed, isThorough } from '#test/support/thorough'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { isFailure, type PolledEvent } from '#tools/inspection/timeline/common/timeline-event'
 
-const [C1, C2] = [22_001, 22_002]
+const C1 = 22_001
+const C2 = 22_002
 
 /** A simulated cluster that is polled as a remote one, with the true periods in which each node was down. */
 async function watchedCluster() {

@@ -79,7 +79,8 @@ const delayText = (delayMs: number): Text =>
     : text('timeline.duration.seconds', { count: delayMs / 1_000 })
 
 function warningText({ warning }: NewEvent): TextValue {
-  const [reason, advice = []] = [readSentences(warning?.text), readSentences(warning?.advice)]
+  const reason = readSentences(warning?.text)
+  const advice = readSentences(warning?.advice) ?? []
   return reason === undefined ? (warning?.message ?? '') : [reason, advice].flat()
 }
 

@@ -38,7 +38,7 @@ export function summarizeHour(events: readonly PolledEvent[]): readonly PolledEv
       summaries.push(event)
       continue
     }
-    const { key: _, ...named } = { ...event, regionIds: [] }
+    const named = { ...event, regionIds: [], key: undefined }
     const change = unnamed.has(event) ? { ...named, nodeIds: [], name: undefined } : named
     const group = `${change.kind} ${subjectOf(change)}`
     const position = positions.get(group) ?? -1
