@@ -42,7 +42,7 @@ const cannotWrite = '7 regions have no leader. Reads and writes of these keys fa
 /** Some calls were recorded only while the killed coordinator led, so the replay still redirects them there. */
 const incomplete = expect.stringMatching(/^3 checks are incomplete/) as string
 const coordinatorDown = expect.stringMatching(
-  /^1 coordinator (does not answer|cannot be reached from here): 127\.0\.0\.1:47001/,
+  /^Coordinator 127\.0\.0\.1:47001 (does not answer|cannot be reached from here)/,
 ) as string
 
 /** Written from what was done to the cluster, not from what the program prints. */

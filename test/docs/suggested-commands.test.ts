@@ -103,7 +103,7 @@ describe('texts of the program, in all languages', () => {
     const lines = suggestions.map(({ path, line }) => `${path}: ${line}`)
     expect(lines).toContain('src-main/locales/base/advice/zh-cn.ts: cluster --host ADDRESS')
     expect(lines).toContain('src-main/locales/tools/operations/en.ts: drain {word} --undo')
-    expect(lines).toContain('src-main/database/client/common/advice-steps.ts: store remove {node}')
+    expect(lines).toContain('src-main/database/client/common/advice-steps.ts: store remove {text_node_step_storeId_}')
     expect(await refused(suggestions)).toEqual([])
   })
 

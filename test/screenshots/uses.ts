@@ -120,7 +120,7 @@ async function showLostStore(page: Page, shoot: () => Promise<void>): Promise<vo
     await visit(page, '/overview', 'canvas')
     await page.getByRole('button', { name: 'Needs attention' }).click()
     // Until its heartbeat is late, the store only counts as unreachable.
-    await page.getByText('regions have two replicas').waitFor()
+    await page.getByText('regions have replicas that are down').waitFor()
     await page.getByText('replicas was compared').waitFor()
     await shoot()
   } finally {

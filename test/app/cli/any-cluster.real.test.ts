@@ -157,8 +157,8 @@ describe('command doctor', () => {
     const { status, stdout } = await run('doctor')
     expect(status).toBe(5)
     expect(stdout).toMatchInlineSnapshot(`
-      "Error: 1 store cannot be reached from here: 20003. The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.
-        20003 at 10.0.0.103:20003: sends heartbeats
+      "Error: Store 20003 cannot be reached from here. The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.
+        20003 at 10.0.0.103:20003: sends heartbeats.
         What to do: If others reach it, give an address that works from here, or use a tunnel: --address or --ssh.
 
       Error: 1 region has no leader. Reads and writes of these keys fail.
@@ -336,7 +336,7 @@ describe('connections of the command line', () => {
       }),
     }
     const { status, stdout } = await run('doctor', '--coordinators', '10.0.0.1:22001', '--ssh', 'bastion')
-    expect([status, stdout]).toEqual([5, expect.stringContaining('3 stores cannot be reached from here') as string])
+    expect([status, stdout]).toEqual([5, expect.stringContaining('and 20003 cannot be reached from here') as string])
     expect([...called]).toEqual(['10.0.0.1:22001'])
   })
 

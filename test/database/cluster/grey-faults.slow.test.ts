@@ -138,7 +138,7 @@ describe.each(['store', 'coordinator'] as const)('a leading %s', (role) => {
       await cluster.writeFor(8_000)
     }
     // A coordinator must confirm its leadership before it answers, which takes longer than doctor waits.
-    const [problem, name] = role === 'store' ? ['node-links-slow', `S${nodeId % 10}`] : ['no-coordinator', `:${nodeId}`]
+    const [problem, name] = role === 'store' ? ['node-links-slow', `Store ${nodeId}`] : ['no-coordinator', `:${nodeId}`]
     expect((await cluster.doctor()).find((finding) => finding.problem === problem)?.message).toContain(name)
     await delayLinks(0)
     await cluster.writeFor(40_000)

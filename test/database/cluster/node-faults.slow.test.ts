@@ -70,7 +70,7 @@ async function setUp(topology: ClusterTopology = { coordinators: 1, stores: 3 })
     }
     const reader = new ClusterReader({ kind: 'remote', client: cluster.client }, cluster.env.clock)
     const { verdict } = await cluster.run(new QuickOverviews(reader).read())
-    const kinds = verdict.problems.map(({ kind }) => kind)
+    const kinds = verdict.problems.map(({ kind }) => kind).filter((kind) => kind.startsWith('node-'))
     expect([await problemsOf('status'), await problemsOf('doctor')]).toEqual([kinds, kinds])
     return kinds
   }

@@ -93,7 +93,6 @@ export const en = {
   storeWasSilent: 'Their store did not answer when the cluster was saved, or the replicas could not be compared.',
   notAskedFor: 'Rows are only saved if you ask for them, and accounts never.',
   savedOrHidden: 'Keys cannot be saved and hidden at the same time. Choose one.',
-  otherOpened: 'Another cluster was opened meanwhile.',
   engineReplaced: 'The raw engine {engine} does not load, so this new cluster uses {other}.',
   /** The advice for error codes. The page also shows it for errors that have none of their own. */
   adviceFor: {

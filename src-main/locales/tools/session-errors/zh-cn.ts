@@ -91,7 +91,6 @@ export const zhCN: Texts<typeof en> = {
   storeWasSilent: '保存集群时，它们所在的 Store 没有应答，或无法比较各副本。',
   notAskedFor: '只有在你选择时才保存行，帐户则从不保存。',
   savedOrHidden: '不能同时保存和隐藏 key。请选择其一。',
-  otherOpened: '期间打开了另一个集群。',
   engineReplaced: '底层引擎 {engine} 无法加载，因此这个新集群使用 {other}。',
   adviceFor: {
     CLUSTER_ALREADY_OPEN: '请先关闭它，然后重试。',

@@ -149,7 +149,6 @@ export async function compareCluster(
   if (!reader.capabilities.live) return firstPass
   const wait = async (durationMs: number) => {
     await clock.sleep(durationMs, signal)
-    if (reader.client !== client) throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
     if (client.outage !== undefined) throw needsCoordinatorsError()
   }
   if (!needsSecondPass(firstPass, maps, regionId))

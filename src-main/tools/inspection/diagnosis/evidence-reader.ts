@@ -40,9 +40,10 @@ export class EvidenceReader {
 
   /**
    * Reads for the screens. If the coordinators do not answer, the overview has the last maps and the error.
+   * @param needsLeaders whether a problem that only a comparison shows affects a table, whose state then needs evidence
    * @throws the errors of {@link ClusterReader.mapsOrLast}
    */
-  read(signal?: AbortSignal): Promise<Reading> {
+  read(signal?: AbortSignal, needsLeaders = false): Promise<Reading> {
     const read = async () => {
       const reader = this.#reader
       const { maps, error } = await reader.mapsOrLast({ forVerdict: true })
@@ -51,6 +52,7 @@ export class EvidenceReader {
         maps,
         canAsk ? await explainOutage(reader.client, error, maps.coordinators.addresses) : error,
         signal,
+        needsLeaders,
       )
     }
     return this.#polls?.recordRead(read) ?? read()
@@ -61,7 +63,12 @@ export class EvidenceReader {
     return this.#readWith(await this.#reader.withCurrentLeaders(await this.#reader.maps()), undefined, signal)
   }
 
-  async #readWith(maps: ClusterMaps, error: SandboxError | undefined, signal?: AbortSignal): Promise<Reading> {
+  async #readWith(
+    maps: ClusterMaps,
+    error: SandboxError | undefined,
+    signal?: AbortSignal,
+    needsLeaders = false,
+  ): Promise<Reading> {
     const { capabilities, folders } = this.#reader
     // The Lab may have to replay its run before it answers.
     const options = { signal, timeoutMs: capabilities.control ? LOCAL_TIMEOUT_MS : TIMEOUT_MS }
@@ -70,7 +77,8 @@ export class EvidenceReader {
       this.#overviews.read(maps, error, signal),
       answers ? this.#probe(maps, options) : { probed: new Map(), changes: [] },
     ])
-    const leaders = answers ? (maps.leaders ?? (await this.#confirmLeaders(maps, overview))) : undefined
+    const asksLeaders = answers && maps.leaders === undefined && (needsLeaders || showsTrouble(overview, probes.probed))
+    const leaders = asksLeaders ? await this.#confirmLeaders(maps, overview) : maps.leaders
     return { overview, known, capabilities, folders, leaders, ...probes }
   }
 
@@ -94,12 +102,9 @@ export class EvidenceReader {
     return { probed: this.#probed, changes: findChangesInProgress(openJobs, maps) }
   }
 
-  /** Asks the stores of a local cluster whom they lead and reach, if anything is wrong. The map follows only seconds later. */
-  async #confirmLeaders({ stores, regions }: ClusterMaps, overview: ClusterOverview): Promise<Reading['leaders']> {
+  /** Asks the stores of a local cluster whom they lead and reach. The map follows only seconds later. */
+  #confirmLeaders({ stores, regions }: ClusterMaps, overview: ClusterOverview): Promise<Reading['leaders']> {
     const silentIds = overview.stores.flatMap(({ storeId, answers }) => (answers ? [] : storeId))
-    const hasConcerns = Object.values(overview.concerns).some((count) => count > 0)
-    const hasProbedProblem = [...this.#probed.values()].some(({ problems }) => problems.length > 0)
-    if (silentIds.length + overview.faults.length === 0 && !hasConcerns && !hasProbedProblem) return undefined
     return probeLeaders(this.#reader.client, this.#reader.clock, {
       stores: stores.map((store) => (silentIds.includes(store.id) ? { ...store, state: 'STORE_OFFLINE' } : store)),
       regions,
@@ -108,3 +113,9 @@ export class EvidenceReader {
     })
   }
 }
+
+const showsTrouble = ({ stores, faults, concerns }: ClusterOverview, probed: Reading['probed']): boolean =>
+  stores.some(({ answers }) => !answers) ||
+  faults.length > 0 ||
+  Object.values(concerns).some((count) => count > 0) ||
+  [...probed.values()].some(({ problems }) => problems.length > 0)

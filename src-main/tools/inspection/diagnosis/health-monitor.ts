@@ -65,6 +65,7 @@ export class HealthMonitor {
   /** The wall time since which every overview has had replicas with differing epochs. */
   #epochsDifferSinceMs: number | undefined
   #seenSinceMs: ReadonlyMap<Problem['kind'], number> = new Map()
+  #hasAffectedTables = false
 
   #comparisonCount = 0
   #comparison: Comparison | undefined
@@ -96,7 +97,7 @@ export class HealthMonitor {
   async read(): Promise<JudgedOverview> {
     if (this.#last !== undefined && this.#noteLoss()) return this.#judge(this.#last.reading)
     const readNumber = ++this.#readCount
-    const reading = await this.#evidence.read()
+    const reading = await this.#evidence.read(this.#signal, this.#hasAffectedTables)
     this.#noteLoss()
     // A slow read can end after a later one.
     if (this.#last !== undefined && readNumber < this.#last.readNumber) return this.#judge(this.#last.reading)
@@ -217,7 +218,7 @@ export class HealthMonitor {
     try {
       if (reader.folders?.isVerified === false) {
         await reader.verifyFolders(signal)
-        this.#last = { reading: await this.#evidence.read(), readNumber: this.#readCount }
+        this.#last = { reading: await this.#evidence.read(signal), readNumber: this.#readCount }
       }
       const { result, pauseMs } = await withLoadPause(reader.client, () => readComparison(reader, options))
       if (isRequested) this.#deepest = result
@@ -262,6 +263,7 @@ export class HealthMonitor {
       },
       judgedAtMs,
     )
+    this.#hasAffectedTables = verdict.tables.length > 0
     const sinceMs = ({ kind }: Problem) => this.#seenSinceMs.get(kind) ?? (this.#loss ? this.#reader.nowMs : takenAtMs)
     // While the cluster does not answer, the other problems are neither over nor new.
     const unknown = (this.#loss ?? overview.error) ? this.#seenSinceMs : []

@@ -93,7 +93,7 @@ describe('mcp', () => {
     expect(await clock.finish(ask('last_hour'))).toMatch(/Nothing is known about the time before.\nNo failure/)
     await begin()
     const answers = [await clock.finish(ask('doctor')), await clock.finish(ask('compare_replicas', { region: 1055 }))]
-    expect(answers[0]).toMatch(/hole[^]*other-range.*\n {2}Regions: 1055/)
+    expect(answers[0]).toMatch(/hole[^]*other-range.*\n {2}«region 1055 .*: KEY, coordinators: KEY»/)
     expect(answers[1]).toContain('endKey differs: hidden key 1 (coordinators, 20002); hidden key 2 (20001)')
     expect(answers.join()).not.toMatch(hasMarker)
     expect(parseLinkAddress(answers[1] ?? '')).toBe('/regions/1055')

@@ -19,24 +19,6 @@ async function setUp(options: FakeDingoDBOptions = {}) {
 }
 
 describe('a comparison of the coordinators with the stores', () => {
-  it('ends when the user opens another cluster meanwhile', async () => {
-    const { clock } = simulatedEnv({ seed: 1 })
-    const clusters = [await FakeDingoDB.open({ clock }), await FakeDingoDB.open({ clock })] as const
-    onTestFinished(async () => {
-      for (const cluster of clusters) await cluster.close()
-    })
-    for (const cluster of clusters) addDefects(cluster)
-    let client = clusters[0].client()
-    const other = clusters[1].client()
-    const comparison = compareCluster(new ClusterReader({ kind: 'local', client }, clock), {
-      onRepeat: () => {
-        client = other
-      },
-    })
-    await expect(clock.finish(comparison)).rejects.toMatchObject({ code: 'CANCELLED' })
-    expect(clusters[1].nodes.flatMap(({ calls }) => calls)).toEqual([])
-  })
-
   it.each(['0.8.0', '4.0.0'] as const)('finds nothing in a healthy cluster of DingoDB %s', async (release) => {
     const { cluster, compare } = await setUp({ release })
     const comparison = await compare()

@@ -138,7 +138,9 @@ function problemsOfKind(kind: RegionProblemKind, impact: RegionImpact, evidence:
     })
   }
   const differencesByRegion = groupBy(differences, ({ regionId }) => regionId)
-  const places = regions.flatMap(
+  // A damaged map can have the same id many times.
+  const distinct = regions.filter(({ entry }, index) => entry.id !== regions[index - 1]?.entry.id)
+  const places = distinct.flatMap(
     (region) => differencesByRegion.get(region.entry.id)?.map(placeOf) ?? { regionId: region.entry.id, region },
   )
   const severity = impact === 'fails' || errorCount > 0 ? 'error' : 'warning'
@@ -187,15 +189,11 @@ function regionProblem(
   const advised = wasAsked && leaderless ? [leaderless] : places.slice(0, Math.min(maxDetails, MAX_ADVISED_PLACES))
   // The region of a hole is only its neighbour.
   const where = kind === 'hole' ? { tableIds: tableIdsOf(places, known) } : { regionIds }
-  // A damaged map can have the same id many times.
-  const lines = places.filter(
-    ({ regionId, region }, index) => region === undefined || places[index - 1]?.regionId !== regionId,
-  )
   return createProblem(kind, atMs, {
     severity,
     parameters: { count },
-    details: lines.slice(0, maxDetails).map((place) => lineOf(kind, place, evidence)),
-    moreDetails: Math.max(0, lines.length - maxDetails),
+    details: places.slice(0, maxDetails).map((place) => lineOf(kind, place, evidence)),
+    moreDetails: Math.max(0, places.length - maxDetails),
     hasSafeDetails: true,
     ...adviceForRegions(kind, advised, adviceContextOf(evidence)),
     regionIds,
