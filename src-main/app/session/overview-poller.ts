@@ -3,7 +3,7 @@ import type { Clock, Timer } from '#base/env'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { HealthMonitor, JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import { withLoadPause } from '#tools/inspection/load-pause'
-import type { StoreView } from '#tools/inspection/overview/overview'
+import type { StoreStatus } from '#tools/inspection/overview/overview'
 import type { RemoteCluster } from './connections/remote-cluster'
 
 const ACTIVE_INTERVAL_MS = 1_000
@@ -181,7 +181,7 @@ export class OverviewPoller {
 }
 
 /** Rounds a store's free space in steps of 1% of the disk, and finer when it is nearly full. */
-function roundedFreeSpace({ freeBytes, totalBytes }: StoreView): unknown {
+function roundedFreeSpace({ freeBytes, totalBytes }: StoreStatus): unknown {
   if (freeBytes === undefined || totalBytes === undefined) return undefined
   return [Math.round((100 * freeBytes) / totalBytes), Math.round(4 * Math.log2(freeBytes + 1))]
 }

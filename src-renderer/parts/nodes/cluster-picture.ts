@@ -6,7 +6,7 @@ import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluste
 import type { NodeFaultKind } from '#database/model/node-fault'
 import { ownNodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
-import type { CoordinatorView, ClusterOverview, StoreView } from '#tools/inspection/overview/overview'
+import type { CoordinatorStatus, ClusterOverview, StoreStatus } from '#tools/inspection/overview/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { sortTilesByKey } from '../regions/use-region-names'
 
@@ -33,14 +33,14 @@ interface PictureNodeBase {
 export interface PictureCoordinator extends PictureNodeBase {
   readonly role: 'coordinator'
   /** The coordinator's entry in the overview, or undefined before the first overview. */
-  readonly view: CoordinatorView | undefined
+  readonly view: CoordinatorStatus | undefined
   readonly isLeader: boolean
 }
 
 /** A store in a {@link ClusterPicture}. */
 export interface PictureStore extends PictureNodeBase {
   readonly role: 'store'
-  readonly view: StoreView | undefined
+  readonly view: StoreStatus | undefined
   /** The wall time of the last heartbeat, in ms. */
   readonly lastHeardMs: number | undefined
 }
@@ -96,7 +96,7 @@ export function buildClusterPicture(
   }
 }
 
-function applyOutage({ answering, silent, claimant }: CoordinatorOutage, view: CoordinatorView): CoordinatorView {
+function applyOutage({ answering, silent, claimant }: CoordinatorOutage, view: CoordinatorStatus): CoordinatorStatus {
   const { serverAddress: address } = view
   // The outage may list a coordinator under an alias that the user typed, so an unlisted one may still respond.
   const answers = answering.includes(address) || (view.answers && answering.length > 0 && !silent.includes(address))
@@ -120,7 +120,7 @@ function conditionOf(info: ClusterNodeInfo | undefined, answers: boolean | undef
 function coordinatorOf(
   nodeId: number,
   info: ClusterNodeInfo | undefined,
-  view: CoordinatorView | undefined,
+  view: CoordinatorStatus | undefined,
   ordinal: number,
 ): PictureCoordinator {
   const condition = conditionOf(info, view?.answers)
@@ -143,7 +143,7 @@ function coordinatorOf(
 function storeOf(
   nodeId: number,
   info: ClusterNodeInfo | undefined,
-  view: StoreView | undefined,
+  view: StoreStatus | undefined,
   ordinal: number,
   takenAtMs: number | undefined,
 ): PictureStore {

@@ -4,15 +4,15 @@ import { useApiQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { DifferenceKind } from '#tools/inspection/comparison/common/region-differences'
-import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { ComparisonResult } from '#tools/inspection/comparison/read-comparison'
 
 /** Stores the differences between the reports of coordinators and stores, from the comparison that the verdict uses. */
 export const useComparisonStore = defineStore('comparison', () => {
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const comparison = shallowRef<ComparisonView>()
+  const comparison = shallowRef<ComparisonResult>()
   /** The last comparison that has left nothing out. An automatic one is partial if the cluster is large or has vectors. */
-  const fullComparison = shallowRef<ComparisonView>()
+  const fullComparison = shallowRef<ComparisonResult>()
   const last = useApiQuery('inspection.lastComparison', { isManual: true, onData: receive })
   const requested = useApiQuery('inspection.compare', { isManual: true, onData: receive })
   const isRunning = requested.isLoading
@@ -25,7 +25,7 @@ export const useComparisonStore = defineStore('comparison', () => {
     return kindsById
   })
 
-  function receive(view: ComparisonView | undefined): void {
+  function receive(view: ComparisonResult | undefined): void {
     comparison.value = view
     if (view !== undefined && view.coverage.indexes !== 'skipped') fullComparison.value = view
   }

@@ -3,7 +3,7 @@ import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import { nodeNamesOf } from '#database/model/node-names'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
-import type { StoreView } from '#tools/inspection/overview/overview'
+import type { StoreStatus } from '#tools/inspection/overview/overview'
 import { useApiClient } from '../connection/api-client'
 import { useCustomQuery } from '../connection/queries'
 import { entityLabel } from '../messages/entity-label'
@@ -41,7 +41,7 @@ export const useOverviewStore = defineStore('overview', () => {
     () => session.remote !== undefined && !session.isDisconnected && ageMs.value > MAX_VERDICT_AGE_MS,
   )
   const storesById = computed(
-    () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
+    () => new Map<number, StoreStatus>(overview.value?.stores.map((store) => [store.storeId, store])),
   )
   /** The stores that are offline or silent. If all remote stores are silent, they count as merely unreachable. */
   const downStoreIds = computed(() => {
@@ -62,7 +62,7 @@ export const useOverviewStore = defineStore('overview', () => {
   }
 
   /** Returns the present age of a store's last heartbeat. No overview is sent merely because a silent store's has grown. */
-  function heartbeatAgeOf(store: StoreView | undefined): number | undefined {
+  function heartbeatAgeOf(store: StoreStatus | undefined): number | undefined {
     if (store?.heartbeatAgeMs === undefined) return undefined
     const isOfPast = storesById.value.get(store.storeId) !== store
     return store.heartbeatAgeMs + (isOfPast ? 0 : store.answers ? outdatedByMs.value : ageMs.value)

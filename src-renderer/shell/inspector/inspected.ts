@@ -7,7 +7,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { ValueView } from '#tools/inspection/keys/keyspace'
-import type { CoordinatorView, StoreView } from '#tools/inspection/overview/overview'
+import type { CoordinatorStatus, StoreStatus } from '#tools/inspection/overview/overview'
 import type { RaftLogEntryDetail } from '#tools/inspection/regions/raft-log'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import type { JobDetail } from '#tools/inspection/regions/region-jobs'
@@ -15,10 +15,10 @@ import type { TableDetail } from '#tools/inspection/tables/table-view-types'
 
 /** The data that the inspector shows for each kind of entity. */
 export type InspectorData =
-  | { readonly kind: 'store'; readonly store: StoreView | undefined; readonly node: ClusterNodeInfo | undefined }
+  | { readonly kind: 'store'; readonly store: StoreStatus | undefined; readonly node: ClusterNodeInfo | undefined }
   | {
       readonly kind: 'coordinator'
-      readonly coordinator: CoordinatorView | undefined
+      readonly coordinator: CoordinatorStatus | undefined
       readonly node: ClusterNodeInfo | undefined
     }
   | { readonly kind: 'region'; readonly detail: RegionDetail }

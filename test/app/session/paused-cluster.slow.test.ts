@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest'
 import type { TracingState } from '#database/tracing/tracing-views'
 import { SimulatedProgram, type PageCall } from '#test/renderer/claims/live/simulated-program'
-import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { ComparisonResult } from '#tools/inspection/comparison/read-comparison'
 import type { JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { getRequest, putRequest } from '#tools/stepping/common/composed-request'
@@ -134,7 +134,7 @@ it.each(['create', 'drop', 'split', 'merge', 'move'] as const)(
     while ((await tracing()).traces.find((each) => each.traceId === traceId)?.state !== 'done') {
       const [pause] = (await tracing()).pauses
       if (pause !== undefined) {
-        const { differences } = await call<ComparisonView>('query', 'inspection.compare')
+        const { differences } = await call<ComparisonResult>('query', 'inspection.compare')
         expect
           .soft(
             differences.map(({ kind, regionId }) => [kind, regionId].join(' ')),

@@ -4,7 +4,7 @@ import type { Job } from '#database/model/job'
 import type { problemTexts } from '#locales/tools/problem-text'
 import type { ClusterMaps } from '../cluster-reader'
 import type { Capabilities } from '../common/cluster-kind'
-import type { ComparisonView } from '../comparison/comparison-view'
+import type { ComparisonResult } from '../comparison/read-comparison'
 import type { Coverage } from '../coverage'
 import type { FolderSource } from '../folder-source'
 import type { NodeVersions } from '../nodes/node-versions'
@@ -72,7 +72,7 @@ export interface Reading {
 /** Everything that is known about a cluster when it is judged. */
 export interface Evidence extends Reading {
   /** The last comparison of the replicas, if there was one. */
-  readonly comparison?: ComparisonView | undefined
+  readonly comparison?: ComparisonResult | undefined
   /** The error of the last attempt to compare. There is then no `comparison`. */
   readonly comparisonError?: { readonly message: string } | undefined
   /** The versions of the nodes, if they were read. */

@@ -1,10 +1,10 @@
 import type { ClusterReader } from '../cluster-reader'
 import type { ComparisonOptions } from '../comparison/compare-cluster'
 import { findHoles } from '../comparison/compare-ranges'
-import { readComparison, type ComparisonView } from '../comparison/comparison-view'
+import { readComparison, type ComparisonResult } from '../comparison/read-comparison'
 import { readVersions } from '../nodes/node-versions'
 import { HEARTBEAT_LATE_MS } from '../nodes/read-stores'
-import type { StoreView } from '../overview/overview'
+import type { StoreStatus } from '../overview/overview'
 import type { Reading } from './check'
 import { storesWithFault } from './common/region-advice'
 import { EvidenceReader, presentMsOf } from './evidence-reader'
@@ -107,7 +107,7 @@ function needsHeartbeats({ overview: { stores, coordinators, faults }, known, ca
     coordinators.some(({ answers, isDown, isCutOff }) => (answers ? isCutOff : !isDown))
   // Until a store has found a new leader of the coordinators, it has no report there, and seems to be cut off.
   const { reports } = known.maps
-  const lacksReport = ({ storeId, answers, totalBytes }: StoreView) =>
+  const lacksReport = ({ storeId, answers, totalBytes }: StoreStatus) =>
     answers &&
     reports.isPending !== true &&
     (capabilities.ownNodes ? !reports.get(storeId)?.own : totalBytes === undefined)
@@ -149,7 +149,7 @@ class Examination {
   }
 
   /** Reads the nodes' versions, and returns the verdict with the overview that it describes. */
-  async judge(reading: Reading, comparison?: ComparisonView) {
+  async judge(reading: Reading, comparison?: ComparisonResult) {
     const { overview, capabilities } = reading
     const versions = await readVersions(this.#reader.client, overview, this.#signal)
     const evidence = {

@@ -8,7 +8,7 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import { formatEpoch } from '#database/model/epoch'
 import { MAX_REGIONS_PER_RESPONSE, type ClusterReader } from '../cluster-reader'
 import { differenceKinds, type RegionDifference } from '../comparison/common/region-differences'
-import { readComparison, type ComparisonView } from '../comparison/comparison-view'
+import { readComparison, type ComparisonResult } from '../comparison/read-comparison'
 import type { Coverage } from '../coverage'
 import { withLoadPause } from '../load-pause'
 import { readVersions, type NodeVersions } from '../nodes/node-versions'
@@ -43,7 +43,7 @@ const MAX_ROWS = 1_000
 
 interface Comparison {
   readonly id: number
-  readonly outcome: { readonly view: ComparisonView; readonly versions: NodeVersions } | SandboxError
+  readonly outcome: { readonly view: ComparisonResult; readonly versions: NodeVersions } | SandboxError
   /** The number of regions when the comparison began. */
   readonly regionCount: number
 }
@@ -70,11 +70,11 @@ export class HealthMonitor {
   #comparisonCount = 0
   #comparison: Comparison | undefined
   /** The last comparison that a user has asked for, unless it has been discarded. */
-  #deepest: ComparisonView | undefined
+  #deepest: ComparisonResult | undefined
   /** Cancels the comparison in flight. */
   #running: AbortController | undefined
   /** The comparison in flight, if a user has asked for it. */
-  #requested: Promise<ComparisonView> | undefined
+  #requested: Promise<ComparisonResult> | undefined
   /** The monotonic times from which the next comparison is due, and from which it may begin if something has changed. */
   #dueAtMs = -Infinity
   #allowedAtMs = -Infinity
@@ -112,7 +112,7 @@ export class HealthMonitor {
   }
 
   /** Returns the comparison that the verdict uses. @throws its error */
-  lastComparison(): ComparisonView | undefined {
+  lastComparison(): ComparisonResult | undefined {
     this.#noteLoss()
     const outcome = this.#comparison?.outcome
     if (outcome instanceof SandboxError) throw outcome
@@ -123,7 +123,7 @@ export class HealthMonitor {
    * Compares everything at the user's request. Only such a comparison makes the stores count their vectors.
    * @throws the errors of the client
    */
-  async compare(): Promise<ComparisonView> {
+  async compare(): Promise<ComparisonResult> {
     const overview = this.#last?.reading.overview ?? (await this.read())
     return (this.#requested ??= this.#compare(overview, true).finally(() => (this.#requested = undefined)))
   }
@@ -197,7 +197,7 @@ export class HealthMonitor {
     return (hasOtherRegions ? this.#allowedAtMs : this.#dueAtMs) <= clock.monotonicMs()
   }
 
-  async #compare(overview: ClusterOverview, isRequested: boolean): Promise<ComparisonView> {
+  async #compare(overview: ClusterOverview, isRequested: boolean): Promise<ComparisonResult> {
     const reader = this.#reader
     this.#running?.abort()
     const running = new AbortController()
@@ -299,7 +299,7 @@ function shortened(problem: Problem): Problem {
 }
 
 /** Adds the differences of a requested comparison that an automatic one does not look for. They keep their age. */
-function withUncheckedDifferences(view: ComparisonView, requested: ComparisonView): ComparisonView {
+function withUncheckedDifferences(view: ComparisonResult, requested: ComparisonResult): ComparisonResult {
   const isUnchecked = ({ kind }: Pick<RegionDifference, 'kind'>) =>
     view.onlyMap ? !['no-leader', 'hole', 'overlap'].includes(kind) : kind === 'index-incomplete'
   const joined = <Item extends Pick<RegionDifference, 'kind'>>(found: readonly Item[], earlier: readonly Item[]) =>

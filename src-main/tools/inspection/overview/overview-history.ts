@@ -15,7 +15,7 @@ export interface LastResponse {
 }
 
 /** The facts about a cluster that depend on earlier overviews. */
-export interface HistoryFacts {
+export interface EarlierAnswers {
   /** The last answers of stores that do not answer now but did before, by store id. */
   readonly lastAnswers: ReadonlyMap<number, LastResponse>
   /** The time of each store's latest known heartbeat, by store id. A new leader of the coordinators knows no earlier ones. */
@@ -61,7 +61,7 @@ export class OverviewHistory {
   }
 
   /** Records an overview that was taken at the wall time `nowMs`, and returns how it relates to the earlier ones. */
-  update(clusterFacts: ClusterFacts, checks: RespondingNodes, nowMs: number): HistoryFacts {
+  update(clusterFacts: ClusterFacts, checks: RespondingNodes, nowMs: number): EarlierAnswers {
     const leaderAddress = clusterFacts.maps.coordinators.leaderAddress
     const isSilent = (address: string | undefined) => address !== undefined && !checks.coordinators.has(address)
     this.#lostLeaderAddress = [this.#leaderAddress, this.#lostLeaderAddress].find(isSilent)

@@ -28,21 +28,21 @@ import {
 import { heartbeatAgeMs } from '../nodes/read-stores'
 import type { ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
-import type { LastResponse, HistoryFacts, OverviewHistory } from './overview-history'
+import type { LastResponse, EarlierAnswers, OverviewHistory } from './overview-history'
 import { COORDINATOR_GROUP_ID, showsLostData, type LeaderlessRegion } from './read-voters'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {
   /** The wall time at which the overview was taken. */
   readonly takenAtMs: number
-  readonly coordinators: CoordinatorView[]
+  readonly coordinators: CoordinatorStatus[]
   /** The `host:port` of a coordinator that claims to lead, but reaches no majority. In DingoDB, that lasts about a minute. */
   readonly leaderWithoutMajority?: string | undefined
   /** The state of the coordinators, set only if the overview comes from the stores alone. */
   readonly outage?: CoordinatorOutage | undefined
   /** The folders of stopped nodes, set only if the overview comes from them. A store `answers` if its folder is one. */
   readonly folders?: readonly FolderView[] | undefined
-  readonly stores: StoreView[]
+  readonly stores: StoreStatus[]
   /** Whether this program runs the nodes. It is set, to false, only for DingoDB's nodes, which users know by their ids. */
   readonly hasOwnNodes?: boolean
   readonly regionCount: number
@@ -72,7 +72,7 @@ export interface ReportedFault extends NodeFault {
 }
 
 /** A coordinator in the overview. Its term and indexes are undefined unless it reports its Raft group. */
-export interface CoordinatorView {
+export interface CoordinatorStatus {
   readonly nodeId: number
   /** The `host:port` at which the coordinator serves requests. It is empty if DingoDB's leader has never reached it. */
   readonly serverAddress: string
@@ -93,7 +93,7 @@ export interface CoordinatorView {
 }
 
 /** A store, as the coordinators know it and as this program reaches it. */
-export interface StoreView {
+export interface StoreStatus {
   readonly storeId: number
   /** The store's position in the order of ids, from 1. It determines the store's column and colour. */
   readonly ordinal: number
@@ -250,7 +250,7 @@ export interface OverviewSources {
   readonly checks: NodeChecks
   readonly hasOwnNodes: boolean
   /** The facts from earlier overviews. */
-  readonly remembered: HistoryFacts
+  readonly remembered: EarlierAnswers
   readonly leaderless: LeaderlessRegion | undefined
   /** The current wall time. */
   readonly nowMs: number
@@ -263,14 +263,14 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
   const { facts, maps, concerns } = sources.known
   const { regionsLeftOut = 0 } = maps
   const tiles: readonly RegionTile[] = facts.slice(0, MAX_TILES).map((region) => regionTile(region, maps.names))
-  const coordinators = coordinatorViews(sources)
+  const coordinators = coordinatorStatuses(sources)
   const leaderWithoutMajority = findLeaderWithoutMajority(coordinators, sources)
   return {
     takenAtMs: sources.nowMs,
     coordinators,
     ...(leaderWithoutMajority !== undefined && { leaderWithoutMajority }),
     ...(maps.outage && { outage: maps.outage }),
-    stores: storeViews(sources),
+    stores: storeStatuses(sources),
     ...(!sources.hasOwnNodes && { hasOwnNodes: false }),
     regionCount: facts.length,
     tableCount: maps.names.tables.length + maps.names.vectorTables.length,
@@ -284,7 +284,7 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
   }
 }
 
-function coordinatorViews({ known, checks, remembered }: OverviewSources): CoordinatorView[] {
+function coordinatorStatuses({ known, checks, remembered }: OverviewSources): CoordinatorStatus[] {
   const { nodes, leaderAddress } = known.maps.coordinators
   const leaderId = leadingCoordinatorId(checks)
   const statuses = [...checks.coordinators.values()].map(({ raft }) => raft)
@@ -316,7 +316,7 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
  * others may just be out of this machine's reach.
  */
 function findLeaderWithoutMajority(
-  views: readonly CoordinatorView[],
+  views: readonly CoordinatorStatus[],
   { known, checks }: OverviewSources,
 ): string | undefined {
   const { leaderAddress, offline = [] } = known.maps.coordinators
@@ -338,7 +338,7 @@ function leadingCoordinatorId({ coordinators }: NodeChecks): number | undefined 
   return leader?.nodeId
 }
 
-function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewSources): StoreView[] {
+function storeStatuses({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewSources): StoreStatus[] {
   const names = new NodeNames(hasOwnNodes)
   const { maps, shares } = known
   const unconfirmedLeaderIds = new Set(maps.leaders?.unconfirmed.values())

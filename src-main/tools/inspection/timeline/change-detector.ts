@@ -6,7 +6,7 @@ import { forEachInSlices } from '#base/env/time/in-slices'
 import { isEmptyRange, rangeCovers } from '#database/model/key-range'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf } from '#database/model/region'
-import type { StoreView } from '../overview/overview'
+import type { StoreStatus } from '../overview/overview'
 import type { ClusterFacts, RegionFacts } from '../regions/region-facts'
 import type { Catalogue } from '../tables/catalogue'
 import { HOUR_MS } from './common/last-hour'
@@ -35,7 +35,7 @@ export class ChangeDetector {
   /** Returns the changes since the previous call. The first call only sets the baseline. */
   async detect(
     { maps, facts }: ClusterFacts,
-    stores: readonly StoreView[],
+    stores: readonly StoreStatus[],
     clock: Pick<Clock, 'atEndOfTurn'>,
   ): Promise<readonly Change[]> {
     const changes: Change[] = []
@@ -61,7 +61,7 @@ export class ChangeDetector {
     return [...groupBy(changes, ({ kind, nodeIds, name }) => [kind, nodeIds, name].join()).values()].flatMap(joinIfMany)
   }
 
-  #compareStores(stores: readonly StoreView[], report: Report): void {
+  #compareStores(stores: readonly StoreStatus[], report: Report): void {
     const previousPeaks = this.#peakMemoryBytes
     this.#peakMemoryBytes = new Map()
     for (const { storeId, peakMemoryBytes } of stores) {

@@ -3,7 +3,7 @@ import type { ClusterMaps } from '../cluster-reader'
 import type { CheckName } from '../diagnosis/check'
 import type { Problem } from '../diagnosis/common/problem'
 import type { Verdict } from '../diagnosis/verdict'
-import type { ClusterOverview, StoreView } from '../overview/overview'
+import type { ClusterOverview, StoreStatus } from '../overview/overview'
 import type { FailureKind, TimelineEvent } from './common/timeline-event'
 
 /** The result of one poll. */
@@ -100,7 +100,7 @@ export class SilentStoreTracker {
   readonly #stores = new Map<number, SilentStore>()
 
   /** Records the state of a store, and returns its failure. A store that is back first gets time to reconnect. */
-  update({ storeId, state, answers, lastAnswer }: StoreView, poll: Poll): Failure | undefined {
+  update({ storeId, state, answers, lastAnswer }: StoreStatus, poll: Poll): Failure | undefined {
     const previous = this.#stores.get(storeId)
     this.#stores.delete(storeId)
     if (answers) return undefined

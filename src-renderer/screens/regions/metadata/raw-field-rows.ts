@@ -1,4 +1,4 @@
-import type { StoreView } from '#tools/inspection/overview/overview'
+import type { StoreStatus } from '#tools/inspection/overview/overview'
 import type { RegionDetail, ReplicaFields, ReplicaView } from '#tools/inspection/regions/region-detail'
 import type { FieldRow } from '../field-row'
 
@@ -19,7 +19,7 @@ const fieldNames = {
 } as const satisfies Record<keyof ReplicaFields, string>
 
 /** Returns all fields by DingoDB's names. Values that differ from the coordinators are marked, and states that differ from most stores. */
-export function rawFieldRows(detail: RegionDetail, stores: ReadonlyMap<number, StoreView>): readonly FieldRow[] {
+export function rawFieldRows(detail: RegionDetail, stores: ReadonlyMap<number, StoreStatus>): readonly FieldRow[] {
   const shownFields = (Object.keys(fieldNames) as Array<keyof ReplicaFields>).filter(
     (field) => field !== 'addedEngine' || detail.coordinator.addedEngine !== undefined,
   )

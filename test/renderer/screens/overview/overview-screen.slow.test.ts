@@ -3,9 +3,9 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { defineComponent, h } from 'vue'
 import { shellQuote } from '#base/strings/shell-words'
 import { regionSquareStates, type RegionConcern } from '#database/model/region-choices'
-import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
 import OverviewScreen from '#renderer/screens/overview/OverviewScreen.vue'
 import { layOutSquares, squarePosition, squareAt } from '#renderer/screens/overview/region-map-layout'
+import { useRemoteOverviewStore } from '#renderer/screens/overview/remote-overview-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTimelineStore } from '#renderer/services/stores/timeline-store'
@@ -18,7 +18,7 @@ import { comparisonCoverage } from '#test/support/coverage'
 import { someFailure } from '#test/support/timeline-events'
 import { createTranslator } from '#test/support/translator'
 import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
-import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { ComparisonResult } from '#tools/inspection/comparison/read-comparison'
 import { jobsCheck } from '#tools/inspection/diagnosis/checks/jobs'
 import type { ClusterOverview } from '#tools/inspection/overview/overview'
 import type { RemoteOverview } from '#tools/inspection/overview/remote-overview'
@@ -60,7 +60,7 @@ beforeEach(() => {
   ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1440 })
 })
 
-const agreed: ComparisonView = {
+const agreed: ComparisonResult = {
   takenAtMs: someOverview([]).takenAtMs,
   regionCount: 3,
   storeCount: 3,
@@ -83,7 +83,11 @@ const hour = {
 const NOW_MS = someOverview([]).takenAtMs
 
 /** Returns a comparison that has found a difference in some regions. */
-function differingIn(kind: RegionDifference['kind'], regionIds: readonly number[], foundAtMs = NOW_MS): ComparisonView {
+function differingIn(
+  kind: RegionDifference['kind'],
+  regionIds: readonly number[],
+  foundAtMs = NOW_MS,
+): ComparisonResult {
   const fields = { kind, severity: 'error', tableName: 'orders', storeId: 20_001, coordinators: '', store: '' } as const
   const differences = regionIds.map((regionId) => ({ ...fields, regionId }))
   return { ...agreed, differences, groups: groupDifferences(differences, foundAtMs), differenceCount: regionIds.length }
@@ -104,7 +108,7 @@ function receive(overview: ClusterOverview, evidence: MoreEvidence = {}): void {
 async function open(
   regions: RemoteOverview,
   silentStore?: number,
-  comparison: () => ComparisonView = () => agreed,
+  comparison: () => ComparisonResult = () => agreed,
   session = remoteSession(),
 ) {
   const api = new FakeApi()

@@ -13,7 +13,7 @@ import { jumpIntoOutage } from '#test/support/fake-dingodb/outages'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { verdicts } from '#test/support/fake-dingodb/verdicts'
-import { readComparison, type ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import { readComparison, type ComparisonResult } from '#tools/inspection/comparison/read-comparison'
 import type { Reading } from '#tools/inspection/diagnosis/check'
 import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
@@ -23,7 +23,7 @@ async function watch(trouble: Trouble, wrap?: (channels: RpcChannels) => RpcChan
   const { clock, cluster, reader, overviews, begin } = await troubledCluster(trouble, wrap)
   const api = new FakeApi()
   // The tests compare when they need it.
-  let comparison: ComparisonView | undefined
+  let comparison: ComparisonResult | undefined
   api.answers.set('inspection.lastComparison', () => comparison)
   await api.router.push('/overview')
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })

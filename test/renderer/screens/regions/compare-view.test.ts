@@ -10,7 +10,7 @@ import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-ap
 import { remoteSession } from '#test/renderer/support/remote-session'
 import { comparisonCoverage } from '#test/support/coverage'
 import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
-import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { ComparisonResult } from '#tools/inspection/comparison/read-comparison'
 import { somePage } from './some-regions'
 
 const missing: RegionDifference = {
@@ -31,9 +31,9 @@ const epoch: RegionDifference = {
 }
 
 let api: FakeApi
-let answer: () => ComparisonView
+let answer: () => ComparisonResult
 
-const comparisonOf = (differences: RegionDifference[], more: Partial<ComparisonView> = {}): ComparisonView => ({
+const comparisonOf = (differences: RegionDifference[], more: Partial<ComparisonResult> = {}): ComparisonResult => ({
   takenAtMs: 0,
   regionCount: 77,
   storeCount: 3,

@@ -7,7 +7,7 @@ import {
 } from '#database/client/common/coordinator-outage'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/problem-text'
-import type { ClusterOverview, CoordinatorView } from '../../overview/overview'
+import type { ClusterOverview, CoordinatorStatus } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
 import { createProblem, MAX_NAMED_NODES, standardText, type Problem } from '../common/problem'
 import { routeOf } from '../common/region-advice'
@@ -84,14 +84,14 @@ const actions = {
   'coordinator-not-reached': 'give-address',
 } as const satisfies Record<string, ManualAction>
 
-function nodeProblems(kind: keyof typeof actions, nodes: readonly CoordinatorView[], evidence: Evidence): Problem[] {
+function nodeProblems(kind: keyof typeof actions, nodes: readonly CoordinatorStatus[], evidence: Evidence): Problem[] {
   const [first] = nodes
   if (first === undefined) return []
   const { overview, capabilities } = evidence
   const { coordinators } = overview
   const count = nodes.length
   // DingoDB's leader has no address for a coordinator that it has never reached.
-  const nameOf = (node: CoordinatorView) =>
+  const nameOf = (node: CoordinatorStatus) =>
     capabilities.ownNodes ? node.nodeId : node.serverAddress || `C${coordinators.indexOf(node) + 1}`
   const details = nodes.flatMap((node) => {
     const name = text.node(nameOf(node))

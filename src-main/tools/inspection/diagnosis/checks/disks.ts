@@ -2,7 +2,7 @@ import { stepsFor } from '#database/client/common/advice-steps'
 import { text } from '#locales/tools/problem-text'
 import { failureReason, type Coverage } from '../../coverage'
 import { FULL_DISK_RATIO } from '../../overview/common/full-disk'
-import type { StoreView } from '../../overview/overview'
+import type { StoreStatus } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
 import { createProblem } from '../common/problem'
 import { storeLine } from './stores'
@@ -10,8 +10,8 @@ import { storeLine } from './stores'
 /** The free space below which a disk is too full for this program's stores, which preallocate log files. */
 const LOW_SPACE_BYTES = 64 * 1024 * 1024
 
-const usedRatioOf = ({ freeBytes = 0, totalBytes = 1 }: StoreView): number => 1 - freeBytes / totalBytes
-const shareOf = (store: StoreView) => ({ share: Math.floor(100 * usedRatioOf(store)) })
+const usedRatioOf = ({ freeBytes = 0, totalBytes = 1 }: StoreStatus): number => 1 - freeBytes / totalBytes
+const shareOf = (store: StoreStatus) => ({ share: Math.floor(100 * usedRatioOf(store)) })
 
 /** Finds stores whose disks are nearly full. */
 export const disksCheck: Check = {

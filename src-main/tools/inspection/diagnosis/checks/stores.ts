@@ -3,7 +3,7 @@ import { stepsFor } from '#database/client/common/advice-steps'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/problem-text'
 import type { Coverage } from '../../coverage'
-import type { ClusterOverview, StoreView } from '../../overview/overview'
+import type { ClusterOverview, StoreStatus } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
 import { createProblem, MAX_NAMED_NODES, standardText, type Problem } from '../common/problem'
 import { hasLeft, joinAdvice, adviceForLeftStore, routeOf, storesWithFault, type Advice } from '../common/region-advice'
@@ -33,10 +33,10 @@ function coverageOf({ stores, faults }: ClusterOverview): Coverage {
   return unheard === undefined ? 'complete' : text('overview.checks.unheard', { store: text.node(unheard.storeId) })
 }
 
-const readErrorOf = ({ storeId }: StoreView, { comparison }: Evidence) =>
+const readErrorOf = ({ storeId }: StoreStatus, { comparison }: Evidence) =>
   comparison?.unread.find((unread) => unread.storeId === storeId)?.error
 
-function kindOf(store: StoreView, evidence: Evidence): StoreKind | undefined {
+function kindOf(store: StoreStatus, evidence: Evidence): StoreKind | undefined {
   const { storeId, state, answers, isOtherNode, lastAnswer } = store
   const { outage } = evidence.overview
   const error = readErrorOf(store, evidence)
@@ -51,14 +51,14 @@ function kindOf(store: StoreView, evidence: Evidence): StoreKind | undefined {
   return lastAnswer?.hasHeartbeats === false ? 'store-stopped' : 'store-not-reached'
 }
 
-function storeProblem(kind: StoreKind, stores: readonly StoreView[], evidence: Evidence): Problem {
+function storeProblem(kind: StoreKind, stores: readonly StoreStatus[], evidence: Evidence): Problem {
   const storeIds = stores.map(({ storeId }) => storeId)
   const [only] = stores.length === 1 ? stores : []
   const parameters = { count: stores.length, stores: text.node(storeIds), route: routeOf(evidence.capabilities) }
   const named = text(`problem.${kind}.named`, parameters)
   const how = kind === 'store-offline' && only?.silence && text(`problem.store-offline.silence.${only.silence}`)
   const context = adviceContextOf(evidence)
-  const adviceFor = (store: StoreView): Advice => {
+  const adviceFor = (store: StoreStatus): Advice => {
     const { storeId } = store
     const standard = [standardText(kind, 'advice', parameters)]
     if (unreadKinds.some((each) => each === kind)) return { advice: standard, steps: [] }
@@ -92,10 +92,10 @@ const mayBeDown = (kind: StoreKind, { isComparisonNew, comparison }: Evidence): 
   kind === 'store-not-reached' && isComparisonNew === true && comparison === undefined
 
 /** Returns the line of a store among the details of a problem. */
-export const storeLine = ({ storeId, serverAddress }: StoreView, state: TextValue): TextValue =>
+export const storeLine = ({ storeId, serverAddress }: StoreStatus, state: TextValue): TextValue =>
   text('problem.store-offline.line', { store: text.node(storeId), address: serverAddress || '–', state })
 
-function stateOf(kind: StoreKind, store: StoreView, evidence: Evidence): TextValue {
+function stateOf(kind: StoreKind, store: StoreStatus, evidence: Evidence): TextValue {
   const { outage, takenAtMs } = evidence.overview
   const error = readErrorOf(store, evidence)
   if (kind === 'store-not-compared') return error?.text ?? error?.message ?? ''
@@ -107,7 +107,7 @@ function stateOf(kind: StoreKind, store: StoreView, evidence: Evidence): TextVal
 }
 
 /** Says since when a store has not answered the window, and which regions it led. */
-function lastAnswerOf({ lastAnswer }: StoreView): TextValue[] {
+function lastAnswerOf({ lastAnswer }: StoreStatus): TextValue[] {
   if (lastAnswer === undefined) return []
   const { atMs, leaderCount: count, led } = lastAnswer
   const regions = text.list([

@@ -20,7 +20,7 @@ interface LockProblems {
 const SKIPPED_LOCKS: LockProblems = { oldLocks: [], coverage: { locks: 'skipped', deadlocks: 'skipped' } }
 
 /** A comparison with the problems of locks. `differences` may have only the most serious ones. */
-export interface ComparisonView extends Omit<ClusterComparison, 'replicaCoverage'>, LockProblems {
+export interface ComparisonResult extends Omit<ClusterComparison, 'replicaCoverage'>, LockProblems {
   readonly coverage: Readonly<Record<'replicas' | 'indexes' | 'locks' | 'deadlocks', Coverage>>
   /** The groups of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
@@ -40,7 +40,7 @@ const RETRY_PAUSE_MS = 2_000
 export async function readComparison(
   reader: ClusterReader,
   { maxDifferences = Infinity, ...options }: ComparisonOptions & { readonly maxDifferences?: number },
-): Promise<ComparisonView> {
+): Promise<ComparisonResult> {
   const { onlyMap = false, withCounts = false, regionId, signal } = options
   /** Reads once more after a pause if the result has a gap, because a region may just have moved or changed its leader. */
   async function withRetry<Result>(read: () => Promise<Result>, hasGap: (result: Result) => boolean): Promise<Result> {
