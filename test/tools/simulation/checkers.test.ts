@@ -92,7 +92,7 @@ describe('checkers', () => {
     const checker = new CommittedOnQuorum(group)
     checker.commits(one, 1)
     expect(found(checker)).toBe(true)
-    expect(group.violation?.message).toContain('The voters are nodes 1, 2, 3.')
+    expect(group.violation?.message).toContain('The voters are nodes 1, 2, and 3.')
   })
 
   it('CommittedOnQuorum requires an entry of the term that the node leads', async () => {
