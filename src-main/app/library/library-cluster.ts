@@ -4,11 +4,13 @@ import { realEnv } from '#base/env/real/real-env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { NodeEntries } from '#database/cluster/cluster-options'
+import { timelinePathOf } from '#database/cluster/cluster-record'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { openRealCluster } from '#database/cluster/real-cluster-parts'
 import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
 import { shortNodeName } from '#database/model/node-number'
+import type { TimelineFile } from '#tools/inspection/timeline/timeline-file'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
 import type { Cluster, NodeName } from './library-types'
 import { type readClusterOptions, expectNoNodes, readDelay, readNode, readOptions } from './read-options'
@@ -26,12 +28,18 @@ export async function startLibraryCluster(
 ): Promise<Cluster> {
   // This environment knows no folder of the user.
   const env = realEnv()
+  const directory = choices.directory && resolve(choices.directory)
   let host: ClusterHost | undefined
+  let timelineFile: TimelineFile | undefined
+  const closeHost = async () => {
+    await timelineFile?.close()
+    await host?.close()
+  }
   try {
     host = await openRealCluster({
       env,
       entries,
-      directory: choices.directory && resolve(choices.directory),
+      directory,
       topology: choices.topology,
       engine: choices.engine && (await findRawEngine(choices.engine)),
       storeEngines: await Promise.all(choices.storeEngines.map(findRawEngine)),
@@ -41,6 +49,12 @@ export async function startLibraryCluster(
       allowOtherAccounts: choices.allowOtherAccounts,
       sharesSecrets: false,
     })
+    // The library has no output for warnings, and the cluster works without the file.
+    const warn = () => undefined
+    if (directory) {
+      const { recordTimeline } = await import('#tools/inspection/timeline/timeline-file')
+      timelineFile = await recordTimeline(host.log, { ...env, path: timelinePathOf(directory), warn })
+    }
     const [{ failed }, { openLibraryClient }] = await Promise.all([host.start(), import('./library-client')])
     // A test must not begin with fewer nodes than it has asked for.
     const error = host.nodes().find(({ nodeId }) => nodeId === failed[0]?.nodeId)?.lastError
@@ -51,13 +65,13 @@ export async function startLibraryCluster(
       timeoutMs: choices.timeoutMs,
       identity: host.identity,
     }
-    const cluster = clusterOf(host, openLibraryClient({ ...env, secrets }, connection))
+    const cluster = clusterOf(host, closeHost, openLibraryClient({ ...env, secrets }, connection))
     host.subscribe(({ kind }) => (kind === 'node' || kind === 'removed' ? onNodes(cluster) : undefined))
     onNodes(cluster)
     return cluster
   } catch (thrown) {
     // The failure of the start says more than one of cleaning up after it.
-    await host?.close().catch(() => undefined)
+    await closeHost().catch(() => undefined)
     throw SandboxError.from(thrown)
   } finally {
     await endUnusedNodeThreads()
@@ -71,9 +85,9 @@ async function findRawEngine({ name, settings }: NonNullable<ClusterChoices['eng
   throw new SandboxError('INVALID_ARGUMENT', `The engine ${engine} takes no settings. Only your own engines do.`)
 }
 
-function clusterOf(host: ClusterHost, client: Cluster['client']): Cluster {
+function clusterOf(host: ClusterHost, closeHost: () => Promise<void>, client: Cluster['client']): Cluster {
   const { faults } = host
-  const close = () => client.close().finally(() => host.close())
+  const close = () => client.close().finally(closeHost)
   const onNode =
     (method: string, act: (nodeId: number) => Promise<void>) =>
     async (node: NodeName, ...others: unknown[]) => {

@@ -4,11 +4,10 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import type { ClusterEvent, ClusterNodeInfo, LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
-import { TIMELINE_FILE_NAME } from '#database/cluster/cluster-record'
+import { timelinePathOf } from '#database/cluster/cluster-record'
 import type { PrintedLine } from '#database/cluster/engines/user-code'
 import type { NodeIsolation } from '#database/cluster/node/containers/node-handle'
 import { deleteWorkspace } from '#database/cluster/workspace/delete-workspace'
-import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { text } from '#locales/app/text'
@@ -329,7 +328,12 @@ export class Session {
     const stopCollecting = host.log.onEvent((event) => startEvents.push(event))
     try {
       await this.#options.startsAfter
-      const timelineFile = await this.#openTimelineFile(entry)
+      const directory = entry.workspace?.directory
+      const warn = (error: SandboxError) => this.warn(error)
+      const timelineFile =
+        directory === undefined
+          ? undefined
+          : await TimelineFile.open({ ...this.#options, path: timelinePathOf(directory), warn })
       if (entry.ending !== undefined) return
       const { readyMs } = await host.start()
       if (entry.ending !== undefined) return
@@ -347,13 +351,6 @@ export class Session {
     } finally {
       stopCollecting()
     }
-  }
-
-  async #openTimelineFile({ workspace }: SessionEntry): Promise<TimelineFile | undefined> {
-    if (workspace?.directory === undefined) return undefined
-    const { clock, disk } = this.#options
-    const path = joinDiskPath(toDiskPath(workspace.directory), TIMELINE_FILE_NAME)
-    return TimelineFile.open({ clock, disk, path, warn: (error) => this.warn(error) })
   }
 
   /** Closes a cluster, only once. `error` is the reason, or undefined if the user closes it. */

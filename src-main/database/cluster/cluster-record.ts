@@ -12,7 +12,7 @@ import { rawEngineSpecSchema, type RawEngineSpec } from './engines/user-engine'
 import { nodeSettingsSchema, type NodeSettings } from './node/node-settings'
 import { program } from './program'
 import { integer, nonEmptyString, parseJson, validate } from './validation'
-import { joinDiskPath } from './workspace/disk-path'
+import { joinDiskPath, toDiskPath } from './workspace/disk-path'
 import type { FolderRecord } from './workspace/folder-generations'
 import { writtenBySchema, stepsFrom, WORKSPACE_VERSION } from './workspace/formats'
 
@@ -81,8 +81,10 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
 }
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
-/** The file next to it in which the window keeps the cluster's faults and elections. The nodes do not need it. */
+/** The file next to it that keeps the cluster's faults and elections. The nodes do not need it. */
 export const TIMELINE_FILE_NAME = 'timeline.json'
+/** Returns the Disk path of that file. `directory` is absolute, in the system's notation. */
+export const timelinePathOf = (directory: string): string => joinDiskPath(toDiskPath(directory), TIMELINE_FILE_NAME)
 
 /** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -249,7 +249,9 @@ it('runs clusters side by side, and keeps the data of one that has a folder', as
   const [kept, other] = await Promise.all([started({ ...small, directory }), started({ ...small, engine: 'memory' })])
   await (await kept.client.createTable('people')).put('ada', 'London')
   expect(await other.client.tables()).toEqual([])
+  await kept.kill('S1')
   await kept.close()
+  expect(await readFile(join(directory, 'timeline.json'), 'utf8')).toContain('node-killed')
   const { client } = await started({ directory })
   expect(String(await (await client.table('people')).get('ada'))).toBe('London')
 })

@@ -9,6 +9,7 @@ import { LinkedAbortController } from '#base/linked-abort-controller'
 import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterEvent, ClusterNodeInfo, ClusterStartReport } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
+import { timelinePathOf } from '#database/cluster/cluster-record'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { hostEnv, secretsPath } from '#database/cluster/host-env'
 import { readNodeConfigFile, readyLine, runNode } from '#database/cluster/node/containers/node-process'
@@ -184,6 +185,17 @@ async function openAndRun(options: Options<typeof commandOptions>, context: Comm
   }).catch(offerFolders)
   const json = options.json
   userCodeConsole.follow(host, json)
+  const warn = (error: SandboxError) => context.output.note(problemLine(error.serialize(), json))
+  const timelineFile =
+    directory === undefined
+      ? undefined
+      : await (
+          await import('#tools/inspection/timeline/timeline-file')
+        ).recordTimeline(host.log, { ...env, path: timelinePathOf(directory), warn })
+  const close = async () => {
+    await timelineFile?.close()
+    await host.close()
+  }
   let stopWatching = (): void => undefined
   const workspaceGone = new Promise<never>((_resolve, reject) => {
     if (directory !== undefined) stopWatching = watchWorkspace(env, directory, reject)
@@ -202,12 +214,12 @@ async function openAndRun(options: Options<typeof commandOptions>, context: Comm
     ])
   } catch (thrown) {
     // Print an error from closing first, so that the original error comes last.
-    await host.close().catch((error: unknown) => context.output.note(formatError(error, json)))
+    await close().catch((error: unknown) => context.output.note(formatError(error, json)))
     return offerFolders(thrown)
   } finally {
     stopWatching()
   }
-  await host.close()
+  await close()
   return status
 }
 

@@ -22,7 +22,7 @@ export async function deleteWorkspace(disk: Disk, directory: string): Promise<vo
   }
   const lock = await disk.lock(path)
   try {
-    const files = [usedIdsNameOf(record.clusterId), TIMELINE_FILE_NAME]
+    const files = [usedIdsNameOf(record.clusterId), TIMELINE_FILE_NAME, `${TIMELINE_FILE_NAME}.damaged`]
     for (const name of [...nodeFolderNames(record), ...files, ...files.map((file) => file + REPLACEMENT_SUFFIX)]) {
       const entryPath = joinDiskPath(path, name)
       if ((await disk.status(entryPath)) !== undefined) await disk.remove(entryPath)

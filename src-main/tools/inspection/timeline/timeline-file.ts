@@ -3,10 +3,12 @@ import type { Clock, Disk, Timer } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
+import type { ClusterHost } from '#database/cluster/cluster-host'
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { readSentences, text } from '#locales/tools/timeline-text'
 import { eventKinds, newEvent, type NewEvent } from './common/timeline-event'
-import type { Timeline } from './timeline'
+import { LogRecorder } from './log-recorder'
+import { Timeline } from './timeline'
 
 /** The time for which changes are collected before they are written. A crash of the program loses them. */
 const WRITE_DELAY_MS = 1_000
@@ -31,7 +33,7 @@ const fileSchema = z.object({
 
 export interface TimelineFileOptions {
   readonly clock: Clock
-  readonly disk: Pick<Disk, 'readFile' | 'replaceFile'>
+  readonly disk: Pick<Disk, 'readFile' | 'replaceFile' | 'rename'>
   /** The path of the file, in Disk's notation. */
   readonly path: string
   /** Receives the error if the file cannot be read, and the first error of a write. The cluster works without the file. */
@@ -48,7 +50,7 @@ export class TimelineFile {
   #unsubscribe: (() => void) | undefined
   #hasWarned = false
 
-  /** Reads the file, which may be missing. Call it before the nodes start. Never rejects. */
+  /** Reads the file, which may be missing. One that cannot be read is kept as `.damaged`. Call it before the nodes start. Never rejects. */
   static async open(options: TimelineFileOptions): Promise<TimelineFile> {
     const { clock, disk, path, warn } = options
     try {
@@ -58,6 +60,8 @@ export class TimelineFile {
       return new TimelineFile(options, [...events, newEvent('reopened', Math.floor(clock.wallTimeMs()))])
     } catch (cause) {
       warn(new SandboxError('DISK_IO', text('timeline.unreadFile', { path }), { cause }))
+      // A disk that refuses this refuses the next write, too.
+      await disk.rename(path, `${path}.damaged`).catch(() => undefined)
       return new TimelineFile(options, [])
     }
   }
@@ -96,4 +100,17 @@ export class TimelineFile {
       this.#hasWarned = true
     }
   }
+}
+
+/** Adds the events of a cluster that no window shows to the file of its workspace, until the returned file is closed. */
+export async function recordTimeline(
+  log: Pick<ClusterHost['log'], 'onEvent'>,
+  options: TimelineFileOptions,
+): Promise<TimelineFile> {
+  const file = await TimelineFile.open(options)
+  const timeline = new Timeline(new AbortController().signal)
+  file.attach(timeline)
+  const recorder = new LogRecorder(timeline)
+  log.onEvent((event) => recorder.record(event))
+  return file
 }

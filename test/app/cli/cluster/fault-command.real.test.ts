@@ -1,4 +1,7 @@
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
 import { startCluster, type ClusterProcess } from '#test/support/cluster-process'
 import { runProgram } from '../program'
@@ -41,6 +44,19 @@ it('brings back a cluster whose nodes were all killed', async () => {
   for (const node of ['C1', 'S1', 'S2', 'S3']) expect(await run(`fault kill ${node}`)).toMatchObject({ status: 0 })
   expect(await run('fault repair')).toMatchObject({ status: 0 })
   expect(await run('get ada --table people --timeout 60000')).toMatchObject({ stdout: 'London\n' })
+})
+
+it("keeps a kill in the workspace's timeline, but not the stop of the cluster", async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'timeline-'))
+  onTestFinished(() => rm(directory, { recursive: true }))
+  const kept = await startCluster(['--data-dir', directory, '--base-port', '0', '--coordinators', '1', '--stores', '1'])
+  await run('fault kill S1', kept.ready.coordinators.join())
+  const readKinds = async () => (await readFile(join(directory, 'timeline.json'), 'utf8')).match(/node-\w+/g)
+  await expect
+    .poll(readKinds)
+    .toEqual(['node-killed'])
+    .finally(() => kept.stop())
+  expect(await readKinds()).toEqual(['node-killed'])
 })
 
 it.each([

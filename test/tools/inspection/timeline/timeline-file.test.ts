@@ -34,5 +34,6 @@ it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
     await world.cluster.env.disk.replaceFile('/cluster/timeline.json', new TextEncoder().encode(json))
     expect((await open()).timeline.events).toEqual([])
     expect(world.session.view.warnings[0]?.warning.message).toContain('cannot be read from /cluster/timeline.json')
+    expect(new TextDecoder().decode(await world.cluster.env.disk.readFile('/cluster/timeline.json.damaged'))).toBe(json)
   },
 )
