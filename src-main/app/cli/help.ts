@@ -1,11 +1,11 @@
 import { pathToFileURL } from 'node:url'
 import { program } from '#database/cluster/program'
+import { helpColumns, helpParagraphs, optionsHelp, MAX_NAME_WIDTH, wrapHelp } from '../options/help-layout'
 import { listOptions } from '../options/option-table'
 import { screenOptions } from '../options/start-options.mjs'
 import { DOCUMENT_INDEX, type DocumentPath } from '../session/common/documents'
 import type { Command, CommandContext } from './command'
 import { commands, commandGroups, pageOfCommand, type ListedCommand } from './command-list'
-import { helpColumns, helpParagraphs, optionsHelp, MAX_NAME_WIDTH, wrapHelp } from './common/help-layout'
 
 type Installation = Pick<CommandContext, 'program' | 'programFolder'>
 

@@ -1,4 +1,4 @@
-import { optionsHelp, wrapHelp } from '../cli/common/help-layout'
+import { optionsHelp, wrapHelp } from '../options/help-layout'
 import { listOptions, type OptionValues } from '../options/option-table'
 import { usageError } from '../options/parse-options'
 import { parseScreenArguments, readStartOptions, type StartOptions } from '../options/screen-arguments'

@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { commands, commandGroups, pageOfCommand, type ListedCommand } from '#app/cli/command-list'
-import { helpParagraphs, optionsHelp, wrapHelp } from '#app/cli/common/help-layout'
 import { clusterOptions, isClusterOption } from '#app/cli/options'
+import { helpParagraphs, optionsHelp, wrapHelp } from '#app/options/help-layout'
 import { listOptions } from '#app/options/option-table'
 import { screenOptions } from '#app/options/start-options.mjs'
 

@@ -31,6 +31,7 @@ export interface FakeProject {
 export function createFakeProject(builder = ''): FakeProject {
   const directory = temporaryDirectory()
   cpSync(join(repository, 'src-main/app/launcher'), join(directory, 'src-main/app/launcher'), { recursive: true })
+  cpSync(join(repository, 'src-main/app/options'), join(directory, 'src-main/app/options'), { recursive: true })
   const write: FakeProject['write'] = (path, content, mode = 0o644) => {
     const absolute = resolve(directory, path)
     mkdirSync(dirname(absolute), { recursive: true })
