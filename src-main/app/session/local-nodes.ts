@@ -46,6 +46,9 @@ export class LocalNodes {
   readonly #activity = new Emitter<void>()
   /** Fires when a node, a link, a disk or a leader has changed, and while a load runs. */
   readonly onActivity = this.#activity.event
+  readonly #faults = new Emitter<void>()
+  /** Fires when a node, a link or a disk has changed. */
+  readonly onFault = this.#faults.event
   readonly #startEvents: ReadonlyArray<CausedEvent<LoggedEvent>>
   readonly #unsubscribers: Array<() => void>
   #isShown = false
@@ -90,6 +93,7 @@ export class LocalNodes {
     const record = (event: CausedEvent<LoggedEvent>) => {
       this.liveLog.record(event, recorder.record(event))
       if (event.body.kind === 'leaders') this.#activity.fire()
+      if (['node', 'links', 'disks'].includes(event.body.kind)) this.#faults.fire()
     }
     for (const event of this.#startEvents) record(event)
     this.#unsubscribers.push(this.host.log.onEvent(record))

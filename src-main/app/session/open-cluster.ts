@@ -92,6 +92,7 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
       monitor: this.monitor,
       onActivity: activity.event,
     })
+    local?.onFault(() => this.monitor.noteFault())
     local?.record(new LogRecorder(this.timeline))
   }
 

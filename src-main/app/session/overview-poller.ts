@@ -21,7 +21,7 @@ export interface OverviewPollerOptions {
   readonly connection?: Pick<RemoteCluster, 'view' | 'onChange'> | undefined
   /** Checks the connection, and returns whether the overview can be read. It puts no load on the cluster. */
   readonly connect: () => Promise<boolean>
-  readonly monitor: Pick<HealthMonitor, 'read' | 'latest' | 'invalidate' | 'onCompared'>
+  readonly monitor: Pick<HealthMonitor, 'read' | 'latest' | 'invalidate' | 'onVerdict'>
   /** Subscribes to what makes a change of the overview likely, such as a fault, an election or a table job. */
   readonly onActivity: (listener: () => void) => () => void
 }
@@ -100,7 +100,7 @@ export class OverviewPoller {
         if (connection.view.error !== undefined) this.#reportLatest()
         this.#pollFaster()
       }),
-      monitor.onCompared(() => this.#reportLatest()),
+      monitor.onVerdict(() => this.#reportLatest()),
       onActivity(() => this.#pollFaster()),
     ]
     return () => {

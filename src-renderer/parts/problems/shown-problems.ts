@@ -104,8 +104,11 @@ export function useShowProblem(): (problem: Problem) => ShownProblem & { readonl
       link && problem.needsAllDetails !== true ? MAX_DETAILS_WITH_LINK : undefined,
     )
     const moreCount = problem.details.length - details.length + (problem.moreDetails ?? 0)
+    // For a store and its regions, the last heartbeat says more.
     const since =
-      seenSinceMs === undefined ? [] : [t('overview.seenSince', { time: formatTime(seenSinceMs, locale.value) })]
+      seenSinceMs === undefined || link?.to === 'store' || link?.to === 'regions'
+        ? []
+        : [t('overview.seenSince', { time: formatTime(seenSinceMs, locale.value) })]
     const awaitsElection =
       kind === 'no-leader' && steps[0]?.action === 'repair-network' && tracing.state?.isFrozen === true
     return {

@@ -84,7 +84,7 @@ describe('OverviewPoller', () => {
       await clock.sleep(world.connectsAfterMs)
       return world.isConnected
     }
-    const monitor = { read, latest: () => undefined, invalidate: () => undefined, onCompared: () => () => undefined }
+    const monitor = { read, latest: () => undefined, invalidate: () => undefined, onVerdict: () => () => undefined }
     const watch = new OverviewPoller({ reader: cluster, connect, monitor, onActivity: cluster.subscribe })
     return { watch, clock, cluster, world, told, listen: () => watch.onOverview((each) => told.push(each)) }
   }

@@ -14,7 +14,7 @@ export interface AffectedTable {
   readonly name: string
   /** The state of its worst region. */
   readonly state: TableState
-  /** If requests fail or rows are missing: the keys of the first such regions, or `all`. Otherwise none. */
+  /** If requests fail: the keys of the first such regions, or `all`. Otherwise none. */
   readonly keys: 'all' | ReadonlyArray<NonNullable<RegionKeys>>
   /** Whether `keys` leaves out some of these regions. */
   readonly hasOtherKeys: boolean
@@ -54,9 +54,7 @@ export function findAffectedTables(problems: readonly Problem[], evidence: Evide
   return [...tables.values()]
     .filter(({ isAffected }) => isAffected)
     .map(({ name, state, regions }): AffectedTable => {
-      const hasKeys = state === 'fails' || state === 'rows-missing'
-      const worst = hasKeys ? regions.filter((region) => stateOf(region).state === state) : []
-      // A region that lacks some rows still has others.
+      const worst = state === 'fails' ? regions.filter((region) => stateOf(region).state === state) : []
       if (state === 'fails' && worst.length === regions.length) return { name, state, keys: 'all', hasOtherKeys: false }
       const keys = worst.slice(0, MAX_LISTED_REGIONS).flatMap(({ entry }) => keysOfRegion(entry, maps.names) ?? [])
       return { name, state, keys, hasOtherKeys: keys.length < worst.length }

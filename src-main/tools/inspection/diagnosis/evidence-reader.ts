@@ -43,7 +43,7 @@ export class EvidenceReader {
    * @param needsLeaders whether a problem that only a comparison shows affects a table, whose state then needs evidence
    * @throws the errors of {@link ClusterReader.mapsOrLast}
    */
-  read(signal?: AbortSignal, needsLeaders = false): Promise<Reading> {
+  read(needsLeaders = false): Promise<Reading> {
     const read = async () => {
       const reader = this.#reader
       const { maps, error } = await reader.mapsOrLast({ forVerdict: true })
@@ -51,7 +51,7 @@ export class EvidenceReader {
       return this.#readWith(
         maps,
         canAsk ? await explainOutage(reader.client, error, maps.coordinators.addresses) : error,
-        signal,
+        undefined,
         needsLeaders,
       )
     }

@@ -40,6 +40,8 @@ const DINGODB_PAUSES = { cleanMs: 300_000, minMs: 15_000, maxMs: 300_000 }
 const MAX_DIFFERENCES = 10_000
 const MAX_DETAILS = 20
 const MAX_ROWS = 1_000
+/** The time after a fault in which a leader may still believe that it reaches its followers. */
+const FAULT_NOTICED_MS = 3_000
 
 interface Comparison {
   readonly id: number
@@ -54,9 +56,9 @@ export class HealthMonitor {
   readonly #signal: AbortSignal
   readonly #isFrozen: () => boolean
   readonly #evidence: EvidenceReader
-  readonly #comparisons = new Emitter<void>()
-  /** Fires when a comparison has ended, which can change the verdict of {@link latest}. */
-  readonly onCompared = this.#comparisons.event
+  readonly #verdicts = new Emitter<void>()
+  /** Fires when the verdict of {@link latest} may have changed without a read: after a comparison or a fault. */
+  readonly onVerdict = this.#verdicts.event
   #readCount = 0
   /** The newest reading, and the number of the read that has returned it. */
   #last: { readonly reading: Reading; readonly readNumber: number } | undefined
@@ -66,6 +68,8 @@ export class HealthMonitor {
   #epochsDifferSinceMs: number | undefined
   #seenSinceMs: ReadonlyMap<Problem['kind'], number> = new Map()
   #hasAffectedTables = false
+  /** The monotonic time from which a read can show that a table works. */
+  #provesFromMs = -Infinity
 
   #comparisonCount = 0
   #comparison: Comparison | undefined
@@ -97,7 +101,9 @@ export class HealthMonitor {
   async read(): Promise<JudgedOverview> {
     if (this.#last !== undefined && this.#noteLoss()) return this.#judge(this.#last.reading)
     const readNumber = ++this.#readCount
-    const reading = await this.#evidence.read(this.#signal, this.#hasAffectedTables)
+    const startedMs = this.#reader.clock.monotonicMs()
+    const found = await this.#evidence.read(this.#hasAffectedTables)
+    const reading = startedMs < this.#provesFromMs ? withoutProof(found) : found
     this.#noteLoss()
     // A slow read can end after a later one.
     if (this.#last !== undefined && readNumber < this.#last.readNumber) return this.#judge(this.#last.reading)
@@ -135,6 +141,14 @@ export class HealthMonitor {
     this.#noteLoss()
     this.#dueAtMs = -Infinity
     this.#allowedAtMs = -Infinity
+  }
+
+  /** Withdraws the evidence that tables work. Call it when a node, link or disk has changed: a read may take seconds to show that. */
+  noteFault(): void {
+    this.#provesFromMs = this.#reader.clock.monotonicMs() + FAULT_NOTICED_MS
+    if (this.#last?.reading.leaders === undefined) return
+    this.#last = { ...this.#last, reading: withoutProof(this.#last.reading) }
+    this.#verdicts.fire()
   }
 
   /** Records that the connection is lost, if it is. Returns whether it is. */
@@ -213,12 +227,12 @@ export class HealthMonitor {
       if (signal.aborted || SandboxError.is(outcome, 'CANCELLED') || this.#isFrozen()) return
       this.#comparison = { id: ++this.#comparisonCount, outcome, regionCount }
       this.#scheduleComparison(hasFound, hasFailedCall(outcome), loadPauseMs)
-      this.#comparisons.fire()
+      this.#verdicts.fire()
     }
     try {
       if (reader.folders?.isVerified === false) {
         await reader.verifyFolders(signal)
-        this.#last = { reading: await this.#evidence.read(signal), readNumber: this.#readCount }
+        this.#last = { reading: await this.#evidence.read(), readNumber: this.#readCount }
       }
       const { result, pauseMs } = await withLoadPause(reader.client, () => readComparison(reader, options))
       if (isRequested) this.#deepest = result
@@ -282,6 +296,8 @@ export class HealthMonitor {
     }
   }
 }
+
+const withoutProof = (reading: Reading): Reading => ({ ...reading, leaders: undefined })
 
 /** Cuts the lists of a problem, which can have 100,000 regions. */
 function shortened(problem: Problem): Problem {

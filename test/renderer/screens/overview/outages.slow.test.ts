@@ -63,7 +63,7 @@ async function openOverview(clock: SimulatedClock, cluster: FakeDingoDB): Promis
   }
   show()
   remote.onChange(show)
-  overviews.onCompared(show)
+  overviews.onVerdict(show)
 
   async function poll(): Promise<Said> {
     if (await remote.check()) useOverviewStore(api.pinia).receive(await overviews.read())

@@ -71,11 +71,13 @@ async function watchCluster(stores: number, replicasByTable: Readonly<Record<str
   const closing = new AbortController()
   onTestFinished(() => closing.abort())
   const monitor = new HealthMonitor(reader, closing.signal)
+  cluster.host.log.onEvent(({ body }) => ['node', 'links'].includes(body.kind) && monitor.noteFault())
   await cluster.run(monitor.read())
   await cluster.run(readRegionFacts(reader))
   const show = await openScreen(reader, someSession())
   return {
     cluster,
+    lookAtOnce: () => show(monitor.latest()!),
     lookAfter: async (ms: number) => show(await cluster.run(clock.sleep(ms).then(() => monitor.read()))),
     /** Whether a new client can write and read a row. */
     async canUse(table: string): Promise<boolean> {
@@ -93,11 +95,12 @@ async function watchCluster(stores: number, replicasByTable: Readonly<Record<str
 
 describe('the affected tables', () => {
   it('are unknown as soon as a majority of the coordinators is killed, and while all nodes are down', async () => {
-    const { cluster, lookAfter, canUse } = await watchCluster(3, { orders: 3 })
+    const { cluster, lookAtOnce, lookAfter, canUse } = await watchCluster(3, { orders: 3 })
     const kill = (...ids: number[]) => cluster.run(Promise.all(ids.map((id) => cluster.host.killNode(id))))
     await kill(20_002)
     expect((await lookAfter(20_000)).tables).toEqual({ orders: 'works' })
     await kill(22_001, 22_002)
+    expect((await lookAtOnce()).tables).toEqual({ orders: 'unknown' })
     for (const ms of [0, 1_000, 20_000]) expect((await lookAfter(ms)).tables).toEqual({ orders: 'unknown' })
     expect(await canUse('orders')).toBe(false)
     await kill(20_001, 20_003, 22_003)
@@ -158,8 +161,7 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2])(
     for (let round = 0; round < 4; round++) {
       for (let count = 0; count < 3; count++) {
         await cluster.run(Promise.resolve(pick(faults)()))
-        // A leader notices a cut link only when its heartbeats stay unanswered.
-        for (const ms of [3_000, 30_000]) {
+        for (const ms of [0, 3_000, 30_000]) {
           const { tables, problems, report } = await lookAfter(ms)
           const downStoreIds = problems.flatMap(({ kind, storeIds }) =>
             /^store-(offline|stopped)$/.test(kind) ? storeIds : [],
