@@ -1,6 +1,6 @@
-import type { Option } from '#app/options/option-table'
 import { maxOf } from '#base/collections'
 import { wrapWords } from '../cli/common/wrap-words'
+import type { Option } from './option-table'
 
 /** The width of a standard terminal. */
 const HELP_COLUMNS = 80

@@ -4,7 +4,7 @@ import { listOptions, type OptionTable, type OptionValues } from './option-table
 import { parseOptions, usageError, type Options } from './parse-options'
 import { newClusterOptions, startOptions } from './start-options.mjs'
 
-/** What the program opens when it starts. Paths may be relative to the working directory. */
+/** The options that say what the program opens at its start. Paths may be relative to the working directory. */
 export interface StartOptions extends Partial<OptionValues<typeof startOptions>> {
   /** A link, or a file to open instead of a cluster. */
   readonly item?: string | undefined
