@@ -31,11 +31,11 @@ A store records its calls if its engine differs from that of the cluster, or wit
     const key = hexToBytes(hex)
     if (key === undefined || key.length === 0)
       throw usageError(`"${hex}" is not a key in hex.`, 'Copy it from "region compare --rows".')
-    const columnFamily = options['column-family'] ?? 'default'
+    const { 'column-family': columnFamily = 'default', save } = options
     return withClient(context, options, 'reads', async (_client, { reader }) => {
       context.output.progress('Searching the recorded calls')
       const { view, replayText } = await readKeyCalls(reader, { nodeId, columnFamily, key }, context.signal)
-      const savedAs = view.isRecorded ? options.save : undefined
+      const savedAs = view.isRecorded ? save : undefined
       if (savedAs !== undefined)
         await writeWhole(await context.openWriter(savedAs), [new TextEncoder().encode(replayText())])
       const values = view.values.map((value) => value && english(value))
