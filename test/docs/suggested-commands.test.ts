@@ -11,7 +11,7 @@ import { sourceTexts } from './support/source-texts'
 /** Values for placeholders, such as `FILE`, and for what the program inserts, such as `{store}`. The first match counts. */
 const samples: ReadonlyArray<readonly [placeholder: RegExp, value: string]> = [
   [/HOST:PORT(?:,\.\.\.)?/g, '10.0.0.1:22001'],
-  [/\{again\}/g, ''],
+  [/\{again\}|\{familyAndFile\}/g, ''],
   [/\bKEY_HEX\b/g, '61'],
   [/\bENGINE\b|\{\w*(?:engine|words|otherName)\w*\}/g, './my-engine.mjs'],
   [/\bCOMMAND\b/g, 'status'],

@@ -296,7 +296,7 @@ describe('a restore that the workspace cannot notice', () => {
     'is reported by the replica with the lost writes, which keeps them (%i later writes)',
     async (laterWrites) => {
       const { cluster, putBack } = await diverge(laterWrites)
-      expect((await cluster.doctor()).text).toContain('S1 may have the only copy of committed writes')
+      expect((await cluster.doctor()).text).toContain('Store 20001 may have the only copy of committed writes')
       for (let count = 0; count < 20; count += 1) await cluster.put('alan', 'later')
       await cluster.run(cluster.host.stop())
       await cluster.startExcept()
@@ -393,7 +393,7 @@ describe('a restore that the workspace cannot notice', () => {
     const [newest] = await cluster.startByHand(S1)
     await cluster.pass(60_000)
     expect((await cluster.doctor()).text).toMatch(
-      /S1 and S2 may have the only copy.*read that advice first.*third folder.*Move no folder yet/,
+      /20001 and Store 20002 may have the only copy.*read that advice first.*third folder.*Move no folder yet/,
     )
     for (const store of [newest, stores[0]]) await store?.kill()
     for (const storeId of [S1, S2]) await cluster.remove(storeId, 'diverged.json')
@@ -401,7 +401,7 @@ describe('a restore that the workspace cannot notice', () => {
     await cluster.pass(12_000)
     await cluster.startByHand(S1, S2)
     await cluster.pass(60_000)
-    expect((await cluster.doctor()).text).toContain('S1 may have the only copy')
+    expect((await cluster.doctor()).text).toContain('Store 20001 may have the only copy')
     expect(await cluster.get('alan')).toBe('19')
   })
 
