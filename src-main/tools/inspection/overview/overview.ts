@@ -232,8 +232,11 @@ export async function checkNodes(
   const leaderFaults = reported.filter(({ address }) => address === leaderAddress)
   const canLeaderServe = maps.outage === undefined && coordinators.has(leaderAddress) && !leaderFaults.some(isDiskFault)
   // Otherwise no store gets timestamps, and their network is not to blame.
+  // After their outage, a store keeps its report for a moment. So the leader must have lost it, or have waited for it in vain.
+  const lostStores = maps.stores.filter(({ isUnheard, lastSeenAtMs }) => isUnheard === true && lastSeenAtMs > 0)
+  const missedIds = new Set<number | undefined>([...cutOffStoreIds, ...lostStores.map(({ id }) => id)])
   const faults = reported
-    .filter(({ kind }) => kind !== 'node-cut-off' || canLeaderServe)
+    .filter(({ kind, storeId }) => kind !== 'node-cut-off' || (canLeaderServe && missedIds.has(storeId)))
     .sort(
       (left, right) =>
         nodeFaultKinds.indexOf(left.kind) - nodeFaultKinds.indexOf(right.kind) ||

@@ -48,7 +48,8 @@ it('does not end the outage of a coordinator when the others lose their majority
   expect(ofC2()).toMatchObject([{ period: { isLasting: false } }])
 })
 
-const seeds = Array.from({ length: isThorough ? 20 : 3 }, (_, index) => firstSeed + index)
+/** With seeds 5 and 8, a store takes a moment to find the coordinators' leader after their outage. */
+const seeds = isThorough ? Array.from({ length: 20 }, (_, index) => firstSeed + index) : [1, 5, 8]
 
 it.each(seeds)('calls a node down or recovered only if it is, while nodes die and return (seed %i)', async (seed) => {
   const { host, outages, toggle, pass, failures, nodeOf } = await watchedCluster()
