@@ -50,13 +50,29 @@ const repairs: Readonly<Partial<Record<EventKind, readonly EventKind[]>>> = {
 }
 /** The time after a fault within which a leader change is attributed to it. */
 const CAUSED_WITHIN_MS = 30_000
+/** The longest time between the job of a handover and its election. */
+const HANDOVER_MS = 3_000
 /** The length of the baseline phase before a fault. It fits a whole sample even in the one-hour view. */
 const BASELINE_MS = 20_000
 
-/** Returns the events of the log since the cluster was last opened, oldest first. Opening has repaired the earlier faults. */
+/**
+ * Returns the events of the log since the cluster was last opened, oldest first. Opening has repaired the earlier faults. It leaves
+ * out the elections of handovers, which are no cost of a fault.
+ */
 export function loggedSinceOpening(newestFirst: readonly TimelineEvent[]): readonly TimelineEvent[] {
-  const events = newestFirst.filter(({ job, period }) => (job ?? period) === undefined).reverse()
-  return events.slice(events.findLastIndex(({ kind }) => kind === 'reopened') + 1)
+  const events = newestFirst.toReversed()
+  const handovers = events.filter(({ kind, job }) => kind === 'led' && job !== undefined && job.state !== 'failed')
+  const isHandedOver = ({ kind, atMs, nodeIds: [nodeId] }: TimelineEvent, regionId: number) =>
+    handovers.some(
+      (each) =>
+        each.regionIds[0] === regionId &&
+        Math.abs(each.atMs - atMs) <= HANDOVER_MS &&
+        (kind === 'leader-lost' ? each.job?.fromNodeIds : each.nodeIds)?.[0] === nodeId,
+    )
+  return events
+    .slice(events.findLastIndex(({ kind }) => kind === 'reopened') + 1)
+    .filter(({ job, period }) => (job ?? period) === undefined)
+    .map((event) => ({ ...event, regionIds: event.regionIds.filter((id) => !isHandedOver(event, id)) }))
 }
 
 /** Returns the last fault that no later event has ended. The events begin with the oldest. */

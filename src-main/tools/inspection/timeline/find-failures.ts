@@ -47,6 +47,13 @@ function isCoordinatorBack(address: string, { overview: { coordinators, outage }
   return coordinators.some(({ serverAddress, answers }) => serverAddress === address && answers)
 }
 
+/** Names a coordinator by its address. Only this program's coordinators also have ids that users know. */
+function coordinatorAt(address: string, { overview }: Poll): Pick<Failure, 'name' | 'nodeIds'> {
+  const coordinators = overview.hasOwnNodes === false ? [] : overview.coordinators
+  const nodeIds = coordinators.flatMap(({ serverAddress, nodeId }) => (serverAddress === address ? nodeId : []))
+  return { name: address || undefined, nodeIds }
+}
+
 const lastHeartbeatMs = (storeId: number, { maps }: Poll): number =>
   maps.stores.find(({ id }) => id === storeId)?.lastSeenAtMs ?? 0
 
@@ -69,7 +76,7 @@ export function findNodeFailures(poll: Poll, silentStores: SilentStoreTracker): 
     ...silentCoordinators.map(({ serverAddress: address }): Failure => ({
       kind: 'coordinator-silent',
       identity: `coordinator ${address}`,
-      name: address || undefined,
+      ...coordinatorAt(address, poll),
       isOver: (later) => isCoordinatorBack(address, later),
     })),
   ]
@@ -131,17 +138,17 @@ export class SilentStoreTracker {
 }
 
 /** Returns a failure for each node that answers, but whose fault makes requests fail. Only that node can end it. */
-function failuresOfNodes({ kind, severity }: Problem, { overview }: Poll): readonly Failure[] {
-  const faults = severity === 'error' ? overview.faults.filter((fault) => fault.kind === kind) : []
+function failuresOfNodes({ kind, severity }: Problem, found: Poll): readonly Failure[] {
+  const faults = severity === 'error' ? found.overview.faults.filter((fault) => fault.kind === kind) : []
   return faults.map(({ storeId, address }): Failure => {
     const isOver = (poll: Poll) =>
       (storeId === undefined ? isCoordinatorBack(address, poll) : isStoreBack(storeId, poll)) &&
       !poll.overview.faults.some((fault) => fault.kind === kind && fault.address === address) &&
-      // While the coordinators cannot serve, no store counts as cut off.
-      (kind !== 'node-cut-off' || leaderAnswers(poll))
+      // No store counts as cut off while the coordinators cannot serve, or their new leader still waits for it.
+      (kind !== 'node-cut-off' || (leaderAnswers(poll) && lastHeartbeatMs(storeId ?? 0, poll) > 0))
     const failure = { identity: `fault of ${address}`, isOver }
     return storeId === undefined
-      ? { ...failure, kind: 'coordinator-faulty', name: address }
+      ? { ...failure, kind: 'coordinator-faulty', ...coordinatorAt(address, found) }
       : { ...failure, kind: 'store-faulty', nodeIds: [storeId] }
   })
 }

@@ -11,7 +11,7 @@ import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { fakeTimeline } from '#test/renderer/support/fake-timeline'
 import { someMethod, someSample, someStoreSample } from '#test/renderer/support/metrics-samples'
 import { someTracing } from '#test/renderer/support/some-trace'
-import { someElection, someFault, someSplit } from '#test/support/timeline-events'
+import { someElection, someFault, someJob, someSplit } from '#test/support/timeline-events'
 
 // There is no canvas here; test/window tests the charts.
 vi.mock('uplot', () => ({ default: vi.fn() }))
@@ -143,6 +143,19 @@ describe('metrics screen', () => {
     await flushPromises()
     expect(screen.text()).not.toContain('Nothing to measure yet.')
     expect(screen.text()).toContain(words)
+  })
+
+  it('does not count a handover after a fault as its cost', async () => {
+    const screen = await open('/metrics', 10)
+    const atMs = START_MS + 9000
+    record(
+      someFault('node-killed', START_MS + 4000, { nodeIds: [20_003] }),
+      someElection('leader-lost', atMs, 20_001, 80_001),
+      someElection('led', atMs, 20_002, 80_001),
+      someJob('led', atMs + 100, { nodeIds: [20_002] }, { fromNodeIds: [20_001] }),
+    )
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S3 did not stop any writes')
   })
 
   it('takes no fault from before the cluster was opened again for a present one', async () => {

@@ -70,7 +70,7 @@ function nodesOf({ kind, nodeIds, name = '', count, links }: NewEvent) {
   }
   const isShortened = kind.startsWith('short-of-') && count > MAX_LISTED_NODES
   const listedNodes = isShortened ? [...nodeIds.slice(0, MAX_LISTED_NODES), '…'] : nodeIds
-  return { subjects: name === '' ? listedNodes : [name], others: [] }
+  return { subjects: nodeIds.length > 0 || name === '' ? listedNodes : [name], others: [] }
 }
 
 const delayText = (delayMs: number): Text =>
