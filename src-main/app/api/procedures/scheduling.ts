@@ -1,8 +1,7 @@
 import { z } from 'zod'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { limitPresetNames, schedulerModes, schedulerNames, schedulingSettings } from '#database/model/scheduling'
-import { plainOf } from '#database/rpc/messages/plain'
-import { decisionView, schedulingView } from '#tools/inspection/changes/scheduling-view'
+import { decisionOf, schedulingView } from '#tools/inspection/changes/scheduling-view'
 import { configureSchedulers } from '#tools/operations/schedulers'
 import { clusterProcedure, router } from '../trpc'
 import { id } from './inputs'
@@ -17,7 +16,7 @@ export const schedulingRouter = router({
     try {
       const { decisions } = await reader.client.scheduling.read(input)
       const catalogue = await reader.catalogue()
-      return decisions.map((decision) => decisionView(plainOf(decision), catalogue))
+      return decisions.map((decision) => decisionOf(decision, catalogue))
     } catch (thrown) {
       // Only this program's clusters have schedulers, and a cluster can close meanwhile. Neither should show an error.
       if (SandboxError.from(thrown).code === 'INTERNAL') throw thrown
@@ -33,7 +32,7 @@ export const schedulingRouter = router({
     .input(z.strictObject({ scheduler: z.enum(schedulerNames) }))
     .mutation(async ({ ctx: { reader }, input }) => {
       const decision = await reader.client.scheduling.run(input.scheduler)
-      return decision && decisionView(plainOf(decision), await reader.catalogue())
+      return decision && decisionOf(decision, await reader.catalogue())
     }),
   /** Starts or stops draining a store. */
   setLeaving: clusterProcedure

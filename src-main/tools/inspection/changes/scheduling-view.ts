@@ -41,8 +41,12 @@ export function schedulingView(message: GetSchedulingResponse, tableNames: Table
   }
 }
 
+/** Converts a scheduler's decision, as the coordinators send it, for display. */
+export const decisionOf = (message: Decision, tableNames: TableNames): DecisionView =>
+  decisionView(plainOf(message), tableNames)
+
 /** Converts a scheduler's decision for display, with a readable split key. */
-export function decisionView(decision: Plain<Decision>, tableNames: TableNames): DecisionView {
+function decisionView(decision: Plain<Decision>, tableNames: TableNames): DecisionView {
   const { id, atMs, scheduler, change, regionId, targetRegionId, fromStoreId, toStoreId, splitKey } = decision
   return {
     jobId: id,

@@ -1,8 +1,7 @@
 import { maxOf, minOf } from '#base/collections'
 import { endsWithin } from '#base/env/ends-within'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
-import { plainOf } from '#database/rpc/messages/plain'
-import { decisionView } from '../changes/scheduling-view'
+import { decisionOf } from '../changes/scheduling-view'
 import type { ClusterReader } from '../cluster-reader'
 import { isElection, type TimelineEvent } from './common/timeline-event'
 import { filterEvents, jobsOfRegion, withKeyLabel, type EventFilter } from './filter-events'
@@ -115,7 +114,7 @@ export class EventLister {
         if (earlier?.job !== undefined && !isNewer(event, earlier)) return []
         if (earlier !== undefined) timeline.remove(earlier.id)
         const message = decisionsByJobId.get(event.job.id)
-        const decision = message && decisionView(plainOf(message), this.#reader.lastNames)
+        const decision = message && decisionOf(message, this.#reader.lastNames)
         // Regions are created and deleted with their tables, also by the program itself. In the Lab, a run makes all changes.
         const isByUser =
           decision === undefined && !event.kind.startsWith('region-') && this.#reader.capabilities.control
