@@ -1,5 +1,4 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { LinkState } from '#database/cluster/cluster-events'
 import type { DecisionView } from '#database/model/decision-view'
 import type { Sentences } from '#locales/text'
 
@@ -93,7 +92,7 @@ export interface TimelineEvent {
   /** For a step of an election in the log, the term by region id. */
   readonly terms?: Readonly<Record<number, number>> | undefined
   /** The links that have changed, each in its new state. */
-  readonly links?: readonly LinkState[] | undefined
+  readonly links?: ReadonlyArray<Readonly<{ from: number; to: number; isCut: boolean; delayMs: number }>> | undefined
   readonly warning?: Pick<SerializedSandboxError, 'message' | 'text' | 'advice'> | undefined
   /** The boundary that a split has made or a merge has removed, in hex. */
   readonly key?: string | undefined
