@@ -5,41 +5,55 @@ import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { nodeNameOf } from '../model/node-number'
-import type { NodePorts } from './cluster-ports'
-import { TOPOLOGY_LIMITS, topologyNodes, type ClusterTopology, type TopologyNode } from './cluster-topology'
-import type { StoreEngineChoice } from './engines/store-engines'
-import { rawEngineSpecSchema, type RawEngineSpec } from './engines/user-engine'
-import { nodeSettingsSchema, type NodeSettings } from './node/node-settings'
+import { TOPOLOGY_LIMITS, topologyNodes, type TopologyNode } from './cluster-topology'
+import { rawEngineSpecSchema } from './engines/user-engine'
+import { nodeSettingsSchema } from './node/node-settings'
 import { program } from './program'
 import { integer, nonEmptyString, parseJson, validate } from './validation'
 import { joinDiskPath, toDiskPath } from './workspace/disk-path'
-import type { FolderRecord } from './workspace/folder-generations'
 import { writtenBySchema, stepsFrom, WORKSPACE_VERSION } from './workspace/formats'
 
-/** The content of `workspace.json`. */
-export interface ClusterRecord {
+const id = integer(1)
+const port = integer(1, 65_535)
+const listOf = <Item extends z.ZodMiniType>(item: Item) => z.readonly(z.array(item))
+
+const formatSchema = z.looseObject({ version: integer(1), writtenBy: writtenBySchema })
+const recordSchema = z.object({
   /** The random number that identifies the cluster. */
-  readonly clusterId: number
-  readonly topology: ClusterTopology
+  clusterId: id,
+  topology: z.object({
+    coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
+    stores: integer(1, TOPOLOGY_LIMITS.stores),
+  }),
   /** The number of stores at creation, kept so that the command that created the cluster still opens it. */
-  readonly initialStores: number
+  initialStores: integer(1),
   /** The stores that were removed. Their ids are never used again. */
-  readonly removedStores: readonly number[]
+  removedStores: listOf(id),
   /** The removed stores whose folders are still to be deleted. Later, a folder with such a name belongs to the user. */
-  readonly undeletedStores: readonly number[]
-  readonly engine: RawEngineSpec
+  undeletedStores: listOf(id),
+  engine: rawEngineSpecSchema,
   /** The stores that do not run on `engine`. */
-  readonly storeEngines: readonly StoreEngineChoice[]
+  storeEngines: listOf(z.object({ storeId: id, engine: rawEngineSpecSchema })),
   /** The modules of all Engines that were ever added. Being listed here does not allow them to run. */
-  readonly addedEngines: readonly string[]
+  addedEngines: listOf(nonEmptyString),
   /** The host of the last start. It is not reused: a folder from another machine must not open this one to others. */
-  readonly host: string
-  readonly settings: NodeSettings
+  host: nonEmptyString,
+  settings: nodeSettingsSchema,
   /** The ports of the nodes. The next start uses them again if they are free. */
-  readonly ports: readonly NodePorts[]
+  ports: listOf(z.object({ nodeId: id, serverPort: port, raftPort: port })),
   /** The nodes that have been started before, each with the last generation of its folder; see workspace/folder-generations.ts. */
-  readonly startedNodes: ReadonlyArray<FolderRecord & { readonly nodeId: number }>
-}
+  startedNodes: listOf(
+    z.object({
+      nodeId: id,
+      generation: integer(1),
+      stamp: z.optional(nonEmptyString),
+      isRunning: z.optional(z.boolean()),
+    }),
+  ),
+})
+
+/** The content of `workspace.json`. */
+export type ClusterRecord = Readonly<z.output<typeof recordSchema>>
 
 /** Returns the nodes of a recorded cluster: the coordinators and then the stores, each in id order. */
 export const recordedNodes = ({
@@ -111,31 +125,3 @@ export async function readStoredCluster(
   for (const step of stepsFrom(fields, directory)) fields = { ...fields, ...step.record?.(fields) }
   return { version, record: validate(recordSchema, fields, CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED') }
 }
-
-const formatSchema = z.looseObject({ version: integer(1), writtenBy: writtenBySchema })
-const id = integer(1)
-const port = integer(1, 65_535)
-const recordSchema = z.object({
-  clusterId: id,
-  topology: z.object({
-    coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
-    stores: integer(1, TOPOLOGY_LIMITS.stores),
-  }),
-  initialStores: integer(1),
-  removedStores: z.array(id),
-  undeletedStores: z.array(id),
-  engine: rawEngineSpecSchema,
-  storeEngines: z.array(z.object({ storeId: id, engine: rawEngineSpecSchema })),
-  addedEngines: z.array(nonEmptyString),
-  host: nonEmptyString,
-  settings: nodeSettingsSchema,
-  ports: z.array(z.object({ nodeId: id, serverPort: port, raftPort: port })),
-  startedNodes: z.array(
-    z.object({
-      nodeId: id,
-      generation: integer(1),
-      stamp: z.optional(nonEmptyString),
-      isRunning: z.optional(z.boolean()),
-    }),
-  ),
-})

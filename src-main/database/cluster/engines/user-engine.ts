@@ -81,4 +81,4 @@ export const userEngineSchema = z.union([
   z.object({ command: z.array(z.string()), settings }),
   z.object({ module: nonEmptyString, settings }),
 ])
-export const rawEngineSpecSchema = z.union([userEngineSchema, z.enum(rawEngineNames)])
+export const rawEngineSpecSchema: z.ZodMiniType<RawEngineSpec> = z.union([userEngineSchema, z.enum(rawEngineNames)])

@@ -1,4 +1,4 @@
-import { z } from 'zod'
+import * as z from 'zod/mini'
 import type { Clock, Disk, Timer } from '#base/env'
 import { ignoreNotFound } from '#base/env/disk-error'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -13,20 +13,20 @@ import { Timeline } from './timeline'
 /** The time for which changes are collected before they are written. A crash of the program loses them. */
 const WRITE_DELAY_MS = 1_000
 
-const id = z.int().min(0)
-const sentences = z.unknown().transform((value) => readSentences(value))
+const id = z.int().check(z.minimum(0))
+const sentences = z.optional(z.transform((value) => readSentences(value)))
 const fileSchema = z.object({
   events: z.array(
     z.object({
       kind: z.enum(eventKinds),
       by: z.enum(['user', 'cluster']),
-      atMs: z.number().refine(isValidWallTime),
+      atMs: z.number().check(z.refine(isValidWallTime)),
       nodeIds: z.array(id),
       regionIds: z.array(id),
       count: id,
-      terms: z.record(z.string(), id).optional(),
-      links: z.array(z.object({ from: id, to: id, delayMs: z.number(), isCut: z.boolean() })).optional(),
-      warning: z.object({ message: z.string(), text: sentences.optional(), advice: sentences.optional() }).optional(),
+      terms: z.optional(z.record(z.string(), id)),
+      links: z.optional(z.array(z.object({ from: id, to: id, delayMs: z.number(), isCut: z.boolean() }))),
+      warning: z.optional(z.object({ message: z.string(), text: sentences, advice: sentences })),
     }),
   ),
 })

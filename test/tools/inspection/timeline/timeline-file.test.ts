@@ -1,5 +1,9 @@
 import { beforeEach, expect, it } from 'vitest'
+import { english } from '#locales/text'
+import { text } from '#locales/tools/timeline-text'
 import { SessionWorld } from '#test/app/session/session-world'
+import { eventText } from '#tools/inspection/timeline/common/event-text'
+import { newEvent } from '#tools/inspection/timeline/common/timeline-event'
 
 let world: SessionWorld
 beforeEach(() => {
@@ -37,3 +41,16 @@ it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
     expect(new TextDecoder().decode(await world.cluster.env.disk.readFile('/cluster/timeline.json.damaged'))).toBe(json)
   },
 )
+
+it('reads the warnings of a workspace again, also those with a text of another version', async () => {
+  await open()
+  await world.cluster.run(world.session.close())
+  const texts = [text('timeline.others'), { id: 'unknown', parameters: {} }]
+  const events = texts.map((each) => ({ ...newEvent('warning', 1), warning: { message: 'Plain.', text: each } }))
+  await world.cluster.env.disk.replaceFile(
+    '/cluster/timeline.json',
+    new TextEncoder().encode(JSON.stringify({ events })),
+  )
+  const sentences = (await open()).timeline.events.map((event) => english(eventText(event)))
+  expect(sentences).toEqual(['the others', 'Plain.', 'The cluster was opened again'])
+})
