@@ -179,15 +179,15 @@ describe('command doctor', () => {
 
       Warning: 1 region has an unexpected replica. The coordinators do not know of it. It does no harm, but takes up space.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY) on store 20002
-        What to do: A change of peers may have failed: see "jobs --finished". No command of this program deletes such a replica.
+        What to do: A change of peers may have failed: see "dingo-sandbox jobs --finished". No command of this program deletes such a replica.
 
       Warning: 1 region has fewer replicas than its table asks for. Fewer failures are enough to stop such a region, or to lose its rows.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY): 2 of 3 replicas
         What to do: A store lacks its replica. Follow the advice for the missing replica first.
 
       Warning: 2 transactions keep rows locked. Others cannot write these rows, and the locks have not expired.
-        ACCOUNTS/102, by transaction 57649314947137536 since 2026-12-19 23:24:44.094 (UTC)
-        ACCOUNTS/103, by transaction 57649315378626560 since 2026-12-19 23:24:45.740 (UTC)
+        ACCOUNTS/102, by transaction 57649314947137536 since 2026-12-19 23:24:44 UTC
+        ACCOUNTS/103, by transaction 57649315378626560 since 2026-12-19 23:24:45 UTC
         What to do: Wait if its client is still working. Otherwise, end the transaction: "dingo-sandbox lock resolve --hex 74000000000000046f8000006600000001".
 
       8 problems found in 77 regions on 3 stores. Not fully checked: automatic work, the health of regions, the metadata of replicas, old locks, and versions.

@@ -25,7 +25,7 @@ const MAX_LISTED_REGIONS = 12
 const worse = (left: TableState, right: TableState): TableState =>
   tableStates.indexOf(right) < tableStates.indexOf(left) ? right : left
 
-/** Returns the tables that some problems affect, the worst first. */
+/** Returns the tables that some problems affect, the worst first, and then the largest. */
 export function findAffectedTables(problems: readonly Problem[], evidence: Evidence): AffectedTable[] {
   const impacts = problems.flatMap((problem) => problem.impacts)
   if (impacts.length === 0) return []
@@ -53,13 +53,17 @@ export function findAffectedTables(problems: readonly Problem[], evidence: Evide
   }
   return [...tables.values()]
     .filter(({ isAffected }) => isAffected)
+    .sort(
+      (left, right) =>
+        tableStates.indexOf(left.state) - tableStates.indexOf(right.state) ||
+        right.regions.length - left.regions.length,
+    )
     .map(({ name, state, regions }): AffectedTable => {
       const worst = state === 'fails' ? regions.filter((region) => stateOf(region).state === state) : []
       if (state === 'fails' && worst.length === regions.length) return { name, state, keys: 'all', hasOtherKeys: false }
       const keys = worst.slice(0, MAX_LISTED_REGIONS).flatMap(({ entry }) => keysOfRegion(entry, maps.names) ?? [])
       return { name, state, keys, hasOtherKeys: keys.length < worst.length }
     })
-    .sort((left, right) => tableStates.indexOf(left.state) - tableStates.indexOf(right.state))
 }
 
 /** Returns a function that gives the state of a region, and whether any of these impacts concerns it. */

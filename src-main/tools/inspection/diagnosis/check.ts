@@ -56,7 +56,7 @@ export interface ProbeContext {
   readonly jobs: Promise<readonly Job[]>
 }
 
-/** What is read with each overview. */
+/** The evidence that is read with each overview. */
 export interface Reading {
   readonly overview: ClusterOverview
   readonly known: ClusterFacts
@@ -64,7 +64,7 @@ export interface Reading {
   /** The findings of the checks that make their own calls. */
   readonly probed: ReadonlyMap<Check, Findings>
   readonly changes: readonly ChangeInProgress[]
-  /** What the stores say about their leaders, if they were asked. */
+  /** The stores' own claims to lead, if they were asked. */
   readonly leaders: LeaderProbeResult | undefined
   readonly folders?: FolderSource | undefined
 }

@@ -1,4 +1,4 @@
-// Tells the open jobs of the coordinators that are stuck from those that are in progress.
+// Sorts the open jobs of the coordinators into stuck ones and changes in progress.
 
 import { groupBy } from '#base/collections'
 import { commandsOf, type Job } from '#database/model/job'

@@ -31,7 +31,7 @@ export interface Problem {
   readonly storeIds: readonly number[]
   /** The `host:port` of the affected coordinators. */
   readonly addresses: readonly string[]
-  /** What it does to the requests of tables. */
+  /** Its effects on the requests of tables. */
   readonly impacts: readonly Impact[]
   /** The screen that shows more. */
   readonly link?: ProblemLink | undefined
