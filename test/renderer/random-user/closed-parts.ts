@@ -2,7 +2,7 @@ import type { Finding } from './finding'
 
 /** The window needs these on every screen: for the sidebar, for names, and for a pause. */
 const OF_WINDOW =
-  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|lastComparison|history|liveLog)|tables\.(?:tree|jobs)|keyspace\.rowText|lessons\.progress|regions\.change)$/
+  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|lastComparison|liveLog)|tables\.(?:tree|jobs)|keyspace\.rowText|lessons\.progress|regions\.change)$/
 
 /** The queries that each part may make while it is open. */
 const queriesOf: Readonly<Record<string, RegExp>> = {
