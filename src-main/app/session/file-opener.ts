@@ -23,7 +23,7 @@ export interface OpenedItem {
   readonly error: SerializedSandboxError | undefined
 }
 
-export interface FileOpenerParts {
+export interface FileOpenerOptions {
   readonly disk: Pick<Disk, 'readFile' | 'status'>
   readonly session: Pick<Session, 'ownView'>
   readonly savedClusters: Pick<SavedClusters, 'open'>
@@ -36,14 +36,14 @@ export interface FileOpenerParts {
  * (docs/reference/security.md#files-and-links).
  */
 export class FileOpener {
-  readonly #parts: FileOpenerParts
+  readonly #options: FileOpenerOptions
   readonly #itemOpened = new Emitter<OpenedItem>()
   /** Fires when an item from outside of the page has been opened, or has failed to open. */
   readonly onItem = this.#itemOpened.event
   #lastItem: OpenedItem | undefined
 
-  constructor(parts: FileOpenerParts) {
-    this.#parts = parts
+  constructor(options: FileOpenerOptions) {
+    this.#options = options
   }
 
   /** The item that was opened last, for pages that were loaded later. */
@@ -64,13 +64,13 @@ export class FileOpener {
     switch (kind) {
       case 'savedCluster':
         this.#expectNoTemporaryCluster()
-        await this.#parts.savedClusters.open(content)
+        await this.#options.savedClusters.open(content)
         return '/overview'
       case 'run':
-        await this.#parts.lab.open(exactTextOfFile(content), true)
+        await this.#options.lab.open(exactTextOfFile(content), true)
         return '/lab'
       case 'operations':
-        this.#parts.workbench.openFile(name, exactTextOfFile(content))
+        this.#options.workbench.openFile(name, exactTextOfFile(content))
         return '/workbench?view=file'
     }
   }
@@ -100,7 +100,7 @@ export class FileOpener {
    * @throws SandboxError CLUSTER_ALREADY_OPEN
    */
   #expectNoTemporaryCluster(): void {
-    const { phase, remote, workspace } = this.#parts.session.ownView
+    const { phase, remote, workspace } = this.#options.session.ownView
     if (phase === 'closed' || remote !== undefined || workspace?.directory !== undefined) return
     throw new SandboxError('CLUSTER_ALREADY_OPEN', text('sessionErrors.temporaryOpen'), {
       advice: text('sessionErrors.adviceFor.CLUSTER_ALREADY_OPEN'),
@@ -108,7 +108,7 @@ export class FileOpener {
   }
 
   async #openPath(path: string, name: string, beforeOpen: (kind: FileKind) => Promise<void>): Promise<string> {
-    const { disk } = this.#parts
+    const { disk } = this.#options
     const diskPath = toDiskPath(path)
     const status = await disk.status(diskPath)
     if (status === undefined)

@@ -4,7 +4,6 @@ import { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterControl } from '#database/cluster/cluster-control'
 import type { LoggedEvent } from '#database/cluster/cluster-events'
 import type { ProcessMetrics } from '#database/cluster/process-metrics'
-import { KEEP_LEADERS_UNTIL_SETTING } from '#database/model/scheduling'
 import type { ByteStream } from '#database/rpc/byte-stream'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { withScreenReads } from '#database/rpc/screen-reads'
@@ -18,10 +17,6 @@ import { LiveLog } from './live-log'
 import { MetricsRecorder } from './metrics-recorder'
 import { EngineCalls } from './workbench/engine-calls'
 import { WriteLoad } from './write-load'
-
-const LEASE_RENEWAL_MS = 4_000
-/** The duration of the lease that keeps the leaders. It survives two failed renewals, or a page that reconnects. */
-const LEASE_MS = 12_000
 
 /** What the nodes of every local cluster need from the machine. */
 export interface LocalNodesOptions {
@@ -109,23 +104,6 @@ export class LocalNodes {
       this.#isShown = false
       this.#resumeRequests()
     }
-  }
-
-  /**
-   * Suspends the scheduler `balance-leaders`, because users who see a leader return to a restarted store conclude that
-   * Raft does that. The suspension is a lease, so it also ends if this program is killed.
-   * @returns a function that stops the renewals. The lease then expires within 12 s.
-   */
-  keepLeaders(): () => void {
-    const { clock, client } = this.reader
-    const renew = () => {
-      const lease = { [KEEP_LEADERS_UNTIL_SETTING]: String(Math.floor(clock.wallTimeMs() + LEASE_MS)) }
-      // Coordinators that do not answer move no leaders either, and the next renewal follows.
-      client.scheduling.configure(lease, { timeoutMs: LEASE_RENEWAL_MS }).catch(() => undefined)
-    }
-    const timer = clock.setRepeatingTimer(LEASE_RENEWAL_MS, renew)
-    renew()
-    return () => timer.cancel()
   }
 
   /** Detaches from the nodes. It resumes the paused requests, which would keep the nodes from stopping. */

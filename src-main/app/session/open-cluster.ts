@@ -51,7 +51,7 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   readonly regionRows: RegionRowsReader
   readonly tableJobs: TableJobs
   readonly regionChanges: RegionChanges
-  readonly vectors: VectorTables
+  readonly vectorTables: VectorTables
   /** The states of recent imports, the last used one last. A closed window never ends its import. */
   readonly #imports = new Map<string, ImportRecovery>()
   readonly #closing = new AbortController()
@@ -81,7 +81,7 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
     this.regionRows = new RegionRowsReader(clock)
     this.tableJobs = new TableJobs(clock)
     this.regionChanges = new RegionChanges(reader)
-    this.vectors = new VectorTables(reader, this.writer)
+    this.vectorTables = new VectorTables(reader, this.writer)
     const activity = new Emitter<void>()
     this.tableJobs.onJob(() => activity.fire())
     local?.onActivity(() => activity.fire())

@@ -11,7 +11,7 @@ import { pastCluster } from './connections/past-cluster'
 import type { OpenCluster } from './open-cluster'
 import type { Session } from './session'
 
-export interface SavedClustersParts {
+export interface SavedClustersOptions {
   readonly clock: Clock
   readonly random: Random
   readonly session: Pick<Session, 'show' | 'showOverlay' | 'view'>
@@ -20,9 +20,9 @@ export interface SavedClustersParts {
 
 /** Saves the open cluster to a file, and opens such files, or the folders of stopped nodes. */
 export class SavedClusters {
-  readonly #parts: SavedClustersParts
+  readonly #parts: SavedClustersOptions
 
-  constructor(parts: SavedClustersParts) {
+  constructor(parts: SavedClustersOptions) {
     this.#parts = parts
   }
 

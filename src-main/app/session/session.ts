@@ -261,7 +261,7 @@ export class Session {
   }
 
   /** Opens the workspace of an entry, and begins to start its nodes. @throws as {@link Session.open} */
-  async #start(entry: SessionEntry, request: TrustedOpenRequest): Promise<void> {
+  async #start(entry: SessionEntry, { exampleTable, ...request }: TrustedOpenRequest): Promise<void> {
     const opening = this.#openHost(entry, request)
     entry.opened = opening.catch(() => undefined)
     this.#publishView()
@@ -270,7 +270,7 @@ export class Session {
       host.subscribe((event) => this.#onEvent(entry, event))
       this.#followUserCode(entry, host)
       // `#startNodes` reports failures through the view.
-      entry.started = this.#startNodes(entry, host, request.exampleTable === true && host.isNew)
+      entry.started = this.#startNodes(entry, host, exampleTable === true && host.isNew)
     } catch (thrown) {
       // If the cluster is already closing, `close` ends it.
       if (entry.ending === undefined) this.#markClosed(entry, SandboxError.from(thrown))
@@ -282,8 +282,8 @@ export class Session {
    * Opens the workspace and its host, and records them in the entry.
    * @throws the errors of ClusterHost.open, or CANCELLED if the cluster is closed meanwhile.
    */
-  async #openHost(entry: SessionEntry, request: TrustedOpenRequest): Promise<ClusterHost> {
-    const { where, keepVersionsMs, exampleTable: _, ...options } = request
+  async #openHost(entry: SessionEntry, request: Omit<TrustedOpenRequest, 'exampleTable'>): Promise<ClusterHost> {
+    const { where, keepVersionsMs, ...options } = request
     const directory = await resolveWorkspaceDirectory(this.#options.disk, this.#options.workspacesDirectory, where)
     entry.workspace = { directory, name: directory === undefined ? undefined : workspaceName(directory) }
     this.#publishView()

@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { SchedulingClient } from '#database/client/scheduling-client'
 import { shortNodeName } from '#database/model/node-number'
+import { KEEP_LEADERS_UNTIL_SETTING } from '#database/model/scheduling'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { type Text, interpolate } from '#locales/text'
 import { needsStore, decisionMessages } from '#locales/tools/decisions'
@@ -93,4 +94,24 @@ async function waitingReason(
   if (rejection === undefined) return undefined
   const texts: Readonly<Record<string, string>> = decisionMessages.en.obstacle
   return interpolate(texts[rejection.reason] ?? rejection.reason, { region: String(rejection.regionId) })
+}
+
+const LEASE_RENEWAL_MS = 4_000
+/** The duration of the lease that keeps the leaders. It survives two failed renewals, or a page that reconnects. */
+const LEASE_MS = 12_000
+
+/**
+ * Suspends the scheduler `balance-leaders`, because users who see a leader return to a restarted store conclude that
+ * Raft does that. The suspension is a lease, so it also ends if this program is killed.
+ * @returns a function that stops the renewals. The lease then expires within 12 s.
+ */
+export function keepLeaders({ clock, scheduling }: ClusterClient): () => void {
+  const renew = () => {
+    const lease = { [KEEP_LEADERS_UNTIL_SETTING]: String(Math.floor(clock.wallTimeMs() + LEASE_MS)) }
+    // Coordinators that do not answer move no leaders either, and the next renewal follows.
+    scheduling.configure(lease, { timeoutMs: LEASE_RENEWAL_MS }).catch(() => undefined)
+  }
+  const timer = clock.setRepeatingTimer(LEASE_RENEWAL_MS, renew)
+  renew()
+  return () => timer.cancel()
 }

@@ -290,11 +290,12 @@ describe('the event stream', () => {
       watched.add(id)
       return () => void watched.delete(id)
     }
-    const keptLeaders = 0
+    const configure = vi.fn(() => Promise.resolve())
+    const client = { clock: world.env.clock, scheduling: { configure } }
     const local = absentPart<LocalNodes>({
       liveLog: absentPart<LiveLog>({ subscribe }),
       engineCalls: absentPart<EngineCalls>({ subscribe }),
-      keepLeaders: () => subscribe(keptLeaders),
+      reader: { client } as unknown as LocalNodes['reader'],
       metrics: absentPart(),
       stepping: absentPart<LocalNodes['stepping']>({ controller: absentPart() }),
     })
@@ -302,9 +303,11 @@ describe('the event stream', () => {
     const leaving = new AbortController()
     const input = { topics: ['live', 'engineCalls'], liveRegionId: 80_001, callsNodeId: 20_001 }
     await openStream(input, { signal: leaving.signal })
-    await until(() => watched.has(80_001) && watched.has(20_001) && watched.has(keptLeaders))
+    await until(() => watched.has(80_001) && watched.has(20_001) && configure.mock.calls.length === 1)
     leaving.abort()
     await until(() => watched.size === 0)
+    await world.simulation.clock.advance(5_000)
+    expect(configure).toHaveBeenCalledTimes(1)
   })
 
   it('announces the end of the program to pages', async () => {

@@ -8,6 +8,7 @@ import type { RawEngineStatus } from '#database/cluster/engines/raw-engine-regis
 import { program, type HostKind, type RuntimeDescription } from '#database/cluster/program'
 import { text } from '#locales/tools/workbench-text'
 import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
+import { keepLeaders } from '#tools/operations/schedulers'
 import { topics, type EventBatch } from '../events/topics'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, id, lessonId } from './inputs'
@@ -117,7 +118,9 @@ export const eventsRouter = router({
     const { liveRegionId, callsNodeId } = input
     if (!abortSignal.aborted) {
       const stopFollowing = ctx.session.follow(({ local }) => [
-        ...(liveRegionId === undefined ? [] : [local?.liveLog.subscribe(liveRegionId), local?.keepLeaders()]),
+        ...(liveRegionId === undefined || local === undefined
+          ? []
+          : [local.liveLog.subscribe(liveRegionId), keepLeaders(local.reader.client)]),
         callsNodeId === undefined ? undefined : local?.engineCalls.subscribe(callsNodeId),
       ])
       abortSignal.addEventListener('abort', stopFollowing, { once: true })

@@ -55,7 +55,7 @@ export const vectorsRouter = router({
     .mutation(({ ctx, input }) => createVectorTable(ctx.cluster, input, 'each')),
   page: clusterProcedure
     .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
-    .query(({ ctx, input }) => ctx.cluster.vectors.page(input.tableId, input.from, input.limit)),
+    .query(({ ctx, input }) => ctx.cluster.vectorTables.page(input.tableId, input.from, input.limit)),
   /**
    * Allows reading a table's scalar values, once the user has accepted that this can crash a DingoDB node. See
    * `lacksScalars`.
@@ -63,21 +63,23 @@ export const vectorsRouter = router({
   allowScalars: clusterProcedure
     .meta({ isHarmless: true })
     .input(z.strictObject({ tableId: id }))
-    .mutation(({ ctx, input }) => ctx.cluster.vectors.allowScalars(input.tableId)),
-  row: clusterProcedure.input(rowInput).query(({ ctx, input }) => ctx.cluster.vectors.row(input.tableId, input.id)),
+    .mutation(({ ctx, input }) => ctx.cluster.vectorTables.allowScalars(input.tableId)),
+  row: clusterProcedure
+    .input(rowInput)
+    .query(({ ctx, input }) => ctx.cluster.vectorTables.row(input.tableId, input.id)),
   search: clusterProcedure
     .input(search)
-    .query(({ ctx, input }) => ctx.cluster.vectors.search(input.tableId, input.like, input.count)),
+    .query(({ ctx, input }) => ctx.cluster.vectorTables.search(input.tableId, input.like, input.count)),
   put: clusterProcedure
     .input(putInput)
-    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.cluster.vectors.put(tableId, row, replaces)),
+    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.cluster.vectorTables.put(tableId, row, replaces)),
   /** Puts a vector like `put`, but traces the request and pauses it at each stage. Returns the trace id at once. */
   watchPut: localProcedure.input(putInput).mutation(async ({ ctx, input: { tableId, replaces, ...newRow } }) => {
-    const { cluster, table, row } = await ctx.cluster.vectors.preparePut(tableId, newRow, replaces)
+    const { cluster, table, row } = await ctx.cluster.vectorTables.preparePut(tableId, newRow, replaces)
     return ctx.local.stepping.putVector(cluster, table, row)
   }),
   /** Deletes a row and returns it. */
   delete: clusterProcedure
     .input(rowInput)
-    .mutation(({ ctx, input }) => ctx.cluster.vectors.delete(input.tableId, input.id)),
+    .mutation(({ ctx, input }) => ctx.cluster.vectorTables.delete(input.tableId, input.id)),
 })

@@ -10,17 +10,17 @@ import { createTestStep, testConnection } from './connection-test'
 import { RemoteCluster } from './remote-cluster'
 import { rememberedNodesFor, type KnownConnection, type SavedConnections } from './saved-connections'
 
-export interface ConnectionsParts extends RouteParts {
+export interface ConnectionsOptions extends RouteParts {
   readonly saved: SavedConnections
   readonly session: Pick<Session, 'runningNodes' | 'show' | 'warn'>
 }
 
 /** Saves, tests and opens connections to remote clusters. */
 export class Connections {
-  readonly #parts: ConnectionsParts
+  readonly #options: ConnectionsOptions
 
-  constructor(parts: ConnectionsParts) {
-    this.#parts = parts
+  constructor(options: ConnectionsOptions) {
+    this.#options = options
   }
 
   /**
@@ -28,7 +28,7 @@ export class Connections {
    * @throws SandboxError DISK_IO
    */
   async list(): Promise<readonly SavedConnection[]> {
-    return (await this.#parts.saved.list()).map(withoutFingerprint)
+    return (await this.#options.saved.list()).map(withoutFingerprint)
   }
 
   /**
@@ -37,12 +37,12 @@ export class Connections {
    */
   async save(settings: ConnectionSettings, connectionId: string | undefined): Promise<SavedConnection> {
     checkSettings(settings)
-    return withoutFingerprint(await this.#parts.saved.save(settings, connectionId))
+    return withoutFingerprint(await this.#options.saved.save(settings, connectionId))
   }
 
   /** Forgets a saved connection. If its cluster is open, it stays open. @throws SandboxError DISK_* */
   remove(connectionId: string): Promise<void> {
-    return this.#parts.saved.remove(connectionId)
+    return this.#options.saved.remove(connectionId)
   }
 
   /**
@@ -56,10 +56,10 @@ export class Connections {
   ): AsyncGenerator<ConnectionTestStep, void, void> {
     try {
       checkSettings(settings)
-      checkNotLocalCluster(settings, this.#parts.session)
-      const saved = connectionId === undefined ? undefined : await this.#parts.saved.find(connectionId)
+      checkNotLocalCluster(settings, this.#options.session)
+      const saved = connectionId === undefined ? undefined : await this.#options.saved.find(connectionId)
       const remembered = rememberedNodesFor(settings, saved)
-      yield* testConnection(this.#parts, { ...settings, ...remembered }, saved?.fingerprint ?? [], signal)
+      yield* testConnection(this.#options, { ...settings, ...remembered }, saved?.fingerprint ?? [], signal)
     } catch (thrown) {
       // Report the error as a failed step, because pages would subscribe again after a failed stream.
       const error = SandboxError.from(thrown).serialize()
@@ -74,14 +74,14 @@ export class Connections {
    * CLUSTER_TOO_OLD, SSH_FAILED
    */
   async open(connectionId: string, acceptsOtherCluster: boolean): Promise<void> {
-    const { saved, session } = this.#parts
+    const { saved, session } = this.#options
     const connection = await saved.find(connectionId)
     // The open local cluster cannot be shown as a remote one, because the session would close it first.
     checkNotLocalCluster(connection, session)
     const connectionToOpen = acceptsOtherCluster
       ? { ...connection, fingerprint: [], knownCoordinators: [], knownStores: [] }
       : connection
-    const cluster = await RemoteCluster.connect(this.#parts, connectionToOpen)
+    const cluster = await RemoteCluster.connect(this.#options, connectionToOpen)
     await session.show(cluster)
     if (connection.secretFile !== undefined && connection.sshHost === undefined) {
       session.warn(
@@ -117,7 +117,7 @@ export class Connections {
    */
   async readRequests(remote: RemoteCluster, isOn: boolean): Promise<void> {
     remote.readRequests(isOn)
-    await this.#parts.saved.setReadsRequests(remote.view.connectionId, isOn)
+    await this.#options.saved.setReadsRequests(remote.view.connectionId, isOn)
   }
 }
 

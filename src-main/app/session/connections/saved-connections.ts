@@ -20,7 +20,7 @@ export interface KnownConnection extends SavedConnection, RememberedNodes {
 const FILE_VERSION = 1
 const FILE_NAME = 'connections.json'
 
-export interface SavedConnectionsParts {
+export interface SavedConnectionsOptions {
   readonly disk: Pick<Disk, 'readFile' | 'replaceFile' | 'rename'>
   readonly random: Random
   /** The file's path, in Disk's notation. Its folder must be private. */
@@ -31,13 +31,13 @@ export interface SavedConnectionsParts {
 
 /** Stores the connections in a JSON file. Every change rereads the file, because another process may have written it. */
 export class SavedConnections {
-  readonly #parts: SavedConnectionsParts
+  readonly #options: SavedConnectionsOptions
   readonly #writeQueue = new SerialQueue()
   /** The last error about a damaged file, so that it is reported only once. */
   #reportedDamage: string | undefined
 
-  constructor(parts: SavedConnectionsParts) {
-    this.#parts = parts
+  constructor(options: SavedConnectionsOptions) {
+    this.#options = options
   }
 
   /**
@@ -119,7 +119,7 @@ export class SavedConnections {
   }
 
   #newId(): string {
-    const { random } = this.#parts
+    const { random } = this.#options
     return `${random.uint32().toString(36)}${random.uint32().toString(36)}`
   }
 
@@ -127,7 +127,7 @@ export class SavedConnections {
   #updateFile(
     update: (connections: readonly KnownConnection[]) => readonly KnownConnection[],
   ): Promise<readonly KnownConnection[]> {
-    const { disk, path } = this.#parts
+    const { disk, path } = this.#options
     return this.#writeQueue.run(async () => {
       const connections = await this.#readFile()
       if (connections === undefined) await disk.rename(path, `${path}.damaged`)
@@ -140,7 +140,7 @@ export class SavedConnections {
 
   /** Reads the saved connections. Returns undefined if the file is damaged. */
   async #readFile(): Promise<readonly KnownConnection[] | undefined> {
-    const { disk, path, onDamage } = this.#parts
+    const { disk, path, onDamage } = this.#options
     try {
       return parseJson(fileSchema, await disk.readFile(path), FILE_NAME, 'CONNECTIONS_DAMAGED').connections
     } catch (error) {

@@ -14,7 +14,7 @@ import type { LabNodeRequest } from '#tools/lab/lab-calls'
 import type { BranchRecording, LabPosition } from '#tools/lab/lab-view'
 import { pastCluster, type PastCluster } from '../connections/past-cluster'
 
-export interface LabClusterParts {
+export interface LabClusterOptions {
   readonly clock: Clock
   readonly random: Random
   readonly position: LabPosition
@@ -24,7 +24,7 @@ export interface LabClusterParts {
 }
 
 /** Returns a simulated cluster at one position. It is read-only: only the Lab screen can change the past, in a new branch. */
-export function clusterAtPosition({ clock, random, position, recording, callNode }: LabClusterParts): PastCluster {
+export function clusterAtPosition({ clock, random, position, recording, callNode }: LabClusterOptions): PastCluster {
   const { coordinators, epochMs, timesMs, firstEvent } = recording
   const channels = new LabChannels(position, callNode)
   const client = new PastClient({ clock, random, channels, coordinators })
@@ -36,9 +36,9 @@ export function clusterAtPosition({ clock, random, position, recording, callNode
 
 class LabChannels implements RpcChannels {
   readonly #position: LabPosition
-  readonly #callNode: LabClusterParts['callNode']
+  readonly #callNode: LabClusterOptions['callNode']
 
-  constructor(position: LabPosition, callNode: LabClusterParts['callNode']) {
+  constructor(position: LabPosition, callNode: LabClusterOptions['callNode']) {
     this.#position = position
     this.#callNode = callNode
   }

@@ -22,7 +22,7 @@ export interface RecordingView {
   readonly replay: EngineReplay | undefined
 }
 
-export interface CallRecorderParts {
+export interface CallRecorderOptions {
   readonly session: Pick<Session, 'view'>
   /** Opens a stream to InspectionService.WatchEngineCalls of the node with this address. */
   readonly openStream: (address: string) => Promise<ByteStream>
@@ -31,7 +31,7 @@ export interface CallRecorderParts {
 
 /** Records the calls of one node's raw engine, and keeps them until the next recording. */
 export class CallRecorder {
-  readonly #parts: CallRecorderParts
+  readonly #options: CallRecorderOptions
   readonly #changes = new Emitter<RecordingView>()
   readonly onChange = this.#changes.event
   #view: RecordingView | undefined
@@ -39,8 +39,8 @@ export class CallRecorder {
   #fileName = ''
   #textChunks: string[] = []
 
-  constructor(parts: CallRecorderParts) {
-    this.#parts = parts
+  constructor(options: CallRecorderOptions) {
+    this.#options = options
   }
 
   get view(): RecordingView | undefined {
@@ -52,7 +52,7 @@ export class CallRecorder {
    * @throws SandboxError INVALID_ARGUMENT if there is no such node.
    */
   start(nodeId: number): void {
-    const node = this.#parts.session.view.nodes.find((each) => each.nodeId === nodeId)
+    const node = this.#options.session.view.nodes.find((each) => each.nodeId === nodeId)
     if (node === undefined) {
       throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noNode', { node: text.node(nodeId) }))
     }
@@ -60,7 +60,7 @@ export class CallRecorder {
     this.#fileName = `${node.name}.ops`
     this.#textChunks = []
     this.#view = { nodeId, isRunning: true, calls: 0, characters: 0, replay: undefined }
-    const watch: NodeWatch = new NodeWatch(this.#parts.openStream(node.serverAddress), noBytes, {
+    const watch: NodeWatch = new NodeWatch(this.#options.openStream(node.serverAddress), noBytes, {
       frame: (bytes) => {
         this.#appendFrame(bytes)
       },
@@ -86,7 +86,7 @@ export class CallRecorder {
 
   /** Runs the recorded calls on the engine of the workbench. {@link RecordingView.replay} has the result. */
   replay(): void {
-    const { workbench } = this.#parts
+    const { workbench } = this.#options
     const title = workbench.view.engine?.title
     if (title === undefined) return
     const pendingReplay: EngineReplay = { title, result: undefined, error: undefined }

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest'
-import { LocalNodes } from '#app/session/local-nodes'
-import { absentPart } from '#test/support/absent-part'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
+import { keepLeaders } from '#tools/operations/schedulers'
 
 it('balances no leaders while a user watches, but splits, and balances by itself afterwards', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 3 }, { schedulers: 'on' })
@@ -10,11 +9,7 @@ it('balances no leaders while a user watches, but splits, and balances by itself
   const read = () => cluster.run(client.scheduling.read())
   await cluster.run(client.scheduling.configure({ split_policy: 'KEYS', split_keys_number: '6' }))
   const { settings } = await read()
-  const { env, host, simulated } = cluster
-  const createChannels = () => simulated.createChannels()
-  const hostMetrics = () => ({ cpuMs: 0, residentBytes: 0, heapUsedBytes: 0 })
-  const local = new LocalNodes({ ...env, createChannels, hostMetrics, openEngineCalls: () => absentPart() }, host, [])
-  const stop = local.keepLeaders()
+  const stop = keepLeaders(client)
 
   for (const name of ['0', '1', '2']) {
     const range = { start: keyOf(`${name}/`), end: keyOf(`${name}0`) }
