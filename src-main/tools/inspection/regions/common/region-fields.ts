@@ -22,7 +22,7 @@ export const regionFields = {
 } as const satisfies Record<string, RegionField>
 
 export type RegionFieldName = keyof typeof regionFields
-export type RegionFieldValues = { readonly [Name in RegionFieldName]?: number | undefined }
+export type RegionFieldValues = Readonly<Partial<Record<RegionFieldName, number | undefined>>>
 
 export const regionFieldNames = Object.keys(regionFields) as readonly RegionFieldName[]
 
