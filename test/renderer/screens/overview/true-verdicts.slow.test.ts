@@ -54,8 +54,8 @@ async function openScreen(reader: ClusterReader, session: SessionView) {
 }
 
 /** Starts a cluster with some tables, and opens its Overview. */
-async function watchCluster(stores: number, replicasByTable: Readonly<Record<string, number>>, seed = 1) {
-  const cluster = await TestCluster.start({ coordinators: 3, stores, seed })
+async function watchCluster(stores: number, replicasByTable: Readonly<Record<string, number>>) {
+  const cluster = await TestCluster.start({ coordinators: 3, stores })
   const { clock } = cluster.env
   const keys = new Map<string, Uint8Array>()
   for (const [name, replicas] of Object.entries(replicasByTable)) {
@@ -117,7 +117,7 @@ describe('the affected tables', () => {
     const reader = new ClusterReader(source)
     const monitor = new HealthMonitor(reader, new AbortController().signal)
     await monitor.compare()
-    const session = remoteSession({ savedAtMs: source.savedAtMs, folders: reader.folders!.folders })
+    const session = remoteSession({ savedAtMs: source.savedAtMs, folders: ['store-damaged'] })
     const { tables, report, aside } = await (await openScreen(reader, session))(monitor.latest()!)
     expect(tables).toMatchObject({ DM: 'rows missing', DX: 'rows missing' })
     expect(report).not.toContain('works')
@@ -143,7 +143,7 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2])(
   async (seed) => {
     const random = new SeededRandom(seed)
     const pick = <Item>(items: readonly Item[]) => items[Math.floor(random.fraction() * items.length)]!
-    const { cluster, lookAfter, canUse } = await watchCluster(4, { orders: 3, users: 3, single: 1 }, seed)
+    const { cluster, lookAfter, canUse } = await watchCluster(4, { orders: 3, users: 3, single: 1 })
     const { host } = cluster
     const runningOf = (ids: readonly number[]) =>
       ids.filter((id) => host.nodes().some(({ nodeId, state }) => nodeId === id && state === 'running'))
