@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline'
 
 /** Printed by `dingo-sandbox cluster` when it is ready. Has only the fields that tests need. */
 export interface ReadyLine {
+  readonly clusterId: string
   readonly coordinators: readonly string[]
   readonly stores: readonly string[]
   readonly directory: string

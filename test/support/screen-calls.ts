@@ -37,7 +37,7 @@ export const sessionShowing = (cluster: OpenCluster, parts: Partial<Session> = {
 export const absentCluster = (parts: Partial<OpenCluster>): OpenCluster =>
   absentPart<OpenCluster>({
     local: undefined,
-    reader: absentPart<ClusterReader>({ lastNames: NO_TABLES }),
+    reader: absentPart<ClusterReader>({ lastNames: NO_TABLES, folders: undefined }),
     monitor: absentPart(),
     poller: absentPart(),
     timeline: absentPart(),

@@ -53,7 +53,7 @@ export async function startLibraryCluster(
     const warn = () => undefined
     if (directory) {
       const { recordTimeline } = await import('#tools/inspection/timeline/timeline-file')
-      timelineFile = await recordTimeline(host.log, { ...env, path: timelinePathOf(directory), warn })
+      timelineFile = await recordTimeline(host.log, { ...env, path: timelinePathOf(directory, host.clusterId), warn })
     }
     const [{ failed }, { openLibraryClient }] = await Promise.all([host.start(), import('./library-client')])
     // A test must not begin with fewer nodes than it has asked for.

@@ -40,7 +40,7 @@ export class OverviewPoller {
   /** The check and the read in flight. The result of a read that is no longer here is ignored. */
   #check: Promise<unknown> | undefined
   #read: Promise<JudgedOverview> | undefined
-  /** The end of the last check. Like the next two times, it is on the monotonic this.#clock. */
+  /** The end of the last check. Like the next two times, it is on the monotonic clock. */
   #lastCheckEndedAtMs = Number.NEGATIVE_INFINITY
   #nextReadAtMs = Number.NEGATIVE_INFINITY
   #activeUntilMs = Number.NEGATIVE_INFINITY

@@ -333,7 +333,7 @@ export class Session {
       const timelineFile =
         directory === undefined
           ? undefined
-          : await TimelineFile.open({ ...this.#options, path: timelinePathOf(directory), warn })
+          : await TimelineFile.open({ ...this.#options, path: timelinePathOf(directory, host.clusterId), warn })
       if (entry.ending !== undefined) return
       const { readyMs } = await host.start()
       if (entry.ending !== undefined) return

@@ -95,10 +95,11 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
 }
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
-/** The file next to it that keeps the cluster's faults and elections. The nodes do not need it. */
-export const TIMELINE_FILE_NAME = 'timeline.json'
+/** Returns the name of the file that keeps a cluster's faults and elections. A user's own file cannot have it by chance. */
+export const timelineNameOf = (clusterId: number): string => `timeline-${clusterId}.json`
 /** Returns the Disk path of that file. `directory` is absolute, in the system's notation. */
-export const timelinePathOf = (directory: string): string => joinDiskPath(toDiskPath(directory), TIMELINE_FILE_NAME)
+export const timelinePathOf = (directory: string, clusterId: number): string =>
+  joinDiskPath(toDiskPath(directory), timelineNameOf(clusterId))
 
 /** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {

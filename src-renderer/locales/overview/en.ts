@@ -20,7 +20,7 @@ export const en = {
     disk: 'Host disk used',
     heartbeat: 'Last heartbeat',
     unknown: 'unknown',
-    never: 'never',
+    never: 'none seen',
     kind: { index: 'index node', document: 'document node' },
   },
   temporary: 'Temporary cluster',

@@ -21,7 +21,7 @@ export const zhCN: Texts<typeof en> = {
     disk: '主机磁盘已用',
     heartbeat: '最近一次心跳',
     unknown: '未知',
-    never: '从未收到',
+    never: '尚未收到',
     kind: { index: '索引节点', document: '文档节点' },
   },
   temporary: '临时集群',

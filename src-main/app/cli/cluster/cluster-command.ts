@@ -191,7 +191,7 @@ async function openAndRun(options: Options<typeof commandOptions>, context: Comm
       ? undefined
       : await (
           await import('#tools/inspection/timeline/timeline-file')
-        ).recordTimeline(host.log, { ...env, path: timelinePathOf(directory), warn })
+        ).recordTimeline(host.log, { ...env, path: timelinePathOf(directory, host.clusterId), warn })
   const close = async () => {
     await timelineFile?.close()
     await host.close()

@@ -1,8 +1,10 @@
 import { usageError } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import type { DecisionView } from '#database/model/decision-view'
+import { commandsOf, type Job } from '#database/model/job'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { ownNodeNames } from '#database/model/node-names'
+import { storeIdsOf } from '#database/model/region'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '#database/model/scheduling'
 import { describeDecision, decisionMessages } from '#locales/tools/decisions'
 import { schedulingView, type SchedulingView } from '#tools/inspection/changes/scheduling-view'
@@ -86,9 +88,10 @@ const schedulersCommand = defineCommand({
         )
       }
       if (regionId === undefined) return printResult(context, options, view, (width) => formatScheduling(view, width))
-      const changes = eventsOfJobs(await inspection.jobs({ finished: true, signal }))
-      const userChanges = userChangesOf(changes, regionId, view).map((change) => withKeyLabel(change, names))
-      return printResult(context, options, { ...view, userChanges }, () => regionText(regionId, view, userChanges))
+      const jobs = await inspection.jobs({ finished: true, signal })
+      const userChanges = userChangesOf(eventsOfJobs(jobs), regionId, view).map((change) => withKeyLabel(change, names))
+      const json = { ...view, userChanges: userChanges.map((change) => changeJson(change, jobs)) }
+      return printResult(context, options, json, () => regionText(regionId, view, userChanges))
     })
   },
 })
@@ -132,6 +135,39 @@ function userChangesOf(changes: readonly JobEvent[], regionId: number, { decisio
     .filter(({ job }) => job.state !== 'failed' && !schedulerJobIds.has(job.id))
     .map((change): JobEvent => ({ ...change, by: 'user' }))
     .reverse()
+}
+
+/** The kinds of changes in `--json`, where they are not those of the timeline. */
+const jsonKinds: Partial<Record<JobEvent['kind'], string>> = {
+  merged: 'merge',
+  moved: 'move',
+  'replica-added': 'add',
+  'replica-removed': 'remove',
+  led: 'leader',
+}
+
+/** Returns a change as `--json` prints it, with the regions or stores before and after it. */
+function changeJson({ kind, job, atMs, regionIds, nodeIds, keyLabel }: JobEvent, jobs: readonly Job[]) {
+  const source = jobs.find(({ id }) => id === job.id)
+  const commands = source === undefined ? [] : commandsOf(source)
+  const [peers] = commands.flatMap((command) =>
+    command.type === 'CMD_CHANGE_PEER' ? [storeIdsOf(command.region)] : [],
+  )
+  const regions = (ids: readonly number[]) => ({ regionIds: ids, storeIds: [] })
+  const stores = (ids: readonly number[]) => ({ regionIds: [], storeIds: ids.toSorted((one, other) => one - other) })
+  const kept = peers?.filter((id) => !nodeIds.includes(id)) ?? []
+  const sides =
+    kind === 'split'
+      ? { before: regions(regionIds.slice(0, 1)), after: regions(regionIds.toReversed()), key: keyLabel }
+      : kind === 'merged'
+        ? { before: regions(regionIds), after: regions(regionIds.slice(1)) }
+        : {
+            before: stores([...kept, ...(kind === 'replica-removed' ? nodeIds : job.fromNodeIds)]),
+            after: stores(peers ?? nodeIds),
+          }
+  const times = { atMs: atMs || undefined, startedAtMs: source?.createdAtMs || undefined }
+  const { id: jobId, state, error } = job
+  return { kind: jsonKinds[kind] ?? kind, ...sides, jobId, regionId: commands[0]?.regionId, ...times, state, error }
 }
 
 function regionText(regionId: number, { decisions }: SchedulingView, userChanges: readonly JobEvent[]): string {

@@ -2,7 +2,7 @@ import type { Disk } from '#base/env'
 import { REPLACEMENT_SUFFIX } from '#base/env/replace-file'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
-import { CLUSTER_RECORD_NAME, nodeFolderNames, readClusterRecord, TIMELINE_FILE_NAME } from '../cluster-record'
+import { CLUSTER_RECORD_NAME, nodeFolderNames, readClusterRecord, timelineNameOf } from '../cluster-record'
 import { usedIdsNameOf } from '../node/node-config'
 import { joinDiskPath, toDiskPath } from './disk-path'
 
@@ -22,7 +22,8 @@ export async function deleteWorkspace(disk: Disk, directory: string): Promise<vo
   }
   const lock = await disk.lock(path)
   try {
-    const files = [usedIdsNameOf(record.clusterId), TIMELINE_FILE_NAME, `${TIMELINE_FILE_NAME}.damaged`]
+    const timelineName = timelineNameOf(record.clusterId)
+    const files = [usedIdsNameOf(record.clusterId), timelineName, `${timelineName}.damaged`]
     for (const name of [...nodeFolderNames(record), ...files, ...files.map((file) => file + REPLACEMENT_SUFFIX)]) {
       const entryPath = joinDiskPath(path, name)
       if ((await disk.status(entryPath)) !== undefined) await disk.remove(entryPath)

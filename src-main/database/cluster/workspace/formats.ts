@@ -43,7 +43,7 @@ const STEPS: readonly FormatStep[] = [
   { command: markExpiryBySafePoint },
   // 8 to 9: format 8 would ignore those marks, and drop a region's `historyStartTs`. Both may be absent.
   {},
-  // 9 to 10: a workspace may have `timeline.json`, which format 9 would leave behind when it deletes the cluster.
+  // 9 to 10: a workspace may have `timeline-CLUSTERID.json`, which format 9 would leave behind when it deletes the cluster.
   {},
 ]
 

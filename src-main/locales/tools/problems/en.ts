@@ -171,7 +171,7 @@ export const en = {
       line: '{store} at {address}: {state}',
       heartbeats: {
         last: 'last heartbeat at {time}.',
-        never: 'never sent a heartbeat.',
+        never: 'no heartbeat has reached the leading coordinator.',
         unknown: 'heartbeats unknown.',
         notLate: 'not yet reported as offline.',
         arrive: 'sends heartbeats.',

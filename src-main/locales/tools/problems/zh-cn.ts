@@ -153,7 +153,7 @@ export const zhCN: Texts<typeof en> = {
       line: '{store}（{address}）：{state}',
       heartbeats: {
         last: '最近一次心跳在 {time}。',
-        never: '从未发送心跳。',
+        never: 'Coordinator 的 Leader 尚未收到它的心跳。',
         unknown: '心跳情况未知。',
         notLate: '尚未被标记为离线。',
         arrive: '仍在发送心跳。',

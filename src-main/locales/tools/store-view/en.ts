@@ -15,7 +15,7 @@ export const en = {
   },
   unknown: 'unknown',
   free: '{free} free of {total}',
-  noHeartbeat: 'none yet',
+  noHeartbeat: 'none received by the leading coordinator',
   needsCoordinators: 'unknown without the coordinators',
   records:
     '{store} has a record of {number} region, and leads {leads}. | {store} has records of {number} regions, and leads {leads}.',

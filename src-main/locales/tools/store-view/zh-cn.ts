@@ -17,7 +17,7 @@ export const zhCN: Texts<typeof en> = {
   },
   unknown: '未知',
   free: '共 {total}，可用 {free}',
-  noHeartbeat: '还没有',
+  noHeartbeat: 'Coordinator 的 Leader 尚未收到',
   needsCoordinators: '没有 Coordinator，无法得知',
   records: '{store} 有 {number} 个 Region 的记录，是其中 {leads} 个的 leader。',
   recordsInFolder: '{store} 的文件夹中有 {number} 个 Region 的记录。',

@@ -132,11 +132,13 @@ async function probeStores(
       const ledRegionIds = new Set(regionMetaStat.leaderRegoinIds.map(Number).filter((id) => regions.has(id)))
       const sampledIds = withFollowers ? sampleRegions(ledRegionIds, regions) : []
       let coverage: Coverage = 'complete'
-      const followers = await readFollowers(node, sampledIds, storeIdOf, first).catch((thrown: unknown) => {
-        // The call fails if the store has removed a region meanwhile. Its claim to lead the others still holds.
-        coverage = isUnknownMethod(thrown) ? 'unsupported' : failureReason(SandboxError.from(thrown))
-        return new Map<number, readonly FollowerView[]>()
-      })
+      const followers = await readFollowers(node, sampledIds, storeIdOf, first, ledRegionIds).catch(
+        (thrown: unknown) => {
+          // The call fails if the store has removed a region meanwhile. Its claim to lead the others still holds.
+          coverage = isUnknownMethod(thrown) ? 'unsupported' : failureReason(SandboxError.from(thrown))
+          return new Map<number, readonly FollowerView[]>()
+        },
+      )
       return {
         coverage,
         ledRegionIds,
@@ -171,16 +173,20 @@ function sampleRegions(ledRegionIds: ReadonlySet<number>, regions: ReadonlyMap<n
   return sampledIds
 }
 
+/** Reads the followers of some regions. It removes those that the store no longer leads from `ledRegionIds`, which is older. */
 async function readFollowers(
   node: NodeInspection,
   regionIds: readonly number[],
   storeIdOf: StoreIdOfPeer,
   options: OperationOptions,
+  ledRegionIds: Set<number>,
 ): Promise<StoreClaims['followers']> {
   const statuses = regionIds.length === 0 ? [] : await node.raftStatus(regionIds, options)
   const followers = new Map<number, readonly FollowerView[]>()
   for (const { regionId, raftStatus } of statuses.slice(0, regionIds.length)) {
-    if (raftStatus !== undefined) followers.set(Number(regionId), replicaRaftOf(raftStatus, storeIdOf).followers)
+    const status = raftStatus && replicaRaftOf(raftStatus, storeIdOf)
+    if (status?.state === 'STATE_FOLLOWER' || status?.state === 'STATE_CANDIDATE') ledRegionIds.delete(Number(regionId))
+    else if (status !== undefined) followers.set(Number(regionId), status.followers)
   }
   return followers
 }

@@ -76,7 +76,11 @@ export class ResponseRecorder {
   }
 
   #storeResponse(answer: SavedAnswer): void {
-    this.#budget.take(answer.response.length + answer.errorMessage.length)
-    this.#responses.set(savedRequestKey(answer), answer)
+    const key = savedRequestKey(answer)
+    const replaced = this.#responses.get(key)
+    this.#budget.take(Math.max(0, sizeOf(answer) - (replaced ? sizeOf(replaced) : 0)), replaced ? 0 : 1)
+    this.#responses.set(key, answer)
   }
 }
+
+const sizeOf = ({ response, errorMessage }: SavedAnswer): number => response.length + errorMessage.length

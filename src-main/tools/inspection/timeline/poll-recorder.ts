@@ -85,6 +85,8 @@ export class PollRecorder {
     const { overview, known: facts } = reading
     const { clock } = this.#reader
     const { takenAtMs: atMs, outage } = overview
+    // The hour can be saved during each `await` below.
+    this.#timeline.extendTo(atMs)
     const poll = { overview, maps: facts.maps, verdict: verdictOf(reading, atMs) }
     let pastCluster: Promise<PastCluster> | undefined
     const capture = () => (pastCluster ??= readRemoteOverview(facts, clock).then((regions) => ({ overview, regions })))

@@ -57,16 +57,19 @@ export class Timeline {
     this.#events = this.#events.filter(({ id }) => id !== eventId)
   }
 
+  /** Extends the period of the polls. Call it before an event gets that time, because an hour with later events cannot be read again. */
+  extendTo(polledAtMs: number): void {
+    const { sinceMs = polledAtMs, untilMs = polledAtMs } = this.#watched ?? {}
+    this.#watched = { sinceMs, untilMs: Math.max(untilMs, polledAtMs) }
+  }
+
   /**
    * Drops the events that are too old or too many, and reports the change.
    * @param polledAtMs the wall time of the poll that has caused the change, if any
    */
   commit(polledAtMs?: number): void {
     if (this.signal.aborted) return
-    if (polledAtMs !== undefined) {
-      const { sinceMs = polledAtMs, untilMs = polledAtMs } = this.#watched ?? {}
-      this.#watched = { sinceMs, untilMs: Math.max(untilMs, polledAtMs) }
-    }
+    if (polledAtMs !== undefined) this.extendTo(polledAtMs)
     const oldestMs = (this.#watched?.untilMs ?? 0) - HOUR_MS
     const isRecent = ({ period }: TimelineEvent) =>
       period === undefined || period.isLasting || (period.toMs ?? period.lastMs) > oldestMs

@@ -1,9 +1,11 @@
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EventHub } from '#app/api/events/event-hub'
 import { publishSandbox } from '#app/api/events/publish-sandbox'
 import type { ApiEvent, Topic } from '#app/api/events/topics'
 import type { OverviewPoller } from '#app/session/overview-poller'
 import type { SessionView } from '#app/session/session-view'
+import { TraceController } from '#database/tracing/controller/trace-controller'
+import { SessionWorld } from '#test/app/session/session-world'
 import { absentPart } from '#test/support/absent-part'
 import { closedSession } from '#test/support/closed-session'
 import { absentCluster, sessionShowing } from '#test/support/screen-calls'
@@ -61,6 +63,29 @@ describe('publishSandbox', () => {
     expect(events).toEqual([{ topic: 'session', data: closedSession }])
     stop()
     expect(sessionListeners).toEqual([])
+  })
+
+  it('lets breakpoints pause only the shown cluster, and only while a page follows the debugger', async () => {
+    const sessions = new SessionWorld()
+    stop()
+    stop = publishSandbox({ ...world.sandbox, session: sessions.session }, hub)
+    const watched: string[] = []
+    let directory = ''
+    const spy = vi.spyOn(TraceController.prototype, 'watch').mockImplementation(() => {
+      const name = directory
+      watched.push(name)
+      return () => void watched.splice(watched.indexOf(name), 1)
+    })
+    onTestFinished(() => spy.mockRestore())
+    const page = follow('tracing')
+    for (directory of ['/one', '/two']) {
+      await sessions.cluster.run(sessions.session.close())
+      await sessions.open(directory)
+      await sessions.until('running')
+      expect(watched).toEqual([directory])
+    }
+    page.leave()
+    expect(watched).toEqual([])
   })
 
   it('reads overviews only while a page follows them', () => {

@@ -51,7 +51,8 @@ it("keeps a kill in the workspace's timeline, but not the stop of the cluster", 
   onTestFinished(() => rm(directory, { recursive: true }))
   const kept = await startCluster(['--data-dir', directory, '--base-port', '0', '--coordinators', '1', '--stores', '1'])
   await run('fault kill S1', kept.ready.coordinators.join())
-  const readKinds = async () => (await readFile(join(directory, 'timeline.json'), 'utf8')).match(/node-\w+/g)
+  const readKinds = async () =>
+    (await readFile(join(directory, `timeline-${kept.ready.clusterId}.json`), 'utf8')).match(/node-\w+/g)
   await expect
     .poll(readKinds)
     .toEqual(['node-killed'])

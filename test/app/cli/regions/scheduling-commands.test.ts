@@ -157,6 +157,14 @@ it('shows which changes of a region were made by a user', async () => {
     `A replica of region ${region} moved from ${from} to ${to}, as a user asked (job N).`,
     expect.stringMatching(`^A replica of region ${region} moved from ${to} to ${from} because`),
   ])
+  const { userChanges } = JSON.parse((await run('schedulers', '--region', region, '--json')).stdout) as {
+    userChanges: object[]
+  }
+  const times = { jobId: expect.any(Number) as number, startedAtMs: expect.any(Number) as number }
+  expect(userChanges).toMatchObject([
+    { kind: 'move', regionId, state: 'done', before: { storeIds: stores.toSorted() }, ...times },
+    { kind: 'split', key: 'r-test--c', before: { regionIds: [regionId] }, after: { regionIds: [+child, regionId] } },
+  ])
 })
 
 it('switches the schedulers, and says why nothing moves', async () => {

@@ -1,6 +1,8 @@
 import { transferableAbortController } from 'node:util'
 import { flushPromises, mount } from '@vue/test-utils'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { LocalNodes } from '#app/session/local-nodes'
+import { OpenCluster } from '#app/session/open-cluster'
 import type { SessionView } from '#app/session/session-view'
 import { SeededRandom } from '#base/env'
 import { ClusterClient } from '#database/client/cluster-client'
@@ -11,6 +13,7 @@ import CopyButton from '#renderer/ui/CopyButton.vue'
 import { someSession } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import { remoteSession } from '#test/renderer/support/remote-session'
+import { absentPart } from '#test/support/absent-part'
 import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { TestCluster } from '#test/support/test-cluster'
 import { isThorough } from '#test/support/thorough'
@@ -67,11 +70,11 @@ async function watchCluster(stores: number, replicasByTable: Readonly<Record<str
   const { coordinators } = cluster.host.addresses()
   const newClient = () =>
     new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), coordinators })
-  const reader = new ClusterReader({ kind: 'local', client: newClient() })
-  const closing = new AbortController()
-  onTestFinished(() => closing.abort())
-  const monitor = new HealthMonitor(reader, closing.signal)
-  cluster.host.log.onEvent(({ body }) => ['node', 'links'].includes(body.kind) && monitor.noteFault())
+  const createChannels = () => cluster.simulated.createChannels()
+  const hostMetrics = () => ({ cpuMs: 0, residentBytes: 0, heapUsedBytes: 0 })
+  const options = { ...cluster.env, createChannels, hostMetrics, openEngineCalls: () => absentPart<never>() }
+  const local = new LocalNodes(options, cluster.host, [])
+  const { reader, monitor } = new OpenCluster(local.reader, { local })
   await cluster.run(monitor.read())
   await cluster.run(readRegionFacts(reader))
   const show = await openScreen(reader, someSession())

@@ -54,18 +54,21 @@ it('no longer advises to remove the replica once the comparison is old', async (
   expect(await missingAfter(35_000)).toMatchObject({ steps: [], advice: [{ id: 'repairs.oldEvidence' }] })
 })
 
-it('gives no advice that changes the cluster from a file of yesterday', async () => {
+it.each([
+  ['split-cancelled', 'orphan-region'],
+  ['unknown-region', 'unknown-region'],
+] as const)('gives no advice that changes the cluster from a file of yesterday: %s', async (trouble, problem) => {
   const cluster = await FakeDingoDB.open()
   onTestFinished(() => cluster.close())
-  troubles['split-cancelled'](cluster)
+  troubles[trouble](cluster)
   const { clock } = cluster
   const { bytes } = await saveCluster(cluster.client(), clock, { name: 'a', keysPerRegion: 0, hideKeys: false })
   const reader = new ClusterReader(openSavedCluster(bytes, { clock, random: new SeededRandom(1) }))
-  const examine = async () => verdictJson(await diagnoseCluster(reader.client, { reader })).findings[0]
-  expect(await examine()).toMatchObject({ problem: 'orphan-region', steps: [{ action: 'drop-region' }] })
+  const examine = async () =>
+    verdictJson(await diagnoseCluster(reader.client, { reader })).findings.find((each) => each.problem === problem)
+  expect((await examine())?.advice).not.toMatch(/^This was seen/)
   await clock.sleep(24 * 3_600_000)
   expect(await examine()).toMatchObject({
-    problem: 'orphan-region',
     steps: [],
     advice: expect.stringMatching(/^This was seen at 20/) as string,
   })

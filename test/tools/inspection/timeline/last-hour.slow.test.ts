@@ -1,14 +1,14 @@
 import { create } from '@bufbuild/protobuf'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { SeededRandom } from '#base/env'
-import { SavedHourSchema } from '#proto/sandbox/saved_cluster_pb'
+import { SavedHourSchema, type SavedHour } from '#proto/sandbox/saved_cluster_pb'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import type { FakeRegion } from '#test/support/fake-dingodb/regions'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '#test/support/fake-dingodb/troubles'
 import { openSavedCluster } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
-import { readSavedHour } from '#tools/inspection/saved-cluster/saved-hour'
+import { readSavedHour, toSavedHour } from '#tools/inspection/saved-cluster/saved-hour'
 import { HOUR_MS, MAX_HOUR_EVENTS } from '#tools/inspection/timeline/common/last-hour'
 import { newEvent, periodAt, type NewEvent } from '#tools/inspection/timeline/common/timeline-event'
 import { FailureTracker } from '#tools/inspection/timeline/failure-tracker'
@@ -30,6 +30,16 @@ async function watched(trouble: Trouble = 'gc-off') {
 }
 
 describe('the last hour of a remote cluster', () => {
+  it('can be saved and read again in the middle of a poll', async () => {
+    const { polls, timeline, begin, look } = await watched('store-down')
+    await begin()
+    await look()
+    const saved: SavedHour[] = []
+    vi.spyOn(polls.growth, 'update').mockImplementation(async () => void saved.push(toSavedHour(timeline.lastHour()!)))
+    await look()
+    expect(readSavedHour(saved[0]!).events).not.toEqual([])
+  })
+
   it('keeps the worst of a failure, after its cause, with the cluster as it was then', async () => {
     const { cluster, clock, polls, begin, look, events } = await watched('two-stores-down')
     await begin()

@@ -6,6 +6,7 @@ import { eventText } from '#tools/inspection/timeline/common/event-text'
 import { newEvent } from '#tools/inspection/timeline/common/timeline-event'
 
 let world: SessionWorld
+let path: string
 beforeEach(() => {
   world = new SessionWorld()
 })
@@ -13,6 +14,7 @@ beforeEach(() => {
 async function open() {
   await world.open('/cluster')
   await world.until('running')
+  path = `/cluster/timeline-${world.session.view.clusterId}.json`
   return world.session.requireShown()
 }
 
@@ -35,10 +37,10 @@ it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
   async (json) => {
     await open()
     await world.cluster.run(world.session.close())
-    await world.cluster.env.disk.replaceFile('/cluster/timeline.json', new TextEncoder().encode(json))
+    await world.cluster.env.disk.replaceFile(path, new TextEncoder().encode(json))
     expect((await open()).timeline.events).toEqual([])
-    expect(world.session.view.warnings[0]?.warning.message).toContain('cannot be read from /cluster/timeline.json')
-    expect(new TextDecoder().decode(await world.cluster.env.disk.readFile('/cluster/timeline.json.damaged'))).toBe(json)
+    expect(world.session.view.warnings[0]?.warning.message).toContain(`cannot be read from ${path}`)
+    expect(new TextDecoder().decode(await world.cluster.env.disk.readFile(`${path}.damaged`))).toBe(json)
   },
 )
 
@@ -47,10 +49,7 @@ it('reads the warnings of a workspace again, also those with a text of another v
   await world.cluster.run(world.session.close())
   const texts = [text('timeline.others'), { id: 'unknown', parameters: {} }]
   const events = texts.map((each) => ({ ...newEvent('warning', 1), warning: { message: 'Plain.', text: each } }))
-  await world.cluster.env.disk.replaceFile(
-    '/cluster/timeline.json',
-    new TextEncoder().encode(JSON.stringify({ events })),
-  )
+  await world.cluster.env.disk.replaceFile(path, new TextEncoder().encode(JSON.stringify({ events })))
   const sentences = (await open()).timeline.events.map((event) => english(eventText(event)))
   expect(sentences).toEqual(['the others', 'Plain.', 'The cluster was opened again'])
 })

@@ -31,6 +31,7 @@ export const disksCheck: Check = {
       details: full.map((store) => storeLine(store, text('problem.disk-full.line', shareOf(store)))),
       hasSafeDetails: true,
       steps: storeIds.flatMap((storeId) => stepsFor('repair-disk', [storeId])),
+      hasUnlistedChange: true,
       storeIds,
       link: only && { to: 'store', storeId: only.storeId, regionCount: only.regionCount },
     })

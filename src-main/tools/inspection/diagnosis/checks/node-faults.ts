@@ -81,6 +81,8 @@ function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], ove
             action,
             faults.map(({ storeId, address }) => storeId ?? address),
           ),
+    // The advice for a coordinator moves its folder away.
+    hasUnlistedChange: kind === 'node-damaged',
     storeIds,
     addresses,
     impacts: isUnreliable ? [impact] : [],

@@ -196,6 +196,7 @@ function regionProblem(
     moreDetails: Math.max(0, places.length - maxDetails),
     hasSafeDetails: true,
     ...adviceForRegions(kind, advised, adviceContextOf(evidence)),
+    hasUnlistedChange: kind === 'region-replaced' || kind === 'unknown-region',
     regionIds,
     storeIds: uniqueIds('storeId'),
     impacts: impact === 'none' ? [] : [{ state: impact, ...where }],

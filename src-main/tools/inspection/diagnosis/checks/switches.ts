@@ -46,5 +46,6 @@ function switchedOff(switches: readonly SwitchedOff[], backup: BackupState, atMs
     details: places,
     hasSafeDetails: true,
     advice,
+    hasUnlistedChange: true,
   })
 }

@@ -27,6 +27,8 @@ export interface Problem {
   readonly advice: readonly TextValue[]
   /** The advice as data, in order. There are no steps if the user must investigate, or repair another problem first. */
   readonly steps: readonly AdviceStep[]
+  /** Set if the advice changes the cluster in a way that no step names. */
+  readonly hasUnlistedChange?: boolean
   readonly regionIds: readonly number[]
   readonly storeIds: readonly number[]
   /** The `host:port` of the affected coordinators. */
@@ -110,9 +112,9 @@ const harmlessActions: ReadonlySet<AdviceStep['action']> = new Set([
 
 /** Returns a problem as it may be shown at a wall time. If its evidence is old by then, it has no advice that changes the cluster. */
 export function problemAt(problem: Problem, nowMs: number): Problem {
-  const { evidenceAtMs, steps } = problem
-  if (nowMs - evidenceAtMs <= MAX_EVIDENCE_AGE_MS || steps.every(({ action }) => harmlessActions.has(action)))
-    return problem
+  const { evidenceAtMs, steps, hasUnlistedChange = false } = problem
+  const isHarmless = !hasUnlistedChange && steps.every(({ action }) => harmlessActions.has(action))
+  if (isHarmless || nowMs - evidenceAtMs <= MAX_EVIDENCE_AGE_MS) return problem
   const command = text.command`dingo-sandbox doctor`
   return { ...problem, steps: [], advice: [text('repairs.oldEvidence', { time: text.time(evidenceAtMs), command })] }
 }
