@@ -48,7 +48,7 @@ export class CommittedOnQuorum implements GroupChecker {
       leader.membership.voters.length === 0 ||
       !isQuorum(leader.membership, (id) => this.#group.node(id).holdsDurably(index, term))
     ) {
-      const voters = [...new Set([...leader.membership.voters, ...leader.membership.oldVoters])].join(', ')
+      const voters = [...new Set([...leader.membership.voters, ...leader.membership.oldVoters])]
       const isReported = this.#group.report(
         this.name,
         leader.id,
