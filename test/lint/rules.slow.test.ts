@@ -132,8 +132,10 @@ describe('the rules that need types apply', () => {
 })
 
 describe('users get errors in their language, and no output on the console', () => {
-  for (const path of [USES_ENV, 'src-main/app/cli/*.ts', 'src-renderer/*.ts'])
+  for (const path of [USES_ENV, 'src-main/app/session/*.ts', 'src-renderer/*.ts'])
     testScript(path, "throw new SandboxError('INTERNAL', 'Not found.')", 'error-texts')
+  // The command line is English only.
+  testScript('src-main/app/cli/*.ts', "throw new SandboxError('INTERNAL', 'Not found.')")
   testScript(USES_ENV, 'const reason = `No ${id}.`; throw dingoError(1, reason)', 'error-texts')
   testScript(USES_ENV, "throw callRefused('INTERNAL', isOld ? text('old') : [message, 'Retry.'])", 'error-texts')
   testScript(USES_ENV, 'export const refuse = (reason: string) => dingoError(1, reason)', 'error-texts')

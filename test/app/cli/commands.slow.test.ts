@@ -484,6 +484,7 @@ describe('commands for regions', () => {
     expect(await line.json('region', 'show', '1')).toMatchInlineSnapshot(`
       {
         "agrees": false,
+        "createdAtMs": null,
         "epoch": {
           "confVersion": "1",
           "version": "1",
@@ -566,6 +567,7 @@ describe('commands for regions', () => {
         "sizeBytes": null,
         "state": "NORMAL",
         "tableId": "0",
+        "updatedAtMs": null,
       }
     `)
     expect((await line.run('region', 'show', '7')).status).toBe(3)
@@ -587,6 +589,7 @@ describe('command status', () => {
     const line = setUp()
     expect(await line.json('status')).toMatchInlineSnapshot(`
       {
+        "affectedTables": [],
         "blockedJobs": [],
         "checks": {
           "deadlocks": {
@@ -774,7 +777,7 @@ describe('command status', () => {
       ],
     })
     expect((await line.run('status')).stdout).toMatch(
-      /^Warning: 1 coordinator .*\nCOORDINATOR\ncoordinator:1 +not reached\ncoordinator:2 +leader\n/s,
+      /^Warning: Coordinator coordinator:1 cannot be reached .*\nCOORDINATOR\ncoordinator:1 +not reached\ncoordinator:2 +leader\n/s,
     )
   })
 

@@ -186,7 +186,7 @@ const namedKinds = ['table', 'schema', 'region', 'connection'] as const
 /** Returns the values that fit a placeholder such as `FILE`, `on|off`, or `rocksdb|level|MODULE`. */
 function valuesOfPlaceholder(placeholder: string): ArgumentValues {
   const parts = placeholder.split('|')
-  const choices = parts.filter((part) => parts.length > 1 && !Object.hasOwn(valuesByPlaceholder, part))
+  const choices = parts.filter((part) => parts.length > 1 && part !== part.toUpperCase())
   return { choices, ...valuesByPlaceholder[parts.at(-1) ?? ''] }
 }
 

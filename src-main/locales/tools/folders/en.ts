@@ -8,7 +8,7 @@ export const en = {
   whichFolder: 'A node of DingoDB has data/db/rocksdb in its folder, and a node of this program has owner.json.',
   tooLarge: 'The file {path} is larger than any log of a node.',
   inUse: 'The node in {folder} is running, so its files can change at any moment.',
-  changed: 'The file {path} has changed since its folder was opened, so the node may be running.',
+  changed: 'The file {path} was changed or removed after its folder was opened, so the node may be running.',
   connect: 'Connect to the node instead, or stop it and open its folder again.',
   otherCluster: '{one} and {other} belong to different clusters.',
   sameStore: '{one} and {other} are both folders of {store store}.',

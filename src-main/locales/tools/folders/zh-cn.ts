@@ -10,7 +10,7 @@ export const zhCN: Texts<typeof en> = {
   whichFolder: 'DingoDB 节点的文件夹中有 data/db/rocksdb，本程序节点的文件夹中有 owner.json。',
   tooLarge: '文件 {path} 比节点的任何日志都大。',
   inUse: '{folder} 中的节点正在运行，它的文件随时可能变化。',
-  changed: '打开文件夹之后，文件 {path} 发生了变化，节点可能正在运行。',
+  changed: '打开文件夹之后，文件 {path} 被更改或删除，节点可能正在运行。',
   connect: '请直接连接该节点，或先停止它，再重新打开文件夹。',
   otherCluster: '{one} 和 {other} 属于不同的集群。',
   sameStore: '{one} 和 {other} 都是 {Store store} 的文件夹。',

@@ -117,6 +117,7 @@ describe('quoting', () => {
     ['get wa:', '', ['b\\ c']],
     ['get wa:b\\', 'b\\', ['b\\ c']],
     ['--engine=ro', 'ro', ['rocksdb']],
+    ['table create x --engine=', '', ['raft', 'rocks', 'memory']],
   ])('replaces only what bash takes for the word in "%s"', async (typed, replaced, words) => {
     const line = withKeys(['wa:b c'])
     expect(linesOf(await line.run(...ask(typed, 'bash'), replaced, '9'))).toEqual(words)
