@@ -75,6 +75,8 @@ export const en = {
     links: 'Links are slow.',
     other: 'Answers take longer during an election, or when this computer is busy.',
   },
+  noWrites: 'No writes',
+  noWritesWithFault: 'No writes. {note}',
   steady: '{writes} writes per second, no errors',
   steadyErrors: '{writes} writes per second, {errors} error | {writes} writes per second, {errors} errors',
   seconds: '{seconds} second | {seconds} seconds',
@@ -96,11 +98,17 @@ export const en = {
   },
   cost: {
     stopped: '{cause} stopped writes for {time}',
-    stoppedStill: '{cause} stopped writes. No new leader for {time}.',
+    stoppedStill: '{cause} stopped writes. {wait}',
     stoppedSome: '{cause} stopped writes to {count} of {all} regions for {time}',
-    stoppedSomeStill: '{cause} stopped writes to {count} of {all} regions. No new leader for {time}.',
+    stoppedSomeStill: '{cause} stopped writes to {count} of {all} regions. {wait}',
     leaderless:
       '{cause} left {count} region without a leader for {time} | {cause} left {count} regions without a leader for {time}',
+    leaderlessStill:
+      '{cause} left {count} region without a leader. {wait} | {cause} left {count} regions without a leader. {wait}',
+    noLeaderFor: 'No new leader for {time}.',
+    noLeaderYet: 'No new leader yet.',
+    fewer: '{cause} was followed by fewer writes: {to} per second instead of {from}',
+    unknown: '{cause}: no writes were measured, so the cost is unknown',
     slower: '{cause} made answers slower: {to} instead of {from}',
     nothing: '{cause} did not stop any writes',
     nothingWithRaft: '{cause} did not stop writes to regions with Raft',

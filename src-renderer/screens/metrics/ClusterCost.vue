@@ -41,7 +41,7 @@ const overview = useOverviewStore()
 const { runningStoreIds, killItem, slowDiskItem, repair } = useStoreFaults()
 
 const isEmpty = computed(() => {
-  if ((cost.value ?? unrepaired.value) !== undefined) return false
+  if (cost.value !== undefined || unrepaired.value.length > 0) return false
   if (writeLoad.value !== 'off' || samples.value.some((sample) => totalsOf(sample).writesPerSecond)) return false
   const calls = samples.value.map((sample) => ((totalsOf(sample).callsPerSecond ?? 0) * sample.intervalMs) / 1000)
   return calls.reduce((total, callCount) => total + callCount, 0) < MIN_CALLS
@@ -79,13 +79,24 @@ const periodText = computed(() => {
   const isSinceLoad = cost.value === undefined && measuredPeriod.value.fromMs > shownPeriod.value.fromMs
   return t(isSinceLoad ? 'metrics.sinceLoad' : `metrics.last.${minutes}`)
 })
-/** Warns that the charts can show no errors during an outage, or names a fault from before the period. */
+/** Names the last lasting fault whose cost is not shown. */
+const unrepairedNote = computed(() => {
+  const fault = unrepaired.value.findLast(({ id }) => id !== cost.value?.event.id)
+  return fault === undefined ? '' : t('metrics.unrepaired', { fault: describeEvent(fault) })
+})
+/** Without writes and errors, a lasting fault is the main news. */
+const isIdle = computed(() => !cost.value && !periodMetrics.value.writesPerSecond && !periodMetrics.value.errors)
+const headline = computed(() =>
+  isIdle.value && unrepairedNote.value !== ''
+    ? t('metrics.noWritesWithFault', { note: unrepairedNote.value })
+    : messages.headline(cost.value, periodMetrics.value, disturbingChange.value),
+)
+/** Warns that the charts can show no errors during an outage, or names a fault that the headline does not. */
 const outageNote = computed(() => {
   if (cost.value?.leaderless !== undefined) return t('metrics.onlyAnswers')
   const lacksLeader = overview.overview?.tiles.some(({ concerns }) => concerns.includes('no-leader'))
   if (lacksLeader === true) return `${t('metrics.fewer.leaderless')} ${t('metrics.onlyAnswers')}`
-  const fault = cost.value === undefined ? unrepaired.value : undefined
-  return fault === undefined ? '' : t('metrics.unrepaired', { fault: describeEvent(fault) })
+  return isIdle.value ? '' : unrepairedNote.value
 })
 </script>
 
@@ -104,7 +115,7 @@ const outageNote = computed(() => {
         </p>
         <!-- Other headlines change all the time. -->
         <h2 class="headline" :aria-live="cost?.leaderless?.isOver ? 'polite' : 'off'">
-          {{ messages.headline(cost, periodMetrics, disturbingChange) }}
+          {{ headline }}
         </h2>
       </div>
       <div class="row wrap gap-2" role="toolbar" :aria-label="t('live.tools')">

@@ -75,9 +75,9 @@ export function loggedSinceOpening(newestFirst: readonly TimelineEvent[]): reado
     .map((event) => ({ ...event, regionIds: event.regionIds.filter((id) => !isHandedOver(event, id)) }))
 }
 
-/** Returns the last fault that no later event has ended. The events begin with the oldest. */
-export const lastUnrepairedFault = (events: readonly TimelineEvent[]): TimelineEvent | undefined =>
-  events.findLast((event) => repairs[event.kind] !== undefined && repairOf(event, events) === undefined)
+/** Returns the faults that no later event has ended. The events begin with the oldest. */
+export const unrepairedFaults = (events: readonly TimelineEvent[]): readonly TimelineEvent[] =>
+  events.filter((event) => repairs[event.kind] !== undefined && repairOf(event, events) === undefined)
 
 const repairOf = (fault: TimelineEvent, events: readonly TimelineEvent[]): TimelineEvent | undefined =>
   events.find(

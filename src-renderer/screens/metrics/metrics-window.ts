@@ -10,7 +10,7 @@ import { formatTime } from '#renderer/ui/format'
 import { useInView } from '#renderer/ui/in-view'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
-import { costOfLastFault, lastUnrepairedFault, loggedSinceOpening, type FaultCost, type Period } from './fault-cost'
+import { costOfLastFault, loggedSinceOpening, unrepairedFaults, type FaultCost, type Period } from './fault-cost'
 import { sampleIndexAt, samplesOfWindow, type WindowMinutes } from './sample-window'
 
 /** The time window, cursor and selection that all charts of the Metrics screen share. */
@@ -31,8 +31,8 @@ export interface MetricsWindow {
   readonly isSelecting: Ref<boolean>
   /** The events of the whole cluster, newest first. */
   readonly events: ComputedRef<readonly TimelineEvent[]>
-  /** The last fault that is still in effect, even if it began before the shown period. */
-  readonly unrepaired: ComputedRef<TimelineEvent | undefined>
+  /** The faults that are still in effect, oldest first, even if they began before the shown period. */
+  readonly unrepaired: ComputedRef<readonly TimelineEvent[]>
   /** The cost of the last fault in the selected period, or else in the shown one. */
   readonly cost: ComputedRef<FaultCost | undefined>
 }
@@ -87,7 +87,7 @@ export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindo
     selectedPeriod,
     isSelecting,
     events: useEvents().events,
-    unrepaired: computed(() => (session.view?.needsRepair ? lastUnrepairedFault(logged.value) : undefined)),
+    unrepaired: computed(() => (session.view?.needsRepair ? unrepairedFaults(logged.value) : [])),
     cost: computed(() =>
       costOfLastFault(samples.value, logged.value, period.value, loadStartedMs.value, overview.overview?.tiles),
     ),

@@ -9,6 +9,10 @@ import type { FaultCost, DisturbingChange, PeriodMetrics, Phase } from './fault-
 /** The factor by which latency must grow before the headline mentions it. */
 const MIN_SLOWDOWN_FACTOR = 2
 const MIN_SLOWDOWN_MS = 2
+/** The share of the earlier rate below which the headline says that there were fewer writes. */
+const MIN_WRITES_SHARE = 0.5
+/** A shorter time would read "0.0 seconds". */
+const MIN_SHOWN_MS = 50
 
 /** Provides sentences about the cost of a fault, such as "Killing S1 stopped writes for 1.6 seconds". */
 export function useCostMessages() {
@@ -48,7 +52,7 @@ export function useCostMessages() {
     if (cost === undefined) {
       const errors = Math.round(periodMetrics.errors ?? 0)
       const parameters = { writes: rateText(periodMetrics.writesPerSecond ?? 0), errors: countText(errors) }
-      if (errors === 0) return t('metrics.steady', parameters)
+      if (errors === 0) return t(periodMetrics.writesPerSecond ? 'metrics.steady' : 'metrics.noWrites', parameters)
       const formatMetrics = t('metrics.steadyErrors', parameters, errors)
       return during === undefined ? formatMetrics : t(`metrics.during.${during}`, { figures: formatMetrics })
     }
@@ -58,22 +62,30 @@ export function useCostMessages() {
     const { leaderless } = cost
     if (leaderless !== undefined) {
       const { regionCount, isOver } = leaderless
-      const time = timeText(runningMs(leaderless.fromMs, leaderless.toMs))
+      const leaderlessMs = runningMs(leaderless.fromMs, leaderless.toMs)
+      const time = timeText(leaderlessMs)
+      const wait = t(leaderlessMs < MIN_SHOWN_MS ? 'metrics.cost.noLeaderYet' : 'metrics.cost.noLeaderFor', { time })
       const allRegions = overview.overview?.regionCount
-      const parameters = { cause, time, count: regionCount, all: allRegions }
-      if (writesBefore < 1 || allRegions === undefined) return t('metrics.cost.leaderless', parameters, regionCount)
+      const parameters = { cause, time, wait, count: regionCount, all: allRegions }
+      if (writesBefore < 1 || allRegions === undefined)
+        return t(isOver ? 'metrics.cost.leaderless' : 'metrics.cost.leaderlessStill', parameters, regionCount)
       // Other regions may have had a leader all the time.
       const affectsAllRegions = regionCount >= allRegions
       const hasStopped = affectsAllRegions || (phaseOf('leaderless')?.writesPerSecond ?? Infinity) < writesBefore / 10
       if (hasStopped) return t(isOver ? 'metrics.cost.stopped' : 'metrics.cost.stoppedStill', parameters)
       return t(isOver ? 'metrics.cost.stoppedSome' : 'metrics.cost.stoppedSomeStill', parameters)
     }
+    const writesDuring = phaseOf('disturbed')?.writesPerSecond
     const before = phaseOf('before')?.slowestMs ?? 0
     const latencyAfterMs = phaseOf('disturbed')?.slowestMs ?? 0
     if (before > 0 && latencyAfterMs > before * MIN_SLOWDOWN_FACTOR && latencyAfterMs > before + MIN_SLOWDOWN_MS) {
       const [from, to] = [before, latencyAfterMs].map((ms) => formatDurationMs(ms, locale.value))
       return t('metrics.cost.slower', { cause, from, to })
     }
+    if (writesDuring !== undefined && writesBefore >= 1 && writesDuring < writesBefore * MIN_WRITES_SHARE)
+      return t('metrics.cost.fewer', { cause, from: rateText(writesBefore), to: rateText(writesDuring) })
+    // Only writes that succeeded during the fault show that it did not stop them.
+    if (!writesDuring) return t('metrics.cost.unknown', { cause })
     // Only the tiles name the regions without Raft, and the overview of a large cluster leaves some out.
     const { tiles = [], regionCount = 0 } = overview.overview ?? {}
     return t(tiles.length < regionCount ? 'metrics.cost.nothingWithRaft' : 'metrics.cost.nothing', { cause })

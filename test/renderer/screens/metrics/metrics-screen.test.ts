@@ -134,15 +134,47 @@ describe('metrics screen', () => {
   })
 
   it.each([
-    [START_MS + 1000, 'Killing S1'],
-    [START_MS - 600_000, 'Not repaired yet: You killed S1.'],
+    [START_MS + 1000, 'Killing S1: no writes were measured, so the cost is unknown'],
+    [START_MS - 600_000, 'No writes. Not repaired yet: You killed S1.'],
   ])('shows the charts of an idle cluster with a store that was killed at %i', async (atMs, words) => {
     const screen = await open('/metrics', 3, 0)
     useSessionStore().receive({ ...running, needsRepair: true })
     record(someFault('node-killed', atMs))
     await flushPromises()
     expect(screen.text()).not.toContain('Nothing to measure yet.')
-    expect(screen.text()).toContain(words)
+    expect(screen.get('h2').text()).toBe(words)
+  })
+
+  it('names a fault that lasts beside the cost of a later one', async () => {
+    const screen = await open('/metrics', 10, 0)
+    useSessionStore().receive({ ...running, needsRepair: true })
+    record(
+      someFault('node-killed', START_MS + 2000, { nodeIds: [22_002] }),
+      someFault('node-killed', START_MS + 4000, { nodeIds: [22_001] }),
+      someFault('restarted', START_MS + 12_000, { nodeIds: [22_001] }),
+    )
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing C1: no writes were measured, so the cost is unknown')
+    expect(screen.get('.shortfall').text()).toBe('Not repaired yet: You killed C2.')
+  })
+
+  it('does not say that writes went on if they ceased, although every region kept its leader', async () => {
+    const screen = await open('/metrics', 10)
+    record(someFault('node-killed', START_MS + 18_000, { nodeIds: [22_001] }))
+    for (const place of [10, 11]) useMetricsStore().receive(sampleAt(place, 0))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing C1 was followed by fewer writes: 0 per second instead of 10')
+  })
+
+  it('says that an idle region still has no leader, also while time is paused', async () => {
+    const screen = await open('/metrics', 10, 0)
+    const killedMs = START_MS + 8000
+    record(someFault('node-killed', killedMs), someElection('leader-lost', killedMs, 20_001, 7))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 left 1 region without a leader. No new leader for 10.0 seconds.')
+    useTracingStore().receive(someTracing({ frozenTimes: [{ fromMs: killedMs - 5, toMs: undefined }] }))
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('Killing S1 left 1 region without a leader. No new leader yet.')
   })
 
   it('does not count a handover after a fault as its cost', async () => {
