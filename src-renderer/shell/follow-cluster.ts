@@ -56,6 +56,7 @@ export function followCluster(): void {
     (phase) => {
       if (phase !== 'closed') return
       overview.clear()
+      metrics.clear()
       tracing.clear()
       jobs.clear()
     },

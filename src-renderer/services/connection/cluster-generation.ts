@@ -1,5 +1,11 @@
 import { defineStore } from 'pinia'
 import { ref } from 'vue'
 
-/** Counts the clusters that the page has shown. The session store raises it, and it is a part of each query's key. */
-export const useClusterGeneration = defineStore('clusterGeneration', () => ({ generation: ref(0) }))
+/**
+ * Counts the clusters that the page has shown, and says whether the last one has closed. The session store sets both, and
+ * they are a part of each query's key.
+ */
+export const useClusterGeneration = defineStore('clusterGeneration', () => ({
+  generation: ref(0),
+  hasClosed: ref(false),
+}))

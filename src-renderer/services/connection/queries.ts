@@ -34,7 +34,7 @@ export interface QueryOptions<Input, Data> {
   readonly staysFresh?: boolean
   /** Whether the data of the previous input stays until the new data arrives. Another cluster's data never stays. */
   readonly keepsData?: boolean | ((previousInput: Input, input: Input) => boolean)
-  /** Whether the data stays when another cluster is opened. */
+  /** Whether the data stays when the cluster closes, or another one is opened. */
   readonly outlastsCluster?: boolean
   /** Receives each response that is still wanted, just before it becomes the data. */
   readonly onData?: (data: Data, input: Input) => void
@@ -97,7 +97,11 @@ export function useCustomQuery<Data, Input = undefined>(
   const input = computed(() => options.input?.())
   const inputKey = computed(() => transformer.serialize(input.value))
   const hasInput = () => options.input === undefined || input.value !== undefined
-  const clusterKey = () => (options.outlastsCluster === true ? 0 : clusterGeneration.generation)
+  function clusterKey(): number {
+    if (options.outlastsCluster === true) return 0
+    const { generation, hasClosed } = clusterGeneration
+    return hasClosed ? -generation : generation
+  }
   const isInView = options.isManual === true ? undefined : useInView()
   const isEnabled = () => isInView?.value === true && hasInput() && options.isEnabled?.() !== false
 

@@ -33,7 +33,7 @@ export const useSessionStore = defineStore('session', () => {
   /** The key of the shown cluster, if changes can be meant for it. */
   const changeableCluster = computed(() => (capabilities.value.live ? clusterKeyOf(view.value) : undefined))
   /** A counter that increases with each cluster start, which invalidates older data. */
-  const { generation } = storeToRefs(useClusterGeneration())
+  const { generation, hasClosed } = storeToRefs(useClusterGeneration())
 
   /** Whether any store uses a raw engine other than the cluster's. */
   const hasMixedEngines = computed(() => view.value?.nodes.some(({ engine }) => engine !== undefined) === true)
@@ -42,6 +42,8 @@ export const useSessionStore = defineStore('session', () => {
     view.value?.nodes.find((node) => node.nodeId === nodeId)?.engine ?? view.value?.engine
 
   function receive(newView: SessionView): void {
+    // This comes first, because watchers of the generation start reads at once.
+    hasClosed.value = generation.value > 0 && (newView.phase === 'closed' || newView.phase === 'starting')
     if (newView.phase === 'running' && clusterKeyOf(view.value) !== clusterKeyOf(newView)) generation.value += 1
     view.value = newView
   }

@@ -39,6 +39,13 @@ it('lists faults, elections and changes of regions together, newest first', asyn
   expect(list.findAll('li.user')).toHaveLength(2)
 })
 
+it.each(['closed', 'starting'] as const)('is empty as soon as the session is %s', async (phase) => {
+  const list = await open([killed])
+  useSessionStore().receive({ ...someSession(), phase })
+  await flushPromises()
+  expect(sentences(list)).toEqual([])
+})
+
 it('names the store in each job that deletes a region', async () => {
   const deletions = [20_001, 20_002].map((storeId) => someJob('region-deleted', 1000, { nodeIds: [storeId] }))
   expect(sentences(await open(deletions))).toEqual([
