@@ -82,7 +82,7 @@ export interface ClusterMaps {
    * {@link ClusterReader.mapsOrLast}.
    */
   readonly reports: Reports
-  /** The leaders according to the stores themselves. Undefined for a local cluster, whose stores report each change at once. */
+  /** The leaders according to the stores themselves. Undefined for a local cluster while {@link isMapCurrent}. */
   readonly leaders?: LeaderProbeResult | undefined
   /** The index states that the leaders of some vector regions last returned. */
   readonly askedIndexes?: IndexSummaries
@@ -331,7 +331,7 @@ export class ClusterReader {
   async askLeaders(stores: readonly Store[], regions: readonly MappedRegion[]) {
     const timeoutMs = !this.capabilities.hosted ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
     // A large saved cluster skips the followers, because it would decode the Raft states of all replicas.
-    const withFollowers = !this.capabilities.hosted && !(!this.capabilities.live && this.#isLarge(regions))
+    const withFollowers = this.capabilities.live || !this.#isLarge(regions)
     const leaders = await probeLeaders(this.client, this.clock, { stores, regions, withFollowers, timeoutMs })
     this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
     return leaders
@@ -375,10 +375,8 @@ export class ClusterReader {
     // Read the region map last: on a slow link, the other calls would wait for its large response and time out.
     const mapped = await readRegionMap(this.client, { ...options, onLeftOut })
     const { folders } = this
-    const leaders =
-      !folders && (!this.capabilities.hosted || mapped.some(lacksLeader))
-        ? await this.askLeaders(stores, mapped)
-        : undefined
+    const needsNoProbe = folders !== undefined || (this.capabilities.hosted && isMapCurrent(stores, mapped))
+    const leaders = needsNoProbe ? undefined : await this.askLeaders(stores, mapped)
     const regions = leaders === undefined ? mapped : withElectedLeaders(mapped, leaders)
     const cacheEntry = this.#reportsCache?.value ?? PENDING_REPORTS
     const coordinatorReports = this.#isLarge(regions) ? cacheEntry : await this.#readReports(stores, regions)
@@ -401,7 +399,7 @@ export class ClusterReader {
       stores,
       regions,
       reports,
-      leaders: !this.capabilities.hosted ? leaders : undefined,
+      leaders,
       askedIndexes,
       names: current,
       regionsLeftOut,
@@ -548,8 +546,13 @@ export class ClusterReader {
   }
 }
 
-const lacksLeader = ({ entry, status }: MappedRegion): boolean =>
-  status.lastLeaderId === undefined && entry.state === 'REGION_NORMAL'
+/**
+ * Whether the map of a local cluster has the real leaders. Its stores report each change at once, but only while the
+ * coordinators hear them: a store that is cut off stays in the map as the leader.
+ */
+const isMapCurrent = (stores: readonly Store[], regions: readonly MappedRegion[]): boolean =>
+  stores.every(({ state, isUnheard }) => state === 'STORE_NORMAL' && isUnheard !== true) &&
+  regions.every(({ entry, status }) => status.lastLeaderId !== undefined || entry.state !== 'REGION_NORMAL')
 
 /** Returns the ids of the tables that regions belong to, but that the catalogue lacks. */
 function missingTables(catalogue: Catalogue, regions: readonly MappedRegion[]): ReadonlySet<number> {

@@ -42,6 +42,8 @@ export const en = {
   election: {
     connect:
       '{voting} of the {count} replicas of region {region} can vote, which is enough to elect a leader. Look into the logs of {stores}, and check the network between their Raft addresses: {addresses}.',
+    cutOff:
+      'Region {region} has no majority without {stores}, which is cut off. Check the network between its stores. | Region {region} has no majority without {stores}, which are cut off. Check the network between its stores.',
     tooFew:
       'The only replica of region {region} does not work. | Region {region} needs more than half of its {count} replicas, but only {voting} can vote.',
     empty:

@@ -37,6 +37,7 @@ export const zhCN: Texts<typeof en> = {
   election: {
     connect:
       'Region {region} 的 {count} 个副本中有 {voting} 个可以投票，足以选出 leader。请查看 {stores} 的日志，并检查其 Raft 地址之间的网络：{addresses}。',
+    cutOff: '{stores} 已被隔离，Region {region} 的其余副本未过半数。请检查该 Region 各 Store 之间的网络。',
     tooFew: 'Region {region} 的 {count} 个副本中只有 {voting} 个可用，而读写需要过半数的副本可用。',
     empty: '{stores} 上的副本缺少数据，而只有 leader 才能发送这些数据。',
     left: '{stores} 被移除后，其数据即已丢失。只有仅被排空的 Store 才能再次运行。',

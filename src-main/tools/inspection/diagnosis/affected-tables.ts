@@ -90,7 +90,12 @@ function regionJudge(impacts: readonly Impact[], evidence: Evidence) {
  * Returns a function that says whether a region is known to serve requests. Its leader must just have said that it reaches
  * a majority, and that majority must be on stores without a fault. Writes also need the coordinators.
  */
-function proofOfService({ leaders, probed, comparison, overview }: Evidence, unreliableIds: ReadonlySet<number>) {
+function proofOfService(evidence: Evidence, unreliableIds: ReadonlySet<number>) {
+  const { leaders, probed, comparison, overview, known, lastFaultAtMs = -Infinity } = evidence
+  // A store that a fault has cut off from the coordinators looks healthy until its heartbeat is late.
+  const heardIds = new Set(
+    known.maps.stores.flatMap(({ id, lastSeenAtMs }) => (lastSeenAtMs > lastFaultAtMs ? id : [])),
+  )
   const hasAnswered = (name: string) =>
     [...probed].some(([check, { coverage = 'complete' }]) => check.name === name && typeof coverage !== 'object')
   const lacksRegions =
@@ -102,6 +107,7 @@ function proofOfService({ leaders, probed, comparison, overview }: Evidence, unr
     if (leaders.leaderless.has(entry.id) || leaders.unconfirmed.has(entry.id)) return false
     const voterIds = storeIds.filter((id) => !learnerStoreIds.includes(id))
     const reliableCount = voterIds.filter((id) => !unreliableIds.has(id)).length
-    return !unreliableIds.has(leaders.elected.get(entry.id) ?? leaderStoreId) && 2 * reliableCount > voterIds.length
+    const leaderId = leaders.elected.get(entry.id) ?? leaderStoreId
+    return heardIds.has(leaderId) && !unreliableIds.has(leaderId) && 2 * reliableCount > voterIds.length
   }
 }

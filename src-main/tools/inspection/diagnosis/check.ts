@@ -81,6 +81,8 @@ export interface Evidence extends Reading {
   readonly connectionError?: SerializedSandboxError | undefined
   /** Whether the comparison was made for this verdict. Otherwise it can be minutes old. */
   readonly isComparisonNew?: boolean
+  /** The wall time at which a node, link or disk of a local cluster last changed. */
+  readonly lastFaultAtMs?: number | undefined
   /** Whether a store that refuses connections counts as stopped, because no later heartbeat was awaited. */
   readonly mayHaveJustStopped?: boolean
   /** The time for which some replicas have had another epoch, or Infinity if they cannot catch up by waiting. Default 0. */

@@ -70,6 +70,7 @@ export class HealthMonitor {
   #hasAffectedTables = false
   /** The monotonic time from which a read can show that a table works. */
   #provesFromMs = -Infinity
+  #lastFaultAtMs: number | undefined
 
   #comparisonCount = 0
   #comparison: Comparison | undefined
@@ -146,6 +147,7 @@ export class HealthMonitor {
   /** Withdraws the evidence that tables work. Call it when a node, link or disk has changed: a read may take seconds to show that. */
   noteFault(): void {
     this.#provesFromMs = this.#reader.clock.monotonicMs() + FAULT_NOTICED_MS
+    this.#lastFaultAtMs = this.#reader.nowMs
     if (this.#last?.reading.leaders === undefined) return
     this.#last = { ...this.#last, reading: withoutProof(this.#last.reading) }
     this.#verdicts.fire()
@@ -271,6 +273,7 @@ export class HealthMonitor {
         ...(outcome instanceof SandboxError
           ? { comparisonError: outcome }
           : { comparison: outcome?.view, versions: outcome?.versions }),
+        lastFaultAtMs: this.#lastFaultAtMs,
         mayHaveJustStopped: capabilities.hosted,
         epochsDifferForMs: capabilities.live ? takenAtMs - (this.#epochsDifferSinceMs ?? takenAtMs) : Infinity,
         maxDetails: MAX_DETAILS,

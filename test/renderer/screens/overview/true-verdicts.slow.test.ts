@@ -20,6 +20,7 @@ import { isThorough } from '#test/support/thorough'
 import { accessTo, dingoFolders } from '#test/tools/folders/support'
 import { openFolders } from '#tools/folders/open-folders'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { HealthMonitor, type JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
 import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
@@ -80,6 +81,8 @@ async function watchCluster(stores: number, replicasByTable: Readonly<Record<str
   const show = await openScreen(reader, someSession())
   return {
     cluster,
+    reader,
+    doctor: () => cluster.run(diagnoseCluster(newClient())),
     lookAtOnce: () => show(monitor.latest()!),
     lookAfter: async (ms: number) => show(await cluster.run(clock.sleep(ms).then(() => monitor.read()))),
     /** Whether a new client can write and read a row. */
@@ -108,6 +111,21 @@ describe('the affected tables', () => {
     expect(await canUse('orders')).toBe(false)
     await kill(20_001, 20_003, 22_003)
     expect((await lookAfter(1_000)).tables).toEqual({ orders: 'unknown' })
+  })
+
+  it('fail on the screen as for doctor if their leader is cut off, and a follower is paused', async () => {
+    const { cluster, reader, lookAfter, canUse, doctor } = await watchCluster(4, { orders: 3 })
+    const readRegion = async () => (await cluster.run(readRegionFacts(reader))).facts[0]!
+    const { leaderStoreId, storeIds } = await readRegion()
+    await cluster.run(Promise.resolve(cluster.host.pauseNode(storeIds.find((id) => id !== leaderStoreId)!)))
+    await cluster.run(cluster.host.isolateNode(leaderStoreId!))
+    await lookAfter(60_000)
+    const { tables, problems, aside } = await lookAfter(30_000)
+    expect(tables).toEqual({ orders: 'fails' })
+    expect((await readRegion()).leaderStoreId).toBeUndefined()
+    expect(problems.map(({ kind }) => kind)).toEqual((await doctor()).problems.map(({ kind }) => kind))
+    expect(aside).toMatch(/has no majority without S\d, which is cut off/)
+    expect(await canUse('orders')).toBe(false)
   })
 
   it('lack rows on the screen and in its report if folders are damaged, and both name the files', async () => {
@@ -146,7 +164,8 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2])(
   async (seed) => {
     const random = new SeededRandom(seed)
     const pick = <Item>(items: readonly Item[]) => items[Math.floor(random.fraction() * items.length)]!
-    const { cluster, lookAfter, canUse } = await watchCluster(4, { orders: 3, users: 3, single: 1 })
+    const replicasByTable = { orders: 3, users: 3, single: 1 }
+    const { cluster, lookAfter, canUse, doctor } = await watchCluster(4, replicasByTable)
     const { host } = cluster
     const runningOf = (ids: readonly number[]) =>
       ids.filter((id) => host.nodes().some(({ nodeId, state }) => nodeId === id && state === 'running'))
@@ -158,13 +177,14 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2])(
       () => host.killNode(pick(runningOf(COORDINATORS))),
       () => isolate(pick(STORES), STORES),
       () => isolate(pick(STORES), COORDINATORS),
+      () => host.isolateNode(pick(STORES)),
       () => isolate(pick(COORDINATORS), COORDINATORS),
     ]
     const statesSeen = new Set<string>()
     for (let round = 0; round < 4; round++) {
       for (let count = 0; count < 3; count++) {
         await cluster.run(Promise.resolve(pick(faults)()))
-        for (const ms of [0, 3_000, 30_000]) {
+        for (const ms of [0, 3_000, 20_000, 10_000]) {
           const { tables, problems, report } = await lookAfter(ms)
           const downStoreIds = problems.flatMap(({ kind, storeIds }) =>
             /^store-(offline|stopped)$/.test(kind) ? storeIds : [],
@@ -177,14 +197,24 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2])(
             host.nodes().filter((node) => node.state === 'running' && downAddresses.includes(node.serverAddress)),
             report,
           ).toEqual([])
-          for (const [table, state] of Object.entries(tables)) {
+          // An election can end while a request waits, and a new leader of the coordinators waits for the stores.
+          // So only the last look must be complete.
+          const isLasting = ms === 10_000
+          const hasCoordinators = problems.every(({ impacts }) => impacts.every(({ state }) => state !== 'unknown'))
+          for (const table of Object.keys(replicasByTable)) {
+            const state = tables[table] ?? 'unlisted'
             statesSeen.add(state)
-            // An election can end while a request waits, so only a lasting failure is compared.
-            if (state === 'works' || (state === 'fails' && ms > 3_000))
-              expect(await canUse(table), `${table}\n${report}`).toBe(state === 'works')
+            if (state !== 'works' && !(isLasting && (hasCoordinators || state !== 'unknown'))) continue
+            const truth = (await canUse(table)) ? ['works', 'unlisted', 'unknown'] : ['fails']
+            expect(truth, `${table}\n${report}`).toContain(state)
           }
         }
       }
+      // Without any coordinator, doctor fails.
+      const { checks = [], tables: examined = [] } = (await doctor().catch(() => undefined)) ?? {}
+      const { tables, report } = await lookAfter(0)
+      if (checks.length > 0)
+        expect(tables, report).toEqual(Object.fromEntries(examined.map(({ name, state }) => [name, state])))
       await cluster.run(host.repairAll())
       await lookAfter(45_000)
       expect((await lookAfter(15_000)).tables).toEqual({})

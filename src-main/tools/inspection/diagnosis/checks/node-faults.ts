@@ -2,8 +2,8 @@ import { groupBy } from '#base/collections'
 import { stepsFor, type ManualAction } from '#database/client/common/advice-steps'
 import type { NodeFaultKind } from '#database/model/node-fault'
 import { text } from '#locales/tools/problem-text'
-import type { ClusterOverview, ReportedFault } from '../../overview/overview'
-import type { Check } from '../check'
+import type { ReportedFault } from '../../overview/overview'
+import type { Check, Evidence } from '../check'
 import { createProblem, MAX_NAMED_NODES, standardText, type Impact, type Problem } from '../common/problem'
 
 interface FaultRule {
@@ -41,15 +41,16 @@ const MAX_RESTORED_NODES = 14
 /** Reports the faults that nodes know of, although they still answer. */
 export const nodeFaultsCheck: Check = {
   name: 'nodes',
-  judge: ({ overview }) => ({
+  judge: (evidence) => ({
     problems: Array.from(
-      groupBy(overview.faults, ({ kind }) => kind),
-      ([kind, faults]) => faultProblem(kind, faults, overview),
+      groupBy(evidence.overview.faults, ({ kind }) => kind),
+      ([kind, faults]) => faultProblem(kind, faults, evidence),
     ),
   }),
 }
 
-function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], overview: ClusterOverview): Problem {
+function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], evidence: Evidence): Problem {
+  const { overview } = evidence
   const { severity, action, isUnreliable } = rules[kind]
   // Each restored node has its own old files, and may name other regions that have lost writes.
   const limit = kind === 'node-was-outdated' ? MAX_RESTORED_NODES : MAX_NAMED_NODES
@@ -85,6 +86,15 @@ function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], ove
     hasUnlistedChange: kind === 'node-damaged',
     storeIds,
     addresses,
-    impacts: isUnreliable ? [impact] : [],
+    impacts: [
+      ...(isUnreliable ? [impact] : []),
+      ...(kind === 'node-cut-off' ? ledRegionsFail(storeIds, evidence) : []),
+    ],
   })
+}
+
+/** Our stores report themselves that they get no timestamps. For DingoDB's, that is only inferred. */
+function ledRegionsFail(storeIds: readonly number[], { known, capabilities }: Evidence): Impact[] {
+  const led = known.facts.filter(({ leaderStoreId = 0 }) => storeIds.includes(leaderStoreId))
+  return capabilities.ownNodes ? [{ state: 'fails', regionIds: led.map(({ entry }) => entry.id) }] : []
 }

@@ -319,6 +319,16 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
   const votingIds = idsOf('voting')
   const counts = { region: String(regionId), voting: votingIds.length, count: voters.length }
   if (isMajority(votingIds.length)) {
+    // A store that does not reach the coordinators may not reach the other voters, either.
+    const cutOffIds = storesWithFault(context.faults, 'node-cut-off').filter((id) => votingIds.includes(id))
+    if (!isMajority(votingIds.length - cutOffIds.length)) {
+      const silentIds = idsOf('silent').filter((id) => !hasLeft(id, context))
+      const start = silentIds.length > 0 ? [text('repairs.start', about(silentIds))] : []
+      return {
+        advice: [text('repairs.election.cutOff', { ...about(cutOffIds), region: counts.region }), ...start],
+        steps: [...stepsFor('repair-network', votingIds), ...stepsFor('start-node', silentIds)],
+      }
+    }
     const addresses = text.list(votingIds.map((id) => storeOf(id, context)?.raftAddress ?? ''))
     const sentence = text('repairs.election.connect', { ...about(votingIds), ...counts, addresses })
     return say(sentence, stepsFor('repair-network', votingIds))
