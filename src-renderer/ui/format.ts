@@ -30,14 +30,29 @@ export function formatSeconds(durationMs: number, locale: string): string {
   return durationMs < 59_950 ? `${formatDecimal(durationMs / 1000, locale, 1)} s` : formatDurationMs(durationMs, locale)
 }
 
+const chineseUnits: Readonly<Record<string, string>> = { ms: '毫秒', s: '秒', min: '分钟', h: '小时' }
+
+/** Chinese sentences spell out the units of time. Only measurements keep the symbols. */
+function withLocalUnits(time: string, locale: string): string {
+  if (!locale.startsWith('zh')) return time
+  return time.replace(/[a-z]+/g, (unit) => chineseUnits[unit] ?? unit).replace('分钟 ', '分 ')
+}
+
+/** Formats a time like {@link formatDurationMs}, for a sentence. */
+export const formatPeriod = (durationMs: number, locale: string): string =>
+  withLocalUnits(formatDurationMs(durationMs, locale), locale)
+
 /** Formats an age to the second, such as `4 s` or `3 min 5 s`. */
 export const formatExactAge = (ageMs: number, locale: string): string =>
-  ageMs < 59_500 ? formatAge(ageMs, locale) : formatDurationMs(Math.round(ageMs / 1_000) * 1_000, locale)
+  ageMs < 59_500 ? formatAge(ageMs, locale) : formatPeriod(Math.round(ageMs / 1_000) * 1_000, locale)
 
 /** Formats how long ago something was, such as `12 s` or `3 min`. */
 export function formatAge(ageMs: number, locale: string): string {
   const seconds = Math.max(0, Math.round(ageMs / 1000))
-  return seconds < 60 ? `${seconds} s` : `${formatDecimal(Math.floor(seconds / 60), locale, 0)} min`
+  return withLocalUnits(
+    seconds < 60 ? `${seconds} s` : `${formatDecimal(Math.floor(seconds / 60), locale, 0)} min`,
+    locale,
+  )
 }
 
 /** The placeholder for an invalid time or duration. */

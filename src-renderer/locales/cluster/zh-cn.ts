@@ -19,7 +19,7 @@ export const zhCN: Texts<typeof en> = {
   follower: 'Follower',
   term: 'term {term}',
   heartbeatFresh: '{seconds} 秒内',
-  ago: '{age} 前',
+  ago: '{age}前',
   role: {
     leader: 'Leader',
     follower: 'Follower',

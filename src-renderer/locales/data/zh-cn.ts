@@ -269,7 +269,7 @@ export const zhCN: Texts<typeof en> = {
     loading: '正在读取锁……',
     headline: '{count} 个事务锁定了 {rows}',
     since: '始于 {time}',
-    past: '{time}（{age} 前）',
+    past: '{time}（{age}前）',
     transaction: '事务 {id}',
     executor: 'SQL 执行器 {executor}',
     otherClient: 'SQL 层以外的客户端',

@@ -42,7 +42,7 @@ export const zhCN: Texts<typeof en> = {
   },
   remote:
     '远程集群只上报整个 Region 的日志条目：一批写入算一个条目，不包含读取。程序每 {interval} 读取一次，所以每列至少这么宽。',
-  age: '最新一列是 {age} 前的数据。',
+  age: '最新一列是 {age}前的数据。',
   sharedRows: '一行包含多个 Region 时，显示其中最繁忙者的颜色。',
   sharedTables: '表名后的“+2”表示它的最后一行还包含另外两张表。',
   ownRows: '颜色表示一行的负载。Region 分裂后会重新划分行，所以过去的颜色也可能改变。',

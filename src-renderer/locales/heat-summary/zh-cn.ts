@@ -24,7 +24,7 @@ export const zhCN: Texts<typeof en> = {
     region: 'Region {region}',
     more: '另外 {count} 个',
   },
-  recent: '依据最近 {span} 的数据。',
+  recent: '依据最近 {span}的数据。',
   between: '依据 {from} 至 {to} 的数据。',
   incomplete: '这段时间有一部分数据缺失。',
 }

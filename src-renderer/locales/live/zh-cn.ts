@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
   next: '下一步',
   finish: '运行到结束',
   toNow: '回到现在',
-  ago: '{time} 前',
+  ago: '{time}前',
   lookingBack: '你正在回看。集群本身没有改变。',
   watchVote: '单步观看投票',
   votePhase: { silence: '发现没有消息', ask: '请求投票', vote: '投票', lead: '成为 leader' },

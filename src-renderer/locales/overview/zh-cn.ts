@@ -61,7 +61,7 @@ export const zhCN: Texts<typeof en> = {
   regions: '{count} 个 Region',
   replicas: '{count} 个副本',
   numbers: '1 2 3 4 5 6 7 8 9',
-  updated: '{age} 前更新',
+  updated: '{age}前更新',
   refresh: '刷新',
   loading: '正在读取 Region 列表……',
 

@@ -32,7 +32,7 @@ export const zhCN: Texts<typeof en> = {
     readOnlyHint: '本程序只读取 {name} 的数据。',
     makeReadOnly: '恢复只读',
     lost: '{name} 不再应答，正在重新连接……',
-    lostFor: '当前数据是 {age} 前的。',
+    lostFor: '当前数据是 {age}前的。',
     colour: {
       red: '红色',
       orange: '橙色',
@@ -68,7 +68,7 @@ export const zhCN: Texts<typeof en> = {
     noCluster: '没有打开的集群。',
     noClusterText: '打开一个集群即可查看此页面。',
     starting: '集群正在启动',
-    updated: '{age} 前更新',
+    updated: '{age}前更新',
     updatedFresh: '{seconds} 秒内更新',
     progress: {
       begin: '正在打开文件夹……',

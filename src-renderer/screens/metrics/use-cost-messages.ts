@@ -2,7 +2,7 @@ import { useI18n } from 'vue-i18n'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
-import { formatCount, formatDurationMs, formatMeasurement } from '#renderer/ui/format'
+import { formatCount, formatDurationMs, formatMeasurement, formatPeriod } from '#renderer/ui/format'
 import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { FaultCost, DisturbingChange, PeriodMetrics, Phase } from './fault-cost'
 
@@ -25,7 +25,7 @@ export function useCostMessages() {
   const rateText = (rate: number) => (rate < 1 ? formatMeasurement(rate, locale.value) : countText(rate))
 
   function timeText(ms: number): string {
-    if (ms >= 59_950) return formatDurationMs(ms, locale.value)
+    if (ms >= 59_950) return formatPeriod(ms, locale.value)
     const seconds = new Intl.NumberFormat(locale.value, { minimumFractionDigits: 1, maximumFractionDigits: 1 })
     return t('metrics.seconds', { seconds: seconds.format(ms / 1000) }, seconds.format(ms / 1000) === '1' ? 1 : 2)
   }

@@ -6,6 +6,7 @@ import {
   formatDateTime,
   formatDay,
   formatDurationMs,
+  formatExactAge,
   formatMeasurement,
   formatList,
   formatMoment,
@@ -38,6 +39,12 @@ describe('numbers', () => {
     [7_800_000, '2 h 10 min'],
   ])('formats %d ms as %s', (durationMs, text) => {
     expect(formatDurationMs(durationMs, 'en')).toBe(text)
+  })
+
+  it('gives ages in the units of the language', () => {
+    const ages = (locale: string) => [7_000, 67_000, 7_800_000].map((ageMs) => formatExactAge(ageMs, locale))
+    expect(ages('en')).toEqual(['7 s', '1 min 7 s', '2 h 10 min'])
+    expect(ages('zh-CN')).toEqual(['7 秒', '1 分 7 秒', '2 小时 10 分钟'])
   })
 
   it('formats numbers with separators, units and significant digits', () => {

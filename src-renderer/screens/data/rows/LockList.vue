@@ -16,7 +16,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
-import { formatCount, formatDurationMs, formatSeconds, formatZonedTime } from '#renderer/ui/format'
+import { formatCount, formatPeriod, formatSeconds, formatZonedTime } from '#renderer/ui/format'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import StatusBadge from '#renderer/ui/StatusBadge.vue'
@@ -60,7 +60,7 @@ const nowMs = useHostNowMs()
 function describeTime(atMs: number): string {
   const text = formatZonedTime(atMs, locale.value)
   if (atMs > nowMs.value) return text
-  return t('data.locks.past', { time: text, age: formatDurationMs(nowMs.value - atMs, locale.value) })
+  return t('data.locks.past', { time: text, age: formatPeriod(nowMs.value - atMs, locale.value) })
 }
 
 function read(): Promise<void> {

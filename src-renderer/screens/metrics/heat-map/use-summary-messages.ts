@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import { formatAge, formatCount, formatDurationMs, formatList, formatTime } from '#renderer/ui/format'
+import { formatAge, formatCount, formatPeriod, formatList, formatTime } from '#renderer/ui/format'
 import { contiguousRangeOf, heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
 import type { HotRegion, HeatMap } from '#tools/inspection/heat-map/common/heat-map'
 
@@ -49,7 +49,7 @@ export function useHeatSummaryMessages() {
   /** Describes the judged period. A remote cluster gets times of day, as its newest column may be minutes old. */
   function describePeriod({ judged: { fromMs, toMs, isCurrent }, source }: HeatMap): string {
     if (isCurrent && source === 'own') {
-      const format = toMs - fromMs < 60_000 ? formatAge : formatDurationMs
+      const format = toMs - fromMs < 60_000 ? formatAge : formatPeriod
       return t('heatSummary.recent', { span: format(toMs - fromMs, locale.value) })
     }
     return t('heatSummary.between', { from: formatTime(fromMs, locale.value), to: formatTime(toMs, locale.value) })

@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { useHostNowMs } from '#renderer/services/host-age'
-import { formatCount, formatDurationMs } from '#renderer/ui/format'
+import { formatCount, formatExactAge } from '#renderer/ui/format'
 import type { ReplicaWithLog } from './compare-logs'
 import type { RegionLogs } from './use-region-logs'
 
@@ -23,15 +23,12 @@ export function useLogCaptions({ comparison }: RegionLogs) {
     if (replica.silentSinceMs === 0) return t('regions.replica.noData')
     if (replica.silentSinceMs !== undefined) {
       const ageMs = Math.max(1_000, Math.round((nowMs.value - replica.silentSinceMs) / 1_000) * 1_000)
-      return t('regions.replica.age', { age: ageText(ageMs) })
+      return t('regions.replica.age', { age: formatExactAge(ageMs, locale.value) })
     }
     const entriesBehind = leader === undefined ? 0 : leader.lastIndex - matchingIndexOf(replica)
     if (entriesBehind > 0) return t('regions.replica.behind', { count: formatNumber(entriesBehind) })
     return t('regions.replica.last', { index: formatNumber(replica.lastIndex) })
   }
-
-  const ageText = (ageMs: number) =>
-    ageMs < 60_000 ? `${formatNumber(ageMs / 1_000)} s` : formatDurationMs(ageMs, locale.value)
 
   return { roleOf, noteOf }
 }

@@ -1,7 +1,7 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useHostNowMs } from '#renderer/services/host-age'
-import { formatCount, formatDurationMs } from '#renderer/ui/format'
+import { formatCount, formatPeriod } from '#renderer/ui/format'
 import type { RegionLogs } from './use-region-logs'
 
 /** Provides one sentence about the worst problem in a region's logs, or says that all are up to date. */
@@ -12,7 +12,7 @@ export function useVerdict(region: RegionLogs): ComputedRef<string> {
   function describeMissingLeader(): string {
     const ageMs = nowMs.value - (region.leaderSeenAtMs.value ?? nowMs.value)
     if (ageMs <= 0) return t('regions.verdict.noLeader')
-    return t('regions.verdict.noLeaderFor', { age: formatDurationMs(ageMs, locale.value) })
+    return t('regions.verdict.noLeaderFor', { age: formatPeriod(ageMs, locale.value) })
   }
 
   /** Formats a count as a word if it is small, and otherwise in digits. */
