@@ -206,7 +206,10 @@ it('names a store that is cut off from the coordinators', async () => {
     new QuickOverviews(new ClusterReader({ kind: 'local', client: cluster.client }, cluster.env.clock)).read(),
   )
   expect(
-    findNodeFailures({ overview, verdict: overview.verdict, maps: { stores: [] } }, new SilentStoreTracker()),
+    findNodeFailures(
+      { overview, verdict: overview.verdict, maps: { stores: [] }, coordinatorIds: new Map() },
+      new SilentStoreTracker(),
+    ),
   ).toMatchObject([{ kind: 'store-faulty', nodeIds: [20002] }])
 })
 

@@ -2,33 +2,50 @@ export const en = {
   /** The sentences of each kind of event. `formsOf` in event-text.ts says which form fits an event. */
   event: {
     'no-coordinator': 'No answer from the coordinators',
-    'coordinator-outage': 'The coordinators have no majority',
-    'short-of-disk':
-      'Writes refused: {store node} is short of disk space | Writes refused: {stores node} are short of disk space',
-    'short-of-memory':
-      'Writes refused: {store node} is short of memory | Writes refused: {stores node} are short of memory',
-    'read-only': 'Writes refused: the cluster is read-only',
+    'coordinator-outage': { plain: 'The coordinators have no majority', ended: 'The coordinators had no majority' },
+    'short-of-disk': {
+      plain:
+        'Writes refused: {store node} is short of disk space | Writes refused: {stores node} are short of disk space',
+      ended:
+        'Writes refused: {store node} was short of disk space | Writes refused: {stores node} were short of disk space',
+    },
+    'short-of-memory': {
+      plain: 'Writes refused: {store node} is short of memory | Writes refused: {stores node} are short of memory',
+      ended: 'Writes refused: {store node} was short of memory | Writes refused: {stores node} were short of memory',
+    },
+    'read-only': {
+      plain: 'Writes refused: the cluster is read-only',
+      ended: 'Writes refused: the cluster was read-only',
+    },
     'forced-read-only': 'Writes refused: made read-only by an operator',
-    'timestamps-stalled': 'Timestamps do not advance',
-    'rows-differ': 'Replicas have different rows',
+    'timestamps-stalled': { plain: 'Timestamps do not advance', ended: 'Timestamps did not advance' },
+    'rows-differ': { plain: 'Replicas have different rows', ended: 'Replicas had different rows' },
     'no-leader': {
       varied: 'Up to {count} region without a leader | Up to {count} regions without a leader',
       plain: '{count} region without a leader | {count} regions without a leader',
     },
-    'store-down': '{Store node} does not answer',
+    'store-down': { plain: '{Store node} does not answer', ended: '{Store node} did not answer' },
     'coordinator-silent': {
       named: '{Coordinator node} does not answer',
       plain: 'A coordinator with an unknown address does not answer',
+      endedNamed: '{Coordinator node} did not answer',
+      ended: 'A coordinator with an unknown address did not answer',
     },
-    'store-faulty': '{Store node} has a fault',
-    'coordinator-faulty': '{Coordinator node} has a fault',
+    'store-faulty': { plain: '{Store node} has a fault', ended: '{Store node} had a fault' },
+    'coordinator-faulty': { plain: '{Coordinator node} has a fault', ended: '{Coordinator node} had a fault' },
     'store-stopped': '{Store node} stopped answering',
-    'store-unreachable': '{Store node} cannot be reached from here',
-    'job-stuck': 'A job is stuck',
-    'timestamps-ahead': 'Timestamps are ahead of the clock',
-    'gc-stopped': 'Garbage collection is switched off',
-    'safe-point-stuck': 'Garbage collection is stuck',
-    'switched-off': 'Splitting, merging or balancing is switched off',
+    'store-unreachable': {
+      plain: '{Store node} cannot be reached from here',
+      ended: '{Store node} could not be reached from here',
+    },
+    'job-stuck': { plain: 'A job is stuck', ended: 'A job was stuck' },
+    'timestamps-ahead': { plain: 'Timestamps are ahead of the clock', ended: 'Timestamps were ahead of the clock' },
+    'gc-stopped': { plain: 'Garbage collection is switched off', ended: 'Garbage collection was switched off' },
+    'safe-point-stuck': { plain: 'Garbage collection is stuck', ended: 'Garbage collection was stuck' },
+    'switched-off': {
+      plain: 'Splitting, merging or balancing is switched off',
+      ended: 'Splitting, merging or balancing was switched off',
+    },
     restarted: {
       user: 'You started {node}',
       named: '{Store node} restarted | {Store node} restarted {count} times',
@@ -105,12 +122,21 @@ export const en = {
     'node-paused': 'You paused {node}',
     'node-resumed': 'You resumed {node}',
     'node-failed': '{node} failed',
-    'links-cut': { named: 'You cut {node} off from {others}', plain: 'You split the network' },
+    'links-cut': {
+      many: 'You cut {node} off from the others',
+      named: 'You cut {node} off from {others}',
+      plain: 'You split the network',
+    },
     'links-slowed': {
+      many: 'You delayed messages between {node} and the others by {delay}',
       named: 'You delayed messages between {node} and {others} by {delay}',
       plain: 'You delayed messages by {delay}',
     },
-    'links-repaired': { named: 'You reconnected {node} to {others}', plain: 'You repaired the network' },
+    'links-repaired': {
+      many: 'You reconnected {node} to the others',
+      named: 'You reconnected {node} to {others}',
+      plain: 'You repaired the network',
+    },
     'disk-slowed': 'You slowed down the disk of {node}',
     'disk-repaired': 'The disk of {node} is fast again',
     warning: '{warning}',
@@ -129,13 +155,14 @@ export const en = {
     reopened: 'The cluster was opened again',
     gap: 'Not watched',
   },
-  others: 'the others',
   asked: '{what}, as you asked',
   because: '{what} because {why}',
   lasted: '{what}, {duration}',
   duration: {
     about: 'about {time}',
     atLeast: 'at least {time}',
+    atLeastWithoutEnd: 'at least {time}, end not seen',
+    endNotSeen: 'end not seen',
     atMost: 'at most {time}',
     beforeWatching: 'since before watching began',
     soFar: '{time} so far',

@@ -9,7 +9,7 @@ const MAX_PAST_STATES = 20
  * The source of a failure. Sources are read at different times: the region map is cached, and nodes and regions are not
  * read while the coordinators are unreachable.
  */
-export type FailureSource = 'connection' | 'nodes' | 'regions'
+export type FailureSource = 'connection' | 'coordinators' | 'nodes' | 'regions'
 
 interface LastingFailure {
   readonly source: FailureSource

@@ -6,11 +6,15 @@ import type { Verdict } from '../diagnosis/verdict'
 import type { ClusterOverview, StoreStatus } from '../overview/overview'
 import type { FailureKind, TimelineEvent } from './common/timeline-event'
 
+/** The ids of the coordinators by their addresses. Only this program's coordinators have ids that users know. */
+type CoordinatorIds = ReadonlyMap<string, number>
+
 /** The result of one poll. */
 export interface Poll {
   readonly overview: ClusterOverview
   readonly maps: Pick<ClusterMaps, 'stores'>
   readonly verdict: Pick<Verdict, 'problems' | 'checks'>
+  readonly coordinatorIds: CoordinatorIds
 }
 
 /** A failure in one poll. */
@@ -47,11 +51,10 @@ function isCoordinatorBack(address: string, { overview: { coordinators, outage }
   return coordinators.some(({ serverAddress, answers }) => serverAddress === address && answers)
 }
 
-/** Names a coordinator by its address. Only this program's coordinators also have ids that users know. */
-function coordinatorAt(address: string, { overview }: Poll): Pick<Failure, 'name' | 'nodeIds'> {
-  const coordinators = overview.hasOwnNodes === false ? [] : overview.coordinators
-  const nodeIds = coordinators.flatMap(({ serverAddress, nodeId }) => (serverAddress === address ? nodeId : []))
-  return { name: address || undefined, nodeIds }
+/** Names a coordinator by its address, and by its id if that is known. */
+export function coordinatorAt(address: string, ids: CoordinatorIds): Pick<Failure, 'name' | 'nodeIds'> {
+  const nodeId = ids.get(address)
+  return { name: address || undefined, nodeIds: nodeId === undefined ? [] : [nodeId] }
 }
 
 const lastHeartbeatMs = (storeId: number, { maps }: Poll): number =>
@@ -64,22 +67,33 @@ export const noCoordinator: Failure = {
     leaderAnswers(poll) || (poll.overview.outage !== undefined && !namesCoordinators(poll.overview.outage)),
 }
 
-/** Returns a failure for each problem of the whole cluster and each node that does not answer or has a fault. */
+/** Returns a failure for each problem of the whole cluster, each store that does not answer, and each node with a fault. */
 export function findNodeFailures(poll: Poll, silentStores: SilentStoreTracker): readonly Failure[] {
-  const { coordinators, leaderWithoutMajority, outage } = poll.overview
-  // In an outage, the silent addresses may be those of stores.
-  const silentCoordinators = coordinators.filter(({ answers }) => !answers && outage === undefined)
+  const { leaderWithoutMajority } = poll.overview
   return [
     ...(leaderWithoutMajority === undefined ? [] : [{ kind: 'coordinator-outage', isOver: leaderAnswers } as const]),
     ...poll.verdict.problems.flatMap((problem) => failureOfProblem(problem) ?? failuresOfNodes(problem, poll)),
     ...poll.overview.stores.flatMap((store) => silentStores.update(store, poll) ?? []),
-    ...silentCoordinators.map(({ serverAddress: address }): Failure => ({
-      kind: 'coordinator-silent',
-      identity: `coordinator ${address}`,
-      ...coordinatorAt(address, poll),
-      isOver: (later) => isCoordinatorBack(address, later),
-    })),
   ]
+}
+
+/** Returns a failure for each coordinator that does not answer, by the overview if one could be read, and the outage. */
+export function findSilentCoordinators(
+  { coordinators = [], outage }: Partial<Pick<ClusterOverview, 'coordinators'>> & Pick<ClusterOverview, 'outage'>,
+  ids: CoordinatorIds,
+): readonly Failure[] {
+  const addressesOf = (answers: boolean) =>
+    coordinators.flatMap((each) => (each.answers === answers ? each.serverAddress : []))
+  // Without the whole list, the silent addresses may be those of stores. If none answers, this machine may be cut off.
+  const silentInOutage = outage?.knowsAll === true && outage.answering.length > 0 ? outage.silent : []
+  const silent =
+    outage === undefined ? addressesOf(false) : silentInOutage.filter((address) => !addressesOf(true).includes(address))
+  return silent.map((address) => ({
+    kind: 'coordinator-silent',
+    identity: `coordinator ${address}`,
+    ...coordinatorAt(address, ids),
+    isOver: (later) => isCoordinatorBack(address, later),
+  }))
 }
 
 /** Returns one failure that counts the regions without a leader, if there are any. */
@@ -148,7 +162,7 @@ function failuresOfNodes({ kind, severity }: Problem, found: Poll): readonly Fai
       (kind !== 'node-cut-off' || (leaderAnswers(poll) && lastHeartbeatMs(storeId ?? 0, poll) > 0))
     const failure = { identity: `fault of ${address}`, isOver }
     return storeId === undefined
-      ? { ...failure, kind: 'coordinator-faulty', ...coordinatorAt(address, found) }
+      ? { ...failure, kind: 'coordinator-faulty', ...coordinatorAt(address, found.coordinatorIds) }
       : { ...failure, kind: 'store-faulty', nodeIds: [storeId] }
   })
 }

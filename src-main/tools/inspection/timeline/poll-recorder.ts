@@ -1,4 +1,5 @@
-import { namesCoordinators } from '#database/client/common/coordinator-outage'
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { namesCoordinators, outageOf } from '#database/client/common/coordinator-outage'
 import type { ClusterReader } from '../cluster-reader'
 import type { Reading } from '../diagnosis/check'
 import { verdictOf } from '../diagnosis/verdict'
@@ -8,7 +9,14 @@ import { readRemoteOverview, type RemoteOverview } from '../overview/remote-over
 import { ChangeDetector } from './change-detector'
 import { newEvent, periodAt } from './common/timeline-event'
 import { FailureTracker } from './failure-tracker'
-import { findNodeFailures, findRegionFailures, noCoordinator, SilentStoreTracker } from './find-failures'
+import {
+  coordinatorAt,
+  findNodeFailures,
+  findRegionFailures,
+  findSilentCoordinators,
+  noCoordinator,
+  SilentStoreTracker,
+} from './find-failures'
 import type { Timeline } from './timeline'
 
 /** The cluster at the worst moment of a failure. */
@@ -31,6 +39,7 @@ export class PollRecorder {
   readonly #failures: FailureTracker<Promise<PastCluster>>
   readonly #silentStores = new SilentStoreTracker()
   readonly #changes = new ChangeDetector()
+  readonly #coordinatorIds = new Map<string, number>()
   #readsInFlight = 0
   /** The wall time at which the next read is overdue. */
   #overdueAtMs: number
@@ -59,13 +68,17 @@ export class PollRecorder {
     return isReachable
   }
 
-  /** Records that the coordinators do not answer. */
-  recordNoResponse(): void {
+  /** Records that the coordinators do not answer, and which of them are silent if the error says so. */
+  recordNoResponse(
+    error: Pick<SerializedSandboxError, 'code' | 'details'> | undefined = this.#reader.connectionError,
+  ): void {
     const { nowMs, clock } = this.#reader
     this.#recordGapIfOverdue(nowMs)
     this.#overdueAtMs = Math.max(this.#overdueAtMs, nowMs + MAX_PAUSE_MS)
     this.#newestReadAtMs = clock.monotonicMs()
     this.#failures.record('connection', [noCoordinator], nowMs)
+    const silent = findSilentCoordinators({ outage: error && outageOf(error) }, this.#coordinatorIds)
+    if (silent.length > 0) this.#failures.record('coordinators', silent, nowMs)
     this.#timeline.commit(nowMs)
   }
 
@@ -76,7 +89,8 @@ export class PollRecorder {
     if (startedAtMs < this.#newestReadAtMs || this.#timeline.signal.aborted) return reading
     this.#newestReadAtMs = startedAtMs
     // Without a connection, all calls fail at once, and say nothing about the nodes.
-    if (reading.overview.error !== undefined || this.#reader.isDisconnected) this.recordNoResponse()
+    if (reading.overview.error !== undefined || this.#reader.isDisconnected)
+      this.recordNoResponse(reading.overview.error)
     else await this.#recordPoll(reading)
     return reading
   }
@@ -87,12 +101,17 @@ export class PollRecorder {
     const { takenAtMs: atMs, outage } = overview
     // The hour can be saved during each `await` below.
     this.#timeline.extendTo(atMs)
-    const poll = { overview, maps: facts.maps, verdict: verdictOf(reading, atMs) }
+    const coordinatorIds = this.#coordinatorIds
+    // In an outage, the overview only guesses the id of a coordinator that is silent.
+    for (const { serverAddress, nodeId, answers } of overview.hasOwnNodes === false ? [] : overview.coordinators)
+      if (answers || outage === undefined) coordinatorIds.set(serverAddress, nodeId)
+    const poll = { overview, maps: facts.maps, verdict: verdictOf(reading, atMs), coordinatorIds }
     let pastCluster: Promise<PastCluster> | undefined
     const capture = () => (pastCluster ??= readRemoteOverview(facts, clock).then((regions) => ({ overview, regions })))
     const areCoordinatorsLost = outage !== undefined && namesCoordinators(outage)
     this.#failures.record('connection', areCoordinatorsLost ? [noCoordinator] : [], atMs, poll)
     this.#failures.record('nodes', findNodeFailures(poll, this.#silentStores), atMs, poll, capture)
+    this.#failures.record('coordinators', findSilentCoordinators(overview, coordinatorIds), atMs, poll, capture)
     const lastMapsMs = this.#mapsTakenAtMs
     const mapsMs = facts.maps.takenAtMs
     // An earlier read can have fetched newer maps.
@@ -101,8 +120,10 @@ export class PollRecorder {
       // Skip cached maps. Use the overview's time, or region failures would precede the node failures that caused them.
       if (mapsMs !== lastMapsMs) this.#failures.record('regions', findRegionFailures(poll), atMs, poll, capture)
       const period = periodAt(Math.min(lastMapsMs ?? mapsMs, atMs), atMs)
-      for (const change of await this.#changes.detect(facts, overview.stores, clock))
-        this.#timeline.add(newEvent(change.kind, atMs, { ...change, period }))
+      for (const change of await this.#changes.detect(facts, overview.stores, clock)) {
+        const leader = change.kind === 'coordinator-elected' && coordinatorAt(change.name ?? '', coordinatorIds)
+        this.#timeline.add(newEvent(change.kind, atMs, { ...change, ...leader, period }))
+      }
       await this.growth.update(facts, clock)
     }
     this.#timeline.commit(atMs)

@@ -101,7 +101,7 @@ it('reads the failures of a remote store again after a poll', async () => {
   events.push(failure)
   useTimelineStore().receive({ lastHour: { sinceMs: 0, untilMs: 60_000, events: [failure] } })
   await flushPromises()
-  expect(list.get('li.alarm').text()).toContain('S3 does not answer')
+  expect(list.get('li.alarm').text()).toContain('S3 did not answer')
 })
 
 it('does not say that a failed change was made', async () => {

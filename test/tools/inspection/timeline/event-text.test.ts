@@ -5,6 +5,7 @@ import { someElection, someFailure, someFault, someJob } from '#test/support/tim
 import { eventText, eventTextWithDuration } from '#tools/inspection/timeline/common/event-text'
 import {
   eventKinds,
+  failureKinds,
   newEvent,
   type EventKind,
   type EventPeriod,
@@ -19,16 +20,32 @@ it.each<[Partial<EventPeriod>, string]>([
   [{ lastMs: 10_000, toMs: 18_200 }, 'at most 20 s'],
   [{ toMs: 300_000 }, '30 s to 5 min'],
   [{ afterMs: undefined }, 'at least 30 s'],
-  [{ toMs: undefined }, 'at least 30 s'],
-  [{ toMs: undefined, isLasting: true }, '30 s so far'],
-  [{ afterMs: undefined, toMs: undefined, isLasting: true }, 'since before watching began'],
 ])('says how long %o took as exactly as it is known: %s', (period, took) => {
-  expect(english(eventTextWithDuration(someFailure({}, period), 45_000))).toBe(`Store 20001 does not answer, ${took}`)
+  expect(english(eventTextWithDuration(someFailure({}, period), 45_000))).toBe(`Store 20001 did not answer, ${took}`)
+})
+
+it.each<[Partial<EventPeriod>, string]>([
+  [{}, 'at least 30 s, end not seen'],
+  [{ lastMs: 10_000 }, 'end not seen'],
+  [{ isLasting: true }, '30 s so far'],
+  [{ afterMs: undefined, isLasting: true }, 'since before watching began'],
+])('does not let %o look ended without proof: %s', (period, took) => {
+  const event = someFailure({}, { ...period, toMs: undefined })
+  expect(english(eventTextWithDuration(event, 45_000))).toBe(`Store 20001 does not answer, ${took}`)
+})
+
+it('words no failure that is over in the present tense', () => {
+  const sentences = failureKinds.flatMap((kind) =>
+    [[20_001], []].map((nodeIds) => sentence(someFailure({ kind, nodeIds }))),
+  )
+  expect(sentences.filter((each) => /\b(is|are|has|have|do|does|cannot)\b/.test(each))).toEqual([])
 })
 
 it('does not say "so far" of a failure that could not be checked for a while', () => {
   const event = someFailure({}, { toMs: undefined, isLasting: true })
-  expect(english(eventTextWithDuration(event, 600_000))).toBe('Store 20001 does not answer, at least 30 s')
+  expect(english(eventTextWithDuration(event, 600_000))).toBe(
+    'Store 20001 does not answer, at least 30 s, end not seen',
+  )
 })
 
 it('has words for every kind of event, from every source', () => {

@@ -47,9 +47,9 @@ it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
 it('reads the warnings of a workspace again, also those with a text of another version', async () => {
   await open()
   await world.cluster.run(world.session.close())
-  const texts = [text('timeline.others'), { id: 'unknown', parameters: {} }]
+  const texts = [text('timeline.event.gap'), { id: 'unknown', parameters: {} }]
   const events = texts.map((each) => ({ ...newEvent('warning', 1), warning: { message: 'Plain.', text: each } }))
   await world.cluster.env.disk.replaceFile(path, new TextEncoder().encode(JSON.stringify({ events })))
   const sentences = (await open()).timeline.events.map((event) => english(eventText(event)))
-  expect(sentences).toEqual(['the others', 'Plain.', 'The cluster was opened again'])
+  expect(sentences).toEqual(['Not watched', 'Plain.', 'The cluster was opened again'])
 })

@@ -26,7 +26,7 @@ export function eventText(event: NewEvent, shownRegionId?: number): Text {
   const id = form === undefined ? `timeline.event.${kind}` : `timeline.event.${kind}.${form}`
   const parameters = {
     node: text.node(subjects),
-    others: others.length > MAX_LISTED_NODES ? text('timeline.others') : text.node(others),
+    others: text.node(others),
     from: text.node(job?.fromNodeIds ?? []),
     count,
     table: name,
@@ -45,17 +45,23 @@ function formsOf(event: NewEvent, shownRegionId: number | undefined): readonly s
   const { by, count, regionIds, terms, keyLabel, job, period } = event
   const hasOneRegion = count === 1 && regionIds.length > 0
   const hasTerm = hasOneRegion && terms !== undefined
+  const { subjects, others } = nodesOf(event)
+  const isNamed = subjects.length > 0
+  const hasEnded = period?.toMs !== undefined
   const fits = {
     attempt: job !== undefined && job.state !== 'done',
     job: job !== undefined,
     user: by === 'user',
+    endedNamed: hasEnded && isNamed,
+    ended: hasEnded,
     varied: period?.hasVaried === true,
     coordinators: hasTerm && regionIds[0] === COORDINATOR_GROUP_ID,
     shown: hasTerm && regionIds[0] === shownRegionId,
     term: hasTerm,
     key: hasOneRegion && keyLabel !== undefined,
     region: hasOneRegion,
-    named: nodesOf(event).subjects.length > 0,
+    many: isNamed && others.length > MAX_LISTED_NODES,
+    named: isNamed,
     plain: true,
   }
   return Object.entries(fits).flatMap(([form, doesFit]) => (doesFit ? form : []))
@@ -102,10 +108,13 @@ export function eventTextWithDuration(event: PolledEvent, nowMs: number): Text {
 function durationText({ atMs, period: { afterMs, lastMs, toMs } }: PolledEvent, isLasting: boolean): Text | undefined {
   const minMs = lastMs - atMs
   if (afterMs === undefined || toMs === undefined) {
-    if (minMs < 5_000) return undefined
+    // A duration alone would read as if the failure were over.
+    const isEndUnseen = toMs === undefined && !isLasting
+    if (minMs < 5_000) return isEndUnseen ? text('timeline.duration.endNotSeen') : undefined
     // The failure began before watching did, so the watched time says nothing about its age.
     if (isLasting && afterMs === undefined) return text('timeline.duration.beforeWatching')
     const time = roundedDurationText(minMs, 0, Math.floor)
+    if (isEndUnseen) return text('timeline.duration.atLeastWithoutEnd', { time })
     return isLasting ? text('timeline.duration.soFar', { time }) : text('timeline.duration.atLeast', { time })
   }
   const maxMs = toMs - afterMs
