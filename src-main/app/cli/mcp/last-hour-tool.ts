@@ -1,36 +1,26 @@
-import { SerialQueue } from '#base/queues'
 import { pluralize } from '#base/strings/pluralize'
-import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
-import { EvidenceReader } from '#tools/inspection/diagnosis/evidence-reader'
-import { eventText } from '#tools/inspection/timeline/common/event-text'
+import { eventText, isStillSeen } from '#tools/inspection/timeline/common/event-text'
 import { HOUR_MS, type LastHour } from '#tools/inspection/timeline/common/last-hour'
 import { bySeverity, isFailure, type PolledEvent } from '#tools/inspection/timeline/common/timeline-event'
-import { PollRecorder } from '#tools/inspection/timeline/poll-recorder'
-import { Timeline } from '#tools/inspection/timeline/timeline'
 import { openSavedFile } from '../cluster/saved-file'
 import { unlessInterrupted, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import type { ReachOptions } from '../options'
+import { ClusterWatcher } from './cluster-watcher'
 import { clusterLink, quoteUntrusted } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
 
 const POLL_SECONDS = 10
-const CHECK_TIMEOUT_MS = 3_000
 const MAX_SHOWN_EVENTS = 40
-
-/** Reads the cluster again, and returns the updated history. */
-type Refresh = () => Promise<LastHour | undefined>
 
 /** Records the last hour of the cluster, as the window does, until the signal aborts. */
 export class LastHourPoller {
   readonly #context: CommandContext
   readonly #options: ReachOptions
-  #connection: Promise<Refresh> | undefined
-  /** Each refresh can change the client between the coordinators and the stores, so they take turns. */
-  readonly #refreshes = new SerialQueue()
+  #connection: Promise<ClusterWatcher> | undefined
   /** A promise that resolves when the connection is closed. */
   whenClosed: Promise<unknown> = Promise.resolve()
   /** The names of the nodes at the last poll. */
@@ -51,8 +41,10 @@ export class LastHourPoller {
    * @throws the errors of {@link withClient} if the cluster has never been reached.
    */
   async refresh(): Promise<LastHour | undefined> {
-    const refresh = await (this.#connection ??= this.#connect())
-    return this.#refreshes.run(refresh)
+    const watcher = await (this.#connection ??= this.#connect())
+    const hour = await watcher.lastHour()
+    this.nodeNames = watcher.nodeNames
+    return hour
   }
 
   async #poll(): Promise<void> {
@@ -66,25 +58,12 @@ export class LastHourPoller {
     }
   }
 
-  /** Opens a lasting connection, and resolves with a function that reads the cluster through it. */
-  #connect(): Promise<Refresh> {
+  /** Opens a lasting connection. */
+  #connect(): Promise<ClusterWatcher> {
     const { signal } = this.#context
     return new Promise((resolve, reject) => {
-      this.whenClosed = withClient(this.#context, this.#options, 'reads', (client, { reader, reconnect }) => {
-        const timeline = new Timeline(signal)
-        const polls = new PollRecorder(timeline, reader)
-        const overviews = new EvidenceReader(reader, polls)
-        const ping = () =>
-          client.inspection.coordinatorMap({ signal, timeoutMs: CHECK_TIMEOUT_MS }).then(Boolean, () => false)
-        const check = async () => {
-          const awaitsCoordinators = client.outage !== undefined && namesCoordinators(client.outage)
-          return (!awaitsCoordinators && (await ping())) || reconnect().then(ping, () => false)
-        }
-        resolve(async () => {
-          if (await polls.recordCheck(check)) await overviews.read()
-          this.nodeNames = reader.nodeNames
-          return timeline.lastHour()
-        })
+      this.whenClosed = withClient(this.#context, this.#options, 'reads', (_client, cluster) => {
+        resolve(new ClusterWatcher(cluster, signal))
         // Keep the connection open until the signal aborts.
         return new Promise<never>(() => undefined)
       }).catch((thrown: unknown) => {
@@ -135,17 +114,17 @@ function hourLines({ sinceMs, untilMs, events }: LastHour, nodes: NodeNames): re
   return [
     `Watched for ${durationText}, from ${dateText(fromMs)} to ${timeText(untilMs)} (UTC). Nothing is known about the time before.`,
     ...(events.length === 0 ? ['No failure or change was seen.'] : []),
-    ...events.filter((event) => shownEvents.includes(event)).map((event) => eventLine(event, nodes)),
+    ...events.filter((event) => shownEvents.includes(event)).map((event) => eventLine(event, nodes, untilMs)),
     ...(omittedCount > 0 ? [`Left out: ${pluralize(omittedCount, 'less serious event')}.`] : []),
     `The cluster was read about every ${POLL_SECONDS} s, so times can be late, and shorter failures can be missing.`,
   ]
 }
 
-function eventLine(event: PolledEvent, nodes: NodeNames): string {
+function eventLine(event: PolledEvent, nodes: NodeNames, nowMs: number): string {
   const { name, atMs, period } = event
   const description = nodes.english(eventText({ ...event, name: name && quoteUntrusted(name) }))
   const unprovenEnd = isFailure(event) ? ', end not seen' : ''
-  const endText = period.isLasting
+  const endText = isStillSeen(event, nowMs)
     ? ', ongoing'
     : period.toMs === undefined
       ? unprovenEnd

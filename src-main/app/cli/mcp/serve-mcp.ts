@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import { Readable, Writable } from 'node:stream'
 import { McpServer, type CallToolResult, type ServerContext } from '@modelcontextprotocol/server'
 import { serveStdio, StdioServerTransport } from '@modelcontextprotocol/server/stdio'
@@ -26,6 +27,8 @@ const HEARTBEAT_MS = 5_000
 /** Serves the Model Context Protocol on standard input and output, until the input ends or the signal aborts. */
 export async function serveMcp(commandContext: CommandContext, settings: McpSettings): Promise<void> {
   const shutdown = new AbortController()
+  // Each call in flight listens, and a read asks all nodes at once.
+  setMaxListeners(0, shutdown.signal)
   const lastHourPoller = new LastHourPoller({ ...commandContext, signal: shutdown.signal }, settings.options)
   const runner = new ToolRunner({ ...commandContext, knownNodes: new Map() }, settings)
   const { engine } = settings
