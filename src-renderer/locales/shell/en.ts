@@ -326,7 +326,7 @@ export const en = {
       route: '“Edit this connection” in the menu of the cluster',
       locks: '“Locks” on the Data screen',
       drop: 'allow changes, then use the button under “All regions”, with the filter “Find mismatches”',
-      routeOfSaved: 'in the connection, before you save the cluster again',
+      routeOfSaved: 'edit the connection, and save the cluster again',
       cancel: 'If the job cannot succeed, open it and cancel it. A read-only connection must allow changes first.',
     },
   },

@@ -148,14 +148,17 @@ async function nodeAndTableLines(
   const { tables, vectorTables } = await reader.catalogue()
   const regionsByTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
   const yesOrNo = (value: boolean) => (value ? 'yes' : 'no')
+  // DingoDB's coordinators have no names.
+  const { ownNodes } = reader.capabilities
   return [
     `${!reader.capabilities.live ? subject : 'The cluster'} at ${formatWallTime(reader.nowMs)} (UTC).`,
     ...verdict.problems.map((problem) => problemHeadline(problem, { nodes: reader.nodeNames })),
     QUICK_CHECK_NOTE,
     ...listSection('coordinator', coordinators, (rows) =>
       compactTable(
-        ['address', 'leads', 'answers'],
-        rows.map(({ serverAddress, isLeader, answers }) => [
+        [...(ownNodes ? ['coordinator'] : []), 'address', 'leads', 'answers'],
+        rows.map(({ nodeId, serverAddress, isLeader, answers }) => [
+          ...(ownNodes ? [reader.nodeNames.short(nodeId)] : []),
           quoteUntrusted(serverAddress),
           yesOrNo(isLeader),
           yesOrNo(answers),

@@ -56,41 +56,52 @@ export const needsCoordinatorsError = (reason: Text = text('requestErrors.needsC
 
 const MAX_NAMED_COORDINATORS = 7
 
-const addressParameters = (addresses: readonly string[]) => ({
-  nodes:
-    addresses.slice(0, MAX_NAMED_COORDINATORS).join(', ') + (addresses.length > MAX_NAMED_COORDINATORS ? ', …' : ''),
-  count: addresses.length,
-})
+/** Returns a coordinator's id if users know it by its name, and otherwise its address. */
+export type CoordinatorNamer = (address: string) => number | string
+
+function nodeParameters(addresses: readonly string[], nameOf?: CoordinatorNamer) {
+  const count = addresses.length
+  const shown = addresses.slice(0, MAX_NAMED_COORDINATORS)
+  const names = nameOf ? shown.map(nameOf) : shown
+  if (names.some((name) => typeof name === 'number')) return { nodes: text.node(names), count }
+  return { nodes: shown.join(', ') + (count > shown.length ? ', …' : ''), count }
+}
 
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
-export function describeOutage(outage: CoordinatorOutage) {
-  const description = describeSilence(outage)
+export function describeOutage(outage: CoordinatorOutage, nameOf: CoordinatorNamer = (address) => address) {
+  const description = describeSilence(outage, nameOf)
   const { foreign, notVoting = [] } = outage
   const [first] = notVoting
   if (first !== undefined) {
     const same = notVoting.filter(({ kind }) => kind === first.kind)
-    description.title = text(`conditions.${first.kind}.title`, addressParameters(same.map(({ address }) => address)))
+    description.title = text(
+      `conditions.${first.kind}.title`,
+      nodeParameters(
+        same.map(({ address }) => address),
+        nameOf,
+      ),
+    )
     description.effect.push(
       text(`conditions.${first.kind}.effect`),
-      text('conditions.nodeReason', { node: first.address, reason: first.reason }),
+      text('conditions.nodeReason', { node: text.node(nameOf(first.address)), reason: first.reason }),
     )
     description.advice = [text(`conditions.${first.kind}.advice`)]
     description.steps = description.steps.filter(({ action }) => action !== 'restore-backup')
   }
   if (foreign !== undefined) {
-    description.effect.unshift(text('conditions.outage.foreign', addressParameters(foreign)))
+    description.effect.unshift(text('conditions.outage.foreign', nodeParameters(foreign)))
     description.advice.unshift(text('conditions.outage.stopForeign'))
   }
   return description
 }
 
-function describeSilence(outage: CoordinatorOutage) {
+function describeSilence(outage: CoordinatorOutage, nameOf: CoordinatorNamer) {
   const { answering, silent, hanging, empty = [], knowsAll, claimant, fromStores } = outage
   const steps = [...stepsFor('repair-disk', hanging ?? []), ...stepsFor('start-node', silent)]
   const unknownState = fromStores ? [] : [text('conditions.outage.unknown')]
   const effect: Text[] = []
-  if (answering.length > 0) effect.push(text('conditions.outage.answering', addressParameters(answering)))
-  if (silent.length > 0) effect.push(text('conditions.outage.silent', addressParameters(silent)))
+  if (answering.length > 0) effect.push(text('conditions.outage.answering', nodeParameters(answering, nameOf)))
+  if (silent.length > 0) effect.push(text('conditions.outage.silent', nodeParameters(silent, nameOf)))
   if (answering.length === 0 && fromStores?.mayBeStores === true) {
     effect.push(text('conditions.outage.roleUnknown'), text('conditions.outage.ifDown'))
     return {
@@ -104,13 +115,13 @@ function describeSilence(outage: CoordinatorOutage) {
     pushAll(effect, [text('conditions.outage.ifDown'), ...unknownState])
     return { title: text('conditions.outage.noAnswer'), effect, advice: [text('conditions.outage.reach')], steps }
   }
-  if (empty.length > 0) effect.push(text('conditions.outage.empty', addressParameters(empty)))
-  if (claimant !== undefined) effect.push(text('conditions.outage.claimant', { address: claimant }))
+  if (empty.length > 0) effect.push(text('conditions.outage.empty', nodeParameters(empty, nameOf)))
+  if (claimant !== undefined) effect.push(text('conditions.outage.claimant', { address: text.node(nameOf(claimant)) }))
   effect.push(text('conditions.outage.effect'))
   if (claimant === undefined) pushAll(effect, [text('conditions.outage.noLookups'), ...unknownState])
   if (hanging !== undefined) {
     const startAdvice = silent.length > 0 ? [text('conditions.outage.start')] : []
-    const title = text('conditions.outage.hanging', addressParameters(hanging))
+    const title = text('conditions.outage.hanging', nodeParameters(hanging, nameOf))
     return { title, effect, advice: [text('conditions.node-disk-hangs.advice'), ...startAdvice], steps }
   }
   if (knowsAll && 2 * empty.length >= answering.length + silent.length) {

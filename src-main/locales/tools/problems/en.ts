@@ -192,7 +192,7 @@ export const en = {
       advice: 'Start what has stopped, and check the log for the reason.',
       named: '{Coordinator nodes} does not answer | {Coordinators nodes} do not answer',
       wasLeader: 'The leading {coordinator nodes} stopped answering',
-      leader: '{address} leads now, and {answering} of the {count} coordinators answer.',
+      leader: '{leader} leads now, and {answering} of the {count} coordinators answer.',
       line: '{name} at {address}',
       noAddress: '{name} (address unknown)',
     },
@@ -216,6 +216,7 @@ export const en = {
       effect: 'The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.',
       advice: 'If others reach it, give an address that works from here, or use a tunnel: {route}.',
       named: '{Store stores} cannot be reached from here | {Stores stores} cannot be reached from here',
+      mayHaveStopped: 'It may have stopped just before the cluster was saved.',
       mayBeDown: 'It may have just stopped, or be out of reach from here. To find out, run: {command}',
     },
     'timestamps-stalled': {
@@ -247,7 +248,7 @@ export const en = {
       label: 'no leader',
       title: '{count} region has no leader | {count} regions have no leader',
       effect: 'Reads and writes of these keys fail.',
-      keys: 'They are about {keys} keys.',
+      keys: 'That is about {keys} key. | They are about {keys} keys.',
       advice: 'A majority of its replicas must have their data, run, and reach each other at their Raft addresses.',
     },
     'disk-full': {
@@ -539,6 +540,7 @@ export const en = {
       effect: 'The cluster may have problems that were not found.',
       advice:
         'Examine the running cluster again when it is less busy. If a call keeps failing, check the log of that node.',
+      ofFile: 'A file has only what was saved. For a full check, examine the running cluster.',
       line: 'Check of {name}: {reason}',
     },
   },

@@ -146,7 +146,8 @@ export async function compareCluster(
   }
   // No stopped replica leads.
   if (folders) return { ...firstPass, differences: firstPass.differences.filter(({ kind }) => kind !== 'no-leader') }
-  if (!reader.capabilities.live) return firstPass
+  if (!reader.capabilities.live)
+    return { ...firstPass, differences: differences.filter((difference) => !followsElected(difference, maps)) }
   const wait = async (durationMs: number) => {
     await clock.sleep(durationMs, signal)
     if (client.outage !== undefined) throw needsCoordinatorsError()
@@ -179,6 +180,13 @@ function needsSecondPass({ differences }: ClusterComparison, maps: ClusterMaps, 
   // An election or a split may have ended after the map was read.
   return differences.some(({ kind }) => kind === 'other-leader' || kind === 'orphan-region')
 }
+
+/**
+ * Whether a replica follows the leader that the stores have elected. A file's map is older than the stores' answers, and no
+ * second pass can show whether it catches up.
+ */
+const followsElected = ({ kind, regionId = 0, store }: RegionDifference, { leaders }: ClusterMaps): boolean =>
+  kind === 'other-leader' && leaders?.elected.get(regionId) === Number(store)
 
 const hasUnconfirmed = ({ leaders }: ClusterMaps): boolean => (leaders?.unconfirmed.size ?? 0) > 0
 

@@ -12,6 +12,7 @@ import { readComparison, type ComparisonResult } from '../comparison/read-compar
 import type { Coverage } from '../coverage'
 import { withLoadPause } from '../load-pause'
 import { readVersions, type NodeVersions } from '../nodes/node-versions'
+import { HEARTBEAT_LATE_MS } from '../nodes/read-stores'
 import type { ClusterOverview } from '../overview/overview'
 import type { PollRecorder } from '../timeline/poll-recorder'
 import type { Reading } from './check'
@@ -43,6 +44,9 @@ const MAX_ROWS = 1_000
 /** The time after a fault in which a leader may still believe that it reaches its followers. */
 const FAULT_NOTICED_MS = 3_000
 
+/** The time that a new leader of the coordinators needs to find out which stores it does not hear. */
+const RECOVERY_MS = 2 * HEARTBEAT_LATE_MS
+
 interface Comparison {
   readonly id: number
   readonly outcome: { readonly view: ComparisonResult; readonly versions: NodeVersions } | SandboxError
@@ -67,6 +71,8 @@ export class HealthMonitor {
   /** The wall time since which every overview has had replicas with differing epochs. */
   #epochsDifferSinceMs: number | undefined
   #seenSinceMs: ReadonlyMap<Problem['kind'], number> = new Map()
+  /** The wall time at which the coordinators last had no leader that answers. */
+  #lastOutageAtMs = -Infinity
   #hasAffectedTables = false
   /** The monotonic time from which a read can show that a table works. */
   #provesFromMs = -Infinity
@@ -281,10 +287,17 @@ export class HealthMonitor {
       judgedAtMs,
     )
     this.#hasAffectedTables = verdict.tables.length > 0
-    const sinceMs = ({ kind }: Problem) => this.#seenSinceMs.get(kind) ?? (this.#loss ? this.#reader.nowMs : takenAtMs)
-    // While the cluster does not answer, the other problems are neither over nor new.
-    const unknown = (this.#loss ?? overview.error) ? this.#seenSinceMs : []
-    this.#seenSinceMs = new Map([...unknown, ...verdict.problems.map((each) => [each.kind, sinceMs(each)] as const)])
+    const sinceMs = ({ kind }: Problem) =>
+      this.#seenSinceMs.get(lastingKind(kind)) ?? (this.#loss ? this.#reader.nowMs : takenAtMs)
+    const isOutage = (kind: Problem['kind']) => kind === 'coordinator-outage' || kind === 'no-coordinator'
+    if (verdict.problems.some(({ kind }) => isOutage(kind))) this.#lastOutageAtMs = this.#reader.nowMs
+    // During an outage and just after it, the other problems are neither over nor new.
+    const mayBeHidden = this.#reader.nowMs - this.#lastOutageAtMs < RECOVERY_MS
+    const unknown = mayBeHidden ? [...this.#seenSinceMs].filter(([kind]) => !isOutage(kind)) : []
+    this.#seenSinceMs = new Map([
+      ...unknown,
+      ...verdict.problems.map((each) => [lastingKind(each.kind), sinceMs(each)] as const),
+    ])
     const problems = verdict.problems.map((problem) => ({
       ...shortened(problem),
       ...(capabilities.live && problem.isMissingEvidence !== true && { seenSinceMs: sinceMs(problem) }),
@@ -299,6 +312,10 @@ export class HealthMonitor {
     }
   }
 }
+
+/** While the leader of the coordinators has not noticed a further loss, all silent ones count as not reached. */
+const lastingKind = (kind: Problem['kind']): Problem['kind'] =>
+  kind === 'coordinator-not-reached' ? 'coordinator-offline' : kind
 
 const withoutProof = (reading: Reading): Reading => ({ ...reading, leaders: undefined })
 

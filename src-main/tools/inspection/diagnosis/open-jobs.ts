@@ -6,7 +6,7 @@ import { regionIdsOfCommand, type RegionCommand } from '#database/model/region-c
 import type { Store } from '#database/model/store'
 import { regionChangeOf } from '../changes/region-change'
 import type { ClusterMaps } from '../cluster-reader'
-import { clusterTimeOf } from '../nodes/read-stores'
+import { clusterTimeOf, runningStoreIds } from '../nodes/read-stores'
 import { missingStores } from '../regions/region-jobs'
 import type { ChangeInProgress } from './common/changes'
 
@@ -82,7 +82,7 @@ export function findStuckJobs(jobs: readonly Job[], { stores, nowMs, hasOwnNodes
   return stuckJobs.sort((left, right) => left.jobId - right.jobId)
 }
 
-/** Returns the regions that open jobs are changing, unless a job is stuck or waits for a store that is down. */
+/** Returns the regions that open jobs are changing, unless a job is stuck. No job explains a store that is down. */
 export function findChangesInProgress(
   jobs: readonly Job[],
   maps: Pick<ClusterMaps, 'stores' | 'takenAtMs'>,
@@ -91,8 +91,9 @@ export function findChangesInProgress(
   const nowMs = clusterTimeOf(maps)
   // No job explains a problem for ever, not even one that a breakpoint pauses.
   const stuckIds = new Set(findStuckJobs(jobs, { stores, nowMs, hasOwnNodes: false }).map(({ jobId }) => jobId))
+  const runningIds = runningStoreIds(stores)
   return jobs
-    .filter((job) => job.finishedAtMs === undefined && !stuckIds.has(job.id) && missingStores(job, stores).length === 0)
+    .filter((job) => job.finishedAtMs === undefined && !stuckIds.has(job.id))
     .flatMap((job) => {
       const parts = commandsOf(job).flatMap((command) =>
         regionIdsOfCommand(command).map((id) => ({ ...command, regionId: id })),
@@ -102,10 +103,11 @@ export function findChangesInProgress(
         ([regionId, commands]) => ({
           regionId,
           storeIds: commands.flatMap(({ type, storeId }) =>
-            type === 'CMD_CREATE' || type === 'CMD_DELETE' ? storeId : [],
+            (type === 'CMD_CREATE' || type === 'CMD_DELETE') && runningIds.has(storeId) ? storeId : [],
           ),
           isHandover:
             commands.some(({ type }) => type === 'CMD_TRANSFER_LEADER') &&
+            missingStores(job, stores).length === 0 &&
             elapsedMs(job.createdAtMs, nowMs) < MAX_HANDOVER_MS,
         }),
       )

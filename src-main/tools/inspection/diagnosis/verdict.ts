@@ -86,10 +86,11 @@ function resultOf(name: CheckName, hasProblem: boolean, coverage: Coverage): Che
 export const namesOfChecks = (named: ReadonlyArray<{ readonly name: CheckName }>) =>
   text.list(named.map(({ name }) => text(`check.${name}`)))
 
-const notChecked = (gaps: ReadonlyArray<{ name: CheckName; reason: Text }>, { overview }: Evidence): Problem =>
-  createProblem('not-checked', overview.takenAtMs, {
+const notChecked = (gaps: ReadonlyArray<{ name: CheckName; reason: Text }>, evidence: Evidence): Problem =>
+  createProblem('not-checked', evidence.overview.takenAtMs, {
     severity: 'warning',
     isMissingEvidence: true,
     parameters: { count: gaps.length, checks: namesOfChecks(gaps) },
+    ...(evidence.capabilities.recorded && { advice: [text('problem.not-checked.ofFile')] }),
     details: gaps.map(({ name, reason }) => text('problem.not-checked.line', { name: text(`check.${name}`), reason })),
   })

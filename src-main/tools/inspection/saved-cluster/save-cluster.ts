@@ -258,7 +258,7 @@ async function recordCoordinators(client: ClusterClient, options: { readonly sig
   return { stores, regions, withVectors }
 }
 
-/** Returns the ids of the regions whose stores have all answered, but whose leader in the map does not claim to lead. */
+/** Returns the ids of the regions whose stores have all answered, but whose leader in the map is not the only one that claims to lead. */
 function findUnsettledRegions(
   regions: readonly RegionMessage[],
   ledIdsByStore: ReadonlyMap<number, ReadonlySet<number>>,
@@ -269,7 +269,11 @@ function findUnsettledRegions(
         state === RegionState.REGION_NORMAL &&
         definition?.peers.every(({ storeId }) => ledIdsByStore.has(Number(storeId))),
     )
-    .flatMap(({ id, leaderStoreId }) => (ledIdsByStore.get(Number(leaderStoreId))?.has(Number(id)) === true ? [] : id))
+    .filter(({ id, leaderStoreId, definition }) => {
+      const claimants = definition?.peers.filter(({ storeId }) => ledIdsByStore.get(Number(storeId))?.has(Number(id)))
+      return claimants?.length !== 1 || claimants[0]?.storeId !== leaderStoreId
+    })
+    .map(({ id }) => id)
 }
 
 /** Records a store's responses, including its errors, and returns the ids of the regions that it leads, or undefined if it did not answer. */

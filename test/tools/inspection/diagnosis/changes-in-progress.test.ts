@@ -11,15 +11,15 @@ import { saveCluster } from '#tools/inspection/saved-cluster/save-cluster'
 
 const REGION_ID = 1_055
 
-/** Adds an open job with one command for the region. */
-function beginJob(cluster: FakeDingoDB, name: string, regionCmdType: RegionCmdType, storeId: number): void {
-  const command = {
+/** Adds an open job with a command for the region on each store. */
+function beginJob(cluster: FakeDingoDB, name: string, regionCmdType: RegionCmdType, ...storeIds: number[]): void {
+  const commandOn = (storeId: number) => ({
     regionId: BigInt(REGION_ID),
     storeId: BigInt(storeId),
     regionCmdType,
     createTimestamp: BigInt(Math.round(cluster.nowMs())),
-  }
-  const tasks = [{ storeOperations: [{ storeId: BigInt(storeId), regionCmds: [command] }] }]
+  })
+  const tasks = [{ storeOperations: storeIds.map((id) => ({ storeId: BigInt(id), regionCmds: [commandOn(id)] })) }]
   cluster.jobs.push({ id: 2_000n, name, tasks, createTime: formatWallTime(cluster.nowMs()) })
 }
 
@@ -56,6 +56,20 @@ describe('a move', () => {
     expect(await doctor()).toEqual(expect.arrayContaining(['missing-replica', 'job-stuck']))
   })
 
+  it('explains its new replica while it waits for a store, but not that this store is down', async () => {
+    const { clock, cluster, followerIds, doctor } = await setUp()
+    const [targetId = 0, downId = 0] = followerIds
+    cluster.store(targetId).differences.set(REGION_ID, 'missing')
+    beginJob(cluster, 'ChangePeer', RegionCmdType.CMD_CREATE, downId, targetId)
+    await cluster.stop(cluster.store(downId))
+    await clock.sleep(90_000)
+    const kinds = await doctor()
+    expect(kinds).toContain('store-offline')
+    expect(kinds).not.toContain('missing-replica')
+    await clock.sleep(600_000)
+    expect(await doctor()).toEqual(expect.arrayContaining(['missing-replica', 'job-stuck']))
+  })
+
   it('does not hide that another store has lost its replica', async () => {
     const { cluster, followerIds, doctor } = await setUp()
     cluster.store(followerIds[1]!).differences.set(REGION_ID, 'missing')
@@ -71,6 +85,17 @@ describe('a file that is saved during a handover', () => {
       wrapChannels(channels, (channel) => (method, request, options) => {
         // For the first calls to the stores, none of them leads.
         if (method.name === 'Debug') region.leaderStoreId = ++calls < 20 ? 0 : followerIds[0]!
+        return channel.unary(method, request, options)
+      }),
+    )
+    expect(await doctorOfFile()).toEqual([])
+  })
+
+  it('has no problem if the stores agree on a leader that the map does not have yet', async () => {
+    const { region, followerIds, doctorOfFile } = await setUp((channels) =>
+      wrapChannels(channels, (channel) => (method, request, options) => {
+        if (method.name === 'GetRegionMap') region.leaderStoreId = followerIds[0]!
+        if (method.name === 'Debug') region.leaderStoreId = followerIds[1]!
         return channel.unary(method, request, options)
       }),
     )

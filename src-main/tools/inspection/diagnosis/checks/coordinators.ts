@@ -3,6 +3,7 @@ import {
   describeOutage,
   namesCoordinators,
   outageOf,
+  type CoordinatorNamer,
   type CoordinatorOutage,
 } from '#database/client/common/coordinator-outage'
 import type { TextValue } from '#locales/text'
@@ -19,19 +20,30 @@ const ALL_UNKNOWN = [{ state: 'unknown' }] as const
 export const connectionCheck: Check = {
   name: 'nodes',
   source: 'silence',
-  judge({ connectionError, overview }) {
+  judge(evidence) {
+    const { connectionError, overview } = evidence
     const error = connectionError ?? overview.error
     const outage = error && outageOf(error)
     const { takenAtMs } = overview
     return {
-      problems: [outage ? outageProblem(outage, takenAtMs) : noCoordinator(error?.text ?? error?.message, takenAtMs)],
+      problems: [
+        outage
+          ? outageProblem(outage, takenAtMs, coordinatorNamer(evidence))
+          : noCoordinator(error?.text ?? error?.message, takenAtMs),
+      ],
     }
   },
 }
 
+/** Users know our coordinators by their names, and those of DingoDB by their addresses. */
+export const coordinatorNamer =
+  ({ overview, capabilities }: Evidence): CoordinatorNamer =>
+  (address) =>
+    (capabilities.ownNodes && overview.coordinators.find((each) => each.serverAddress === address)?.nodeId) || address
+
 /** Returns the problem of coordinators that have no leader. */
-export function outageProblem(outage: CoordinatorOutage, atMs: number): Problem {
-  const fields = { ...describeOutage(outage), addresses: outage.silent, impacts: ALL_UNKNOWN }
+export function outageProblem(outage: CoordinatorOutage, atMs: number, nameOf?: CoordinatorNamer): Problem {
+  const fields = { ...describeOutage(outage, nameOf), addresses: outage.silent, impacts: ALL_UNKNOWN }
   return createProblem('coordinator-outage', atMs, { severity: 'error', ...fields })
 }
 
@@ -60,7 +72,9 @@ function findSilence(evidence: Evidence): Problem[] {
     return [...outages, createProblem('stores-alone', takenAtMs, fields)]
   }
   if (leaderWithoutMajority !== undefined)
-    return [outageProblem(lostMajority(evidence.overview, leaderWithoutMajority), takenAtMs)]
+    return [
+      outageProblem(lostMajority(evidence.overview, leaderWithoutMajority), takenAtMs, coordinatorNamer(evidence)),
+    ]
   const silent = coordinators.filter(({ answers }) => !answers)
   const kind = silent.every(({ isDown }) => isDown) ? 'coordinator-offline' : 'coordinator-not-reached'
   return nodeProblems(kind, silent, evidence)
@@ -100,7 +114,7 @@ function nodeProblems(kind: keyof typeof actions, nodes: readonly CoordinatorSta
       ? text('problem.coordinator-offline.line', { name, address: node.serverAddress })
       : []
   })
-  const address = coordinators.find(({ isLeader }) => isLeader)?.serverAddress
+  const leader = coordinators.find(({ isLeader }) => isLeader)
   const counts = { answering: coordinators.length - count, count: coordinators.length }
   const parameters = { count, nodes: text.node(nodes.map(nameOf)), route: routeOf(capabilities) }
   const wasLeader = count === 1 && first.wasLeader && kind !== 'coordinator-cut-off'
@@ -112,7 +126,7 @@ function nodeProblems(kind: keyof typeof actions, nodes: readonly CoordinatorSta
       title: text(wasLeader ? 'problem.coordinator-offline.wasLeader' : `problem.${kind}.named`, parameters),
     }),
     effect: [
-      ...(address === undefined ? [] : [text('problem.coordinator-offline.leader', { address, ...counts })]),
+      ...(leader ? [text('problem.coordinator-offline.leader', { leader: text.node(nameOf(leader)), ...counts })] : []),
       standardText(kind, 'effect'),
     ],
     details,
@@ -120,7 +134,7 @@ function nodeProblems(kind: keyof typeof actions, nodes: readonly CoordinatorSta
     steps: addresses.flatMap((each) => stepsFor(actions[kind], [each])),
     addresses,
     // Their leader notices the loss of its majority only after its election timeout.
-    impacts: 2 * count >= coordinators.length || address === undefined ? ALL_UNKNOWN : [],
+    impacts: 2 * count >= coordinators.length || leader === undefined ? ALL_UNKNOWN : [],
   })
   return [problem]
 }

@@ -5,6 +5,7 @@ import { text } from '#locales/tools/problem-text'
 import type { ReportedFault } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
 import { createProblem, MAX_NAMED_NODES, standardText, type Impact, type Problem } from '../common/problem'
+import { coordinatorNamer } from './coordinators'
 
 interface FaultRule {
   readonly severity: Problem['severity']
@@ -57,7 +58,7 @@ function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], evi
   const named = faults.slice(0, limit).map(({ storeId, address, reason }) => ({
     node:
       storeId === undefined
-        ? text('repairs.subject.coordinator', { address: text.node(address) })
+        ? text('repairs.subject.coordinator', { address: text.node(coordinatorNamer(evidence)(address)) })
         : text('repairs.subject.store', { store: text.node(storeId) }),
     reason,
   }))

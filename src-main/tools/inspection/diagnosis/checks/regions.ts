@@ -8,6 +8,7 @@ import { text } from '#locales/tools/problem-text'
 import { type RegionDifference } from '../../comparison/common/region-differences'
 import { qualifiedTableNameOf } from '../../comparison/compare-replicas'
 import { failureReason, type Coverage } from '../../coverage'
+import { runningStoreIds } from '../../nodes/read-stores'
 import { voterCountOf, wantedReplicasOf, type ClusterFacts, type RegionFacts } from '../../regions/region-facts'
 import type { Check, Evidence } from '../check'
 import { isStepOfChange } from '../common/changes'
@@ -148,18 +149,24 @@ function problemsOfKind(kind: RegionProblemKind, impact: RegionImpact, evidence:
   const problem = regionProblem(kind, summary, places, evidence)
   // The sum is NaN unless all regions have reported their numbers.
   const keyCount = kind === 'no-leader' ? regions.reduce((sum, { stats }) => sum + (stats?.keyCount ?? NaN), 0) : 0
-  const keys = keyCount > 0 ? [text('problem.no-leader.keys', { keys: keyCount.toLocaleString('en') })] : []
+  const keys =
+    keyCount > 0 ? [text('problem.no-leader.keys', { count: keyCount, keys: keyCount.toLocaleString('en') })] : []
   return [{ ...problem, effect: [...problem.effect, ...keys] }]
 }
 
 function regionsWithConcern(kind: RegionProblemKind, { known, changes, epochsDifferForMs = 0 }: Evidence) {
   const counts: Partial<Record<RegionProblemKind, number>> = known.concerns
   if (!counts[kind] || (kind === 'other-epoch' && epochsDifferForMs <= EPOCH_MISMATCH_GRACE_MS)) return []
-  const isChanging = ({ entry, stats }: RegionFacts) => {
+  const runningIds = runningStoreIds(known.maps.stores)
+  const unreachedIdsOf = ({ storeIds, stats }: RegionFacts) => [
+    ...storeIds.filter((id) => !runningIds.has(id)),
+    ...(stats?.raft?.followers.filter(({ isReached }) => !isReached) ?? []).map(({ storeId }) => storeId),
+  ]
+  const isChanging = (region: RegionFacts) => {
     // A move explains only that its own replica is not reached.
-    const unreached = kind === 'degraded' ? (stats?.raft?.followers.filter(({ isReached }) => !isReached) ?? []) : []
-    const storeIds = unreached.length > 0 ? unreached.map(({ storeId }) => storeId) : [undefined]
-    return storeIds.every((storeId) => isStepOfChange(changes, { kind, regionId: entry.id, storeId }))
+    const unreachedIds = kind === 'degraded' ? unreachedIdsOf(region) : []
+    const storeIds = unreachedIds.length > 0 ? unreachedIds : [undefined]
+    return storeIds.every((storeId) => isStepOfChange(changes, { kind, regionId: region.entry.id, storeId }))
   }
   const affected = known.facts.filter(({ concerns }) => concerns.some((concern) => concern === kind))
   return changes.length === 0 ? affected : affected.filter((region) => !isChanging(region))

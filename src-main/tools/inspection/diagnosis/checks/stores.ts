@@ -64,14 +64,17 @@ function storeProblem(kind: StoreKind, stores: readonly StoreStatus[], evidence:
     if (unreadKinds.some((each) => each === kind)) return { advice: standard, steps: [] }
     if (kind !== 'store-silent' && kind !== 'other-node' && hasLeft(storeId, context))
       return adviceForLeftStore(storeId, context)
-    if (mayBeDown(kind, evidence))
+    const { recorded } = evidence.capabilities
+    if (mayBeDown(kind, evidence) && !recorded)
       return {
         advice: [text('problem.store-not-reached.mayBeDown', { command: text.command`dingo-sandbox doctor` })],
         steps: [],
       }
     const hangs = kind === 'store-offline' && store.silence === 'timeout'
     const action = kind === 'store-not-reached' || kind === 'other-node' ? 'give-address' : 'start-node'
-    return { advice: hangs ? [text('problem.store-offline.resume')] : standard, steps: stepsFor(action, [storeId]) }
+    const caution = mayBeDown(kind, evidence) ? [text('problem.store-not-reached.mayHaveStopped')] : []
+    const advice = hangs ? [text('problem.store-offline.resume')] : [...caution, ...standard]
+    return { advice, steps: stepsFor(action, [storeId]) }
   }
   return createProblem(kind, evidence.overview.takenAtMs, {
     severity: kind === 'store-not-compared' || kind === 'leaders-unconfirmed' ? 'warning' : 'error',
@@ -87,9 +90,9 @@ function storeProblem(kind: StoreKind, stores: readonly StoreStatus[], evidence:
   })
 }
 
-/** Whether a store that is not reached may have stopped since its last heartbeat. Only a comparison waits for the next. */
-const mayBeDown = (kind: StoreKind, { isComparisonNew, comparison }: Evidence): boolean =>
-  kind === 'store-not-reached' && isComparisonNew === true && comparison === undefined
+/** Whether a store that is not reached may have stopped since its last heartbeat. Only the comparison of a running cluster waits for the next. */
+const mayBeDown = (kind: StoreKind, { isComparisonNew, comparison, capabilities }: Evidence): boolean =>
+  kind === 'store-not-reached' && (capabilities.recorded || (isComparisonNew === true && comparison === undefined))
 
 /** Returns the line of a store among the details of a problem. */
 export const storeLine = ({ storeId, serverAddress }: StoreStatus, state: TextValue): TextValue =>

@@ -5,7 +5,7 @@ import type { ProblemKind } from './problem'
 /** A region that a job of the coordinators is changing, and the job is not stuck. */
 export interface ChangeInProgress {
   readonly regionId: number
-  /** The stores on which the job creates or deletes a replica. */
+  /** The running stores on which the job creates or deletes a replica. */
   readonly storeIds: readonly number[]
   /** Whether the job has just begun to hand the region over to another leader. */
   readonly isHandover: boolean
