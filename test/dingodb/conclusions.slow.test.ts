@@ -52,10 +52,11 @@ const states = [
   ['lock', '', 0, [], 'All stores run, 0 of 7 regions without a leader, 0 with a replica down'],
   // The coordinators call the store NORMAL until 74 s.
   ['store-killed', 'store 2', 9_000, [isDown('20003'), losesReplicas], undefined],
+  // The stores' lists of their leaderships were first recorded at 15.7 s, and only then fit their recorded Raft states.
   [
     'store-killed',
     'store 2',
-    15_000,
+    16_000,
     [isDown('20003'), losesReplicas],
     '20003 down, 0 of 7 regions without a leader, 7 with a replica down',
   ],

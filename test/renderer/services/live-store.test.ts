@@ -144,7 +144,9 @@ describe('the moments of a region', () => {
     log.kill(20_002)
     cut(20_002, 20_003, 20_004)
     expect(live.moments.map(({ trigger }) => trigger?.kind === 'fault' && trigger.event.links?.length)).toEqual([
-      2, undefined, 3,
+      2,
+      undefined,
+      3,
     ])
   })
 })

@@ -213,7 +213,7 @@ describe('new SQL table', () => {
       'One replica in memoryIts rows are lost when its store restarts.MemEngine',
     ])
     useTableDraftStore(api.pinia).form.replicas = 2
-    const capabilities = { ...capabilitiesOf({ kind: 'local' }), control: false, write: true, inspect: false }
+    const capabilities = { ...capabilitiesOf({ kind: 'remote' }), write: true, inspect: false }
     useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', engine: 'memory', capabilities })
     await flushPromises()
     expect(engines()).toEqual([

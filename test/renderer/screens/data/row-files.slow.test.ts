@@ -1,6 +1,7 @@
 import { DOMWrapper, flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
+import { english } from '#locales/tools/text'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
@@ -290,7 +291,7 @@ describe('all rows of a table', () => {
     await run('data.saveAll')
     await pressIn('Save')
     expect(await saved.get('t1.csv')?.text()).toBe('\ufeffrows')
-    expect(JSON.stringify(notice.value)).toContain('Rows may be missing')
+    expect(notice.value?.kind === 'reason' && english(notice.value.text)).toContain('Rows may be missing')
   })
 
   it('are read again from the start if the rest no longer fits the first parts', async () => {
@@ -337,7 +338,10 @@ describe('all rows of a table', () => {
       kind: 'reason',
       isProblem: true,
       title: 'Save all rows of t1',
-      text: '2 pairs that are not rows were skipped. 1 row has values that cannot be decoded. The file contains their bytes.',
+      text: [
+        '2 pairs that are not rows were skipped.',
+        '1 row has values that cannot be decoded. The file contains their bytes.',
+      ],
     })
   })
 
