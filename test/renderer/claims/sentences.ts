@@ -14,7 +14,7 @@ export interface Place {
 /** A text as a screen has used it. */
 export interface Sentence {
   readonly id: string
-  /** Those that are texts themselves are in English. */
+  /** Those that are texts or nodes are in English. */
   readonly parameters: Readonly<Record<string, unknown>>
   readonly english: string
   /** The texts in its parameters. */
@@ -40,9 +40,13 @@ export class Sentences {
       const parameters = Object.fromEntries(
         values.map(([name, value]) => [name, typeof value === 'string' ? this.english(value) : value]),
       )
+      const shown = Object.entries(parameters).map(([name, value]) => {
+        const isNode = name !== '$rendering' && typeof value === 'object' && value !== null && 'nodes' in value
+        return [name, isNode ? translate('value', { ...parameters, value }) : value] as const
+      })
       const english = count === undefined ? translate(id, parameters) : translate(id, parameters, count)
       const parts = values.flatMap(([, value]) => (typeof value === 'string' ? this.in(value) : []))
-      const mark = `⟦${this.#all.push({ id, parameters, english, parts }) - 1}⟧`
+      const mark = `⟦${this.#all.push({ id, parameters: Object.fromEntries(shown), english, parts }) - 1}⟧`
       this.#marks.set(key, mark)
       return mark
     }

@@ -1,4 +1,5 @@
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
+import { shortNodeName } from '#database/model/node-number'
 import type { Said } from '../claim'
 import { valueAt } from '../true-run'
 import { idOf } from '../truth'
@@ -37,8 +38,8 @@ const brokenLinks = (truth: LiveTruth) => [...linksOf(truth).cut, ...linksOf(tru
 const storesOf = (truth: LiveTruth) => [...truth.run.nodes.keys()]
 
 /** Whether the test passes for the link from the named store to each of the others. */
-function eachLink({ node, others }: Said, truth: LiveTruth, test: (one: number, other: number) => boolean): boolean {
-  const named = others === 'the others' ? storesOf(truth).filter((id) => id !== idOf(node)) : storesIn(others)
+function eachLink({ node, others }: Said, test: (one: number, other: number) => boolean): boolean {
+  const named = storesIn(others)
   return named.length > 0 && named.every((other) => test(idOf(node), other))
 }
 
@@ -57,35 +58,41 @@ const started: LiveClaim = ({ node }, truth) =>
   statesOf(truth, node).some((state) => ['killed', 'stopped', 'failed'].includes(state))
 
 /** Faults and repairs, in the headline. */
-export const faultClaims = ofLive({
-  'history.node-killed.user': ({ node }, truth) => isIn(truth, node, 'killed') && byUser(truth, 'kill'),
-  'history.node-stopped.user': ({ node }, truth) =>
+const claims = ofLive({
+  'timeline.event.node-killed.user': ({ node }, truth) => isIn(truth, node, 'killed') && byUser(truth, 'kill'),
+  'timeline.event.node-stopped': ({ node }, truth) =>
     isIn(truth, node, 'stopping', 'stopped') && byUser(truth, 'stop', 'restart'),
-  'history.node-added.user': ({ node }, truth) =>
+  'timeline.event.joined.user': ({ node }, truth) =>
     isIn(truth, node, 'starting', 'running') &&
     truth.at(0).node(node) === undefined &&
     (truth.node(node)?.life ?? 0) <= 1,
-  'history.node-started.user': (said, truth, sentence) =>
+  'timeline.event.restarted.user': (said, truth, sentence) =>
     started(said, truth, sentence) && byUser(truth, 'start', 'restart', 'repairAll'),
-  'history.node-paused.user': ({ node }, truth) => isIn(truth, node, 'paused') && byUser(truth, 'pause'),
-  'history.node-resumed.user': ({ node }, truth) =>
+  'timeline.event.node-paused': ({ node }, truth) => isIn(truth, node, 'paused') && byUser(truth, 'pause'),
+  'timeline.event.node-resumed': ({ node }, truth) =>
     isIn(truth, node, 'running') && statesOf(truth, node)[1] === 'paused' && byUser(truth, 'resume', 'repairAll'),
 
-  'history.links-cut.one': (said, truth) => eachLink(said, truth, (one, other) => truth.isCut(one, other)),
-  'history.links-cut.several': (_said, truth) => isSplit(truth),
-  'history.links-slowed.one': (said, truth) =>
-    delaysBy(said, truth) && eachLink(said, truth, (one, other) => isSlow(truth, one, other)),
-  'history.links-slowed.several': (said, truth) => delaysBy(said, truth) && linksOf(truth).slow.length > 0,
-  'history.links-repaired.one': (said, truth) =>
-    eachLink(
-      said,
-      truth,
-      (one, other) => !isBroken(truth, one, other) && truth.once((then) => isBroken(then, one, other)),
-    ),
-  'history.links-repaired.several': (_said, truth) =>
+  'timeline.event.links-cut.named': (said, truth) => eachLink(said, (one, other) => truth.isCut(one, other)),
+  'timeline.event.links-cut.plain': (_said, truth) => isSplit(truth),
+  'timeline.event.links-slowed.named': (said, truth) =>
+    delaysBy(said, truth) && eachLink(said, (one, other) => isSlow(truth, one, other)),
+  'timeline.event.links-slowed.plain': (said, truth) => delaysBy(said, truth) && linksOf(truth).slow.length > 0,
+  'timeline.event.links-repaired.named': (said, truth) =>
+    eachLink(said, (one, other) => !isBroken(truth, one, other) && truth.once((then) => isBroken(then, one, other))),
+  'timeline.event.links-repaired.plain': (_said, truth) =>
     brokenLinks(truth).length === 0 && truth.once((then) => brokenLinks(then).length > 0),
 
-  'history.disk-slowed': ({ node }, truth) => diskDelay(truth, node) !== 0,
-  'history.disk-repaired': ({ node }, truth) =>
+  'timeline.event.disk-slowed': ({ node }, truth) => diskDelay(truth, node) !== 0,
+  'timeline.event.disk-repaired': ({ node }, truth) =>
     diskDelay(truth, node) === 0 && truth.once((then) => diskDelay(then, node) !== 0),
 })
+
+/** With "the others", a headline is about the links to all stores but its own. */
+const toAllOthers =
+  (kind: string): LiveClaim =>
+  (said, truth, sentence) => {
+    const others = storesOf(truth).flatMap((id) => (id === idOf(said['node']) ? [] : shortNodeName(id)))
+    return claims[`timeline.event.${kind}.named`]?.({ ...said, others: others.join() }, truth, sentence) === true
+  }
+
+export const faultClaims = { ...claims, ...ofLive({ 'timeline.event.links-cut.many': toAllOthers('links-cut') }) }
