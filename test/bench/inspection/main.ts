@@ -1,3 +1,9 @@
+// Usage: npm run bench -- inspection [options]
+// Measures how the server reads many regions.
+//
+//   --regions N          (default: 100000)
+//   --only near|distant  a cluster of this program, or one of DingoDB behind a slow link (default: both)
+//   --json               print JSON instead of text
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import type { RemoteCluster } from '#app/session/connections/remote-cluster'
@@ -5,12 +11,6 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { connectToCluster } from '#database/client/connect'
 import { hostEnv } from '#database/cluster/host-env'
 import { QuickOverviews } from '#test/support/quick-overviews'
-// Usage: npm run bench -- inspection [options]
-// Measures how the server reads many regions.
-//
-//   --regions N          (default: 100000)
-//   --only near|distant  a cluster of this program, or one of DingoDB behind a slow link (default: both)
-//   --json               print JSON instead of text
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { anyRegion } from '#test/tools/inspection/support/all-regions'
 import { ClusterReader } from '#tools/inspection/cluster-reader'

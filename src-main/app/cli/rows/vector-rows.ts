@@ -1,8 +1,9 @@
+// The parts of `put`, `get`, `delete` and `scan` that handle vector tables.
+
 import { usageError, type NameIn, type Options, type ParsedOptions } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
-// The parts of `put`, `get`, `delete` and `scan` that handle vector tables.
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { vectorRangesOf } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'

@@ -1,3 +1,5 @@
+// The shape of a region in the API. To add a column to the Regions screen, see docs/contributing/add-a-screen.md.
+
 import { bytesToHex } from '#base/bytes/hex'
 import type { Epoch } from '#database/model/epoch'
 import type { IndexSummary } from '#database/model/index-summary'
@@ -7,7 +9,6 @@ import { usesRaft, type Region } from '#database/model/region'
 import type { RegionConcern } from '#database/model/region-choices'
 import { keyViewOf } from '../keys/key-view'
 import type { Catalogue } from '../tables/catalogue'
-// The shape of a region in the API. To add a column to the Regions screen, see docs/contributing/add-a-screen.md.
 import { mapRegionFields, type RegionFieldValues } from './common/region-fields'
 import type { RegionFacts } from './region-facts'
 import { regionKeys, type RegionKeys } from './region-keys'

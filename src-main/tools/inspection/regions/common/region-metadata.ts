@@ -1,6 +1,7 @@
+// Compares what the coordinators and the stores report about one region, for the tab Metadata and for `region show`.
+
 import { maxOf } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-// Compares what the coordinators and the stores report about one region, for the tab Metadata and for `region show`.
 import { formatEpoch } from '#database/model/epoch'
 import { describeIndexSummary, type IndexSummary } from '#database/model/index-summary'
 import { engineNameOf } from '#database/model/region'
