@@ -95,4 +95,11 @@ const toAllOthers =
     return claims[`timeline.event.${kind}.named`]?.({ ...said, others: others.join() }, truth, sentence) === true
   }
 
-export const faultClaims = { ...claims, ...ofLive({ 'timeline.event.links-cut.many': toAllOthers('links-cut') }) }
+export const faultClaims = {
+  ...claims,
+  ...ofLive({
+    'timeline.event.links-cut.many': toAllOthers('links-cut'),
+    'timeline.event.links-slowed.many': toAllOthers('links-slowed'),
+    'timeline.event.links-repaired.many': toAllOthers('links-repaired'),
+  }),
+}

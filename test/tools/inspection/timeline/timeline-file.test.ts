@@ -32,6 +32,17 @@ it('has the kills and partitions of a workspace when it is opened again, but not
   expect(await world.cluster.env.disk.status('/cluster')).toBeUndefined()
 })
 
+it("neither reads, renames nor deletes a user's own timeline.json in the folder", async () => {
+  await open()
+  await world.cluster.run(world.session.close())
+  const { disk } = world.cluster.env
+  await disk.replaceFile('/cluster/timeline.json', new TextEncoder().encode('my notes'))
+  await open()
+  expect(world.session.view.warnings).toEqual([])
+  await world.cluster.run(world.session.remove('/cluster'))
+  expect(new TextDecoder().decode(await disk.readFile('/cluster/timeline.json'))).toBe('my notes')
+})
+
 it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
   'opens a workspace whose timeline is %s',
   async (json) => {
