@@ -1,4 +1,5 @@
 import { maxOf } from '#base/collections'
+import { nodeNameOf } from '#database/model/node-number'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import {
@@ -50,6 +51,8 @@ const repairs: Readonly<Partial<Record<EventKind, readonly EventKind[]>>> = {
 }
 /** The time after a fault within which a leader change is attributed to it. */
 const CAUSED_WITHIN_MS = 30_000
+/** The number of recent faults that can be the cause of an election. Each takes a pass through all events. */
+const MAX_COMPARED_FAULTS = 10
 /** The longest time between the job of a handover and its election. */
 const HANDOVER_MS = 3_000
 /** The length of the baseline phase before a fault. It fits a whole sample even in the one-hour view. */
@@ -86,7 +89,8 @@ const repairOf = (fault: TimelineEvent, events: readonly TimelineEvent[]): Timel
   )
 
 /**
- * Calculates the cost of the last fault in a period. Returns undefined if there was none.
+ * Calculates the cost of the last fault in a period. If that has cost no leader, while regions were waiting for one because
+ * of an earlier fault, it takes the earlier one. Returns undefined if there was no fault.
  * @param events The events of the log, oldest first, including those before the period.
  * @param loadStartedMs The start of the write load. The phase that contains it ignores the time before it.
  * @param regions The cluster's regions. A region without Raft has no elections, so the events do not name it.
@@ -99,14 +103,21 @@ export function costOfLastFault(
   regions: readonly RegionTile[] = [],
 ): FaultCost | undefined {
   const pastEvents = events.filter(({ atMs }) => atMs <= toMs)
-  const event = pastEvents.findLast(({ kind, atMs }) => repairs[kind] !== undefined && atMs >= fromMs)
-  if (event === undefined) return undefined
+  const leaderlessOf = (fault: TimelineEvent) => {
+    const repairedMs = repairOf(fault, pastEvents)?.atMs
+    const stoppedNodeId = fault.kind.startsWith('node-') ? fault.nodeIds[0] : undefined
+    const strandedIds = regions.flatMap(({ regionId, hasRaft, storeIds, createdAtMs = 0 }) =>
+      !hasRaft && storeIds[0] === stoppedNodeId && createdAtMs <= (repairedMs ?? toMs) ? regionId : [],
+    )
+    return leaderlessAfter(fault, pastEvents, strandedIds, repairedMs, toMs)
+  }
+  const faults = pastEvents.filter(({ kind, atMs }) => repairs[kind] !== undefined && atMs >= fromMs)
+  const last = faults.at(-1)
+  if (last === undefined) return undefined
+  const event =
+    faults.slice(-MAX_COMPARED_FAULTS).findLast((each) => (leaderlessOf(each)?.toMs ?? -1) >= last.atMs) ?? last
   const repair = repairOf(event, pastEvents)
-  const stoppedNodeId = event.kind.startsWith('node-') ? event.nodeIds[0] : undefined
-  const strandedIds = regions.flatMap(({ regionId, hasRaft, storeIds, createdAtMs = 0 }) =>
-    !hasRaft && storeIds[0] === stoppedNodeId && createdAtMs <= (repair?.atMs ?? toMs) ? regionId : [],
-  )
-  const leaderless = leaderlessAfter(event, pastEvents, strandedIds, repair?.atMs, toMs)
+  const leaderless = leaderlessOf(event)
   const settledMs = leaderless?.toMs ?? event.atMs
   const clampToLoadStart = (period: Period): Period =>
     loadStartedMs < period.toMs ? { ...period, fromMs: Math.max(period.fromMs, loadStartedMs) } : period
@@ -136,16 +147,17 @@ function leaderlessAfter(
   repairedMs: number | undefined,
   toMs: number,
 ): FaultCost['leaderless'] {
+  // The regions' Raft groups need no coordinator.
+  if (event.nodeIds.length > 0 && event.nodeIds.every((nodeId) => nodeNameOf(nodeId).startsWith('coordinator')))
+    return undefined
   const untilMs = Math.min(repairedMs ?? toMs, event.atMs + CAUSED_WITHIN_MS)
-  const previouslyLedRegions = new Set<number>()
+  const previouslyLedRegions = regionsLedBefore(event, events)
   /** The time at which each affected region got a new leader, or undefined if it has none yet. */
   const electedAtByRegion = new Map(strandedIds.map((regionId) => [regionId, repairedMs]))
   for (const { id, kind, atMs, regionIds } of events) {
     for (const regionId of regionIds) {
-      if (regionId === COORDINATOR_GROUP_ID) continue
-      if (id < event.id) {
-        if (kind === 'led') previouslyLedRegions.add(regionId)
-      } else if (kind === 'leader-lost') {
+      if (regionId === COORDINATOR_GROUP_ID || id < event.id) continue
+      if (kind === 'leader-lost') {
         if (atMs <= untilMs && !electedAtByRegion.has(regionId)) electedAtByRegion.set(regionId, undefined)
       } else if (kind === 'led') {
         // Followers elect a new leader before a disconnected leader notices its loss.
@@ -161,6 +173,19 @@ function leaderlessAfter(
   // If some regions had to wait for the repair, the period is theirs. The others have had a leader for most of it.
   const waitingCount = electionTimes.filter((atMs = Infinity) => atMs >= (repairedMs ?? Infinity)).length
   return { fromMs: event.atMs, toMs: endMs, regionCount: waitingCount || electionTimes.length, isOver }
+}
+
+/** Returns the regions that had a working leader when a fault began. The others cannot have lost theirs through it. */
+function regionsLedBefore(fault: TimelineEvent, events: readonly TimelineEvent[]): ReadonlySet<number> {
+  const earlier = events.filter(({ id }) => id < fault.id)
+  const leaders = new Map<number, number | undefined>()
+  for (const { kind, regionIds, nodeIds } of earlier) {
+    if (kind === 'led') for (const regionId of regionIds) leaders.set(regionId, nodeIds[0])
+    if (kind === 'leader-lost') for (const regionId of regionIds) leaders.delete(regionId)
+  }
+  // A paused leader cannot report that it no longer leads.
+  const pausedIds = unrepairedFaults(earlier).flatMap(({ kind, nodeIds }) => (kind === 'node-paused' ? nodeIds : []))
+  return new Set([...leaders].flatMap(([regionId, nodeId = 0]) => (pausedIds.includes(nodeId) ? [] : regionId)))
 }
 
 const disturbingChanges = ['split', 'merged', 'moved', 'led'] as const

@@ -55,6 +55,28 @@ describe('the cost of a disturbance', () => {
     ])
   })
 
+  it.each([
+    ['node-killed', 22_002],
+    ['node-killed', 20_003],
+    ['node-paused', 20_003],
+    ['links-cut', 22_002],
+  ] as const)(
+    'blames an election on the fault %s of the leader, and not on a later kill of node %d',
+    (kind, nodeId) => {
+      const lost = kind === 'node-killed' ? [['leader-lost', 25, [7]] as [TimelineEvent['kind'], number, number[]]] : []
+      const events = history(['led', -100, [7]], [kind, 25], ...lost, ['node-killed', 26], ['led', 27, [7]]).map(
+        (event, at) => ({
+          ...event,
+          nodeIds: at === 0 ? [20_001] : event.atMs === START_MS + 26_000 ? [nodeId] : event.nodeIds,
+        }),
+      )
+      expect(costOfLastFault(samples(25, 27), events, minute)).toMatchObject({
+        event: { kind, nodeIds: [20_001] },
+        leaderless: { fromMs: START_MS + 25_000, toMs: START_MS + 27_000 },
+      })
+    },
+  )
+
   it('does not count the time before the write load started', () => {
     const before = (loadStartedMs: number) =>
       costOfLastFault(samples(0, 20), history(['node-killed', 25]), minute, loadStartedMs)?.phases[0]?.writesPerSecond
