@@ -10,6 +10,7 @@ const onLive = lessons.filter(({ picture }) => picture === 'stores' || picture =
 const inLab = lessons.filter(({ picture }) => picture === 'lab')
 const withFive: readonly SceneName[] = [
   'a write and a read',
+  'short faults and their repairs',
   'the steps of a deletion on all stores',
   'a leader that is cut off, and votes with a longer but older log',
 ]

@@ -316,6 +316,9 @@ const scenesOfUser = {
     const links = user.storeIds.flatMap((from) =>
       user.storeIds.filter((to) => to > from).map((to) => ({ ...link, from, to })),
     )
+    const ownLinks = links.filter(({ from, to }) => from === nodeId || to === nodeId)
+    for (const delayMs of [50, 0])
+      await user.do(Promise.all(ownLinks.map((each) => nodes.delayLink.mutate({ ...each, delayMs }))))
     await user.do(Promise.all(links.map((each) => nodes.delayLink.mutate({ ...each, delayMs: 50 }))))
     await user.do(nodes.repairAll.mutate())
     await user.do(Promise.all(links.map((each) => nodes.disconnectLink.mutate(each))))
