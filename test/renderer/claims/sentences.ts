@@ -21,6 +21,18 @@ export interface Sentence {
   readonly parts: readonly Sentence[]
 }
 
+/** Returns the parameters of a text with its nodes as the screen names them, such as `S1`, which is how claims read them. */
+export function withNodeNames(
+  parameters: Record<string, unknown>,
+  translate: (id: string, parameters: Record<string, unknown>) => string,
+): Record<string, unknown> {
+  const named = Object.entries(parameters).map(([name, value]) => {
+    const isNode = name !== '$rendering' && typeof value === 'object' && value !== null && 'nodes' in value
+    return [name, isNode ? translate('value', { ...parameters, value }) : value] as const
+  })
+  return Object.fromEntries(named)
+}
+
 const MARK = /⟦(\d+)⟧/g
 
 /** Makes a translator write numbered marks instead of texts, so that any screen shows which texts it uses, and where. */
@@ -40,13 +52,9 @@ export class Sentences {
       const parameters = Object.fromEntries(
         values.map(([name, value]) => [name, typeof value === 'string' ? this.english(value) : value]),
       )
-      const shown = Object.entries(parameters).map(([name, value]) => {
-        const isNode = name !== '$rendering' && typeof value === 'object' && value !== null && 'nodes' in value
-        return [name, isNode ? translate('value', { ...parameters, value }) : value] as const
-      })
       const english = count === undefined ? translate(id, parameters) : translate(id, parameters, count)
       const parts = values.flatMap(([, value]) => (typeof value === 'string' ? this.in(value) : []))
-      const mark = `⟦${this.#all.push({ id, parameters: Object.fromEntries(shown), english, parts }) - 1}⟧`
+      const mark = `⟦${this.#all.push({ id, parameters: withNodeNames(parameters, translate), english, parts }) - 1}⟧`
       this.#marks.set(key, mark)
       return mark
     }

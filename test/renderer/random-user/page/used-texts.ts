@@ -1,4 +1,4 @@
-import type { Sentence } from '#test/renderer/claims/sentences'
+import { withNodeNames, type Sentence } from '#test/renderer/claims/sentences'
 
 export type Translate = (id: string, parameters?: Record<string, unknown> | number, options?: object | number) => string
 
@@ -41,7 +41,12 @@ export class UsedTexts {
           locale: 'en',
           plural: typeof given === 'number' ? given : count,
         })
-        return { id, parameters, english, parts: parts.filter((part) => part !== undefined) }
+        return {
+          id,
+          parameters: withNodeNames(parameters, this.translate),
+          english,
+          parts: parts.filter((part) => part !== undefined),
+        }
       }
       const others = this.#byText.get(text.trim())?.filter((each) => each.id !== id) ?? []
       this.#byText.set(text.trim(), [{ id, read }, ...others])
