@@ -57,8 +57,13 @@ const table = {
     },
     'row-files': { mayImport: ['rpc', 'client', 'inspection'] },
     operations: { mayImport: ['rpc', 'client', 'inspection', 'row-files'] },
+    'library-api': {
+      mayImport: ['rpc', 'client', 'cluster', 'inspection', 'row-files', 'operations/*', 'stepping'],
+      mayImportTypes: ['tracing'],
+    },
     simulation: {
       mayImport: [
+        'library-api',
         'operations/*',
         'rpc',
         'tracing',
@@ -138,7 +143,19 @@ const table = {
       mayImportTypes: ['tracing'],
     },
     library: {
-      mayImport: ['rpc', 'client', 'inspection', 'row-files', 'operations/*', 'cluster', 'stepping', 'cli'],
+      mayImport: [
+        'rpc',
+        'client',
+        'inspection',
+        'row-files',
+        'operations/*',
+        'cluster',
+        'stepping',
+        'library-api',
+        'simulation',
+        'lab',
+        'cli',
+      ],
       mayImportTypes: ['tracing'],
     },
     server: { mayImport: ['cluster', 'options', 'session', 'api'] },

@@ -35,7 +35,7 @@ export default {
     // The command line and the library are English only, so their own errors need no catalogue.
     {
       files: ['src-{main,renderer}/**/*.ts'],
-      excludeFiles: ['src-main/app/{cli,options,library}/**'],
+      excludeFiles: ['src-main/app/{cli,options,library}/**', 'src-main/tools/library-api/**'],
       rules: { 'local/error-texts': 'error' },
     },
     {

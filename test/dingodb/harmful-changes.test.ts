@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { openLibraryClient } from '#app/library/library-client'
 import { RegionChanges } from '#app/session/region-changes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SeededRandom } from '#base/env/seeded-random'
+import { libraryClientOf } from '#test/app/library/library-client-of'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { buildCatalogue, tablesOfRegions } from '#tools/inspection/tables/catalogue'
 import { describeUnknownOwner } from '#tools/operations/region-owner'
@@ -141,7 +141,7 @@ it('keeps the library from harming DingoDB, as it does the commands', async () =
   const { cluster, clock, run, endedNodes } = await open()
   await run('table create pairs')
   const remote = { client: cluster.client(), version: 'DingoDB 4.0.0' }
-  const library = openLibraryClient({ clock, random: new SeededRandom(1) }, { coordinators: [] }, remote)
+  const library = libraryClientOf({ clock, random: new SeededRandom(1) }, remote.client, remote.version)
   const table = await clock.finish(library.table('pairs'))
   await expect(clock.finish(table.put('k', '', { ttlMs: 3_600_000 }))).rejects.toThrow('would crash a DingoDB store')
   for (const key of ['a', 'z']) await clock.finish(table.put(key, '1'))

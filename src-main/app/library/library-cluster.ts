@@ -1,5 +1,4 @@
 import { resolve } from 'node:path'
-import * as z from 'zod/mini'
 import { realEnv } from '#base/env/real/real-env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterHost } from '#database/cluster/cluster-host'
@@ -9,11 +8,11 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { openRealCluster } from '#database/cluster/real-cluster-parts'
 import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
-import { shortNodeName } from '#database/model/node-number'
 import type { TimelineFile } from '#tools/inspection/timeline/timeline-file'
+import { faultsOf, nodesOf } from '#tools/library-api/cluster-faults'
+import type { Cluster } from '#tools/library-api/library-types'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
-import type { Cluster, NodeName } from './library-types'
-import { type readClusterOptions, expectNoNodes, readDelay, readNode, readOptions } from './read-options'
+import type { readClusterOptions } from './cluster-options'
 
 type ClusterChoices = ReturnType<typeof readClusterOptions>
 
@@ -55,7 +54,7 @@ export async function startLibraryCluster(
       const { recordTimeline } = await import('#tools/inspection/timeline/timeline-file')
       timelineFile = await recordTimeline(host.log, { ...env, path: timelinePathOf(directory, host.clusterId), warn })
     }
-    const [{ failed }, { openLibraryClient }] = await Promise.all([host.start(), import('./library-client')])
+    const [{ failed }, { connectToOwnCluster }] = await Promise.all([host.start(), import('./connect-client')])
     // A test must not begin with fewer nodes than it has asked for.
     const error = host.nodes().find(({ nodeId }) => nodeId === failed[0]?.nodeId)?.lastError
     if (error !== undefined) throw SandboxError.deserialize(error)
@@ -65,7 +64,7 @@ export async function startLibraryCluster(
       timeoutMs: choices.timeoutMs,
       identity: host.identity,
     }
-    const cluster = clusterOf(host, closeHost, openLibraryClient({ ...env, secrets }, connection))
+    const cluster = clusterOf(host, closeHost, connectToOwnCluster({ ...env, secrets }, connection))
     host.subscribe(({ kind }) => (kind === 'node' || kind === 'removed' ? onNodes(cluster) : undefined))
     onNodes(cluster)
     return cluster
@@ -86,50 +85,15 @@ async function findRawEngine({ name, settings }: NonNullable<ClusterChoices['eng
 }
 
 function clusterOf(host: ClusterHost, closeHost: () => Promise<void>, client: Cluster['client']): Cluster {
-  const { faults } = host
   const close = () => client.close().finally(closeHost)
-  const onNode =
-    (method: string, act: (nodeId: number) => Promise<void>) =>
-    async (node: NodeName, ...others: unknown[]) => {
-      expectNoNodes(method, others)
-      await act(readNode(node))
-    }
   return {
     get addresses() {
       return host.addresses()
     },
     directory: resolve(host.directory),
     client,
-    nodes: () =>
-      host.nodes().map(({ name, nodeId, role, state, serverAddress }) => ({
-        name: shortNodeName(name),
-        id: nodeId,
-        role,
-        state,
-        address: serverAddress,
-      })),
-    kill: onNode('kill', (nodeId) => host.killNode(nodeId)),
-    stop: onNode('stop', (nodeId) => host.stopNode(nodeId)),
-    start: onNode('start', (nodeId) => host.startNode(nodeId)),
-    restart: onNode('restart', (nodeId) => host.restartNode(nodeId)),
-    pause: onNode('pause', (nodeId) => host.pauseNode(nodeId)),
-    resume: onNode('resume', (nodeId) => host.resumeNode(nodeId)),
-    async disconnect(node, other, options = {}) {
-      const { oneWay = false } = readOptions(options, 'disconnect', { oneWay: z.boolean() })
-      if (other === undefined && !oneWay) return host.isolateNode(readNode(node))
-      return faults.disconnectLink(readNode(node), readNode(other ?? ''), oneWay ? 'one-way' : 'both')
-    },
-    delay: async (from, to, delayMs) =>
-      faults.delayLink(readNode(from), readNode(to), readDelay('delay', delayMs), 'one-way'),
-    async reconnect(...nodes) {
-      expectNoNodes('reconnect', nodes)
-      await faults.reconnectAll()
-    },
-    slowDisk: async (node, delayMs) => faults.slowDisk(readNode(node), readDelay('slowDisk', delayMs)),
-    async repair(...nodes) {
-      expectNoNodes('repair', nodes)
-      await host.repairAll()
-    },
+    nodes: () => nodesOf(host),
+    ...faultsOf(host),
     close,
     [Symbol.asyncDispose]: close,
   }

@@ -3,9 +3,9 @@
 import { join } from 'node:path'
 import { parentPort } from 'node:worker_threads'
 import { preloadNodeThread } from '#database/cluster/node/containers/node-thread'
-import type { Cluster, ClusterNode, ReplayOptions, SearchOptions } from './library-types'
+import type { Cluster, ClusterNode, ReplayOptions, SearchOptions } from '#tools/library-api/library-types'
+import { readClusterOptions } from './cluster-options'
 import { ObjectLink } from './object-link'
-import { readClusterOptions } from './read-options'
 
 /** The parts of a cluster that its user reads without waiting. */
 export type ClusterState = Pick<Cluster, 'addresses'> & { readonly nodes: readonly ClusterNode[] }
@@ -28,7 +28,7 @@ const root = {
     return startLibraryCluster(choices, entries, ({ addresses, nodes }) => onState({ addresses, nodes: nodes() }))
   },
   async connect(coordinators: string | readonly string[], options: unknown) {
-    return (await import('./library-client')).connectLibraryClient(coordinators, options)
+    return (await import('./connect-client')).connectLibraryClient(coordinators, options)
   },
   async testEngine(engine: string, options: SearchOptions | ReplayOptions, whenAborted: () => Promise<unknown>) {
     const controller = new AbortController()

@@ -3,7 +3,6 @@
 import { AssertionError } from 'node:assert'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError as ErrorClass } from '#base/errors/sandbox-error'
-import { LibraryThread } from './library-thread'
 import type {
   Client,
   Cluster,
@@ -12,12 +11,13 @@ import type {
   ReplayOptions,
   SandboxError as PublicError,
   SearchOptions,
-} from './library-types'
+} from '#tools/library-api/library-types'
+import { LibraryThread } from './library-thread'
 import type { ClusterState } from './library-worker'
 import type { EngineReport } from './test-engine'
 
 export type { ErrorCode } from '#base/errors/error-codes'
-export type * from './library-types'
+export type * from '#tools/library-api/library-types'
 
 export type SandboxError = PublicError
 

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { ReplayOptions, SearchOptions } from './library-types'
+import type { ReplayOptions, SearchOptions } from '#tools/library-api/library-types'
 
 export interface EngineReport {
   readonly hasPassed: boolean

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { openLibraryClient } from '#app/library/library-client'
 import { simulatedEnv } from '#base/env/simulated'
+import { libraryClientOf } from '#test/app/library/library-client-of'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 
 async function setUp() {
@@ -8,7 +8,7 @@ async function setUp() {
   const cluster = await FakeDingoDB.open({ clock, withWrites: true })
   onTestFinished(() => cluster.close())
   const remote = { client: cluster.client(), version: '4.0.0' }
-  const client = openLibraryClient({ clock, random }, { coordinators: [] }, remote)
+  const client = libraryClientOf({ clock, random }, remote.client, remote.version)
   return { cluster, client, run: <Result>(work: Promise<Result>) => clock.finish(work) }
 }
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { openLibraryClient } from '#app/library/library-client'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
+import { libraryClientOf } from '#test/app/library/library-client-of'
 import { RemoteWorld } from '#test/app/session/connections/remote-world'
 
 /** Opens a client of a simulated cluster. The answers to the methods in `lost` do not arrive. */
@@ -15,7 +15,7 @@ function clientOf(world: RemoteWorld, { readOnly = false, lost = [] as string[] 
     return answer
   })
   const client = new ClusterClient({ ...world.env, channels, readOnly, coordinators })
-  return { inner: client, client: openLibraryClient(world.env, { coordinators }, { client, version: undefined }) }
+  return { inner: client, client: libraryClientOf(world.env, client) }
 }
 
 /** Returns a test that runs `work` in a new simulated cluster. */

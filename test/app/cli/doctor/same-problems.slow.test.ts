@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { openLibraryClient } from '#app/library/library-client'
 import { SeededRandom } from '#base/env'
 import { ClusterClient } from '#database/client/cluster-client'
+import { libraryClientOf } from '#test/app/library/library-client-of'
 import { RemoteWorld } from '#test/app/session/connections/remote-world'
 import { pollOverview, pollRemoteOverview } from '#test/support/polled-overview'
 import { connectAssistant } from '../mcp/mcp-session'
@@ -24,7 +24,7 @@ async function openReporters(world: RemoteWorld): Promise<Readonly<Record<string
     new ClusterClient({ ...world.env, channels: world.simulated.createChannels(), readOnly, coordinators })
   const commandLine = () => Object.assign(new CommandLine(), { connect: () => openClient(true) })
   const assistant = await connectAssistant(commandLine())
-  const library = openLibraryClient(world.env, { coordinators }, { client: openClient(true), version: undefined })
+  const library = libraryClientOf(world.env, openClient(true))
   return {
     'Overview of a local cluster': pollOverview(world.env.clock, openClient()).problems,
     'Overview of a remote cluster': (await world.run(pollRemoteOverview(world.parts, coordinators))).problems,

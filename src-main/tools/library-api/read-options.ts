@@ -1,14 +1,11 @@
 // Checks what users pass to the library. JavaScript has no types, and a misspelt option must not be ignored.
 
-import { fileURLToPath } from 'node:url'
 import * as z from 'zod/mini'
-import { omitUndefined } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
-import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
-import { integer, nonEmptyString, stringRecord, validate } from '#database/cluster/validation'
+import { integer, validate } from '#database/cluster/validation'
 import { parseNodeName } from '#database/model/node-number'
-import { text } from '#locales/app/text'
+import { text } from '#locales/tools/text'
 import type { Bytes, NodeName } from './library-types'
 
 /**
@@ -36,35 +33,6 @@ export const timeoutSchema = integer(1, 2 ** 31 - 1)
 
 /** The options of `scan` and `scanRows`. Their table decides which boundaries are valid. */
 export const scanOptions = { start: z.unknown(), end: z.unknown(), compareReplicas: z.boolean() }
-
-/** A path, or a URL as an object or a string. */
-const pathSchema = z.pipe(
-  z.union([z.instanceof(URL), nonEmptyString]),
-  z.transform((path) => (String(path).startsWith('file:') ? fileURLToPath(String(path)) : String(path))),
-)
-const rawEngineSchema = z.pipe(
-  z.union([z.object({ engine: pathSchema, settings: z.optional(stringRecord) }), pathSchema]),
-  z.transform((given) =>
-    typeof given === 'string' ? { name: given, settings: {} } : { name: given.engine, settings: given.settings ?? {} },
-  ),
-)
-
-/** Reads the options of `startCluster`, without looking at files. @throws SandboxError INVALID_ARGUMENT */
-export function readClusterOptions(options: unknown) {
-  const { stores, coordinators, ...others } = readOptions(options, 'startCluster', {
-    stores: integer(1, TOPOLOGY_LIMITS.stores),
-    coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
-    engine: rawEngineSchema,
-    storeEngines: z.array(rawEngineSchema),
-    addedEngines: z.array(pathSchema),
-    directory: nonEmptyString,
-    schedulers: z.boolean(),
-    allowOtherAccounts: z.boolean(),
-    timeoutMs: timeoutSchema,
-  })
-  const { storeEngines = [], addedEngines = [], schedulers = false } = others
-  return { ...others, topology: omitUndefined({ stores, coordinators }), storeEngines, addedEngines, schedulers }
-}
 
 /** Returns the id of a node. @throws SandboxError INVALID_ARGUMENT */
 export function readNode(node: NodeName): number {

@@ -74,7 +74,7 @@ export interface ClusterOptions {
 }
 
 /** A running cluster with real disks and real connections. */
-export interface Cluster extends AsyncDisposable {
+export interface Cluster extends ClusterFaults, AsyncDisposable {
   /** The `host:port` of each node, in the order of their ids. DingoDB's SDKs need those of the coordinators. */
   readonly addresses: { readonly coordinators: readonly string[]; readonly stores: readonly string[] }
   /** The folder with the data of all nodes. */
@@ -83,6 +83,12 @@ export interface Cluster extends AsyncDisposable {
   readonly client: Client
   /** Returns the coordinators and then the stores, with their present state. */
   nodes(): readonly ClusterNode[]
+  /** Stops all nodes, frees their ports and threads, and deletes a temporary folder. It may be called twice. */
+  close(): Promise<void>
+}
+
+/** The faults that a test can cause. */
+export interface ClusterFaults {
   /** Ends a node at once, without notice to the others. */
   kill(node: NodeName): Promise<void>
   /** Stops a node after it has handed over its leaderships. */
@@ -108,8 +114,6 @@ export interface Cluster extends AsyncDisposable {
   slowDisk(node: NodeName, delayMs: number): Promise<void>
   /** Ends all faults: it reconnects, resumes and starts nodes, and ends the delays. */
   repair(): Promise<void>
-  /** Stops all nodes, frees their ports and threads, and deletes a temporary folder. It may be called twice. */
-  close(): Promise<void>
 }
 
 /** A node of a {@link Cluster}. */

@@ -2,91 +2,48 @@ import * as z from 'zod/mini'
 import type { Env, NodeSecrets } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
-import { isHostPort } from '#base/strings/host-port'
-import type { ClusterClientOptions, ClusterClient } from '#database/client/cluster-client'
-import { connectToCluster, connectWithGuards } from '#database/client/connect'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import type { Transaction as ClientTransaction } from '#database/client/transactions/transaction'
-import { hostEnv } from '#database/cluster/host-env'
 import { integer, nonEmptyString, stringRecord, validate } from '#database/cluster/validation'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import { resolveEngineAlias, type TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
-import { AddressMap } from '#database/rpc/address-map'
-import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
+import type { RpcTransport } from '#database/rpc/rpc-transport'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { findingOf } from '#tools/inspection/diagnosis/findings'
 import type { PossibleKeys } from '#tools/inspection/keys/typed-key'
-import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import { type CatalogueTable, findTableById } from '#tools/inspection/tables/catalogue'
 import { planCreation } from '#tools/operations/change-table'
 import { shortName, findTable } from '#tools/operations/find-table'
 import { expectTransactional, findKeyInTransaction } from '#tools/operations/rows'
+import type { RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
 import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/traced-rows'
-import { probeCoordinators, discoverCoordinators } from '../cli/probe-coordinators'
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
 import type { Client, Table, Transaction, Bytes, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
-import { readOptions, timeoutSchema, readBytes } from './read-options'
+import { readOptions, readBytes } from './read-options'
 import { cellOf, keysOf, keysOfRow, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
 
-type ClientEnv = Pick<Env, 'clock' | 'random'> & { readonly secrets?: Pick<NodeSecrets, 'find'> | undefined }
-type Connection = Pick<ClusterClientOptions, 'coordinators' | 'timeoutMs' | 'readOnly' | 'identity'> & {
-  readonly addressMap?: AddressMap
+/** The cluster as a client of the library reaches it. Tracing opens connections of its own with these parts. */
+export interface LibraryConnection extends Pick<RemoteSteppingOptions, 'coordinators' | 'addressMap'> {
+  readonly env: Pick<Env, 'clock' | 'random'> & { readonly secrets?: Pick<NodeSecrets, 'find'> | undefined }
+  readonly transport: Pick<RpcTransport, 'createChannels' | 'openStream'>
+  readonly client: ClusterClient
+  /** Set unless this process runs the cluster. */
+  readonly remote?: { readonly version: string | undefined } | undefined
 }
 
-/** Opens the client of `connect`, once a coordinator has answered. */
-export async function connectLibraryClient(given: string | readonly string[], options: unknown): Promise<Client> {
-  const {
-    allowChanges,
-    timeoutMs,
-    addresses = {},
-  } = readOptions(options, 'connect', { allowChanges: z.boolean(), timeoutMs: timeoutSchema, addresses: stringRecord })
-  const coordinators = [given]
-    .flat()
-    .flatMap((list) => String(list).split(','))
-    .map((address) => address.trim())
-  const invalid = coordinators.length === 0 ? '' : coordinators.find((address) => !isHostPort(address))
-  if (invalid !== undefined) {
-    throw new SandboxError('INVALID_ARGUMENT', `"${invalid}" is not an address.`, {
-      advice: ['Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001.'],
-    })
-  }
-  const rules = Object.entries(addresses).map(([from, to]) => ({ from, to }))
-  const connection = {
-    coordinators,
-    addressMap: new AddressMap(rules, { coordinators }),
-    timeoutMs,
-    readOnly: allowChanges !== true,
-  }
-  const env = hostEnv()
-  const client = connectWithGuards(env, connection)
-  try {
-    const context = { access: env.remoteAccess, signal: new AbortController().signal }
-    const tag = await probeCoordinators(context, client, connection, undefined)
-    // The client can then continue without the given coordinators.
-    await discoverCoordinators(client, context.signal)
-    return openLibraryClient(env, connection, { client, version: parseVersionTag(tag) })
-  } catch (thrown) {
-    await client.close()
-    throw thrown
-  }
-}
-
-/** Returns the library's client for a cluster. Without `remote`, that is one which this process runs. */
-export function openLibraryClient(
-  env: ClientEnv,
-  connection: Connection,
-  remote?: { readonly client: ClusterClient; readonly version: string | undefined },
-): Client {
-  const client = remote?.client ?? connectToCluster(env, connection)
-  const reader = new ClusterReader(remote ? { kind: 'remote', ...remote } : { kind: 'local', client })
+/** Returns the library's client for a real or a simulated cluster. */
+export function openLibraryClient(connection: LibraryConnection): Client {
+  const { client, remote } = connection
+  const reader = new ClusterReader(remote ? { kind: 'remote', client, ...remote } : { kind: 'local', client })
   const traces = new SerialQueue()
   const parts: TableParts = {
     reader,
     droppedIds: new Set(),
     // Only one program at a time can trace a cluster.
-    trace: (request) => traces.run(() => runTrace(env, connection, client, request)),
+    trace: (request) => traces.run(() => runTrace(connection, request)),
   }
   // The type of the rows is the user's own claim.
   const open = async <Columns>(table: CatalogueTable) =>
@@ -157,7 +114,7 @@ function readTableDescription(name: string, options: unknown): TableDescription 
   return boundaries.length === 0 ? table : { ...table, partitions: { boundaries } }
 }
 
-async function runTrace(env: ClientEnv, connection: Connection, client: ClusterClient, { request }: TracedRowRequest) {
+async function runTrace({ env, transport, client, ...connection }: LibraryConnection, { request }: TracedRowRequest) {
   // Tracing has clients of its own, and even a traced read takes control of the nodes.
   if (client.isReadOnly)
     throw new SandboxError('CLIENT_READ_ONLY', 'Tracing takes control of the nodes, so connect with allowChanges.')
@@ -168,7 +125,7 @@ async function runTrace(env: ClientEnv, connection: Connection, client: ClusterC
     )
   const { listTraceableNodes, openRemoteStepping } = await import('#tools/stepping/remote-stepping')
   const nodes = await listTraceableNodes(client)
-  const remote = await openRemoteStepping(env, grpcTransport, { ...connection, nodes, describeKey: formatStoreKey })
+  const remote = await openRemoteStepping(env, transport, { ...connection, nodes, describeKey: formatStoreKey })
   try {
     const { controller } = remote.stepping
     controller.watch()
