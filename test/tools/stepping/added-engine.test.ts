@@ -18,7 +18,10 @@ let cluster: SteppedCluster
 
 beforeEach(async () => {
   const topology = { coordinators: 1, stores: 1 }
-  const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology, addedEngine: stagedEngine })
+  const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), {
+    topology,
+    engines: { added: [stagedEngine] },
+  })
   await simulated.run(simulated.host.start())
   cluster = new SteppedCluster(simulated)
   const range = { start: keyOf('a'), end: keyOf('z') }

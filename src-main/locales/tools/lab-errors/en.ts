@@ -28,6 +28,22 @@ export const en = {
   branchExists: 'The run already has a branch "{branch}". Choose another name.',
   wrongOrder: '{position} is before {previous}. Write the actions in the order of their events and times.',
   noSuchNode: 'A cluster {size} does not have this node. Name another node, or enlarge the cluster.',
+  tooManySettings: 'A run can have {count} settings.',
+  engineNotAdded: 'The run has no Engine {name}. Put the line "added-engine {name}" before this one.',
+
+  // A user's engines.
+  engineNotGiven: 'This run needs the engine {name}, whose code is not part of a run.',
+  giveEngine: 'If you trust that engine, repeat the command, or start the program, with "{option} MODULE".',
+  notSimulated: {
+    refused: 'The engine {engine} cannot be simulated: {reason}',
+    advice: 'A run repeats only with "memory", or with a module that waits for nothing but the Disk that it is given.',
+    executable: 'it is an executable, which uses real files.',
+    native: 'it is native code, which uses real files.',
+    uses: '{line} uses {name}.',
+    waits: 'it waits for something outside the simulation, such as a real file, a timer or native code.',
+    noFiles: 'it has saved nothing on its Disk, and does not declare "persistent: false".',
+    fails: 'it fails on a simulated Disk. {reason}',
+  },
 
   // A link.
   linkDamaged: 'The link is incomplete or damaged.',

@@ -30,6 +30,8 @@ export const en = {
     sync: 'a disk sync takes {ms} ms',
     messageBytes: 'Raft messages of up to {count} byte | Raft messages of up to {count} bytes',
     more: '{count} more setting | {count} more settings',
+    rawEngine: 'the raw engine {name}',
+    tableEngine: 'tables on the Engine {name}',
     durable: 'raw engines that survive a crash',
     estimateBytes: 'size estimates in steps of {count} byte | size estimates in steps of {count} bytes',
     segmentBytes: 'log files of {count} byte | log files of {count} bytes',

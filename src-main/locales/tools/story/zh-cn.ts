@@ -32,6 +32,8 @@ export const zhCN: Texts<typeof en> = {
     sync: '磁盘同步耗时 {ms} ms',
     messageBytes: 'Raft 消息最多 {count} 字节',
     more: '另外 {count} 项设置',
+    rawEngine: '底层引擎 {name}',
+    tableEngine: '表使用 Engine {name}',
     durable: '底层引擎在崩溃后保留数据',
     estimateBytes: '大小估算以 {count} 字节为步长',
     segmentBytes: '日志文件大小为 {count} 字节',

@@ -1,3 +1,4 @@
+import { visibleText } from '#base/strings/visible-text'
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { parseRun } from '#tools/simulation/cluster/run-file'
@@ -17,6 +18,8 @@ const MAX_CLAUSES = 7
 
 const formatRange = ([min, max]: readonly [number, number]) => [...new Set([min, max].map(formatRounded))].join('–')
 const percent = (share: number) => ({ percent: formatRounded(100 * share) })
+const formatAssignments = (values: Readonly<Record<string, string>>) =>
+  Object.entries(values).map(([name, value]) => `${visibleText(name)}=${formatLiteral(value)}`)
 
 const networkClauses: Clauses<NetworkSettings> = {
   delay: (delay) => text('story.setup.delay', { ms: formatRange(delay) }),
@@ -30,6 +33,11 @@ const settingClauses: Clauses<RunSettings> = {
   program: () => [],
   // The planted bug gets a sentence of its own.
   bug: () => [],
+  rawEngine: (name) => text('story.setup.rawEngine', { name: formatLiteral(name) }),
+  tableEngine: (name) => text('story.setup.tableEngine', { name: formatLiteral(name) }),
+  // An Engine matters only through its tables.
+  addedEngines: () => [],
+  engineSettings: formatAssignments,
   coordinators: (count) => text('story.setup.coordinators', { count }),
   stores: (count) => text('story.setup.stores', { count }),
   network: (network, defaults) => describeNetworkChanges(network, defaults),
@@ -39,7 +47,7 @@ const settingClauses: Clauses<RunSettings> = {
   segmentBytes: (count) => text('story.setup.segmentBytes', { count }),
   estimateBytes: (count) => text('story.setup.estimateBytes', { count }),
   // Overrides keep the names that they have in the documentation.
-  overrides: (values) => Object.entries(values).map(([name, value]) => `${name}=${formatLiteral(value)}`),
+  overrides: formatAssignments,
 }
 
 function describeDifferences<Settings extends object>(

@@ -101,6 +101,9 @@ const MAX_VECTORS = 100_000
 const MAX_PADDED_BYTES = 128 * MEBIBYTE
 const MAX_EVENT_DIGITS = 8
 const MAIN_BRANCH = 'main'
+/** The lines that a run can have once for each name. */
+const REPEATABLE_SETTINGS = ['set', 'added-engine', 'engine-setting']
+const MAX_SETTINGS = 200
 
 /** The forms of lines without a position. */
 const lineForms = [
@@ -110,6 +113,10 @@ const lineForms = [
   'disk SYNC',
   'messages BYTES',
   'engine ENGINE',
+  'raw-engine MODULE',
+  'added-engine MODULE',
+  'engine-setting WORD WORD',
+  'table-engine MODULE',
   'segments BYTES',
   'estimates BYTES',
   'set OPTION CHOICE',
@@ -163,6 +170,7 @@ export function formatRun({ settings, branches, ...main }: SimulationRun): strin
     { text: `disk ${formatSettings(disk)}` },
     ...(messageBytes === undefined ? [] : [{ text: `messages ${messageBytes}` }]),
     ...(engine === undefined ? [] : [{ text: `engine ${engine}` }]),
+    ...userEngineStatements(settings).map((statement) => ({ text: formatStatement(statement) })),
     ...(segmentBytes === undefined ? [] : [{ text: `segments ${segmentBytes}` }]),
     ...(settings.estimateBytes === undefined ? [] : [{ text: `estimates ${settings.estimateBytes}` }]),
     ...Object.entries(settings.overrides ?? {}).map(([name, value]) => ({ text: `set ${name} ${value}` })),
@@ -175,6 +183,15 @@ export function formatRun({ settings, branches, ...main }: SimulationRun): strin
   return lines
     .map(({ position, text }) => (position === undefined ? `${text}\n` : `${position.padEnd(width)}  ${text}\n`))
     .join('')
+}
+
+function userEngineStatements({ rawEngine, addedEngines = [], engineSettings = {}, tableEngine }: RunSettings) {
+  return [
+    ...(rawEngine === undefined ? [] : [{ form: 'raw-engine MODULE', values: [rawEngine] }]),
+    ...addedEngines.map((name) => ({ form: 'added-engine MODULE', values: [name] })),
+    ...Object.entries(engineSettings).map((values) => ({ form: 'engine-setting WORD WORD', values })),
+    ...(tableEngine === undefined ? [] : [{ form: 'table-engine MODULE', values: [tableEngine] }]),
+  ]
 }
 
 interface Line {
@@ -282,9 +299,11 @@ class RunParser {
       this.#openBranch(firstValue, parsePosition(secondValue) ?? { event: 0 }, thirdValue)
       return
     }
-    const setting = form === 'set OPTION CHOICE' ? `${word} ${firstValue}` : word
+    const setting = REPEATABLE_SETTINGS.includes(word) ? `${word} ${firstValue}` : word
     if (this.#seenSettings.has(setting)) throw invalidArgument(text('labErrors.repeated', { word: setting }))
     this.#seenSettings.add(setting)
+    if (this.#seenSettings.size > MAX_SETTINGS)
+      throw invalidArgument(text('labErrors.tooManySettings', { count: MAX_SETTINGS }))
     if (this.#actionCount > 0) throw invalidArgument(text('labErrors.lateSetting', { word }))
     switch (form) {
       case 'seed WORD':
@@ -307,6 +326,22 @@ class RunParser {
         return
       case 'engine ENGINE':
         Object.assign(this.#settings, { engine: firstValue })
+        return
+      case 'raw-engine MODULE':
+        Object.assign(this.#settings, { rawEngine: firstValue })
+        return
+      case 'added-engine MODULE':
+        Object.assign(this.#settings, { addedEngines: [...(this.#settings.addedEngines ?? []), firstValue] })
+        return
+      case 'engine-setting WORD WORD':
+        Object.assign(this.#settings, {
+          engineSettings: { ...this.#settings.engineSettings, [firstValue]: secondValue },
+        })
+        return
+      case 'table-engine MODULE':
+        if (this.#settings.addedEngines?.includes(firstValue) !== true)
+          throw invalidArgument(text('labErrors.engineNotAdded', { name: visibleText(firstValue) }))
+        Object.assign(this.#settings, { tableEngine: firstValue })
         return
       case 'segments BYTES':
         Object.assign(this.#settings, { segmentBytes: Number(firstValue) })

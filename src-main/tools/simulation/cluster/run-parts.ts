@@ -2,6 +2,7 @@ import { simulatedEnv } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { OpenNode } from '#database/cluster/node/node-platform'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
+import { stores as storeTable } from '#database/coordinator/meta/meta-table'
 import type { RaftTransport } from '#database/raft/transport/raft-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/tools/text'
@@ -17,6 +18,7 @@ import type { RunObserver } from './run-observer'
 import type { RunSettings } from './run-settings'
 import { nodeSettingsOf, schedulerSettingsOf } from './setting-overrides'
 import { SimulatedCluster } from './simulated-cluster'
+import { modulesOfRun, type SimulatedEngines } from './simulated-engines'
 
 export interface RunPartsOptions {
   /** Receives one line of trace for each event. */
@@ -24,6 +26,8 @@ export interface RunPartsOptions {
   /** Called each time a node opens, before it starts. Tests use it to inject defects. */
   readonly onOpen?: (node: OpenNode) => void
   readonly observer?: RunObserver
+  /** The user's engines. The run takes those that its settings name. */
+  readonly engines?: SimulatedEngines | undefined
   /** The checks to turn off, so that the run continues until another one notices the defect. */
   readonly ignoredChecks?: readonly string[]
 }
@@ -40,7 +44,10 @@ export interface RunParts {
   readonly reuse: KeyReuseCounter
 }
 
-/** Creates the cluster, clients, faults and checks of a run, and wires them together. Starts no node. */
+/**
+ * Creates the cluster, clients, faults and checks of a run, and wires them together. Starts no node.
+ * @throws SandboxError ENGINE_NOT_AVAILABLE if the run names an engine that `options` lacks
+ */
 export async function openRunParts(settings: RunSettings, options: RunPartsOptions): Promise<RunParts> {
   const { seed, coordinators, stores, disk, network, messageBytes, engine, segmentBytes, overrides, bug } = settings
   const nodeSettings = nodeSettingsOf(overrides)
@@ -72,6 +79,8 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
   const cluster = await SimulatedCluster.open(simulation, {
     topology: { coordinators, stores },
     engine,
+    engineSettings: settings.engineSettings,
+    engines: modulesOfRun(settings, options.engines),
     settings: nodeSettings,
     travelMs: network.delay,
     reorder: network.reorder,
@@ -121,6 +130,8 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
   const checks = new MetadataChecks(monitor)
   const workload = new Workload(cluster, {
     replicas: replicas === undefined ? undefined : Math.min(Number(replicas), stores),
+    engineOf: (isTransactional) =>
+      isTransactional && !hasTransactions(monitor, settings.tableEngine) ? undefined : settings.tableEngine,
     scheduling: schedulerSettingsOf(overrides),
     metadata: () => monitor.metadata?.state,
     safePoint: () => checks.safePoint,
@@ -140,6 +151,12 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
   })
   return { cluster, monitor, trace, workload, runner, checks, reuse, nodeSettings }
 }
+
+/** Whether the stores have reported that an added Engine has transactions. */
+const hasTransactions = (monitor: ClusterMonitor, name: string | undefined): boolean =>
+  (monitor.metadata?.state.list(storeTable) ?? []).some(({ addedEngines = [] }) =>
+    addedEngines.some((offered) => offered.name === name && offered.hasTransactions),
+  )
 
 /**
  * Sends Raft messages without their causes, whose bytes would give a recorded run another trace hash. The log of events

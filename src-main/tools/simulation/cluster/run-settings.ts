@@ -5,8 +5,22 @@ import type { SettingOverrides } from './setting-overrides'
 /** A range of durations in ms. */
 type DurationRange = readonly [min: number, max: number]
 
+/** The engines of a run. A user's engine is named by its module's `name`, so a run says nothing about files. */
+export interface EngineNames {
+  /** The nodes' raw engine, unless they have {@link rawEngine}. Default `memory`. */
+  readonly engine?: RunEngine | undefined
+  /** The user's raw engine, which all nodes have. */
+  readonly rawEngine?: string | undefined
+  /** The user's Engines, which all stores have. */
+  readonly addedEngines?: readonly string[] | undefined
+  /** The settings that each of the user's engines gets. */
+  readonly engineSettings?: Readonly<Record<string, string>> | undefined
+  /** The added Engine on which `table` creates tables. `transactional-table` uses it, too, if it has transactions. */
+  readonly tableEngine?: string | undefined
+}
+
 /** The seed, cluster size, network and disks of a run, as the head of a run file gives them. */
-export interface RunSettings {
+export interface RunSettings extends EngineNames {
   readonly seed: string
   readonly coordinators: number
   readonly stores: number
@@ -14,8 +28,6 @@ export interface RunSettings {
   readonly disk: DiskSettings
   /** The maximum size of the entries in one Raft message. A message may always carry one entry. */
   readonly messageBytes?: number | undefined
-  /** The nodes' raw engine. Default `memory`. */
-  readonly engine?: RunEngine | undefined
   /** The size limit of the files of Raft logs, and of the entries that stay in memory. */
   readonly segmentBytes?: number | undefined
   /** The step to which raw engines round their size estimates down. By default, estimates are exact. */

@@ -59,7 +59,7 @@ export async function simulateCluster(seed: string, events: number, options: Run
   const bug: PlantedBug | undefined = options.bug && plantedBugs[options.bug]
   const weights = new RunWeights(random, options.focus)
   const settings = {
-    ...drawSettings(seed, random, weights),
+    ...drawSettings(seed, random, weights, options.engines),
     // Use the default settings: a stale leader needs leases, several replicas, and an election that ends while clients
     // still wait.
     ...(bug?.needsOldLeader === true && { overrides: undefined }),

@@ -23,7 +23,7 @@ const ORDERED_METHOD = methodName(PeerService.method.exchange)
 export interface SimulatedClusterOptions
   extends
     Partial<Pick<ClusterOptions, 'topology' | 'settings' | 'schedulers'>>,
-    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine' | 'addedEngine'> {
+    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine' | 'engineSettings' | 'engines'> {
   /** The range of a message's latency, in ms. Default 0.2 to 0.6. */
   readonly travelMs?: readonly [min: number, max: number]
   /** The probability that a request or response arrives much later. Default 0. */
@@ -66,7 +66,7 @@ export class SimulatedCluster {
 
   /** Does the same as {@link open} in a simulation whose time is already passing. */
   static async create(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
-    const { travelMs = [0.2, 0.6], reorder = 0, topology, settings, hooks, onEnd, engine, addedEngine } = options
+    const { travelMs = [0.2, 0.6], reorder = 0, topology, settings } = options
     const latency: LatencyModel = { rangeMs: travelMs, reorder, randomOf: forksOf(simulation.random.fork('network')) }
     const network = new LocalNetwork(simulation.clock, {
       travelMs: ({ from, to, method }) => {
@@ -77,7 +77,7 @@ export class SimulatedCluster {
       },
     })
     const { env } = simulation.addNode(HOST)
-    const createNode = simulatedNodeFactory({ simulation, network, engine, addedEngine, hooks, onEnd })
+    const createNode = simulatedNodeFactory({ ...options, simulation, network })
     const parts: ClusterParts = {
       createHandle: (_kind, _place, listener) => new InlineNodeHandle(createNode, listener),
       createChannels: () => network.channels(HOST),

@@ -1,23 +1,23 @@
 import type { SimulatedNode, Simulation } from '#base/env/simulated'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
 import { openLoggedMemoryEngine, openMemoryEngine } from '#database/cluster/engines/open-memory-engine'
 import type { NodeHooks } from '#database/cluster/node/node-platform'
 import { createNodeFactory } from '#database/cluster/node/node-runtime'
 import { forwardTo, type CreateNode } from '#database/cluster/node/runnable-node'
-import type { LoadedEngine } from '#database/engine/added/guarded-engine'
 import type { NodeId } from '#database/raft/core/model/node-id'
+import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { LocalNetwork } from '#database/rpc/local/local-network'
 import { text } from '#locales/tools/text'
-import type { RunEngine } from './run-settings'
+import type { EngineNames } from './run-settings'
+import type { EngineModules } from './simulated-engines'
 
-export interface SimulatedNodeOptions {
+export interface SimulatedNodeOptions extends Pick<EngineNames, 'engine' | 'engineSettings'> {
   readonly simulation: Simulation
   readonly network: LocalNetwork
-  /** The node's raw engine. Default `memory`. */
-  readonly engine?: RunEngine | undefined
-  /** An Engine that all stores get. A simulation has no files from which they could load it. */
-  readonly addedEngine?: LoadedEngine | undefined
+  /** The user's engines. A simulation has no files from which nodes could load them. */
+  readonly engines?: EngineModules | undefined
   /** Returns the hooks for one run of a node, from its start until it stops or is killed. */
   readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks | undefined) | undefined
   readonly onEnd?: ((nodeId: NodeId) => void) | undefined
@@ -37,29 +37,42 @@ export function simulatedNodeFactory({
   simulation,
   network,
   engine,
-  addedEngine,
+  engineSettings,
+  engines: { raw, added = [] } = {},
   hooks,
   onEnd,
 }: SimulatedNodeOptions): CreateNode {
+  const openBuiltIn = engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine
+  const addedEngines = added.map(({ module }) => module.name)
+  /** In a simulation, an Engine's name takes the place of its path. */
+  const addedEngine = (name: string) => {
+    const loaded = added[addedEngines.indexOf(name)]
+    assert(loaded !== undefined, 'a simulated store loads only the Engines that it was given')
+    return loaded
+  }
   return (config, links, listener) => {
     const { nodeId } = config
     const machine = machineOf(simulation, config.name)
     const env = machine.restart()
     const { clock } = machine
     const isCurrent = () => !clock.stopped
+    const hasAddedEngines = config.role === 'store' && added.length > 0
     const node = createNodeFactory({
       env,
       rpc: network.transport(formatHostPort(config.server)),
-      openRawEngine: engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine,
-      ...(addedEngine && {
+      openRawEngine: raw
+        ? (_, options) => openModuleEngine(raw, { ...options, settings: engineSettings })
+        : openBuiltIn,
+      // Loading takes a turn of promises, which would reorder the recorded runs that have no Engine.
+      ...(hasAddedEngines && {
         userModules: {
-          load: async () => addedEngine,
-          sourceOf: () => addedEngine.source,
+          load: async (name) => addedEngine(name),
+          sourceOf: (name) => addedEngine(name).source,
           watchBlocking: () => () => undefined,
         },
       }),
       hooks: hooks?.(nodeId, isCurrent),
-    })({ ...config, ...(addedEngine && { addedEngines: [addedEngine.module.name] }) }, links, listener)
+    })({ ...config, ...(hasAddedEngines && { addedEngines, addedEngineSettings: engineSettings }) }, links, listener)
     // The clock of a killed machine has stopped, so a start or stop could wait forever.
     let signalKill = (): void => undefined
     const rejectsOnKill = new Promise<never>((_, reject) => {

@@ -303,8 +303,8 @@ describe('an added Engine with its own format', () => {
     const topology = { coordinators: 1, stores: 3 }
     const path = '../../../tools/workbench/upper/own-format-engine.mjs'
     const { default: module } = (await import(path)) as { default: typeof stagedEngine.module }
-    const addedEngine = { ...stagedEngine, module }
-    cluster = new TestCluster(await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology, addedEngine }))
+    const engines = { added: [{ ...stagedEngine, module }] }
+    cluster = new TestCluster(await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology, engines }))
     await cluster.run(cluster.host.start())
     await createTable('--engine own-format')
   })

@@ -142,8 +142,8 @@ export async function openSimulatedSandbox<Served>(
 ) {
   const simulation = simulatedEnv({ seed })
   const { clock } = simulation
-  const addedEngine = hasAddedEngine ? stagedEngine : undefined
-  const user = await clock.finish(createWatched(simulation, { topology: { coordinators: 1, stores }, addedEngine }))
+  const engines = { added: hasAddedEngine ? [stagedEngine] : [] }
+  const user = await clock.finish(createWatched(simulation, { topology: { coordinators: 1, stores }, engines }))
   const { cluster, delays } = user
   let lesson = user
   const shown = (): Watched => (sandbox.session.view.isLesson ? lesson : user)

@@ -9,6 +9,7 @@ const CONTEXT_LINES = 20
 /** The length at which lines are cut, because a bundle can be one line. */
 const MAX_LINE_LENGTH = 300
 const RELATIVE_IMPORT = /\b(?:from|import|require)[\s(]*['"](\.\.?\/[^'"\n]*)['"]/g
+const COMMENT_OR_TYPE_IMPORT = /(?:^|\s)\/\/.*|^\s*(?:\/?\*|import type ).*/
 
 /** The source of a user's module on the real disk. */
 export class ModuleSource implements UserSource {
@@ -48,6 +49,17 @@ export class ModuleSource implements UserSource {
     const definition = new RegExp(`(^|[{,])\\s*(async |function |const )*${name}\\s*[(:=<]`)
     const index = this.#linesOf(this.#path).findIndex((line) => definition.test(line))
     return index < 0 ? undefined : { path: this.#path, line: index + 1 }
+  }
+
+  /** Returns the first match of a pattern in the module or in a file that it imports by a relative path, outside of comments. */
+  find(pattern: RegExp): (SourceLine & { readonly match: string }) | undefined {
+    for (const path of this.#files) {
+      for (const [index, line] of this.#linesOf(path).entries()) {
+        const [match] = pattern.exec(line.replace(COMMENT_OR_TYPE_IMPORT, '')) ?? []
+        if (match !== undefined) return { path, line: index + 1, match }
+      }
+    }
+    return undefined
   }
 
   excerpt({ path, line }: SourceLine): SourceExcerpt {

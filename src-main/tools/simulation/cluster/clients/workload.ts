@@ -42,6 +42,8 @@ export interface WorkloadViolation {
 export interface WorkloadOptions {
   /** The number of replicas of each table. By default, the client chooses. */
   readonly replicas: number | undefined
+  /** Returns the added Engine for a new table, or undefined for RaftKvEngine. */
+  readonly engineOf?: (isTransactional: boolean) => string | undefined
   /** The scheduler settings that {@link Workload.turnSchedulersOn} applies. */
   readonly scheduling: Readonly<Record<string, string>>
   /** Returns the metadata as the coordinators have it. */
@@ -134,6 +136,7 @@ export class Workload {
         name,
         partitions,
         replicas: this.#options.replicas,
+        engine: this.#options.engineOf?.(isTransactional),
         ...(isTransactional && { namespace: 'x' }),
       })
       this.#tables.set(name, new WorkloadTable(name, table, client.tables.keys(table), this.#options.onUse))

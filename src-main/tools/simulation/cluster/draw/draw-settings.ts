@@ -2,6 +2,7 @@ import type { Random } from '#base/env'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
 import type { RunSettings } from '../run-settings'
 import { nodeSettingsOf, overrideRules, type SettingOverrides } from '../setting-overrides'
+import type { SimulatedEngines } from '../simulated-engines'
 import type { RunWeights } from './draw-focus'
 
 /** The chance that a setting differs from its default. Most runs have a few that do. */
@@ -13,7 +14,12 @@ const OFTEN_CHANCE = 0.35
 const ANY_SIZE_CHANCE = 0.1
 
 /** Draws the cluster, the network and the disks of a run. */
-export function drawSettings(seed: string, random: Random, { isDurable, storeCountChoices }: RunWeights): RunSettings {
+export function drawSettings(
+  seed: string,
+  random: Random,
+  { isDurable, storeCountChoices }: RunWeights,
+  engines?: SimulatedEngines,
+): RunSettings {
   // The longer messages take, the more requests overlap.
   const minDelayMs = random.pick([0.1, 0.2, 1, 5])
   // Fork the generator, so that these choices do not affect the rest of a seed.
@@ -44,6 +50,10 @@ export function drawSettings(seed: string, random: Random, { isDurable, storeCou
     messageBytes: random.fork('messages').pick([undefined, undefined, undefined, 1, 2_000]),
     overrides: drawOverrides(random),
     program: undefined,
+    ...(engines?.settings.addedEngines && {
+      tableEngine: random.fork('table engine').pick(engines.settings.addedEngines),
+    }),
+    ...engines?.settings,
   }
 }
 
