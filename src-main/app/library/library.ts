@@ -18,6 +18,9 @@ import type { EngineReport } from './test-engine'
 
 export type { ErrorCode } from '#base/errors/error-codes'
 export type * from '#tools/library-api/library-types'
+export { createHistory } from './history'
+export { models } from './history-models'
+export type * from './history-types'
 
 export type SandboxError = PublicError
 

@@ -118,6 +118,9 @@ export const errorCodes = {
   RUN_FILE_INVALID: 'the run file cannot be read',
   LINK_INVALID: 'the link cannot be opened',
 
+  HISTORY_NOT_LINEARIZABLE: 'no order of the recorded calls explains their results',
+  HISTORY_NOT_CHECKED: 'the search for an order gave up, or no call has a result',
+
   API_UNREACHABLE: 'the page cannot reach the program',
   API_ACCESS_DENIED: 'the request has no valid access token, or comes from another origin',
   API_UNKNOWN_PROCEDURE: 'no such procedure: page and program are of different versions',

@@ -142,6 +142,8 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
 
 /** The error codes without translated messages: internal ones, and those of the command line. */
 export type UntranslatedCode =
+  | 'HISTORY_NOT_LINEARIZABLE'
+  | 'HISTORY_NOT_CHECKED'
   | 'DISK_CLOSED'
   | 'NETWORK_MESSAGE_TOO_LARGE'
   | 'ENGINE_CLOSED'

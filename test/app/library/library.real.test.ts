@@ -44,7 +44,14 @@ async function started(options: Library.ClusterOptions): Promise<Library.Cluster
 }
 
 it('exports only what its page describes', () => {
-  expect(Object.keys(library).toSorted()).toEqual(['SandboxError', 'connect', 'startCluster', 'testEngine'])
+  expect(Object.keys(library).toSorted()).toEqual([
+    'SandboxError',
+    'connect',
+    'createHistory',
+    'models',
+    'startCluster',
+    'testEngine',
+  ])
 })
 
 describe('a cluster of the library', () => {

@@ -111,6 +111,8 @@ describe('error texts', () => {
       RAFT_LOG_OUT_OF_RANGE: true,
       RAFT_LOG_CLOSED: true,
       RAFT_NODE_EXISTS: true,
+      HISTORY_NOT_LINEARIZABLE: true,
+      HISTORY_NOT_CHECKED: true,
     }
     for (const language of ['en', 'zh-CN'] as const) {
       const translate = createTranslator(language).global.t as unknown as typeof t

@@ -16,7 +16,6 @@ export const en = {
   tableCreatedTwice: 'The run has created a table {name} before.',
   runInterrupted: 'The run was interrupted.',
   nothingToShrink: 'No check fails in this run, so it cannot be shortened. Use a run that "lab search" has found.',
-  operationEnded: 'Operation {operationNumber} has already ended or was never called. End each operation once.',
   tooManyNodes: 'The cluster has {nodes} nodes. Requests can be traced on at most {max}.',
   statementOutsidePart: 'statements belong to a part; start one with "see"',
   noChapter: '"chapter" is missing; add a line such as "chapter store"',
@@ -29,6 +28,4 @@ export const en = {
   untranslated: '"{name} en: …" must be followed by "{name} zh: …"',
   placeholderInLab: 'in the Lab, every run is the same; write S1 instead of {placeholder}',
   unknownPlaceholder: '{placeholder} is unknown; write one of {known}',
-  operationTimes:
-    'An operation of client {client} is called at {calledAt} and returns at {returnedAt}. Both must be finite and in order. An operation without a return needs the outcome "unknown".',
 } as const

@@ -18,7 +18,6 @@ export const zhCN: Texts<typeof en> = {
   tableCreatedTwice: '此运行之前已创建过表 {name}。',
   runInterrupted: '运行已中断。',
   nothingToShrink: '此运行中没有检查失败，因此无法缩减。请使用“lab search”找到的运行。',
-  operationEnded: '操作 {operationNumber} 已结束或从未被调用。每个操作只能结束一次。',
   tooManyNodes: '集群有 {nodes} 个节点。最多只能在 {max} 个节点上追踪请求。',
   statementOutsidePart: '语句须属于某个部分；请用“see”开始一个部分',
   noChapter: '缺少“chapter”；请添加“chapter store”这样的一行',
@@ -31,6 +30,4 @@ export const zhCN: Texts<typeof en> = {
   untranslated: '“{name} en: …”之后必须是“{name} zh: …”',
   placeholderInLab: '在实验室中每次运行都相同；请写 S1 而不是 {placeholder}',
   unknownPlaceholder: '{placeholder} 未知；请写 {known} 之一',
-  operationTimes:
-    '客户端 {client} 的一个操作在 {calledAt} 调用，在 {returnedAt} 返回。两者必须有限且先后有序。没有返回的操作，其结果须为“unknown”。',
 }

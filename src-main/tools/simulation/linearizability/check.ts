@@ -1,6 +1,5 @@
 import { groupBy } from '#base/collections'
-import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { assert } from '#base/errors/assert'
 import type { ModelValue, SequentialModel } from './model'
 import type { ClientOperation } from './operation'
 import { searchPartition, type LimitCheck, type SearchLimit } from './search'
@@ -60,7 +59,7 @@ const FREE_BYTES_PER_OPERATION = 400
  * Checks a history for linearizability: whether each operation can take effect at one moment between its call and
  * return, such that the model gives the recorded responses. An operation with an unknown outcome may take effect at any
  * time after its call, or never.
- * @throws SandboxError INVALID_ARGUMENT if an operation returns before its call, or a position is not finite
+ * @throws SandboxError INTERNAL if an operation returns before its call, or a position is not finite
  */
 export function checkHistory<State extends ModelValue, Input, Output extends ModelValue>(
   model: SequentialModel<State, Input, Output>,
@@ -90,10 +89,8 @@ export function checkHistory<State extends ModelValue, Input, Output extends Mod
 function validateOperation(operation: ClientOperation<unknown, unknown>): void {
   const { client, calledAt } = operation
   const returnedAt = operation.outcome === 'known' ? operation.returnedAt : calledAt
-  if (Number.isFinite(calledAt) && Number.isFinite(returnedAt) && calledAt <= returnedAt) return
-  throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.operationTimes', { client, calledAt, returnedAt }), {
-    details: { client, calledAt, returnedAt },
-  })
+  const isInOrder = Number.isFinite(calledAt) && Number.isFinite(returnedAt) && calledAt <= returnedAt
+  assert(isInOrder, 'an operation returns at a finite position after its call', { client, calledAt, returnedAt })
 }
 
 function partitionsOf<Input, Output>(

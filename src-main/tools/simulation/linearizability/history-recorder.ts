@@ -1,5 +1,4 @@
-import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { assert } from '#base/errors/assert'
 import type { ClientOperation } from './operation'
 
 /**
@@ -26,7 +25,7 @@ export class HistoryRecorder<Input, Output> {
 
   /**
    * Records the return of an operation, and returns its position.
-   * @throws SandboxError INVALID_ARGUMENT if the operation has already ended
+   * @throws SandboxError INTERNAL if the operation has already ended
    */
   return(operation: number, output: Output): number {
     const { client, input, calledAt } = this.requirePending(operation)
@@ -37,9 +36,7 @@ export class HistoryRecorder<Input, Output> {
 
   /**
    * Forgets an operation that certainly had no effect and read nothing.
-   *
-   *
-   * @throws SandboxError INVALID_ARGUMENT if the operation has already ended
+   * @throws SandboxError INTERNAL if the operation has already ended
    */
   discard(operation: number): void {
     this.requirePending(operation)
@@ -53,9 +50,7 @@ export class HistoryRecorder<Input, Output> {
 
   private requirePending(operationNumber: number): ClientOperation<Input, Output> {
     const operation = this.operations[operationNumber]
-    if (operation?.outcome === 'unknown') return operation
-    throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.operationEnded', { operationNumber }), {
-      details: { operation: operationNumber },
-    })
+    assert(operation?.outcome === 'unknown', 'an operation ends once, after its call', { operation: operationNumber })
+    return operation
   }
 }

@@ -1,6 +1,6 @@
 import { HistoryRecorder } from '#tools/simulation/linearizability/history-recorder'
+import type { AppendMapInput, AppendMapOutput } from '#tools/simulation/linearizability/models/append-map'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
-import type { AppendMapInput, AppendMapOutput } from './append-map'
 
 const eventLine =
   /^\{:process (?<client>\d+), :type :(?<event>invoke|ok), :f :(?<kind>get|put|append), :key "(?<key>[^"]*)", :value (?:nil|"(?<value>[^"]*)")\}$/

@@ -4,14 +4,22 @@ import { checkHistory } from '#tools/simulation/linearizability/check'
 import { hashState } from '#tools/simulation/linearizability/hash'
 import type { ModelValue, SequentialModel } from '#tools/simulation/linearizability/model'
 import {
+  appendMapModel,
+  type AppendMapInput,
+  type AppendMapOutput,
+} from '#tools/simulation/linearizability/models/append-map'
+import {
   keyValueModel,
   type KeyValueInput,
   type KeyValueOutput,
 } from '#tools/simulation/linearizability/models/key-value'
+import {
+  registerModel,
+  type RegisterInput,
+  type RegisterOutput,
+} from '#tools/simulation/linearizability/models/register'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
-import { appendMapModel, type AppendMapInput, type AppendMapOutput } from './append-map'
 import { isExplained, isLinearizableByDefinition, keepsToRealTime } from './brute-force'
-import { registerModel, type RegisterInput, type RegisterOutput } from './models/register'
 
 /** A model with random requests and answers: only a few values, so that they collide. */
 interface Subject<State extends ModelValue, Input, Output extends ModelValue> {

@@ -3,13 +3,21 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { checkHistory } from '#tools/simulation/linearizability/check'
 import { HistoryRecorder } from '#tools/simulation/linearizability/history-recorder'
 import {
+  appendMapModel,
+  type AppendMapInput,
+  type AppendMapOutput,
+} from '#tools/simulation/linearizability/models/append-map'
+import {
   keyValueModel,
   type KeyValueInput,
   type KeyValueOutput,
 } from '#tools/simulation/linearizability/models/key-value'
+import {
+  registerModel,
+  type RegisterInput,
+  type RegisterOutput,
+} from '#tools/simulation/linearizability/models/register'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
-import { appendMapModel, type AppendMapInput, type AppendMapOutput } from './append-map'
-import { registerModel, type RegisterInput, type RegisterOutput } from './models/register'
 
 type RegisterOperation = ClientOperation<RegisterInput, RegisterOutput>
 
@@ -246,7 +254,7 @@ describe('invalid histories', () => {
     } catch (error) {
       thrown = error
     }
-    expect(SandboxError.is(thrown, 'INVALID_ARGUMENT')).toBe(true)
+    expect(SandboxError.is(thrown, 'INTERNAL')).toBe(true)
   })
 
   test('refuses to end an operation twice', () => {

@@ -1,6 +1,6 @@
 import { HistoryRecorder } from '#tools/simulation/linearizability/history-recorder'
+import type { RegisterInput, RegisterOutput } from '#tools/simulation/linearizability/models/register'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
-import type { RegisterInput, RegisterOutput } from './models/register'
 
 const eventLine =
   /^INFO\s+jepsen\.util - (?<client>\d+)\s+:(?<event>\w+)\s+:(?<kind>read|write|cas)\s+(?<value>.+?)\s*$/

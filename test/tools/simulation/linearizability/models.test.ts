@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { appendMapModel } from '#tools/simulation/linearizability/models/append-map'
 import { keyValueModel, formatKeyValueOperation } from '#tools/simulation/linearizability/models/key-value'
-import { appendMapModel } from './append-map'
-import { registerModel } from './models/register'
+import { registerModel } from '#tools/simulation/linearizability/models/register'
 
 describe('the register', () => {
   test('the register model returns the answer and the next state for each request', () => {

@@ -3,11 +3,11 @@ import { dirname, join, sep } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { checkHistory, type LinearizabilityResult } from '#tools/simulation/linearizability/check'
 import type { ModelValue, SequentialModel } from '#tools/simulation/linearizability/model'
+import { appendMapModel } from '#tools/simulation/linearizability/models/append-map'
+import { registerModel } from '#tools/simulation/linearizability/models/register'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
-import { appendMapModel } from './append-map'
 import { parseAppendMapLog } from './append-map-log'
 import { parseJepsenLog } from './jepsen-log'
-import { registerModel } from './models/register'
 
 /** A checkout of Porcupine, or another folder with histories. They are not part of the project. */
 export const defaultDirectory = process.env['PORCUPINE_DIR'] ?? join('..', 'shared', 'conformance', 'linearizability')

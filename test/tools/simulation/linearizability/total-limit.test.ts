@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { checkHistory } from '#tools/simulation/linearizability/check'
-import { appendMapModel } from './append-map'
+import { appendMapModel } from '#tools/simulation/linearizability/models/append-map'
 
 const MEMORY_BYTES = 200_000
 

@@ -1,4 +1,4 @@
-import type { SequentialModel } from '#tools/simulation/linearizability/model'
+import type { SequentialModel } from '../model'
 
 export type RegisterInput =
   | { readonly kind: 'read' }
