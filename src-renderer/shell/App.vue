@@ -44,6 +44,7 @@ import SearchDialog from './search/SearchDialog.vue'
 import SideBar from './side-bar/SideBar.vue'
 import PauseBar from './stepping/PauseBar.vue'
 import StepAnnouncer from './stepping/StepAnnouncer.vue'
+import TestBanner from './TestBanner.vue'
 
 const TourBar = defineAsyncComponent(() => import('./tour/TourBar.vue'))
 
@@ -94,6 +95,7 @@ watch(
     <SideBar />
     <div class="panel column relative clipped shrinkable">
       <HostLostBanner />
+      <TestBanner v-if="session.view?.test?.isWaiting && !isStale" />
       <SourceBanner />
       <EngineEditBanner v-if="session.view?.engineEdit" :key="session.view.engineEdit.paths.join()" />
       <main class="relative clipped" :class="{ stale: isStale, inspecting: isInspecting }" tabindex="-1">

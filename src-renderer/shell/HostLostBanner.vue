@@ -5,12 +5,16 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useConnectionStore } from '../services/connection/connection-store'
 import { unreachableAdviceKey } from '../services/messages/describe-error'
+import { useSessionStore } from '../services/stores/session-store'
 import ActionButton from '../ui/ActionButton.vue'
 
 const { t } = useI18n()
 const connection = useConnectionStore()
+const session = useSessionStore()
+const hasTestEnded = computed(() => session.isOfTest && connection.state === 'stopped')
 
 const message = computed(() => {
+  if (hasTestEnded.value) return t('hostLost.testEnded')
   const adviceKey = unreachableAdviceKey()
   switch (connection.state) {
     case 'crowded':
@@ -30,7 +34,7 @@ const message = computed(() => {
 <template>
   <div v-if="message" class="banner row gap-4 spread alarm" role="alert">
     <span>{{ message }}</span>
-    <ActionButton v-if="connection.state !== 'crowded'" @click="connection.connect()">{{
+    <ActionButton v-if="connection.state !== 'crowded' && !hasTestEnded" @click="connection.connect()">{{
       t('action.retry')
     }}</ActionButton>
   </div>

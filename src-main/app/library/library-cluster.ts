@@ -1,6 +1,8 @@
 import { resolve } from 'node:path'
+import * as z from 'zod/mini'
 import { realEnv } from '#base/env/real/real-env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { NodeEntries } from '#database/cluster/cluster-options'
 import { timelinePathOf } from '#database/cluster/cluster-record'
@@ -8,13 +10,27 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { openRealCluster } from '#database/cluster/real-cluster-parts'
 import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
+import type { CausedEvent } from '#database/tracing/events/event-source'
 import type { TimelineFile } from '#tools/inspection/timeline/timeline-file'
 import { faultsOf, nodesOf } from '#tools/library-api/cluster-faults'
 import type { Cluster } from '#tools/library-api/library-types'
+import { readOptions } from '#tools/library-api/read-options'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
 import type { readClusterOptions } from './cluster-options'
+import type { TestScreens } from './test-screens'
 
 type ClusterChoices = ReturnType<typeof readClusterOptions>
+
+/** The events from which screens that open later learn the cluster's past. All others come with requests, and are too many. */
+const KEPT_EVENTS = new Set<LoggedEvent['kind']>([
+  'progress',
+  'node',
+  'removed',
+  'links',
+  'disks',
+  'leaders',
+  'warning',
+])
 
 /**
  * Starts the cluster of `startCluster`. After a failure, nothing of it is left.
@@ -48,6 +64,7 @@ export async function startLibraryCluster(
       allowOtherAccounts: choices.allowOtherAccounts,
       sharesSecrets: false,
     })
+    const screens = screensOf(host, entries, choices)
     // The library has no output for warnings, and the cluster works without the file.
     const warn = () => undefined
     if (directory) {
@@ -64,7 +81,7 @@ export async function startLibraryCluster(
       timeoutMs: choices.timeoutMs,
       identity: host.identity,
     }
-    const cluster = clusterOf(host, closeHost, connectToOwnCluster({ ...env, secrets }, connection))
+    const cluster = clusterOf(host, closeHost, screens, connectToOwnCluster({ ...env, secrets }, connection))
     host.subscribe(({ kind }) => (kind === 'node' || kind === 'removed' ? onNodes(cluster) : undefined))
     onNodes(cluster)
     return cluster
@@ -84,8 +101,44 @@ async function findRawEngine({ name, settings }: NonNullable<ClusterChoices['eng
   throw new SandboxError('INVALID_ARGUMENT', `The engine ${engine} takes no settings. Only your own engines do.`)
 }
 
-function clusterOf(host: ClusterHost, closeHost: () => Promise<void>, client: Cluster['client']): Cluster {
-  const close = () => client.close().finally(closeHost)
+/** Returns the screens of a cluster, which load with the first `watch`. Call it before the nodes start. */
+function screensOf(host: ClusterHost, entries: NodeEntries, { allowOtherAccounts }: ClusterChoices) {
+  const events: Array<CausedEvent<LoggedEvent>> = []
+  host.log.onEvent((event) => KEPT_EVENTS.has(event.body.kind) && events.push(event))
+  let opening: Promise<TestScreens> | undefined
+  let isClosed = false
+  const open = async () => {
+    try {
+      return await (await import('./test-screens')).openTestScreens({ host, events, entries, allowOtherAccounts })
+    } catch (thrown) {
+      opening = undefined
+      throw thrown
+    }
+  }
+  return {
+    async watch(options: unknown = {}): Promise<string> {
+      const { wait = false } = readOptions(options, 'watch', { wait: z.boolean() })
+      if (isClosed) throw new SandboxError('CLIENT_CLOSED', 'The cluster was closed. Call watch() before close().')
+      const screens = await (opening ??= open())
+      if (wait) await screens.waitForUser()
+      return screens.address()
+    },
+    async close(): Promise<void> {
+      isClosed = true
+      // `watch` has reported a failure to open.
+      await (await opening?.catch(() => undefined))?.close()
+    },
+  }
+}
+
+function clusterOf(
+  host: ClusterHost,
+  closeHost: () => Promise<void>,
+  screens: Pick<Cluster, 'watch' | 'close'>,
+  client: Cluster['client'],
+): Cluster {
+  // The screens close first, because they resume the requests that wait at a breakpoint.
+  const close = () => screens.close().finally(() => client.close().finally(closeHost))
   return {
     get addresses() {
       return host.addresses()
@@ -94,6 +147,7 @@ function clusterOf(host: ClusterHost, closeHost: () => Promise<void>, client: Cl
     client,
     nodes: () => nodesOf(host),
     ...faultsOf(host),
+    watch: screens.watch,
     close,
     [Symbol.asyncDispose]: close,
   }

@@ -39,7 +39,7 @@ export interface HeadlessServer {
 }
 
 /** How long the server waits for the last event to reach the pages. */
-const STOP_NOTICE_DELAY_MS = 500
+export const STOP_NOTICE_DELAY_MS = 500
 
 /**
  * Opens the sandbox and serves its screens over HTTP, while its cluster is still starting.

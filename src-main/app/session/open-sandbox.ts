@@ -237,7 +237,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       const closeSteps = [
         () => workbench.close(),
         () => lab.close(),
-        () => session.close(),
+        () => session.end(),
         async () => sweep,
         () => preferences.settled(),
         () => log.close(),

@@ -17,6 +17,8 @@ export interface SessionEntry {
   timelineFile?: TimelineFile | undefined
   workspace?: WorkspaceReference
   host?: ClusterHost
+  /** Whether a test owns the host, and closes it. */
+  readonly isBorrowed?: true
   progress?: ClusterProgress
   readyMs?: number
   warnings: readonly SessionWarning[]

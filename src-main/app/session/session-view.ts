@@ -61,6 +61,8 @@ export interface SessionView {
   readonly remote: RemoteClusterView | undefined
   /** Whether a lesson's temporary cluster has taken the place of the user's cluster. */
   readonly isLesson?: true
+  /** Set if the user's own cluster belongs to a test, which may be waiting for `session.continueTest`. */
+  readonly test?: { readonly isWaiting: boolean }
   /** The local cluster that keeps running while `remote` is shown in its place. */
   readonly hiddenWorkspace?: WorkspaceReference
   /** The workspace that has failed with `error`, if the folders of its nodes may still be readable. */

@@ -58,6 +58,8 @@ export class Session {
   #failedDirectory: string | undefined
   /** Warnings from before a cluster was opened. They are shown with the next one. */
   #earlyWarnings: readonly SessionWarning[] = []
+  /** The test that owns the cluster, with the functions that end its waits for the user. */
+  #test: { readonly waits: Array<() => void> } | undefined
   #view = sessionViewOf(undefined, undefined)
 
   constructor(options: SessionOptions) {
@@ -127,6 +129,7 @@ export class Session {
    * @throws SandboxError CLUSTER_ALREADY_OPEN while another is open; the errors of ClusterHost.open
    */
   async open(request: TrustedOpenRequest): Promise<void> {
+    this.#refuseInTest()
     if (this.#overlay !== undefined) await this.closeOverlay()
     if (this.#own === undefined && this.#lesson !== undefined) await this.closeLesson()
     if (this.#own !== undefined) throw alreadyOpenError(this.#own)
@@ -134,6 +137,43 @@ export class Session {
     this.#setOwn(entry)
     await this.#start(entry, request)
     await this.#addToRecents(entry)
+  }
+
+  /**
+   * Shows the running cluster of a test as the user's own, in a session that has none. From then on, `open`, `show`, `close`
+   * and `remove` throw CLUSTER_OF_TEST. The session never stops these nodes.
+   * @param directory the host's folder, as an absolute path in the system's notation
+   * @param events the faults, elections and progress that the host has logged since its start
+   */
+  borrow(host: ClusterHost, directory: string, events: ReadonlyArray<CausedEvent<LoggedEvent>>): void {
+    const workspace = { directory, name: undefined }
+    const entry: SessionEntry = { phase: 'starting', warnings: [], host, workspace, isBorrowed: true }
+    this.#test = { waits: [] }
+    this.#setOwn(entry)
+    this.#followHost(entry, host)
+    this.#markRunning(entry, host, events)
+  }
+
+  /** Lets the test of {@link borrow} wait until {@link continueTest} or {@link end}. */
+  waitForUser(): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#test === undefined) return resolve()
+      this.#test.waits.push(resolve)
+      this.#publishView()
+    })
+  }
+
+  /** Ends the waits of {@link waitForUser}, if there are any. */
+  continueTest(): void {
+    for (const resolve of this.#test?.waits.splice(0) ?? []) resolve()
+    this.#publishView()
+  }
+
+  /** Works like {@link close} at the end of the program, but also lets go of a test's cluster. */
+  end(): Promise<void> {
+    if (this.#test !== undefined) this.continueTest()
+    this.#test = undefined
+    return this.close()
   }
 
   /**
@@ -199,6 +239,7 @@ export class Session {
 
   /** Stops all clusters gracefully, even while they are starting. May be called twice. */
   async close(): Promise<void> {
+    this.#refuseInTest()
     // Start closing synchronously if possible, so that other callers see the phase `closing`.
     if (this.#overlay !== undefined) await this.closeOverlay()
     if (this.#own === undefined && this.#lastError !== undefined) {
@@ -224,6 +265,7 @@ export class Session {
 
   /** Closes the cluster if it is open, and deletes it from disk. @throws the errors of deleteWorkspace */
   async remove(directory: string): Promise<void> {
+    this.#refuseInTest()
     if (await this.hasOpen(directory)) await this.close()
     await deleteWorkspace(this.#options.disk, directory)
     await this.forget(directory)
@@ -239,6 +281,13 @@ export class Session {
     const warning = error.serialize()
     if (this.#own !== undefined) this.#addWarning(this.#own, undefined, warning)
     else this.#earlyWarnings = this.#withWarning(this.#earlyWarnings, undefined, warning)
+  }
+
+  #refuseInTest(): void {
+    if (this.#test === undefined) return
+    throw new SandboxError('CLUSTER_OF_TEST', text('sessionErrors.ofTest'), {
+      advice: text('sessionErrors.adviceFor.CLUSTER_OF_TEST'),
+    })
   }
 
   #setOwn(entry: SessionEntry): void {
@@ -267,8 +316,7 @@ export class Session {
     this.#publishView()
     try {
       const host = await opening
-      host.subscribe((event) => this.#onEvent(entry, event))
-      this.#followUserCode(entry, host)
+      this.#followHost(entry, host)
       // `#startNodes` reports failures through the view.
       entry.started = this.#startNodes(entry, host, exampleTable === true && host.isNew)
     } catch (thrown) {
@@ -307,7 +355,9 @@ export class Session {
     return host
   }
 
-  #followUserCode(entry: SessionEntry, { userCode }: ClusterHost): void {
+  #followHost(entry: SessionEntry, host: ClusterHost): void {
+    const { userCode } = host
+    host.subscribe((event) => this.#onEvent(entry, event))
     let lines: PrintedLine[] | undefined
     userCode.onEdit(() => this.#publishView())
     userCode.onOutput((line) => {
@@ -337,11 +387,8 @@ export class Session {
       if (entry.ending !== undefined) return
       const { readyMs } = await host.start()
       if (entry.ending !== undefined) return
-      const local = new LocalNodes(this.#options, host, startEvents)
-      const cluster = new OpenCluster(local.reader, { local, timelineFile })
-      local.writeLoad.onChange(() => this.#publishView())
-      Object.assign(entry, { phase: 'running', cluster, timelineFile, readyMs } satisfies Partial<SessionEntry>)
-      this.#publishView()
+      Object.assign(entry, { timelineFile, readyMs } satisfies Partial<SessionEntry>)
+      const cluster = this.#markRunning(entry, host, startEvents)
       // The example table comes after the start, so that the window is ready sooner.
       if (needsExampleTable) createExampleTable(cluster)
     } catch (thrown) {
@@ -351,6 +398,15 @@ export class Session {
     } finally {
       stopCollecting()
     }
+  }
+
+  #markRunning(entry: SessionEntry, host: ClusterHost, events: ReadonlyArray<CausedEvent<LoggedEvent>>): OpenCluster {
+    const local = new LocalNodes(this.#options, host, events)
+    const cluster = new OpenCluster(local.reader, { local, timelineFile: entry.timelineFile })
+    local.writeLoad.onChange(() => this.#publishView())
+    Object.assign(entry, { phase: 'running', cluster } satisfies Partial<SessionEntry>)
+    this.#publishView()
+    return cluster
   }
 
   /** Closes a cluster, only once. `error` is the reason, or undefined if the user closes it. */
@@ -372,7 +428,7 @@ export class Session {
       // The nodes must stop even if the cluster cannot resume one that does not answer.
       const closeHost = async () => {
         await entry.timelineFile?.close()
-        await entry.host?.close()
+        if (entry.isBorrowed !== true) await entry.host?.close()
       }
       const closings = [entry.cluster?.close() ?? Promise.resolve(), closeHost()]
       await Promise.allSettled(closings)
@@ -446,6 +502,7 @@ export class Session {
     this.#view = {
       ...sessionViewOf(this.#shownEntry, this.#overlay ? undefined : this.#lastError),
       ...(isLesson && { isLesson }),
+      ...(this.#test && { test: { isWaiting: this.#test.waits.length > 0 } }),
       ...(hiddenWorkspace && { hiddenWorkspace }),
       ...(failedDirectory !== undefined && { failedDirectory }),
     }

@@ -76,6 +76,7 @@ export const errorCodes = {
   NOT_SUPPORTED_IN_BROWSER: 'not available in a browser, only in the desktop window',
   CLUSTER_NOT_RUNNING: 'no cluster is open, or it is still starting',
   CLUSTER_ALREADY_OPEN: 'another cluster is open',
+  CLUSTER_OF_TEST: 'the screens of a test cannot close, replace or delete a cluster',
 
   CLUSTER_IS_REMOTE: 'not possible on a remote cluster, because this program does not run its nodes',
   CLUSTER_NOT_THE_SAME: 'the connection leads to another cluster than expected',

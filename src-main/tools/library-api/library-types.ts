@@ -83,8 +83,22 @@ export interface Cluster extends ClusterFaults, AsyncDisposable {
   readonly client: Client
   /** Returns the coordinators and then the stores, with their present state. */
   nodes(): readonly ClusterNode[]
+  /**
+   * Serves all screens for this cluster on 127.0.0.1 until it closes, and returns their address. An address opens one
+   * browser; call it again for another.
+   */
+  watch(options?: WatchOptions): Promise<string>
   /** Stops all nodes, frees their ports and threads, and deletes a temporary folder. It may be called twice. */
   close(): Promise<void>
+}
+
+/** The options of {@link Cluster.watch}. */
+export interface WatchOptions {
+  /**
+   * Whether to print the address to standard error, and to resolve only when you click "Continue the test" there, or the
+   * cluster closes. Default: false.
+   */
+  readonly wait?: boolean | undefined
 }
 
 /** The faults that a test can cause. */

@@ -118,6 +118,7 @@ export const en = {
       next: 'Correct it at the position in the message.',
     },
     CLUSTER_ALREADY_OPEN: { what: 'Another cluster is open', next: sessionErrors.adviceFor.CLUSTER_ALREADY_OPEN },
+    CLUSTER_OF_TEST: { what: 'The cluster belongs to a test', next: sessionErrors.adviceFor.CLUSTER_OF_TEST },
     CLUSTER_IS_REMOTE: {
       what: 'Not possible on a remote cluster',
       next: 'To stop nodes or pause requests, open a cluster of your own.',

@@ -100,6 +100,7 @@ export const zhCN: Texts<typeof en> = {
     BREAKPOINT_NOT_FOUND: { what: '断点已不存在', next: '请重新设置。' },
     BREAKPOINT_CONDITION_INVALID: { what: '条件无效', next: '请在消息所指的位置改正。' },
     CLUSTER_ALREADY_OPEN: { what: '已有另一个集群打开', next: sessionErrors.adviceFor.CLUSTER_ALREADY_OPEN },
+    CLUSTER_OF_TEST: { what: '该集群属于一个测试', next: sessionErrors.adviceFor.CLUSTER_OF_TEST },
     CLUSTER_IS_REMOTE: { what: '远程集群不支持此操作', next: '如需停止节点或暂停请求，请打开自己的集群。' },
     SECRETS_NOT_ENCRYPTED: { what: '节点的密钥以明文传输', next: '除非整个网络可信，否则请通过 SSH 连接。' },
     CONNECTION_NOT_FOUND: { what: '此连接已不在保存列表中', next: '请重新输入。' },

@@ -51,6 +51,7 @@ export const en = {
     },
   },
   shell: {
+    ofTest: 'The cluster belongs to a test.',
     askingSession: 'Loading …',
     partFailed: 'This part cannot be shown: {reason}.',
     unfinishedTest: {
@@ -99,6 +100,7 @@ export const en = {
     none: 'No cluster',
     lesson: 'Lesson cluster',
     temporary: 'Temporary cluster',
+    test: 'Test cluster',
     local: '{count} store, local | {count} stores, local',
     inTab: '{count} store, in this tab | {count} stores, in this tab',
     readOnly: 'Remote, read-only',
@@ -368,7 +370,12 @@ export const en = {
     picture: 'Picture',
     table: 'Table',
   },
+  testBanner: {
+    waiting: 'Your test is waiting. Its cluster keeps running.',
+    continue: 'Continue the test',
+  },
   hostLost: {
+    testEnded: 'The test has closed its cluster. This page shows the last known state.',
     crowded: 'This program is already open in five tabs. Close one of them to continue here.',
     lost: 'The program no longer answers. This page shows the last known state.',
     stopped: 'The program has stopped. This page shows the last known state.',

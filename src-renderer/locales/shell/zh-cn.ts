@@ -51,6 +51,7 @@ export const zhCN: Texts<typeof en> = {
     },
   },
   shell: {
+    ofTest: '该集群属于一个测试。',
     askingSession: '正在加载……',
     partFailed: '这部分无法显示：{reason}。',
     unfinishedTest: {
@@ -99,6 +100,7 @@ export const zhCN: Texts<typeof en> = {
     none: '没有集群',
     lesson: '课程集群',
     temporary: '临时集群',
+    test: '测试集群',
     local: '{count} 个 Store，本机',
     inTab: '{count} 个 Store，本页内',
     readOnly: '远程，只读',
@@ -365,7 +367,12 @@ export const zhCN: Texts<typeof en> = {
     picture: '图',
     table: '表格',
   },
+  testBanner: {
+    waiting: '你的测试正在等待，它的集群仍在运行。',
+    continue: '继续测试',
+  },
   hostLost: {
+    testEnded: '测试已关闭它的集群。本页显示的是最后已知的状态。',
     crowded: '本程序已在五个标签页中打开。关闭其中一个即可在此继续。',
     lost: '程序不再应答。此页面显示的是最后已知的状态。',
     stopped: '程序已停止。此页面显示的是最后已知的状态。',

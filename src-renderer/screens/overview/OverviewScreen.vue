@@ -76,7 +76,12 @@ const hasCards = computed(() => {
 const { repair } = useStoreFaults()
 const tables = useAffectedTables()
 const moreTables = computed(() => (overview.overview?.affectedTableCount ?? 0) - MAX_TABLES)
-const clusterName = computed(() => session.remote?.name ?? session.view?.workspace?.name ?? t('overview.temporary'))
+const clusterName = computed(
+  () =>
+    session.remote?.name ??
+    session.view?.workspace?.name ??
+    t(session.isOfTest ? 'clusterMenu.test' : 'overview.temporary'),
+)
 const writeReport = useReport()
 const report = computed(() =>
   writeReport({

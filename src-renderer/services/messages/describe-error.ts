@@ -39,6 +39,7 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   BREAKPOINT_CONDITION_INVALID: 'host',
   CLUSTER_NOT_RUNNING: 'host',
   CLUSTER_ALREADY_OPEN: 'host',
+  CLUSTER_OF_TEST: 'host',
   CLUSTER_IS_REMOTE: 'cluster',
   SECRETS_NOT_ENCRYPTED: 'host',
   CONNECTION_NOT_FOUND: 'host',

@@ -19,6 +19,8 @@ export const useSessionStore = defineStore('session', () => {
   const isRunning = computed(() => view.value?.phase === 'running')
   /** Whether the screens show a lesson's temporary cluster instead of the user's cluster. */
   const isLesson = computed(() => view.value?.isLesson === true)
+  /** Whether the screens belong to a test, whose cluster they cannot close or replace. */
+  const isOfTest = computed(() => view.value?.test !== undefined)
   const remote = computed(() => view.value?.remote)
   /** Whether the connection to a remote cluster is lost, so that nothing is known about its present state. */
   const isDisconnected = computed(() => remote.value?.state === 'reconnecting')
@@ -53,6 +55,7 @@ export const useSessionStore = defineStore('session', () => {
     error,
     isRunning,
     isLesson,
+    isOfTest,
     remote,
     isDisconnected,
     capabilities,

@@ -145,13 +145,23 @@ function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readon
   const switchLesson = useSwitchLesson()
   const isClosed = () => session.view === undefined || session.view.phase === 'closed'
   return [
-    { id: 'session.new', title: () => t('command.newCluster'), group: 'file', keys: ['Mod+N'], run: openNewCluster },
+    {
+      id: 'session.new',
+      title: () => t('command.newCluster'),
+      group: 'file',
+      keys: ['Mod+N'],
+      unavailable: () => (session.isOfTest ? t('shell.ofTest') : undefined),
+      run: openNewCluster,
+    },
     {
       id: 'session.close',
       title: () => t(session.remote ? 'command.disconnect' : 'command.closeCluster'),
       group: 'file',
       isHarmful: true,
-      unavailable: () => (isClosed() ? t('shell.noCluster') : undefined),
+      unavailable: () => {
+        if (session.isOfTest && !session.folders && !session.isLesson) return t('shell.ofTest')
+        return isClosed() ? t('shell.noCluster') : undefined
+      },
       run: async () => {
         if (session.folders) await client.session.closeFolders.mutate()
         else if (session.isLesson) await switchLesson()

@@ -44,6 +44,7 @@ const name = computed(() => {
   if (!isOpen.value) return t('clusterMenu.none')
   if (session.labEvent !== undefined) return t('lab.run')
   if (session.isLesson) return t('clusterMenu.lesson')
+  if (session.isOfTest && session.remote === undefined) return t('clusterMenu.test')
   return session.remote?.name ?? session.view?.workspace?.name ?? t('clusterMenu.temporary')
 })
 const about = computed(() => {
@@ -92,7 +93,7 @@ provideCommands(
       run: () => void router.push('/connect'),
     },
   ],
-  () => !onWebsite(),
+  () => !onWebsite() && !session.isOfTest,
 )
 provideCommands(
   [
@@ -194,6 +195,13 @@ const items = computed<readonly MenuItem[]>(() => [
     : []),
 ])
 
+const TEST_ITEM_IDS = new Set(['leave', 'closeFolders', 'save', 'openFile'])
+const shownItems = computed(() => {
+  if (session.isLesson && !session.remote) return lessonItems.value
+  if (!session.isOfTest) return items.value
+  return items.value.filter(({ id }) => TEST_ITEM_IDS.has(id)).map((item) => ({ ...item, separated: false }))
+})
+
 // The confirmation was about the previous cluster, and must not delete the new one.
 watch(directory, () => (isDeleteDialogOpen.value = false))
 
@@ -206,10 +214,7 @@ async function deleteFromDisk(): Promise<void> {
 
 <template>
   <div class="cluster-menu">
-    <DropdownMenu
-      :label="t('clusterMenu.label', { name, about })"
-      :items="session.isLesson && !session.remote ? lessonItems : items"
-    >
+    <DropdownMenu :label="t('clusterMenu.label', { name, about })" :items="shownItems">
       <span class="mark stack rigid">
         <Lock v-if="session.remote?.isReadOnly" :size="16" aria-hidden="true" />
         <LockOpen v-else-if="session.remote" :size="16" aria-hidden="true" />

@@ -239,6 +239,7 @@ describe('a cluster of the library', () => {
       () => cluster.slowDisk('S1', undefined as never),
       () => (cluster.kill as (...nodes: string[]) => Promise<void>)('S1', 'S2'),
       () => (cluster.reconnect as (node: string) => Promise<void>)('S1'),
+      () => cluster.watch({ open: true } as never),
       () => client.transaction(undefined as never),
       () => startCluster(3 as never),
       () => connect('nowhere'),
@@ -297,13 +298,14 @@ it.each([
   expect(existsSync(directory)).toBe(false)
 })
 
-it('leaves no thread, port or file after it has closed, not even of a killed or paused node', async () => {
+it('leaves no thread, port or file after it has closed, not even of its screens, or of a killed or paused node', async () => {
   const root = await temporaryFolder()
   const home = join(root, 'home')
   const temporary = join(root, 'temporary')
   await Promise.all([mkdir(home), mkdir(temporary)])
   const program = `const cluster = await require(${JSON.stringify(BUILT)}).startCluster()
     await (await cluster.client.createTable('people')).tracePut('ada', 'London')
+    await cluster.watch()
     await cluster.kill('S1')
     await cluster.pause('C1')
     await cluster[Symbol.asyncDispose]()

@@ -47,6 +47,7 @@ export const en = {
   isOpen: 'The cluster {name} is open.',
   isClosing: 'The cluster {name} is still closing.',
   temporaryOpen: 'A temporary cluster is open, whose data would be lost.',
+  ofTest: 'These screens belong to a test, so they cannot close, replace or delete a cluster.',
   closedBeforeOpen: 'The cluster was closed before it had opened.',
   quitBeforeOpen: 'The program quit before its cluster was opened.',
   isQuitting: 'It is quitting.',
@@ -96,6 +97,7 @@ export const en = {
   engineReplaced: 'The raw engine {engine} does not load, so this new cluster uses {other}.',
   /** The advice for error codes. The page also shows it for errors that have none of their own. */
   adviceFor: {
+    CLUSTER_OF_TEST: 'The test closes its own cluster. For other clusters, start the program itself.',
     CLUSTER_ALREADY_OPEN: 'Close it first, then try again.',
     CLUSTER_IS_OWN: 'It is already open.',
     CLUSTER_NOT_THE_SAME: 'Check the address and the tunnel. If the cluster was replaced, connect anyway.',

@@ -46,6 +46,7 @@ export const zhCN: Texts<typeof en> = {
   isOpen: '集群 {name} 已打开。',
   isClosing: '集群 {name} 仍在关闭。',
   temporaryOpen: '已打开一个临时集群，它的数据会丢失。',
+  ofTest: '这些页面属于一个测试，因此不能关闭、替换或删除集群。',
   closedBeforeOpen: '集群在打开之前就被关闭了。',
   quitBeforeOpen: '程序在打开集群之前就退出了。',
   isQuitting: '它正在退出。',
@@ -93,6 +94,7 @@ export const zhCN: Texts<typeof en> = {
   savedOrHidden: '不能同时保存和隐藏 key。请选择其一。',
   engineReplaced: '底层引擎 {engine} 无法加载，因此这个新集群使用 {other}。',
   adviceFor: {
+    CLUSTER_OF_TEST: '测试会自行关闭它的集群。要使用其他集群，请启动程序本身。',
     CLUSTER_ALREADY_OPEN: '请先关闭它，然后重试。',
     CLUSTER_IS_OWN: '它已经打开。',
     CLUSTER_NOT_THE_SAME: '请检查地址和隧道。如果集群已被替换，仍可继续连接。',
