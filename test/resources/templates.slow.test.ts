@@ -13,13 +13,13 @@ const layers = [
     names: ['EngineModule', 'StorageEngine', 'BasicEngine'],
     opaque: [],
   },
-  {
-    template: 'resources/engines/my-upper-engine.ts',
+  ...['my-upper-engine', 'my-replicated-engine'].map((name) => ({
+    template: `resources/engines/${name}.ts`,
     types: 'resources/engines/upper-engine-types.d.ts',
     contract: 'src-main/database/engine/added/upper-engine-module.ts',
     names: ['UpperEngineModule'],
     opaque: ['Replication', 'EngineTransactions', 'RequestTrace', 'VectorIndexDefinition', 'OnNodeStep'],
-  },
+  })),
 ]
 
 describe.each(layers)(
@@ -58,7 +58,7 @@ it.each(['nodenext', 'preserve'])(
   },
 )
 
-it('the template of an Engine has at most 120 lines', async () => {
-  const code = await readFile('resources/engines/my-upper-engine.ts', 'utf8')
+it.each(['my-upper-engine', 'my-replicated-engine'])('the template %s has at most 120 lines', async (name) => {
+  const code = await readFile(`resources/engines/${name}.ts`, 'utf8')
   expect(code.trimEnd().split('\n').length).toBeLessThanOrEqual(120)
 })

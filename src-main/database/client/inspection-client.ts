@@ -37,7 +37,7 @@ import type { KeyRange } from '../model/key-range'
 import { vectorIdRangeOf } from '../model/keys/vector-key'
 import { NodeNames, ownNodeNames } from '../model/node-names'
 import { ALL_TENANTS, type Region } from '../model/region'
-import { supportedEngines, tableProblem, type TableProblem } from '../model/rows/table-description'
+import { isBuiltInEngine, supportedEngines, tableProblem, type TableProblem } from '../model/rows/table-description'
 import type { Store, StoreRole } from '../model/store'
 import { CONFIG_QUERY_VALUE, switchFlags, type SwitchName } from '../model/switches'
 import type { VectorRow } from '../model/vector-row'
@@ -164,6 +164,13 @@ export class InspectionClient {
     return needsTransactions && !engine.hasTransactions
       ? tableProblem('engine', 'engineWithoutTransactions', { name })
       : undefined
+  }
+
+  /** Returns whether Raft replicates the regions of an engine. For an added Engine, it asks the coordinators. */
+  async isReplicatedEngine(name: string, options: OperationOptions = {}): Promise<boolean> {
+    if (isBuiltInEngine(name)) return name === 'raft'
+    const added = (await this.stores(options)).flatMap(({ addedEngines = [] }) => addedEngines)
+    return added.some((each) => each.name === name && each.isReplicated)
   }
 
   /** Returns whether the cluster refuses writes, and why. */

@@ -116,7 +116,7 @@ export class TableClient {
   async create(description: TableDescription, options: CreateTableOptions = {}): Promise<DefinedTable> {
     const problems = checkTable(description).filter(({ code }) => !CLUSTER_DEPENDENT_PROBLEMS.has(code))
     if (problems.length > 0) throw invalidTable(description.name, problems)
-    await requireServedEngine(this.#core, description.engine ?? 'raft', options)
+    const { isReplicated } = await requireServedEngine(this.#core, description.engine ?? 'raft', options)
     const partitionCount = partitionCountOf(description)
     const deadline = this.#core.deadline(options, creationTimeoutMs(partitionCount))
     const schema = await getSchemaByName(this.#core, description.schema ?? DEFAULT_SCHEMA, deadline)
@@ -129,7 +129,11 @@ export class TableClient {
     const tableId = toNumber(ids[0]?.tableId?.entityId ?? 0n, 'The id of a table')
     const partitionIds = (ids[0]?.partIds ?? []).map((id) => toNumber(id.entityId, 'The id of a partition'))
     const replicas = await replicasToCreate(this.#core, description, deadline)
-    const request = createTablesRequest(description, { schemaId: schema.id, tableId, partitionIds }, replicas)
+    const request = createTablesRequest(
+      description,
+      { schemaId: schema.id, tableId, partitionIds },
+      { replicas, isReplicated },
+    )
     try {
       await this.#core.sendChange(MetaService.method.createTables, request, deadline) // @stage client.askCoordinator
     } catch (thrown) {

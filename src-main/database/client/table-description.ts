@@ -44,9 +44,11 @@ const storageEnginesByName: Readonly<Record<StorageEngineName, StorageEngine>> =
   memory: StorageEngine.STORE_ENG_MEMORY,
 }
 
-/** Returns DingoDB's value for an engine. To its clients, an added one looks like RocksEngine: one replica, on disk. */
-export const storageEngineOf = (name: string): StorageEngine =>
-  storageEnginesByName[isBuiltInEngine(name) ? name : 'rocks']
+/** Returns DingoDB's value for an engine. To its clients, an added one looks like RaftKvEngine or RocksEngine. */
+export function storageEngineOf(name: string, isReplicated: boolean): StorageEngine {
+  if (isBuiltInEngine(name)) return storageEnginesByName[name]
+  return storageEnginesByName[isReplicated ? 'raft' : 'rocks']
+}
 
 export const storageEngineName = (engine: StorageEngine): StorageEngineName | undefined =>
   storageEngineNames.find((name) => storageEnginesByName[name] === engine)
@@ -55,10 +57,16 @@ export const storageEngineName = (engine: StorageEngine): StorageEngineName | un
 export const engineNameOfTable = ({ properties, storeEngine }: TableDefinition): string =>
   properties[ENGINE_PROPERTY] ?? storageEngineName(storeEngine) ?? String(storeEngine)
 
+/** The number of replicas of a new table, and whether its engine uses Raft. */
+export interface TableReplication {
+  readonly replicas: number
+  readonly isReplicated: boolean
+}
+
 function definitionOf(
   description: TableDescription,
   ids: { readonly tableId: number; readonly partitionIds: readonly number[] },
-  replicas: number,
+  { replicas, isReplicated }: TableReplication,
 ): MessageInitShape<typeof TableDefinitionSchema> {
   const { name, partitions = 1, namespace = 'r', engine = 'raft', comment = '' } = description
   const columns = columnsOf(description)
@@ -70,7 +78,7 @@ function definitionOf(
     comment,
     version: 1,
     replica: replicas,
-    storeEngine: storageEngineOf(engine),
+    storeEngine: storageEngineOf(engine, isReplicated),
     tablePartition: {
       columns: [...keyColumns],
       strategy: isHashPartitioned ? PartitionStrategy.PT_STRATEGY_HASH : PartitionStrategy.PT_STRATEGY_RANGE,
@@ -113,14 +121,14 @@ function propertiesOf({ partitions, storeId, engine = 'raft' }: TableDescription
 export function createTablesRequest(
   description: TableDescription,
   ids: { readonly schemaId: number; readonly tableId: number; readonly partitionIds: readonly number[] },
-  replicas: number,
+  replication: TableReplication,
 ): MessageInitShape<typeof CreateTablesRequestSchema> & { readonly tableDefinitionWithIds: object[] } {
   return {
     schemaId: commonId(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, ids.schemaId),
     tableDefinitionWithIds: [
       {
         tableId: commonId(EntityType.TABLE, ids.schemaId, ids.tableId),
-        tableDefinition: definitionOf(description, ids, replicas),
+        tableDefinition: definitionOf(description, ids, replication),
       },
     ],
   }

@@ -78,3 +78,13 @@ export interface EngineReader {
   /** Returns a key that divides a range at the given position, or undefined if there is none. */
   findSplitKey(range: KeyRange, position: SplitPosition): Promise<Uint8Array | undefined>
 }
+
+/** Returns a reader as a plain object, whose methods survive a spread. */
+export const plainReader = (reader: EngineReader): EngineReader => ({
+  kvGet: (key, ts) => reader.kvGet(key, ts),
+  kvBatchGet: (keys, ts) => reader.kvBatchGet(keys, ts),
+  scan: (options) => reader.scan(options),
+  versions: (range, options) => reader.versions(range, options),
+  measure: (range, options) => reader.measure(range, options),
+  findSplitKey: (range, position) => reader.findSplitKey(range, position),
+})

@@ -19,7 +19,7 @@ export interface Region {
   readonly range: KeyRange
   readonly peers: readonly Peer[]
   readonly storeEngine: DingoEnumName<'STORE_ENG_RAFT_STORE' | 'STORE_ENG_MONO_STORE' | 'STORE_ENG_MEMORY'>
-  /** The name of the user's own Engine, if one serves the region. DingoDB's `storeEngine` is then STORE_ENG_MONO_STORE. */
+  /** The name of the user's own Engine, if one serves the region. DingoDB's `storeEngine` then says whether it is replicated. */
   readonly addedEngine?: string | undefined
   readonly rawEngine: DingoEnumName<'RAW_ENG_ROCKSDB' | 'RAW_ENG_BDB' | 'RAW_ENG_XDPROCKS'>
   readonly tenantId: number

@@ -39,6 +39,8 @@ export interface Store {
 export interface OfferedEngine {
   readonly name: string
   readonly hasTransactions: boolean
+  /** Whether RaftKvEngine replicates its regions. Otherwise each has one replica. */
+  readonly isReplicated: boolean
   /** Whether a restart of the store empties its tables. */
   readonly isInMemory: boolean
 }

@@ -14,7 +14,7 @@ import type {
   TransactionKind,
 } from '../engine/transactions/transaction-request'
 import type { WriteDatum, WriteResult } from '../engine/write-data'
-import { engineNameOf, type Region } from '../model/region'
+import { engineNameOf, usesRaft, type Region } from '../model/region'
 import type { Replica } from '../model/replica'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
 import type { RawEngine } from '../raw-engines/raw-engine'
@@ -22,6 +22,7 @@ import { dingoError } from '../rpc/errors/dingo-error'
 import { stage, stageAfter } from '../tracing/stage'
 
 type RegionOfEngine = Pick<Region, 'id' | 'storeEngine' | 'addedEngine'>
+type CreateStandIn = (name: string, hasRaft: boolean) => RegisteredEngine
 
 export interface StorageContext extends EngineContext {
   readonly region: Replica
@@ -36,7 +37,7 @@ export function storageContext(region: Replica, readMode?: ReadMode): StorageCon
 export class Storage {
   /** The engines by name: `raft`, `rocks`, `memory`, and those that the user has added. */
   readonly #engines = new Map<string, RegisteredEngine>()
-  readonly #standInFor: ((name: string) => RegisteredEngine) | undefined
+  readonly #standInFor: CreateStandIn | undefined
   readonly #changed = new Set<number>()
   /** The number of range deletions by region of an added engine. It resolves when they have ended. */
   readonly #rangeDeletions = new Map<number, Promise<number>>()
@@ -45,7 +46,7 @@ export class Storage {
    * Creates the storage over a store's engines, whose names must differ.
    * @param standInFor creates the entry for an added engine that a region needs, but that the store has not loaded
    */
-  constructor(engines: readonly RegisteredEngine[], standInFor?: (name: string) => RegisteredEngine) {
+  constructor(engines: readonly RegisteredEngine[], standInFor?: CreateStandIn) {
     for (const engine of engines) this.#engines.set(engine.name, engine)
     assert(this.#engines.size === engines.length, 'each engine has its own name')
     this.#standInFor = standInFor
@@ -184,7 +185,8 @@ export class Storage {
 
   /** Deletes the unused Raft files of regions that are not in `regionIds`; see `Replication.removeUnused`. */
   async removeUnused(regionIds: ReadonlySet<number>): Promise<void> {
-    for (const engine of this.#engines.values()) await engine.replication?.removeUnused(regionIds)
+    const replications = new Set([...this.#engines.values()].map(({ replication }) => replication))
+    for (const replication of replications) await replication?.removeUnused(regionIds)
   }
 
   /** Closes all engines. @throws SandboxError of the first one that fails */
@@ -196,9 +198,13 @@ export class Storage {
 
   #findEngine(region: RegionOfEngine): RegisteredEngine | undefined {
     const { addedEngine } = region
-    if (addedEngine !== undefined && this.#standInFor !== undefined && !this.#engines.has(addedEngine)) {
-      this.#engines.set(addedEngine, this.#standInFor(addedEngine))
-    }
-    return this.#engines.get(engineNameOf(region))
+    const engine = this.#engines.get(engineNameOf(region))
+    if (addedEngine === undefined || this.#standInFor === undefined) return engine
+    // The author may have changed `replicated` since the region was created.
+    const hasRaft = usesRaft(region)
+    if (engine !== undefined && (engine.replication !== undefined) === hasRaft) return engine
+    const standInName = `${addedEngine} (not loaded, ${hasRaft ? 'with' : 'without'} Raft)`
+    if (!this.#engines.has(standInName)) this.#engines.set(standInName, this.#standInFor(addedEngine, hasRaft))
+    return this.#engines.get(standInName)
   }
 }

@@ -34,9 +34,11 @@ export interface EngineDependencies {
 /** The engines that the user has added to a store. */
 export interface AddedEngineSet {
   /** Creates the engines that have loaded. The node calls it once, and closes them when it stops. */
-  create(dependencies: EngineDependencies): readonly RegisteredEngine[]
-  /** Creates a stand-in for an engine that has not loaded. It refuses all requests, and keeps the rows. */
-  createStandIn(name: string, dependencies: EngineDependencies): RegisteredEngine
+  create(dependencies: EngineDependencies, raft: RegisteredEngine | undefined): readonly RegisteredEngine[]
+  /** Creates a stand-in for an engine that has not loaded. It refuses all requests, and keeps the rows. With `raft`, it replicates them. */
+  createStandIn(name: string, dependencies: EngineDependencies, raft: RegisteredEngine | undefined): RegisteredEngine
+  /** Reports that the store has begun or ceased to lead a region. */
+  reportLeadership(regionId: number, isLeader: boolean): void
   /** Returns the engines that can take new regions, for the heartbeat. */
   offered(): readonly OfferedEngine[]
 }

@@ -92,7 +92,7 @@ export class StoreNode {
     }
     const { probe = noProbe, addedEngines } = options
     const listener: EngineListener = {
-      ...reportRegionEvents(this.meta, { report, onChanged, onFailed }),
+      ...reportRegionEvents(this.meta, { report, onChanged, onFailed, addedEngines }),
       written: (regionId) => {
         this.#periodicChecks.markChanged(regionId)
         options.onWritten?.(regionId)
@@ -102,9 +102,11 @@ export class StoreNode {
       },
     }
     const dependencies = { rawEngine, timestamps: this.#timestamps, records: this.meta.regions, listener }
+    const builtInEngines = options.createEngines(dependencies)
+    const raft = builtInEngines.find(({ replication }) => replication !== undefined)
     this.storage = new Storage(
-      [...options.createEngines(dependencies), ...(addedEngines?.create(dependencies) ?? [])],
-      addedEngines && ((name) => addedEngines.createStandIn(name, dependencies)),
+      [...builtInEngines, ...(addedEngines?.create(dependencies, raft) ?? [])],
+      addedEngines && ((name, hasRaft) => addedEngines.createStandIn(name, dependencies, hasRaft ? raft : undefined)),
     )
     this.#context = { ...options, meta: this.meta, storage: this.storage, report }
     const context = this.#context
@@ -372,7 +374,7 @@ export class StoreNode {
   }
 }
 
-interface RegionEventHandlers {
+interface RegionEventHandlers extends Pick<StoreNodeOptions, 'addedEngines'> {
   readonly report: (regionId: number) => void
   readonly onChanged: NonNullable<EngineListener['regionsChanged']>
   readonly onFailed: (regionId: number, error: SandboxError) => void
@@ -381,14 +383,16 @@ interface RegionEventHandlers {
 /** Creates the engine listener that records each region's leader, and reports new leaders and failures to the coordinators. */
 function reportRegionEvents(
   { server, regions }: StoreMetaManager,
-  { report, onChanged, onFailed }: RegionEventHandlers,
+  { report, onChanged, onFailed, addedEngines }: RegionEventHandlers,
 ): EngineListener {
   return {
     leaderStarted(regionId) {
+      addedEngines?.reportLeadership(regionId, true)
       regions.setLeader(regionId, server.storeId)
       report(regionId)
     },
     leaderStopped(regionId) {
+      addedEngines?.reportLeadership(regionId, false)
       if (regions.find(regionId)?.leaderStoreId === server.storeId) regions.setLeader(regionId, 0)
     },
     leaderChanged(regionId, leaderStoreId) {

@@ -87,7 +87,7 @@ export async function planCreation(
 
 /** Returns the given number of replicas, or else the default, with a warning if too few nodes have lowered that. */
 export async function chooseReplicas(
-  { regions }: ClusterClient,
+  { regions, inspection }: ClusterClient,
   given: Pick<TableDescription, 'replicas' | 'engine'> | VectorTableDescription,
   { signal, onWarning, ...options }: ReplicaOptions,
 ): Promise<number> {
@@ -95,7 +95,7 @@ export async function chooseReplicas(
   const engine = 'dimension' in given ? 'raft' : (given.engine ?? 'raft')
   const onIndexNodes = 'dimension' in given ? await regions.replicasOnIndexNodes({ signal }) : undefined
   const count = onIndexNodes ?? (await regions.replicasToCreate(engine, { ...options, signal }))
-  if (engine === 'raft' && count < DEFAULT_REPLICAS) {
+  if (count < DEFAULT_REPLICAS && (await inspection.isReplicatedEngine(engine, { signal }))) {
     const id = onIndexNodes === undefined ? 'operations.fewerStores' : 'operations.fewerIndexNodes'
     onWarning?.([text(id, { count, usual: DEFAULT_REPLICAS })])
   }

@@ -11,6 +11,7 @@ import type { FailureRate } from './common/failure-rate'
 import type { FindingStep } from './common/finding-steps'
 import type { CodePlace, UnreachedStatements } from './common/never-ran'
 import { runVerdict } from './common/run-verdict'
+import type { UpperEngineParts } from './common/upper-words'
 import type { CrashImage } from './crash-image'
 
 /** The Workbench's test runs, in order of execution. The first finds most defects within a second, and explains them best. */
@@ -200,7 +201,7 @@ export interface TestedEngineView {
   /** The reason why the engine's process can access all of the user's files, or undefined if Node confines it. */
   readonly unconfined?: TextValue | undefined
   /** The optional parts of an Engine of the upper layer. It is undefined for a raw engine. */
-  readonly upper?: { readonly hasTransactions: boolean; readonly hasCollector: boolean } | undefined
+  readonly upper?: UpperEngineParts | undefined
 }
 
 /** The capabilities that a cluster needs. Without the others, the program flushes more or locks the directory itself. */

@@ -28,6 +28,8 @@ export const en = {
     memory: 'Its rows are lost when its store restarts.',
     added: 'One replica, without Raft.',
     addedWithoutTransactions: 'One replica, without Raft or transactions.',
+    replicated: 'Replicated by Raft.',
+    replicatedWithoutTransactions: 'Replicated by Raft, without transactions.',
     noVectors: 'Not for vector tables.',
   },
   form: {

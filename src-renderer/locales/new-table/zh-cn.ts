@@ -31,6 +31,8 @@ export const zhCN: Texts<typeof en> = {
     memory: '所在 Store 重启后，数据就会丢失。',
     added: '单副本，不用 Raft。',
     addedWithoutTransactions: '单副本，不用 Raft，不支持事务。',
+    replicated: '通过 Raft 复制。',
+    replicatedWithoutTransactions: '通过 Raft 复制，不支持事务。',
     noVectors: '不支持向量表。',
   },
   form: {

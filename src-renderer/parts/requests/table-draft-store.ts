@@ -45,6 +45,8 @@ export interface TableForm {
   splitKeys: string[]
   /** The storage engine of the table. Vector tables always use Raft. */
   engine: string
+  /** Whether `engine` is an added Engine with replicas. */
+  isEngineReplicated?: boolean
   schema: string
   /** The number of replicas. It is undefined for the default, and counts only with Raft. */
   replicas: number | undefined
@@ -84,6 +86,10 @@ export function emptyTableForm(): TableForm {
 /** Returns the engine that the table will use. */
 export const engineOfForm = ({ kind, engine }: TableForm): string => (kind === 'vectors' ? 'raft' : engine)
 
+/** Returns whether Raft will replicate the table. */
+export const isReplicated = (form: TableForm): boolean =>
+  engineOfForm(form) === 'raft' || form.isEngineReplicated === true
+
 /** Returns whether the hash of a key will choose its region. */
 export const isHashPartitioned = ({ kind, partitioning }: TableForm): boolean =>
   partitioning === 'hash' && kind !== 'vectors'
@@ -91,7 +97,7 @@ export const isHashPartitioned = ({ kind, partitioning }: TableForm): boolean =>
 /** Converts the form to a table description. Invalid split keys are left out; {@link formProblems} reports them. */
 export function toTableDescription(form: TableForm): TableDescription {
   const engine = engineOfForm(form)
-  const replicas = engine === 'raft' && form.replicas !== undefined ? zeroIfNaN(form.replicas) : undefined
+  const replicas = isReplicated(form) && form.replicas !== undefined ? zeroIfNaN(form.replicas) : undefined
   return {
     ...baseDescriptionOf(form),
     schema: form.schema,

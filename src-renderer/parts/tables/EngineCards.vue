@@ -20,7 +20,14 @@ const icons = { raft: Layers, rocks: HardDrive, memory: MemoryStick }
 const { t, locale } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
-const engine = computed({ get: () => engineOfForm(form.value), set: (newEngine) => (form.value.engine = newEngine) })
+const offers = computed(() => overview.overview?.stores.flatMap(({ addedEngines = [] }) => addedEngines) ?? [])
+const engine = computed({
+  get: () => engineOfForm(form.value),
+  set(newEngine) {
+    form.value.engine = newEngine
+    form.value.isEngineReplicated = offers.value.some(({ name, isReplicated }) => name === newEngine && isReplicated)
+  },
+})
 const disabledReason = computed(() => (form.value.kind === 'vectors' ? t('newTable.engineHint.noVectors') : undefined))
 const engineName = useEngineName()
 const rawEngines = computed(() => {
@@ -50,16 +57,15 @@ const builtInChoices = computed(() =>
   }),
 )
 const addedChoices = computed(() => {
-  const offers = overview.overview?.stores.flatMap(({ addedEngines = [] }) => addedEngines) ?? []
   return Array.from(
-    groupBy(offers, ({ name }) => name),
+    groupBy(offers.value, ({ name }) => name),
     ([name, ofStores]) => ({
       value: name,
       icon: Puzzle,
       code: name,
       name: t('newTable.engineName.added'),
       text: t(
-        `newTable.engineHint.${ofStores.every((each) => each.hasTransactions) ? 'added' : 'addedWithoutTransactions'}`,
+        `newTable.engineHint.${ofStores[0]?.isReplicated === true ? 'replicated' : 'added'}${ofStores.every((each) => each.hasTransactions) ? '' : 'WithoutTransactions'}`,
       ),
       disabledReason: disabledReason.value,
     }),

@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { MAX_REPLICAS } from '#database/model/rows/table-description'
 import { roleOfStore, type StoreRole } from '#database/model/store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
-import { engineOfForm, type TableForm } from '../requests/table-draft-store'
+import { isReplicated, type TableForm } from '../requests/table-draft-store'
 
 /** Returns the replica counts for a new table: the default, the count with Raft, and that with the chosen engine. */
 export function useReplicaCounts(form: TableForm) {
@@ -16,6 +16,6 @@ export function useReplicaCounts(form: TableForm) {
     const { replicas = 0 } = form
     return replicas >= 1 && replicas <= MAX_REPLICAS ? replicas : defaultCount.value
   })
-  const plannedCount = computed(() => (engineOfForm(form) === 'raft' ? raftCount.value : 1))
+  const plannedCount = computed(() => (isReplicated(form) ? raftCount.value : 1))
   return { usual: defaultCount, raftCount, plannedCount }
 }

@@ -172,7 +172,8 @@ async function startCluster(scope: 'one-store' | 'all-nodes' = 'one-store'): Pro
   await runAction(t('workbench.startCluster'), async () => {
     const observed = view.value?.observed
     if (!(await workbench.startCluster(engineId, scope))) return
-    if (observed?.upper) tableDraft.reset({ engine: observed.name })
+    if (observed?.upper)
+      tableDraft.reset({ engine: observed.name, isEngineReplicated: observed.upper.isReplicated === true })
     await router.push(observed?.upper ? '/data/new' : '/overview')
   })
 }

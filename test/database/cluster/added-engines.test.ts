@@ -55,7 +55,10 @@ async function start(config: Partial<NodeConfig> = {}) {
   await engines.load({ addedEngines, ...config } as NodeConfig, modules, (error) =>
     blockingEngines.push(error.serialize()),
   )
-  engines.create({ rawEngine: RawMemEngine.withoutDisk(['meta']), timestamps: {} } as unknown as EngineDependencies)
+  engines.create(
+    { rawEngine: RawMemEngine.withoutDisk(['meta']), timestamps: {} } as unknown as EngineDependencies,
+    undefined,
+  )
   return { engines, block, blockingEngines, running: () => engines.offered().map(({ name }) => name) }
 }
 

@@ -1,4 +1,5 @@
 import { extname, join } from 'node:path'
+import { usageError } from '#app/options/parse-options'
 import { defineCommand, exitStatus } from '../command'
 import { adapterNames, writeAdapter } from './write-adapter'
 import { exampleExtensions, writeExample, writeUpperExample } from './write-example'
@@ -10,6 +11,7 @@ export const newCommand = defineCommand({
   details: `FILE ends with ${exampleExtensions.join(', ')} (default: ${DEFAULT_FILE}). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
   options: {
     upper: { help: 'write an Engine, the layer above the raw engine that serves regions; FILE is then a module' },
+    replicated: { help: 'with --upper: write an Engine that wraps RaftKvEngine, so that its tables have replicas' },
     for: {
       placeholder: 'NAME',
       suggestions: adapterNames,
@@ -18,12 +20,13 @@ export const newCommand = defineCommand({
   },
   async run(options, context) {
     options.refuseTogether('upper', ['for'])
-    const write = options.upper ? writeUpperExample : writeExample
+    if (options.replicated && !options.upper)
+      throw usageError('Only an Engine of the upper layer can be replicated.', 'Add --upper.')
+    const write = (file: string) =>
+      options.upper ? writeUpperExample(context, file, options.replicated) : writeExample(context, file)
     const adapter = options.for
     const [path] = options.positionals.length === 0 ? [] : options.expectPositionals('FILE')
-    const lines = await (adapter === undefined
-      ? write(context, exampleFile(path))
-      : writeAdapter(context, adapter, path))
+    const lines = await (adapter === undefined ? write(exampleFile(path)) : writeAdapter(context, adapter, path))
     await context.output.write(`${lines.join('\n')}\n`)
     return exitStatus.ok
   },

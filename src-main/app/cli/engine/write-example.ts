@@ -58,6 +58,7 @@ export const protocolFiles = (protocol: string): readonly string[] =>
   protocol === 'protocol.go' ? [protocol, 'protocol_unix.go', 'protocol_windows.go'] : [protocol]
 
 const moduleExtensions = ['.ts', '.mts', '.mjs']
+const REPLICATED_TEMPLATE = 'my-replicated-engine'
 const UPPER_TEMPLATE = 'my-upper-engine'
 const UPPER_TYPES_FILE = 'upper-engine-types.d.ts'
 
@@ -210,19 +211,24 @@ async function createTypedExample(
  * @returns lines that say what to do next
  * @throws SandboxError INVALID_ARGUMENT if the file is not a module, or exists
  */
-export async function writeUpperExample(context: CommandContext, file: string): Promise<readonly string[]> {
+export async function writeUpperExample(
+  context: CommandContext,
+  file: string,
+  isReplicated: boolean,
+): Promise<readonly string[]> {
   const extension = extname(file)
   if (!moduleExtensions.includes(extension)) throw usageError(`"${file}" must end with ${moduleExtensions.join(', ')}.`)
-  const name = isAddedEngineName(basename(file, extension)) ? basename(file, extension) : UPPER_TEMPLATE
-  const templateFile = `${UPPER_TEMPLATE}${isTypeScript(file) ? '.ts' : '.mjs'}`
+  const templateName = isReplicated ? REPLICATED_TEMPLATE : UPPER_TEMPLATE
+  const name = isAddedEngineName(basename(file, extension)) ? basename(file, extension) : templateName
+  const templateFile = `${templateName}${isTypeScript(file) ? '.ts' : '.mjs'}`
   const template = new TextDecoder().decode(await context.readExampleEngine(templateFile))
-  const code = template.replaceAll(templateFile, () => basename(file)).replace(`'${UPPER_TEMPLATE}'`, `'${name}'`)
+  const code = template.replaceAll(templateFile, () => basename(file)).replace(`'${templateName}'`, `'${name}'`)
   const example = new TextEncoder().encode(code)
   const engine = await (isTypeScript(file)
     ? createTypedExample(context, file, example, UPPER_TYPES_FILE)
     : createExample(context, file, example))
   return [
-    `${file} is a complete Engine named ${name}, which caches reads.`,
+    `${file} is a complete Engine named ${name}, which ${isReplicated ? 'wraps RaftKvEngine and ' : ''}caches reads.`,
     ...(isTypeScript(file) ? [`Your editor finds its types in ${UPPER_TYPES_FILE}.`] : []),
     'Change it, and test it whenever you save it:',
     programCommand(context, `engine test ${shellQuote(engine)} --watch`),

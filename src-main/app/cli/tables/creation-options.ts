@@ -1,6 +1,6 @@
 import type { OptionTable } from '#app/options/option-table'
 import { usageError, type Options } from '#app/options/parse-options'
-import { resolveEngineAlias } from '#database/model/rows/table-description'
+import { hasOneReplica, resolveEngineAlias } from '#database/model/rows/table-description'
 import { english } from '#locales/app/text'
 import type { ReplicaOptions } from '#tools/operations/change-table'
 import type { CommandContext } from '../command'
@@ -9,7 +9,7 @@ export const replicasOption = {
   replicas: {
     placeholder: 'N',
     range: [1, 9],
-    help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an engine other than raft)',
+    help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an engine that does not replicate)',
   },
 } as const satisfies OptionTable
 
@@ -36,7 +36,7 @@ export function readName(name: string): string {
 export function readReplicas(options: Options<typeof replicasOption & typeof engineOption>): number | undefined {
   const replicas = options.replicas
   const engine = readEngineOption(options) ?? 'raft'
-  if (replicas !== undefined && replicas !== 1 && engine !== 'raft') {
+  if (replicas !== undefined && replicas !== 1 && hasOneReplica(engine)) {
     throw usageError(
       `--engine ${engine} has a single replica, not ${replicas}.`,
       'Omit --replicas, or use --engine raft.',

@@ -136,7 +136,7 @@ export class RegionClient {
     if (isEmptyRange(description.range)) throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.emptyRange'))
     const deadline = this.#core.deadline(options, CREATE_TIMEOUT_MS)
     const { engine = 'raft' } = description
-    await requireServedEngine(this.#core, engine, options)
+    const { isReplicated } = await requireServedEngine(this.#core, engine, options)
     const replicas = await replicasToCreate(this.#core, description, deadline)
     // Allocate the id first, so that a retry cannot create a second region.
     const allocated = await this.#core.callCoordinator(CoordinatorService.method.createRegionId, { count: 1 }, deadline)
@@ -149,7 +149,7 @@ export class RegionClient {
           regionName: description.name,
           range: wireRangeOf(description.range),
           replicaNum: replicas,
-          storeEngine: storageEngineOf(engine),
+          storeEngine: storageEngineOf(engine, isReplicated),
           sandbox: isBuiltInEngine(engine) ? undefined : engine,
         },
         deadline,
@@ -439,19 +439,27 @@ export class RegionClient {
   }
 }
 
-/** Throws SandboxError INVALID_ARGUMENT if the cluster's stores do not have this engine. */
-export async function requireServedEngine(core: ClientCore, engine: string, options: OperationOptions): Promise<void> {
-  const problem = await new InspectionClient(core).engineProblem(engine, false, options)
-  if (problem === undefined) return
+/** Returns whether an engine uses Raft. @throws SandboxError INVALID_ARGUMENT if the cluster's stores do not have it */
+export async function requireServedEngine(
+  core: ClientCore,
+  engine: string,
+  options: OperationOptions,
+): Promise<{ readonly isReplicated: boolean }> {
+  const inspection = new InspectionClient(core)
+  const problem = await inspection.engineProblem(engine, false, options)
+  if (problem === undefined) return { isReplicated: await inspection.isReplicatedEngine(engine, options) }
   throw new SandboxError('INVALID_ARGUMENT', {
     id: `tableErrors.problem.${problem.code}`,
     parameters: problem.parameters,
   })
 }
 
+const isReplicatedEngine = (core: ClientCore, engine: string, { signal }: Deadline): Promise<boolean> =>
+  new InspectionClient(core).isReplicatedEngine(engine, { signal })
+
 /** Implements {@link RegionClient.defaultReplicas}. */
 export async function defaultReplicas(core: ClientCore, engine: string, deadline: Deadline): Promise<number> {
-  if (engine !== 'raft') return 1
+  if (!(await isReplicatedEngine(core, engine, deadline))) return 1
   const method = CoordinatorService.method.getStoreMap
   const { storemap } = await core.callCoordinator(method, { epoch: 0n }, deadline)
   const stores = (storemap?.stores ?? []).filter(
@@ -467,7 +475,12 @@ export async function replicasToCreate(
   deadline: Deadline,
   onWait?: () => void,
 ): Promise<number> {
-  await awaitStores(core, replicas ?? (engine === 'raft' ? DEFAULT_REPLICAS : 1), deadline, onWait)
+  await awaitStores(
+    core,
+    replicas ?? ((await isReplicatedEngine(core, engine, deadline)) ? DEFAULT_REPLICAS : 1),
+    deadline,
+    onWait,
+  )
   return replicas ?? defaultReplicas(core, engine, deadline)
 }
 

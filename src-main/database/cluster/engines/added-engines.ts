@@ -6,6 +6,8 @@ import {
   type GuardedEngineOptions,
   type LoadedEngine,
 } from '#database/engine/added/guarded-engine'
+import { replicatedEngine } from '#database/engine/added/replicated-engine'
+import type { RegisteredEngine } from '#database/engine/engine'
 import type { NodeFault } from '#database/model/node-fault'
 import type { OfferedEngine } from '#database/model/store'
 import { loadFailed } from '#database/raw-engines/module/import-engine-module'
@@ -94,26 +96,38 @@ export class AddedEngines implements AddedEngineSet {
     this.#stopWatching?.()
   }
 
-  create(dependencies: EngineDependencies): readonly GuardedEngine[] {
+  create(dependencies: EngineDependencies, raft: RegisteredEngine | undefined): readonly RegisteredEngine[] {
     return [...this.#loaded]
       .filter(([path]) => !this.#loadErrors.has(path))
-      .map(([, loaded]) => this.#add({ ...this.#node, ...dependencies, name: loaded.module.name, loaded }))
+      .map(([, loaded]) => {
+        const { name, replicated } = loaded.module
+        return this.#add({ ...this.#node, ...dependencies, name, loaded }, replicated === true ? raft : undefined)
+      })
   }
 
-  createStandIn(name: string, dependencies: EngineDependencies): GuardedEngine {
+  createStandIn(name: string, dependencies: EngineDependencies, raft: RegisteredEngine | undefined): RegisteredEngine {
+    const isLoaded = [...this.#loaded].some(([path, { module }]) => module.name === name && !this.#loadErrors.has(path))
+    const otherKind = text(raft === undefined ? 'addedEngines.nowReplicated' : 'addedEngines.noLongerReplicated', {
+      name,
+    })
     // A module that does not load cannot say its name, so any of them may be the missing engine.
-    const loadErrors = [...this.#loadErrors.values()]
-    return this.#add({ ...this.#node, ...dependencies, name, loaded: undefined, loadErrors })
+    const loadErrors = isLoaded ? [new SandboxError('ENGINE_NOT_AVAILABLE', otherKind)] : [...this.#loadErrors.values()]
+    return this.#add({ ...this.#node, ...dependencies, name, loaded: undefined, loadErrors }, raft)
+  }
+
+  reportLeadership(regionId: number, isLeader: boolean): void {
+    for (const engine of this.#engines) engine.reportLeadership(regionId, isLeader)
   }
 
   offered(): readonly OfferedEngine[] {
     const modules = [...this.#loaded.values()].map(({ module }) => module)
     return this.#engines
       .filter(({ isRunning }) => isRunning)
-      .map(({ name, transactions }) => ({
+      .map(({ name, transactions, isReplicated }) => ({
         name,
         hasTransactions: transactions !== undefined,
-        isInMemory: modules.some((module) => module.name === name && module.persistent === false),
+        isReplicated,
+        isInMemory: !isReplicated && modules.some((module) => module.name === name && module.persistent === false),
       }))
   }
 
@@ -156,10 +170,10 @@ export class AddedEngines implements AddedEngineSet {
     })
   }
 
-  #add(options: GuardedEngineOptions): GuardedEngine {
-    const engine = new GuardedEngine(options)
+  #add(options: GuardedEngineOptions, raft: RegisteredEngine | undefined): RegisteredEngine {
+    const engine = new GuardedEngine(raft === undefined ? options : { ...options, raft, listener: undefined })
     this.#engines.push(engine)
-    return engine
+    return raft === undefined ? engine : replicatedEngine(engine, raft)
   }
 
   #withinTimeLimit(path: string, loading: Promise<LoadedEngine>): Promise<LoadedEngine> {

@@ -72,7 +72,7 @@ function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
   if (source.type !== target.type) {
     throw refusal(Errno.EMERGE_REGION_TYPE_NOT_MATCH, text('regionErrors.otherType'))
   }
-  if (source.storeEngine !== target.storeEngine) {
+  if (source.storeEngine !== target.storeEngine || source.addedEngine !== target.addedEngine) {
     throw refusal(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('regionErrors.otherStoreEngine'))
   }
   // A store without Raft would refuse both the merge and its rollback, so the job would never end.

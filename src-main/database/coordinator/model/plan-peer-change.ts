@@ -25,7 +25,7 @@ import {
 import { isOnline, requireLeader, requireNoPendingChange } from './region-checks'
 import { requireRegion } from './regions'
 import { ReplicaDeletions } from './replica-deletions'
-import { followerStatus, requireStore, voterOn, withCurrentLocations } from './stores'
+import { followerStatus, offersEngine, requireStore, voterOn, withCurrentLocations } from './stores'
 
 /**
  * Plans to add, remove or replace one replica, so that the region ends up on `storeIds`. Returns the job's id.
@@ -105,6 +105,8 @@ function newPeer(draft: MetaDraft, context: ControlContext, region: RegionEntry,
   }
   if (!isOnline(draft, storeId)) throw refusal(text('regionErrors.isOffline'))
   if (store.inState !== 'STORE_IN') throw refusal(text('regionErrors.isLeaving'))
+  if (!offersEngine(store, region.addedEngine))
+    throw refusal(text('addedEngines.notOnStore', { name: region.addedEngine ?? '' }), text('addedEngines.addAgain'))
   const hasOldReplica =
     context.reports.replicaOn(storeId, region.id) !== undefined ||
     new ReplicaDeletions(draft, context).isPending(store.id, region.id)

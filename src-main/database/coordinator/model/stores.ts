@@ -57,9 +57,7 @@ export function selectStores(
     .filter((store) => store.type === storeType)
     .filter((store) => resourceTag === '' || store.resourceTag === resourceTag)
     .filter(({ id }) => storeIds.length === 0 || storeIds.includes(id))
-    .filter(
-      ({ addedEngines = [] }) => addedEngine === undefined || addedEngines.some(({ name }) => name === addedEngine),
-    )
+    .filter((store) => offersEngine(store, addedEngine))
     .map((store) => ({
       store,
       load: [replicaCounts.get(store.id) ?? 0, context.reports.leaderCount(store.id)] as const,
@@ -83,6 +81,10 @@ export function selectStores(
   return candidates.slice(0, count).map(({ store }) => voterOn(store, 0))
 }
 
+/** Whether a store has an added Engine. Without a name, the region has a built-in one, which all stores have. */
+export const offersEngine = ({ addedEngines = [] }: Store, addedEngine: string | undefined): boolean =>
+  addedEngine === undefined || addedEngines.some(({ name }) => name === addedEngine)
+
 /**
  * Refuses new regions on an added Engine that no store has, or that lacks a part which they need.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EENGINE_NOT_FOUND, ENOT_SUPPORT
@@ -94,11 +96,14 @@ export function requireAddedEngine(
   ranges: readonly KeyRange[],
 ): void {
   if (!isAddedEngineName(name)) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('addedEngines.invalidName'))
-  if (storeEngine !== StorageEngine.STORE_ENG_MONO_STORE) {
-    throw dingoError(Errno.ENOT_SUPPORT, text('addedEngines.noReplication', { name }))
-  }
   const offers = view.list(stores).flatMap(({ addedEngines = [] }) => addedEngines.filter((each) => each.name === name))
   if (offers.length === 0) throw dingoError(Errno.EENGINE_NOT_FOUND, text('addedEngines.onNoStore', { name }))
+  for (const { isReplicated } of offers) {
+    if (storeEngine === (isReplicated ? StorageEngine.STORE_ENG_RAFT_STORE : StorageEngine.STORE_ENG_MONO_STORE))
+      continue
+    const id = isReplicated ? 'addedEngines.needsReplication' : 'addedEngines.noReplication'
+    throw dingoError(Errno.ENOT_SUPPORT, text(id, { name }))
+  }
   if (ranges.some(({ start }) => isTransactionalKey(start)) && offers.some(({ hasTransactions }) => !hasTransactions)) {
     throw dingoError(Errno.ENOT_SUPPORT, text('addedEngines.noTransactions', { name }))
   }

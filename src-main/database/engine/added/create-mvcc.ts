@@ -16,6 +16,7 @@ import {
 import { decodeCommand, encodeCommand } from '../command/command-codec'
 import type { TimestampProvider } from '../engine'
 import type { EngineContext } from '../engine-context'
+import { plainReader } from '../engine-reader'
 import { MvccReader } from '../mvcc/mvcc-reader'
 import { MvccStore } from '../mvcc/mvcc-store'
 import { RegionCollector } from '../mvcc/region-collector'
@@ -64,17 +65,8 @@ export function createMvcc(parts: MvccParts): Mvcc {
         store.write(batch, { ...options, ...cause }),
       )
     },
-    newReader({ regionId, trace }) {
-      const reader = new MvccReader(store, wallTimeMs, () => safePoints.get(regionId) ?? 0n, trace)
-      return {
-        kvGet: (key, ts) => reader.kvGet(key, ts),
-        kvBatchGet: (keys, ts) => reader.kvBatchGet(keys, ts),
-        scan: (options) => reader.scan(options),
-        versions: (range, options) => reader.versions(range, options),
-        measure: (range, options) => reader.measure(range, options),
-        findSplitKey: (range, position) => reader.findSplitKey(range, position),
-      }
-    },
+    newReader: ({ regionId, trace }) =>
+      plainReader(new MvccReader(store, wallTimeMs, () => safePoints.get(regionId) ?? 0n, trace)),
     newCollector: ({ range }, bounds, write) =>
       new RegionCollector({ rawEngine, range: () => encodeRange(range), bounds, wallTimeMs, write }),
     deleteRegion(region) {

@@ -6,7 +6,8 @@
 // error at once, instead of waiting for an election. A batch that reaches beyond the engine's regions is refused.
 //
 // The guard also does what is the same for all engines with one replica: it reports the leader, refuses requests for
-// unknown regions, and marks the stages at which a request enters and leaves the engine.
+// unknown regions, and marks the stages at which a request enters and leaves the engine. For a replicated Engine,
+// RaftKvEngine reports the leader and marks those stages; see replicated-engine.ts.
 
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -23,9 +24,9 @@ import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Engine, EngineTransactions, RegisteredEngine, TimestampProvider } from '../engine'
 import type { EngineContext } from '../engine-context'
-import { engineClosed, regionExists, replicaNotFound, requestCancelled } from '../engine-errors'
+import { engineClosed, notLeader, regionExists, replicaNotFound, requestCancelled } from '../engine-errors'
 import type { EngineListener } from '../engine-listener'
-import type { EngineReader, EngineScan } from '../engine-reader'
+import { plainReader, type EngineReader, type EngineScan } from '../engine-reader'
 import type { Collector } from '../mvcc/region-collector'
 import { toWriteError } from '../single-replica/region-writer'
 import { ONLY_TERM, RocksEngine, singleReplicaStatus } from '../single-replica/single-replica-engine'
@@ -33,7 +34,7 @@ import type { WriteDatum, WriteResult } from '../write-data'
 import { answerShapes, type Shape } from './answer-shapes'
 import { createMvcc } from './create-mvcc'
 import { OwnedKeys } from './owned-keys'
-import type { EngineHost, UpperEngineModule } from './upper-engine-module'
+import type { EngineHost, RaftListener, UpperEngineModule } from './upper-engine-module'
 
 /** How long an added engine may take to answer, without its waits for the store. Clients wait longer, so they get the error. */
 export const ANSWER_TIMEOUT_MS = 5_000
@@ -72,7 +73,9 @@ export interface GuardedEngineOptions {
   readonly rawEngine: RawEngine
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
-  readonly listener?: EngineListener
+  readonly listener?: EngineListener | undefined
+  /** The store's RaftKvEngine, if the regions of this engine are replicated. */
+  readonly raft?: RegisteredEngine | undefined
   readonly settings?: Readonly<Record<string, string>> | undefined
   /** A shorter wait than {@link ANSWER_TIMEOUT_MS}, for a test that has already seen the engine exceed that. */
   readonly timeoutMs?: number
@@ -107,6 +110,7 @@ export class GuardedEngine implements RegisteredEngine {
   readonly #ownedKeys = new OwnedKeys()
   /** The calls for which the engine waits: to the raw engine, for a timestamp, or between collections. */
   readonly #storeCalls = new Set<{ ticks: number }>()
+  readonly #raftListeners: RaftListener[] = []
   /** The user's engine, or the error that has kept it from being created. */
   readonly #engine: Engine | SandboxError
   /** The error that has failed all regions. */
@@ -134,6 +138,10 @@ export class GuardedEngine implements RegisteredEngine {
     return this.#engineFailure === undefined
   }
 
+  get isReplicated(): boolean {
+    return this.#options.raft !== undefined
+  }
+
   /** Whether the engine has the optional method `collector`. */
   get hasCollector(): boolean {
     return !SandboxError.is(this.#engine) && this.#engine.collector !== undefined
@@ -150,7 +158,8 @@ export class GuardedEngine implements RegisteredEngine {
     if (this.#isClosed) throw engineClosed()
     if (this.#regions.has(replica.id)) throw regionExists(replica.id)
     const region = { id: replica.id, writeCount: 0 }
-    this.#ownedKeys.add(replica)
+    // Replicated rows may change only through the log.
+    if (!this.isReplicated) this.#ownedKeys.add(replica)
     await this.#callDespiteFailure(region, 'addRegion', (engine) => engine.addRegion(replica, peers))
     if (this.#isClosed) throw engineClosed()
     this.#regions.set(region.id, region)
@@ -171,10 +180,10 @@ export class GuardedEngine implements RegisteredEngine {
   async deleteData(replica: Replica): Promise<void> {
     if (this.#regions.has(replica.id)) throw regionExists(replica.id)
     const region = { id: replica.id, writeCount: 0 }
-    this.#ownedKeys.add(replica)
+    if (!this.isReplicated) this.#ownedKeys.add(replica)
     await this.#callDespiteFailure(region, 'deleteData', (engine) => engine.deleteData(replica))
     // The user has dropped the table, so its rows must go even if the engine cannot delete them.
-    if (this.#failureOf(region) !== undefined) await this.#host.mvcc.deleteRegion(replica)
+    if (this.#failureOf(region) !== undefined && !this.isReplicated) await this.#host.mvcc.deleteRegion(replica)
     this.#ownedKeys.delete(replica.id)
   }
 
@@ -182,8 +191,8 @@ export class GuardedEngine implements RegisteredEngine {
     const trace = this.#traceInMethod(context, 'asyncWrite')
     await stage(trace, 'engine.asyncWrite:added', { engine: this.name, datum })
     const write = (engine: Engine) => engine.asyncWrite(context, datum) // @stage engine.asyncWrite:added
-    const { ts, keyStates } = await this.#write(context, 'asyncWrite', write, answerShapes.asyncWrite(datum))
-    const result = { ts, keyStates }
+    const { ts, keyStates, entry } = await this.#write(context, 'asyncWrite', write, answerShapes.asyncWrite(datum))
+    const result = { ts, keyStates, ...(this.isReplicated && { entry }) }
     return stage(trace, 'closure.run', { result }, () => result)
   }
 
@@ -249,6 +258,19 @@ export class GuardedEngine implements RegisteredEngine {
     }
   }
 
+  /** Calls the author's listeners if the region is one of this engine. If one throws, the region fails. */
+  reportLeadership(regionId: number, isLeader: boolean): void {
+    const region = this.#regions.get(regionId)
+    if (region === undefined || this.#failureOf(region) !== undefined) return
+    const method = 'onLeadershipChange'
+    try {
+      for (const listener of this.#raftListeners) listener[method]?.(regionId, isLeader)
+    } catch (thrown) {
+      const line = this.#source?.lineOf(thrown) ?? this.#source?.lineOfMethod(method)
+      this.#fail(region, text('addedEngines.threw', { method, error: quote(thrown) }), line)
+    }
+  }
+
   /** Fails all regions, after an error of the engine that belongs to no call, such as one in a timer. */
   failAll(thrown: unknown): void {
     if (this.#engineFailure !== undefined) return
@@ -280,6 +302,8 @@ export class GuardedEngine implements RegisteredEngine {
       const missing = REQUIRED_METHODS.filter((required) => typeof engine?.[required] !== 'function')
       if (missing.length > 0)
         return this.#failure(0, text('addedEngines.noMethods', { methods: missing.join(', ') }), line)
+      if (this.isReplicated && this.#raftListeners.length === 0)
+        return this.#failure(0, text('addedEngines.withoutRaft'), line)
       return engine.replication === undefined ? engine : this.#failure(0, text('addedEngines.replicates'), line)
     } catch (thrown) {
       return this.#failure(
@@ -318,6 +342,23 @@ export class GuardedEngine implements RegisteredEngine {
       stage: async (context, name, data = {}, work) =>
         stage(this.#traceAtCaller(context), 'engine.custom', { engine, name: String(name), data }, work), // @stage engine.custom
       createRocksEngine: () => new RocksEngine({ env: { clock }, rawEngine, timestamps, storeId, probe }),
+      createRaftKvEngine: (listener = {}) => this.#offerRaft(listener),
+    }
+  }
+
+  #offerRaft(listener: RaftListener): Engine {
+    const { raft } = this.#options
+    if (raft === undefined) throw new SandboxError('INVALID_ARGUMENT', text('addedEngines.notDeclaredReplicated'))
+    this.#raftListeners.push(listener)
+    const leftToStore = async (): Promise<void> => undefined
+    return {
+      addRegion: leftToStore,
+      removeRegion: leftToStore,
+      deleteData: leftToStore,
+      close: leftToStore,
+      asyncWrite: async (context, datum) => this.#awaitStore(raft.asyncWrite(context, datum)),
+      newReader: async (context) => plainReader(this.#countingWaits(await this.#awaitStore(raft.newReader(context)))),
+      transactions: raft.transactions && this.#countingWaits(raft.transactions),
     }
   }
 
@@ -371,7 +412,7 @@ export class GuardedEngine implements RegisteredEngine {
     shape?: Shape,
   ): Promise<Result> {
     const failure = this.#failureOf(region)
-    if (failure !== undefined) return Promise.reject(failure)
+    if (failure !== undefined) return Promise.reject(this.#redirectionFrom(region) ?? failure)
     const checkedAnswer = async () => {
       const result = await work(this.#engine as Engine)
       if (shape?.(result) !== false) return result
@@ -501,6 +542,12 @@ export class GuardedEngine implements RegisteredEngine {
     })
   }
 
+  /** Returns the error that sends a client on, if the replica follows. The leader's Engine may still work. */
+  #redirectionFrom({ id }: GuardedRegion): SandboxError | undefined {
+    const status = this.#options.raft?.status(id)
+    return status?.raftState === 'STATE_FOLLOWER' ? notLeader(id, status.leaderPeerId) : undefined
+  }
+
   #failureOf(region: GuardedRegion): SandboxError | undefined {
     return this.#engineFailure ?? region.failure
   }
@@ -512,7 +559,7 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   #traceInMethod({ trace }: EngineContext, method: string): RequestTrace | undefined {
-    return trace && this.#traceAt(trace, this.#source?.lineOfMethod(method))
+    return this.isReplicated ? undefined : trace && this.#traceAt(trace, this.#source?.lineOfMethod(method))
   }
 
   #traceAtCaller({ trace }: EngineContext): RequestTrace | undefined {

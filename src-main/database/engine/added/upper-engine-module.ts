@@ -11,10 +11,15 @@ import type { EngineReader } from '../engine-reader'
 import type { Collector } from '../mvcc/region-collector'
 import type { WriteDatum, WriteResult } from '../write-data'
 
-/** The default export of a module with an {@link Engine} for regions with one replica. */
+/** The default export of a module with an {@link Engine}. */
 export interface UpperEngineModule {
   /** The name by which tables choose the engine: a letter, and up to 31 more letters, digits, `-` and `_`. */
   readonly name: string
+  /**
+   * Whether its regions have several replicas, and split, merge and move. Default false. Such an engine reads and writes
+   * through {@link EngineHost.createRaftKvEngine}.
+   */
+  readonly replicated?: boolean
   /** Whether rows survive a restart. Default true. If it is false, the tests expect empty regions, as with MemEngine. */
   readonly persistent?: boolean
   /**
@@ -60,6 +65,21 @@ export interface EngineHost {
    * calls that you do not want to handle yourself. Do not use {@link mvcc} for its regions, and close it with your engine.
    */
   readonly createRocksEngine: () => Engine
+  /**
+   * Returns the store's RaftKvEngine, for a module with `replicated: true`. It and its readers are plain objects, so you can
+   * spread them and replace some methods. The store itself starts, stops and deletes the replicas and collects their garbage,
+   * so `addRegion`, `removeRegion`, `deleteData` and `close` do nothing: replace them to keep state of your own.
+   */
+  readonly createRaftKvEngine: (listener?: RaftListener) => Engine
+}
+
+/** The events of a store's RaftKvEngine that a replicated engine can receive. */
+export interface RaftListener {
+  /**
+   * Reports that this store has begun or ceased to lead a region, before it serves a request in the new role. While it does not
+   * lead, the region's rows change without a call of your `asyncWrite`. The store does not await the result.
+   */
+  readonly onLeadershipChange?: (regionId: number, isLeader: boolean) => void
 }
 
 /**

@@ -17,6 +17,9 @@ export const resolveEngineAlias = (alias: string): string => (alias === 'mono' ?
 export const isBuiltInEngine = (name: string): name is StorageEngineName =>
   storageEngineNames.some((builtIn) => builtIn === name)
 
+/** Whether an engine is known to keep one replica. Only a cluster knows that of an added Engine. */
+export const hasOneReplica = (name: string): boolean => name === 'rocks' || name === 'memory'
+
 /** Whether an added Engine may have this name: at most 32 letters, digits, `-` and `_`, and unlike those of built-in engines. */
 export const isAddedEngineName = (name: string): boolean =>
   /^[a-z][\w-]{0,31}$/i.test(name) && !/^(raft|rocks|memory|mono|(RaftKv|Rocks|Mem)Engine)$/i.test(name)
@@ -189,5 +192,5 @@ function replicaProblems({ replicas, engine = 'raft' }: TableDescription): Table
   if (!Number.isInteger(replicas) || replicas < 1 || replicas > MAX_REPLICAS) {
     return [tableProblem('replicas', 'replicasRange', { least: 1, most: MAX_REPLICAS })]
   }
-  return engine !== 'raft' && replicas > 1 ? [tableProblem('replicas', 'replicasWithoutRaft')] : []
+  return hasOneReplica(engine) && replicas > 1 ? [tableProblem('replicas', 'replicasWithoutRaft')] : []
 }

@@ -1,5 +1,6 @@
 import { maxBigInt } from '#base/collections'
 import { readStoredBounds } from '#database/engine/stored-bounds'
+import { usesRaft } from '#database/model/region'
 import type { Replica } from '#database/model/replica'
 import type { ServiceHandlers } from '#database/rpc/call'
 import type { ReadPointService } from '#proto/sandbox/read_point_pb'
@@ -27,7 +28,7 @@ export function createReadPointService({
   async function readPointOf(region: Replica) {
     await storage.newReader(storageContext(region, settings.readMode))
     const { maxAppliedTs, historyStartTs = 0n } = await readStoredBounds(storage.rawEngineOf(region), region.id)
-    if (region.addedEngine === undefined) return { timestamp: maxAppliedTs, historyStartTs }
+    if (region.addedEngine === undefined || usesRaft(region)) return { timestamp: maxAppliedTs, historyStartTs }
     // A user's engine may keep no record, and no rows in a restart. But its timestamps and its writes come from this store.
     const rangeDeletions = await storage.countRangeDeletions(region.id)
     const timestamp = maxBigInt(maxAppliedTs, timestamps.last || (await timestamps.next(0n)))

@@ -24,7 +24,7 @@ export function engineOfRequest(stages: readonly StepStage[]): string | undefine
   return stages.some(({ stage }) => stage === 'raftManager.route') ? 'raft' : undefined
 }
 
-/** The way a region stores its rows: with Raft on several stores or on one, in RocksEngine, MemEngine, or an added Engine. */
+/** The way a region stores its rows: with Raft on several stores or on one, in RocksEngine, MemEngine, or an added Engine without Raft. */
 export type StorageMode = 'replicated' | 'one-log' | 'rocks' | 'memory' | 'added'
 
 /** Whether a region has one replica and no log. */
@@ -39,6 +39,14 @@ export interface EngineOfRegion {
   readonly storeIds: readonly number[]
 }
 
+/** Whether a request has entered an added Engine without the stage that the store marks for an Engine with one replica. */
+function isInReplicatedEngine(stages: readonly StepStage[]): boolean {
+  if (stages.some(({ stage }) => stage === 'raftManager.route')) return true
+  const first = stages.find(({ stage }) => stage.startsWith('engine.'))
+  if (first === undefined || !stages.some(({ stage }) => stage.startsWith('storage.kv'))) return false
+  return first.stage === CUSTOM_STAGE || first.cause?.parameters['engine'] === undefined
+}
+
 /**
  * Returns how the region of a request stores its rows. `region` decides until the stages name the engine; with neither,
  * the result is `replicated`.
@@ -46,7 +54,8 @@ export interface EngineOfRegion {
 export function storageModeOf(stages: readonly StepStage[], region: EngineOfRegion | undefined): StorageMode {
   const engine = engineOfRequest(stages)
   if (engine === 'rocks' || engine === 'memory') return engine
-  if (engine === undefined ? region?.addedEngine !== undefined : engine !== 'raft') return 'added'
+  const isAdded = engine === undefined ? region?.addedEngine !== undefined : engine !== 'raft'
+  if (isAdded && !(region?.hasRaft ?? isInReplicatedEngine(stages))) return 'added'
   if (region?.hasRaft === false) return region.isInMemory === true ? 'memory' : 'rocks'
   const hasOtherReplicas = region?.storeIds.length !== 1 || stages.some(({ stage }) => stage === 'raft.send')
   return hasOtherReplicas ? 'replicated' : 'one-log'

@@ -185,8 +185,15 @@ function stepOfStage(
 
 /** Returns the step of a stage that only an added Engine has, or that means something else in it; otherwise undefined. */
 function stepInAddedEngine(event: StepStage, stages: readonly StepStage[]): RequestStep | undefined {
-  if (storageModeOf(stages, undefined) !== 'added') return undefined
   const { stage, nodeId, operation } = event
+  if (storageModeOf(stages, undefined) !== 'added') {
+    if (stage !== CUSTOM_STAGE) return undefined
+    // In a replicated Engine, the author's stages come before or after the part that RaftKvEngine does.
+    const earlier = lastCallOf(stages.slice(0, stages.indexOf(event)))
+    const isAfterRaft = earlier.some((each) => each.stage === 'engine.newReader' || each.stage === 'closure.run')
+    const { phase, rank } = stepDefinitions[isAfterRaft ? (isRead(operation) ? 'read' : 'answer') : 'check']
+    return { kind: 'engine-stage', phase, number: rank, nodeId }
+  }
   const { phase, rank } = stepDefinitions[isRead(operation) ? 'read' : 'leader-applies']
   const place = { phase, number: rank, nodeId }
   if (stage === CUSTOM_STAGE) return { kind: 'engine-stage', ...place }

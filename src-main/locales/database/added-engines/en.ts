@@ -1,6 +1,7 @@
 /** The errors of Engines that users add to a store. */
 export const en = {
-  notRaw: 'it is an Engine, not a raw engine. Add it to a cluster with "cluster --add-engine FILE".',
+  notRaw:
+    'it is an Engine, not a raw engine. Add it to a cluster with "cluster --add-engine FILE", or test it with "engine test FILE".',
   notUpper:
     'its default export must have "name" and "createEngine". "`dingo-sandbox engine new --upper`" writes an example. For a raw engine, use --engine.',
   invalidName:
@@ -26,5 +27,11 @@ export const en = {
   silent: '{method} has not answered for {seconds} seconds',
   wrongType: '{method} did not return what its type declares',
   noMethods: 'the result of createEngine lacks {methods}',
-  replicates: 'it has "replication", but an added Engine keeps one replica',
+  replicates: 'it has "replication", which only the store may have. For replicas, use createRaftKvEngine',
+  withoutRaft: 'it exports "replicated: true", but createEngine does not call createRaftKvEngine',
+  notDeclaredReplicated: 'createRaftKvEngine needs "replicated: true" beside the name of the Engine.',
+  needsReplication: 'The Engine {name} is replicated. Ask for STORE_ENG_RAFT_STORE.',
+  notOnStore: 'it does not have the Engine {name}',
+  nowReplicated: 'This table was created before the Engine {name} had "replicated: true".',
+  noLongerReplicated: 'This table was created while the Engine {name} had "replicated: true".',
 } as const

@@ -2,7 +2,7 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  notRaw: '它是上层 Engine，不是底层引擎。请用“cluster --add-engine FILE”把它加入集群。',
+  notRaw: '它是上层 Engine，不是底层引擎。请用“cluster --add-engine FILE”把它加入集群，或用“engine test FILE”测试它。',
   notUpper:
     '它的默认导出必须包含 name 和 createEngine。可以用“`dingo-sandbox engine new --upper`”生成示例。底层引擎请使用 --engine。',
   invalidName: 'Engine 的名称必须以字母开头，最多包含 32 个字母、数字、“-”和“_”，且不能与内置名称相同。',
@@ -26,5 +26,11 @@ export const zhCN: Texts<typeof en> = {
   silent: '{method} 已有 {seconds} 秒没有应答',
   wrongType: '{method} 的返回值与其类型声明不符',
   noMethods: 'createEngine 的返回值缺少 {methods}',
-  replicates: '它带有 replication，但添加的 Engine 只能保留一个副本',
+  replicates: '它带有 replication，而这只能由 Store 提供。需要副本时请使用 createRaftKvEngine',
+  withoutRaft: '它导出了“replicated: true”，但 createEngine 没有调用 createRaftKvEngine',
+  notDeclaredReplicated: '使用 createRaftKvEngine 时，需要在 Engine 的名称旁写上“replicated: true”。',
+  needsReplication: 'Engine {name} 使用复制。请使用 STORE_ENG_RAFT_STORE。',
+  notOnStore: '它没有 Engine {name}',
+  nowReplicated: '创建此表时，Engine {name} 还没有“replicated: true”。',
+  noLongerReplicated: '创建此表时，Engine {name} 带有“replicated: true”。',
 }

@@ -45,6 +45,9 @@ export const en = {
   notForRaw:
     'These operations are for an Engine, but this is a raw engine. Choose the Engine that they were saved for.',
   summary: '{name} is an Engine: it serves regions with one replica, on a raw engine that the test provides.',
+  replicatedSummary: '{name} is a replicated Engine: it wraps the reads and writes of RaftKvEngine.',
+  needsClusters:
+    'Nothing was tested: a replicated Engine needs simulated clusters. In a terminal, run "`dingo-sandbox engine test {file}`".',
   hasTransactions: 'It has transactions.',
   noTransactions: 'It has no transactions, so a cluster refuses transactional tables on it.',
   hasCollector:

@@ -127,7 +127,12 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   // The steps of a change add only a few entries, so they cannot explain such a lag.
   if (isStepped && isLagging) concerns.push('replication-lag')
   // The store stays the leader of such a region, so that clients get the engine's error.
-  if (entry.addedEngine !== undefined && leaderStoreId !== undefined && stats?.raft?.state === 'STATE_ERROR')
+  if (
+    entry.addedEngine !== undefined &&
+    !usesRaft(entry) &&
+    leaderStoreId !== undefined &&
+    stats?.raft?.state === 'STATE_ERROR'
+  )
     concerns.push('engine-failed')
   // A dropped region loses its leader and its replicas on purpose.
   const isInUse = !isStepped && !isIncomplete(entry) && !incompleteInFolders

@@ -10,6 +10,7 @@ import { regionIdIn, undefinedOnErrno } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
 import {
   createTablesRequest,
+  type TableReplication,
   PARTITION_PREFIX_LENGTH,
   rowColumnsOf,
   engineNameOfTable,
@@ -311,12 +312,13 @@ function undefinedIfMissing(thrown: unknown): undefined {
  */
 export async function previewTable(client: ClusterClient, description: TableDescription): Promise<TablePreview> {
   const { name, schema = DEFAULT_SCHEMA, engine } = description
-  const [schemas, existingTable, allStores, defaultReplicas, engineProblem] = await Promise.all([
+  const [schemas, existingTable, allStores, defaultReplicas, engineProblem, isReplicated] = await Promise.all([
     client.tables.schemas(),
     name === '' || schema === '' ? undefined : client.tables.get(name, { schema }).catch(undefinedIfMissing),
     client.inspection.stores(),
     client.regions.defaultReplicas(engine),
     client.inspection.engineProblem(engine ?? 'raft', description.namespace === 'x'),
+    client.inspection.isReplicatedEngine(engine ?? 'raft'),
   ])
   const stores = allStores.filter(
     ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
@@ -334,14 +336,15 @@ export async function previewTable(client: ClusterClient, description: TableDesc
   if ((existingTable ?? existingVectorTable) !== undefined && !hasProblemIn('name'))
     problems.push(tableProblem('name', 'nameTaken', { name, schema }))
   if (schemaId === 0) problems.push(tableProblem('schema', 'schemaUnknown', { schema }))
-  if (replicas > stores && !hasProblemIn('replicas')) {
-    problems.push(tableProblem('replicas', 'replicasAboveStores', { stores }))
+  if (!hasProblemIn('replicas')) {
+    if (replicas > 1 && !isReplicated) problems.push(tableProblem('replicas', 'replicasWithoutRaft'))
+    else if (replicas > stores) problems.push(tableProblem('replicas', 'replicasAboveStores', { stores }))
   }
   if (engineProblem !== undefined) problems.push(engineProblem)
   const isValid = descriptionProblems.length === 0 && problems.length === 0
   return {
     problems,
-    requestJson: isValid ? requestJson(description, schemaId, replicas) : undefined,
+    requestJson: isValid ? requestJson(description, schemaId, { replicas, isReplicated }) : undefined,
     replicas,
     regions: descriptionProblems.some(({ path }) => path.startsWith('partitions')) ? [] : plannedRegions(description),
   }
@@ -350,9 +353,9 @@ export async function previewTable(client: ClusterClient, description: TableDesc
 const placeholderIds = (description: TableDescription): number[] =>
   Array.from({ length: partitionCountOf(description) }, (_, index) => index + 1)
 
-function requestJson(description: TableDescription, schemaId: number, replicas: number): string {
+function requestJson(description: TableDescription, schemaId: number, replication: TableReplication): string {
   const ids = { schemaId, tableId: 0, partitionIds: placeholderIds(description) }
-  const request = create(CreateTablesRequestSchema, createTablesRequest(description, ids, replicas))
+  const request = create(CreateTablesRequestSchema, createTablesRequest(description, ids, replication))
   for (const { id } of request.tableDefinitionWithIds[0]?.tableDefinition?.tablePartition?.partitions ?? []) {
     if (id !== undefined) id.entityId = 0n
   }

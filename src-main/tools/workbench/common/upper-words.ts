@@ -26,12 +26,19 @@ export type RegionName = (typeof regionNames)[number]
 export const hasUpperOperations = (text: string): boolean =>
   new RegExp(`^(?:[a-z-]+ (?:${regionNames.join('|')})|wait|power-loss|disk-full)(?:\\s|$)`, 'm').test(text)
 
+/** The optional parts of an Engine. */
+export interface UpperEngineParts {
+  readonly hasTransactions: boolean
+  readonly hasCollector: boolean
+  /** Whether it wraps RaftKvEngine. No run of the workbench can test it then: it needs whole clusters. */
+  readonly isReplicated?: boolean
+}
+
 /** Returns the sentences that say which parts an Engine has. */
-export const describeUpperEngine = (
-  name: string,
-  parts: { readonly hasTransactions: boolean; readonly hasCollector: boolean },
-): readonly Text[] => [
-  text('upperTests.summary', { name }),
+export const describeUpperEngine = (name: string, parts: UpperEngineParts): readonly Text[] => [
+  text(parts.isReplicated === true ? 'upperTests.replicatedSummary' : 'upperTests.summary', { name }),
   text(parts.hasTransactions ? 'upperTests.hasTransactions' : 'upperTests.noTransactions'),
-  text(parts.hasCollector ? 'upperTests.hasCollector' : 'upperTests.noCollector'),
+  ...(parts.isReplicated === true
+    ? []
+    : [text(parts.hasCollector ? 'upperTests.hasCollector' : 'upperTests.noCollector')]),
 ]

@@ -2,8 +2,10 @@
 
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { shellQuote } from '#base/strings/shell-words'
 import { loadUpperEngine } from '#database/cluster/engines/load-upper-engine'
 import { ANSWER_TIMEOUT_MS, GuardedEngine, type LoadedEngine } from '#database/engine/added/guarded-engine'
+import { RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { checkChoices } from '#database/raw-engines/module/open-module-engine'
 import { noProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/tools/workbench-text'
@@ -44,7 +46,7 @@ interface ModuleSubject extends UpperSubject {
 
 /** Returns a user's module as the subject of a test. It runs behind the same guard as in a store. */
 export function subjectOf(loaded: LoadedEngine, settings: () => Settings = () => ({})): ModuleSubject {
-  const { name, persistent = true } = loaded.module
+  const { name, persistent = true, replicated } = loaded.module
   let timeoutMs = ANSWER_TIMEOUT_MS
   return {
     isPersistent: persistent,
@@ -59,7 +61,18 @@ export function subjectOf(loaded: LoadedEngine, settings: () => Settings = () =>
         if (error.details['isSilent'] === true) timeoutMs = TIMEOUT_AFTER_HANG_MS
         parts.onFailure(error)
       }
-      return new GuardedEngine({ ...parts, name, loaded, settings: settings(), probe: noProbe, timeoutMs, onFailure })
+      // A replicated Engine is only created here, to learn its parts, so any engine can stand in for Raft.
+      const raft = replicated === true ? new RocksEngine({ ...parts, env: parts }) : undefined
+      return new GuardedEngine({
+        ...parts,
+        raft,
+        name,
+        loaded,
+        settings: settings(),
+        probe: noProbe,
+        timeoutMs,
+        onFailure,
+      })
     },
   }
 }
@@ -81,7 +94,8 @@ export async function observeUpperEngine(
   const engine = new TestStore(subject, clock, false).engine as GuardedEngine
   const [failure] = engine.failures
   if (failure !== undefined) throw new SandboxError('ENGINE_OPEN_FAILED', failure.text ?? failure.message)
-  const upper = { hasTransactions: engine.transactions !== undefined, hasCollector: engine.hasCollector }
+  const { transactions, hasCollector, isReplicated } = engine
+  const upper = { hasTransactions: transactions !== undefined, hasCollector, ...(isReplicated && { isReplicated }) }
   // The runs report an error of closing.
   await engine.close().catch(() => undefined)
   const declared = { persistent: subject.isPersistent, ...(vary && { vary }) }
@@ -95,7 +109,8 @@ export async function observeUpperEngine(
     unusedMethods: ['findSplitKey'],
     upper,
   }
-  return { view, prepareTask: (task) => prepareTask(task, subject, upper.hasTransactions) }
+  const skip: Task = async () => ({ skipped: text('upperTests.needsClusters', { file: shellQuote(path) }) })
+  return { view, prepareTask: (task) => (isReplicated ? skip : prepareTask(task, subject, upper.hasTransactions)) }
 }
 
 function prepareTask(task: RunName | EngineTask, subject: ModuleSubject, hasTransactions: boolean): Task {

@@ -7,7 +7,7 @@ import { RouterLink, useRouter, useRoute } from 'vue-router'
 import { MAX_REPLICAS } from '#database/model/rows/table-description'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useOwnRequestRoute } from '#renderer/parts/requests/own-request'
-import { engineOfForm, useTableDraftStore } from '#renderer/parts/requests/table-draft-store'
+import { isReplicated, useTableDraftStore } from '#renderer/parts/requests/table-draft-store'
 import { hiddenFieldProblems, problemsByPath } from '#renderer/parts/tables/draft-problems'
 import EngineCards from '#renderer/parts/tables/EngineCards.vue'
 import RegionFields from '#renderer/parts/tables/RegionFields.vue'
@@ -185,7 +185,7 @@ async function create(mode: 'create' | 'createInSteps'): Promise<void> {
           :error="problemOf('schema')"
         />
         <NumberField
-          v-if="engineOfForm(store.form) === 'raft'"
+          v-if="isReplicated(store.form)"
           v-model="store.form.replicas"
           :label="t('newTable.form.replicas')"
           :hint="t('newTable.form.replicasHint', { usual: replicas.usual.value })"

@@ -9,6 +9,8 @@ export type Edits = ReadonlyArray<readonly [before: string | RegExp, after: stri
 export const engineFiles = {
   template: 'resources/engines/my-upper-engine.mjs',
   typedTemplate: 'resources/engines/my-upper-engine.ts',
+  replicated: 'resources/engines/my-replicated-engine.mjs',
+  typedReplicated: 'resources/engines/my-replicated-engine.ts',
   stepwise: 'test/tools/workbench/upper/stepwise-engine.mjs',
   packing: 'test/tools/workbench/upper/packing-engine.mjs',
   ownFormat: 'test/tools/workbench/upper/own-format-engine.mjs',
