@@ -4,7 +4,7 @@
 import { useTitle } from '@vueuse/core'
 import { computed, defineAsyncComponent, provide, ref, watch, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute } from 'vue-router'
+import { useRoute, useRouter } from 'vue-router'
 import FailureBoundary from '../parts/frame/FailureBoundary.vue'
 import { useClusterCommands } from '../parts/nodes/cluster-commands'
 import LinkDialog from '../parts/nodes/LinkDialog.vue'
@@ -50,6 +50,7 @@ const TourBar = defineAsyncComponent(() => import('./tour/TourBar.vue'))
 
 const { t } = useI18n()
 const route = useRoute()
+const router = useRouter()
 const connection = useConnectionStore()
 const layout = useLayoutStore()
 const session = useSessionStore()
@@ -60,6 +61,10 @@ const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
 provide(clusterGenerationKey, () => session.generation)
 watchEffect(() => (programCommand.value = system.info?.runtime.command))
+// The screens of a test begin with its cluster. Their address cannot name a screen, because TAP output escapes `#`.
+watchEffect(() => {
+  if (session.isOfTest && route.redirectedFrom?.path === '/') void router.replace('/overview')
+})
 
 const isSearchOpen = ref(false)
 const isHelpOpen = ref(false)

@@ -45,9 +45,13 @@ it("shows a test's cluster with its past, cannot close it, and lets the test wai
   const waiting = cluster.watch({ wait: true }).then(() => (hasContinued = true))
   const button = page.getByRole('button', { name: 'Continue the test' })
   await button.waitFor()
+  await page.getByRole('link', { name: 'Live', exact: true }).click()
+  await page.getByRole('button', { name: 'Write a row, step by step' }).click()
+  await page.getByText('Time is paused on all nodes').waitFor()
   expect(hasContinued).toBe(false)
   await button.click()
   await waiting
+  await page.getByText('Time is paused on all nodes').waitFor({ state: 'hidden' })
   await button.waitFor({ state: 'hidden' })
 
   // A test runner closes the cluster of a test that has waited beyond its time limit.

@@ -67,15 +67,14 @@ export async function openTestScreens(cluster: WatchedCluster): Promise<TestScre
       port: 0,
       allowOtherAccounts: cluster.allowOtherAccounts,
       // A waiting test cannot ask for the next address.
-      onNewAddress: () => session.view.test?.isWaiting && print(`To use another browser, open ${address()}`),
+      onNewAddress: (address) => session.view.test?.isWaiting && print(`To use another browser, open ${address}`),
     })
-    const address = (): string => `${server.address}#/overview`
     // The pages leave before the session closes, so that they keep the cluster's last state.
     closeSteps.push(server.close, () => api.announceStop() && env.clock.sleep(STOP_NOTICE_DELAY_MS))
     return {
-      address,
+      address: () => server.address,
       waitForUser() {
-        print(`The test waits until you click "Continue the test" at ${address()}`)
+        print(`The test waits until you click "Continue the test" at ${server.address}`)
         return session.waitForUser()
       },
       close,

@@ -49,8 +49,11 @@ export const sessionRouter = router({
       ctx.session.open({ where, topology, engine, exampleTable }),
     ),
   close: procedure.mutation(({ ctx }) => ctx.session.close()),
-  /** Lets a test continue that waits in `cluster.watch({ wait: true })`. */
-  continueTest: procedure.mutation(({ ctx }) => ctx.session.continueTest()),
+  /** Lets a test continue that waits in `cluster.watch({ wait: true })`. It resumes paused requests, which would block the test's own. */
+  continueTest: procedure.mutation(async ({ ctx }) => {
+    await ctx.session.own?.local?.stepping.controller.continueAll()
+    ctx.session.continueTest()
+  }),
   /** Shows the folders of stopped nodes, or of a workspace, until `closeFolders`. The open cluster keeps running. */
   openFolders: procedure
     .input(z.strictObject({ paths: z.array(directory).min(1).max(MAX_FOLDERS) }))
