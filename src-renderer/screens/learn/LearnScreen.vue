@@ -120,10 +120,10 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
   </ScreenFrame>
   <ScreenFrame v-else :title="t('screen.learn')">
     <template #commands>
-      <ActionButton v-if="!isWebsite" quiet @click="runCommand('session.connect')">
+      <ActionButton v-if="!isWebsite && !session.isOfTest" quiet @click="runCommand('session.connect')">
         <Server :size="15" aria-hidden="true" />{{ t('command.connect') }}
       </ActionButton>
-      <ActionButton quiet @click="runCommand('session.new')">
+      <ActionButton v-if="!session.isOfTest" quiet @click="runCommand('session.new')">
         <Plus :size="15" aria-hidden="true" />{{ t('learn.newCluster') }}
       </ActionButton>
     </template>
