@@ -95,7 +95,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     readExampleEngine: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'engines', file)),
     listExampleEngine: (folder) => readdir(join(PROGRAM_FOLDER, 'resources', 'engines', folder)),
     watchCode,
-    startLabThread: (listener) => startNodeThread(LAB_WORKER, listener),
+    startLabThread: (listener, engines) => startNodeThread(LAB_WORKER, listener, engines),
     processors: availableParallelism(),
     readKeys: () => terminalKeys(process.stdin, signal),
     signal,

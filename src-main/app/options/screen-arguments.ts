@@ -1,5 +1,8 @@
+import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
+import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { isLink } from '#tools/lab/common/links'
+import type { EngineChoice } from '#tools/simulation/cluster/simulated-engines'
 import { listOptions, type OptionTable, type OptionValues } from './option-table'
 import { parseOptions, usageError, type Options } from './parse-options'
 import { newClusterOptions, startOptions } from './start-options.mjs'
@@ -37,14 +40,29 @@ export function parseScreenArguments<Table extends OptionTable>(allArgs: readonl
  */
 export function readStartOptions(options: Options<typeof startOptions>, item: string | undefined): StartOptions {
   options.refuseTogether('ephemeral', ['workspace'])
-  const shapingName = listOptions(newClusterOptions).find((option) => options.has(option))?.name
-  const clusterName = (['workspace', 'ephemeral'] as const).find((name) => options.has(name)) ?? shapingName
+  const shapingNames = listOptions(newClusterOptions).flatMap((option) => (options.has(option) ? option.name : []))
+  const clusterNames = [...(['workspace', 'ephemeral'] as const).filter((name) => options.has(name)), ...shapingNames]
+  const [clusterName] = clusterNames
   if (options['no-cluster'] && clusterName) throw usageError(`--no-cluster cannot be combined with --${clusterName}.`)
-  // A file opens instead of a cluster, so the option would have no effect.
-  if (item && !isLink(item) && clusterName)
+  const { engine } = options
+  // A misspelt name must not become a path.
+  if (engine !== undefined && !isModulePath(engine) && !rawEngineNames.some((name) => name === engine))
+    throw usageError(`--engine is ${rawEngineNames.join(', ')} or a path such as ./my-engine.ts, not "${engine}".`)
+  // A file opens instead of a cluster, so the option would have no effect. But a run may need the user's engines.
+  const labOptions = engine !== undefined && isModulePath(engine) ? ['engine', 'add-engine'] : ['add-engine']
+  const unusedName = clusterNames.find((name) => !labOptions.includes(name))
+  if (item && !isLink(item) && unusedName)
     throw usageError(
-      `--${clusterName} is an option of a cluster, but ${item} opens instead of a cluster. Give only one of them.`,
+      `--${unusedName} is an option of a cluster, but ${item} opens instead of a cluster. Give only one of them.`,
     )
   if (options['keep-versions'] !== undefined) parseKeepVersions(options['keep-versions'])
-  return { ...options, item: item || undefined, shapesCluster: shapingName !== undefined }
+  return { ...options, item: item || undefined, shapesCluster: shapingNames.length > 0 }
 }
+
+const isModulePath = (engine: string): boolean => /[/\\.]/.test(engine) && !engine.startsWith(EXECUTABLE_PREFIX)
+
+/** Returns the user's own engines among the start options, which the Lab uses, too. */
+export const ownEnginesOf = ({ engine, 'add-engine': addedEngines = [] }: StartOptions): EngineChoice => ({
+  engine: engine !== undefined && isModulePath(engine) ? { name: engine } : undefined,
+  addedEngines,
+})

@@ -9,11 +9,14 @@ export const newClusterOptions = /** @type {const} */ ({
     help: 'number of coordinators in a new cluster, 1 to 5 (default: 3)',
   },
   stores: { placeholder: 'N', range: [1, 9], help: 'number of stores in a new cluster, 1 to 9 (default: 3)' },
-  engine: { choices: ['rocksdb', 'level', 'memory'], help: 'the raw engine of a new cluster (default: rocksdb)' },
+  engine: {
+    placeholder: 'rocksdb|level|memory|MODULE',
+    help: 'the raw engine of a new cluster (default: rocksdb). The Lab also uses a module of your own, which runs with your permissions',
+  },
   'add-engine': {
     placeholder: 'MODULE',
     repeatable: true,
-    help: 'add an Engine of your own to all stores, which runs with your permissions; repeatable',
+    help: 'add an Engine of your own to all stores and to the Lab, which runs with your permissions; repeatable',
   },
   'base-port': {
     placeholder: 'PORT',

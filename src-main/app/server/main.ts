@@ -9,6 +9,7 @@ import { hostEnv } from '#database/cluster/host-env'
 import { program } from '#database/cluster/program'
 import { userDataDirectory } from '#database/cluster/workspace/user-data-directory'
 import { createSignalHandler } from '../cli/common/signal-handler'
+import { ownEnginesOf } from '../options/screen-arguments'
 import { createNativeMachine } from '../session/native-machine'
 import { FatalErrorHandler } from '../session/shutdown'
 import { parseCommandLine, usage, type ServeArguments } from './command-line'
@@ -51,7 +52,14 @@ async function serveUntilStopped(command: ServeArguments): Promise<never> {
   }
   let server: HeadlessServer
   try {
-    const machine = createNativeMachine({ host: 'headless', env: hostEnv(), built: __dirname, allowOtherAccounts })
+    const labEngines = ownEnginesOf(command)
+    const machine = createNativeMachine({
+      host: 'headless',
+      env: hostEnv(),
+      built: __dirname,
+      allowOtherAccounts,
+      labEngines,
+    })
     server = await serve(machine, options, stopping)
   } catch (thrown) {
     // The user has cancelled the start.

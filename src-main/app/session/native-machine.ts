@@ -13,6 +13,7 @@ import { sweepEphemeralWorkspaces } from '#database/cluster/workspace/ephemeral-
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { serveFaults } from '#tools/faults/fault-service'
 import { startNodeThread } from '#tools/lab/start-node-thread'
+import type { EngineChoice } from '#tools/simulation/cluster/simulated-engines'
 import { createEngineRunner } from '#tools/workbench/process/engine-runner'
 import { programName } from './common/program-name'
 import type { Machine } from './machine'
@@ -24,10 +25,18 @@ export interface NativeMachineOptions {
   readonly built: string
   /** Whether the clusters that the program opens also serve other accounts. */
   readonly allowOtherAccounts?: boolean | undefined
+  /** The user's engines for the Lab. */
+  readonly labEngines?: EngineChoice
 }
 
 /** Returns the {@link Machine} of Node and Electron, which runs nodes in threads and processes and connects them by gRPC. */
-export function createNativeMachine({ host, env, built, allowOtherAccounts }: NativeMachineOptions): Machine {
+export function createNativeMachine({
+  host,
+  env,
+  built,
+  allowOtherAccounts,
+  labEngines,
+}: NativeMachineOptions): Machine {
   const program = (name: string) => join(built, `${name}.cjs`)
   const entries = { worker: program('node-worker'), process: program('node-process') }
   const resourcePath = (...names: readonly string[]) => toDiskPath(join(built, '..', '..', 'resources', ...names))
@@ -45,7 +54,7 @@ export function createNativeMachine({ host, env, built, allowOtherAccounts }: Na
     sweepTemporaryClusters: () => sweepEphemeralWorkspaces(env.disk, (folders) => killLeftoverProcesses(env, folders)),
     engines: rawEngines,
     hostMetrics: readProcessMetrics,
-    startLabThread: (listener) => startNodeThread(program('lab-worker'), listener),
+    startLabThread: (listener) => startNodeThread(program('lab-worker'), listener, labEngines),
     freeThreads: defaultThreads(),
     createEngineRunner: (interrupt) => createEngineRunner(program('engine-process'), interrupt),
     watchCode,

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { defaultWorkspaceDirectory, namedWorkspaceDirectory } from '#database/cluster/workspace/workspace'
 import { text } from '#locales/app/text'
@@ -29,10 +30,13 @@ export async function buildOpenRequest(
   options: StartOptions,
   { environment, workingDirectory, userDataDirectory }: StartContext,
 ): Promise<TrustedOpenRequest> {
-  const { coordinators, stores, 'add-engine': modules = [], 'keep-versions': keepVersions } = options
+  const { coordinators, stores, engine, 'add-engine': modules = [], 'keep-versions': keepVersions } = options
   const clusterOptions = {
     topology: { ...(coordinators && { coordinators }), ...(stores && { stores }) },
-    engine: options.engine,
+    engine:
+      engine === undefined
+        ? undefined
+        : (rawEngineNames.find((name) => name === engine) ?? { module: resolve(workingDirectory, engine) }),
     addedEngines: modules.length === 0 ? undefined : modules.map((path) => resolve(workingDirectory, path)),
     isolation: options.isolation,
     basePort: options['base-port'],
@@ -69,6 +73,7 @@ export async function openAtStart(
   const request = await buildOpenRequest(session, options, startContext)
   // If the program is already quitting, nothing would close the cluster.
   if (quitSignal.aborted) throw new SandboxError('CANCELLED', text('sessionErrors.quitBeforeOpen'))
+  if (typeof request.engine === 'object') ownEngines.add(request.engine)
   await session.open(request)
   // The user has named these files, so the Workbench may test them, and Live may open them in an editor.
   for (const module of request.addedEngines ?? []) ownEngines.add({ module })

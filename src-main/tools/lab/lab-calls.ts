@@ -22,7 +22,7 @@ export interface LabNodeRequest {
 /** The functions that the program can call in the Lab's worker thread. They throw the errors of LabRun. */
 export interface LabCalls {
   /** Replaces the open run, and begins to record this one. */
-  open(text: string): LabRunView
+  open(text: string): Promise<LabRunView>
   /** Returns the recording of a branch, without the details of its regions. */
   recording(branch: string): BranchRecording
   /** Returns a RegionRecording as JSON. */

@@ -7,12 +7,14 @@ import { Replay, type ReplayOptions } from '../simulation/cluster/replay'
 import type { RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
 import { reportUnhandledRejections } from '../simulation/cluster/simulate-cluster'
+import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
 import { RunRecorder } from './run-recorder'
 import { ActionJournal } from './story/action-journal'
 
 interface ReplayState {
   isStopped: boolean
   isInspected: boolean
+  readonly hasUserEngine: boolean
 }
 
 /** A replay that can continue to any later event, on any branch that shares its past. */
@@ -48,10 +50,12 @@ export class LabReplay {
     settings: RunSettings,
     signal?: AbortSignal,
     onYield?: ReplayOptions['onTurn'],
+    engines?: SimulatedEngines,
   ): Promise<LabReplay> {
     const recorder = new RunRecorder()
-    const state = { isStopped: false, isInspected: false }
+    const state = { isStopped: false, isInspected: false, hasUserEngine: namesUserEngine(settings) }
     const replay = await Replay.start(settings, {
+      engines,
       observer: recorder,
       onTurn: onYield,
       onOpen: (node) => {
@@ -138,7 +142,8 @@ export class LabReplay {
       }
     })
     this.#state.isInspected = false
-    this.#isTainted ||= hasSideEffects
+    // A read can fill a cache of a user's engine, unnoticed.
+    this.#isTainted ||= hasSideEffects || this.#state.hasUserEngine
     if (result === undefined) throw failure
     return result.value
   }

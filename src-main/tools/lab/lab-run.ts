@@ -20,6 +20,7 @@ import {
   type SimulationRun,
 } from '../simulation/cluster/run-file'
 import { reportUnhandledRejections, programVersion } from '../simulation/cluster/simulate-cluster'
+import { modulesOfRun, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
 import { formatStatement, parseStatement } from '../simulation/common/statements'
 import { findCause } from './find-cause'
 import { LabReplay } from './lab-replay'
@@ -63,6 +64,7 @@ const SLICE_EVENTS = 200
 /** One run with its branches. All are recorded, so users can go to any event. */
 export class LabRun {
   readonly #run: SimulationRun
+  readonly #engines: SimulatedEngines | undefined
   readonly #clock = new RealClock()
   readonly #changeEmitter = new Emitter<LabRunView>()
   /** Fires when a recording progresses or ends, and when the branches change. */
@@ -76,8 +78,9 @@ export class LabRun {
   #cursor: { readonly position: LabPosition; readonly replay: LabReplay } | undefined
   #isWarmingCache = false
 
-  private constructor(run: SimulationRun, eventBudget: number) {
+  private constructor(run: SimulationRun, eventBudget: number, engines: SimulatedEngines | undefined) {
     this.#run = run
+    this.#engines = engines
     this.#queue = new ReplayQueue(eventBudget, () => {
       this.#changeEmitter.fire(this.view)
     })
@@ -87,11 +90,13 @@ export class LabRun {
    * Opens a run, and starts to record it.
    * @param eventBudget the number of events, over all branches and cause searches, after which it waits for
    * {@link resume}
-   * @throws SandboxError RUN_FILE_INVALID
+   * @throws SandboxError RUN_FILE_INVALID; ENGINE_NOT_AVAILABLE if the run names an engine that is not among `engines`
    */
-  static open(text: string, eventBudget = EVENTS_WITHOUT_CONSENT): LabRun {
+  static open(text: string, eventBudget = EVENTS_WITHOUT_CONSENT, engines?: SimulatedEngines): LabRun {
     const run = parseRun(text)
-    const labRun = new LabRun(run, eventBudget)
+    // Refuse the run now, because recording has no caller.
+    modulesOfRun(run.settings, engines)
+    const labRun = new LabRun(run, eventBudget, engines)
     labRun.#addBranch(MAIN_BRANCH, undefined, { event: 0 }, run)
     for (const branch of run.branches)
       labRun.#addBranch(branch.name, labRun.#requireBranch(branch.of ?? MAIN_BRANCH), branch.from, branch)
@@ -242,7 +247,7 @@ export class LabRun {
     const spend = () => this.#queue.spend(EVENTS_PER_YIELD)
     // Charge each start, or thousands of very short replays would never use up the budget.
     await spend()
-    return LabReplay.start(this.#run.settings, this.#closeController.signal, spend)
+    return LabReplay.start(this.#run.settings, this.#closeController.signal, spend, this.#engines)
   }
 
   #addBranch(

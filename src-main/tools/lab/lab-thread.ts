@@ -2,16 +2,20 @@ import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls } from '#base/remote-calls'
 import { text } from '#locales/tools/text'
+import type { EngineChoice } from '../simulation/cluster/simulated-engines'
 import type { LabCalls, LabHostCalls } from './lab-calls'
 
 type CallResult<Name extends keyof LabCalls> = Awaited<ReturnType<LabCalls[Name]>>
 
-/** Starts a thread that runs `serveLab`. */
-export type StartLabThread = (listener: {
-  received(message: object): void
-  /** Called when the thread has ended with an error. */
-  failed(thrown: unknown): void
-}) => RunningThread
+/** Starts a thread that runs `serveLab`. It loads `engines`, which must never come from a page or a run. */
+export type StartLabThread = (
+  listener: {
+    received(message: object): void
+    /** Called when the thread has ended with an error. */
+    failed(thrown: unknown): void
+  },
+  engines?: EngineChoice,
+) => RunningThread
 
 interface RunningThread {
   post(message: object): void

@@ -13,6 +13,8 @@ import { simulateWithCoverage } from '../simulation/cluster/coverage'
 import { formatRun, parseRun, type SimulationRun } from '../simulation/cluster/run-file'
 import { shrinkRun } from '../simulation/cluster/shrink'
 import { attemptRun } from '../simulation/cluster/shrink-attempt'
+import { replayRun, type ClusterReport } from '../simulation/cluster/simulate-cluster'
+import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
 import type { LabCalls, LabHostCalls, LabNodeRequest } from './lab-calls'
 import { LabRun } from './lab-run'
 
@@ -34,10 +36,19 @@ const RPC_TIMEOUT_MS = 1_000
 /**
  * Serves the Lab's calls in a thread of their own. The thread is warm after the first run, so later runs are several
  * times faster.
+ * @param loadEngines loads the user's engines, when a run first needs them. A browser has none
  * @returns the handler for messages from the program
  */
-export function serveLab(post: PostMessage): PostMessage {
+export function serveLab(post: PostMessage, loadEngines?: () => Promise<SimulatedEngines>): PostMessage {
   let run: LabRun | undefined
+  let loading: Promise<SimulatedEngines> | undefined
+  const givenEngines = () => (loading ??= loadEngines?.())
+
+  async function enginesOf({ settings }: SimulationRun): Promise<SimulatedEngines | undefined> {
+    if (!namesUserEngine(settings)) return undefined
+    if (loadEngines === undefined) throw new SandboxError('ENGINE_NOT_AVAILABLE', text('labErrors.noEnginesInBrowser'))
+    return givenEngines()
+  }
 
   function requireRun(): LabRun {
     if (run === undefined) throw new SandboxError('INVALID_ARGUMENT', text('labErrors.noRun'))
@@ -45,8 +56,8 @@ export function serveLab(post: PostMessage): PostMessage {
   }
 
   const calls: LabCalls = {
-    open(text) {
-      const newRun = LabRun.open(text)
+    async open(text) {
+      const newRun = LabRun.open(text, undefined, await enginesOf(parseRun(text)))
       run?.close()
       run = newRun
       newRun.onChange((view) => {
@@ -69,16 +80,19 @@ export function serveLab(post: PostMessage): PostMessage {
     branchText: (branch) => requireRun().branchText(branch),
     ask,
     async trySeed(seed, events, options) {
-      disableStackTraces()
+      // A planted bug is meant to be the only one.
+      const engines = options.bug === undefined ? await givenEngines() : undefined
+      disableStackTraces(engines)
       let lastPostedEvent = 0
       const onProgress = (event: number) => {
         if (event < lastPostedEvent + PROGRESS_INTERVAL_EVENTS) return
         lastPostedEvent = event
         host.notify('progress', event)
       }
-      const { report, coverage } = await simulateWithCoverage(seed, events, { ...options, onProgress })
+      const { report, coverage } = await simulateWithCoverage(seed, events, { ...options, engines, onProgress })
       const { run: triedRun, ...result } = report
       const { violation } = result
+      if (violation !== undefined && namesUserEngine(triedRun.settings)) await requireRepeatable(report, engines)
       return { ...result, coverage, found: violation && { text: formatRun(triedRun), check: violation.check } }
     },
     async shrink(text, helperCount) {
@@ -93,9 +107,10 @@ export function serveLab(post: PostMessage): PostMessage {
         },
       })
     },
-    attempt(candidate) {
-      disableStackTraces()
-      return attemptRun(candidate)
+    async attempt(candidate) {
+      const engines = await enginesOf(candidate)
+      disableStackTraces(engines)
+      return attemptRun(candidate, engines)
     },
   }
 
@@ -116,7 +131,19 @@ export function serveLab(post: PostMessage): PostMessage {
   return host.receive
 }
 
-/** Turns off stack traces. Every run has expected errors, and their stacks cost a tenth of its time. */
-function disableStackTraces(): void {
-  Error.stackTraceLimit = 0
+/** Replays a failing run, because the checks at loading cannot see all that a user's engine depends on. */
+async function requireRepeatable({ run, traceHash }: ClusterReport, engines?: SimulatedEngines): Promise<void> {
+  if ((await replayRun(run, { engines })).traceHash === traceHash) return
+  const failure = { seed: run.settings.seed, reason: run.violation?.message ?? '' }
+  throw new SandboxError('ENGINE_NOT_SUPPORTED', text('labErrors.notRepeated', failure), {
+    advice: text('labErrors.makeRepeatable'),
+  })
+}
+
+/**
+ * Turns off stack traces. Every run has expected errors, and their stacks cost a tenth of its time. The errors of a user's
+ * engine need them for its line.
+ */
+function disableStackTraces(engines: SimulatedEngines | undefined): void {
+  if (!namesUserEngine(engines?.settings ?? {})) Error.stackTraceLimit = 0
 }

@@ -5,9 +5,10 @@ import type { StartLabThread } from './lab-thread'
 export function startNodeThread(
   entry: string,
   { received, failed }: Parameters<StartLabThread>[0],
+  engines: Parameters<StartLabThread>[1] = {},
 ): ReturnType<StartLabThread> {
   // Simulations produce much short-lived garbage, so the young generation is large.
-  const worker = new Worker(entry, { resourceLimits: { maxYoungGenerationSizeMb: 64 } })
+  const worker = new Worker(entry, { workerData: engines, resourceLimits: { maxYoungGenerationSizeMb: 64 } })
   worker.on('message', received)
   worker.on('error', failed)
   return {

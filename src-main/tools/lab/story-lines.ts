@@ -1,5 +1,6 @@
 import { english } from '#locales/tools/text'
 import { formatRun, type SimulationRun } from '../simulation/cluster/run-file'
+import type { SimulatedEngines } from '../simulation/cluster/simulated-engines'
 import { riskOf } from './common/lab-verdicts'
 import { LabRun } from './lab-run'
 import type { LabBranch } from './lab-view'
@@ -15,9 +16,10 @@ export async function storyLines(
   run: SimulationRun,
   signal?: AbortSignal,
   maxActions = MAX_STORY_ACTIONS,
+  engines?: SimulatedEngines,
 ): Promise<readonly string[]> {
   if (run.violation === undefined || run.actions.length > maxActions || signal?.aborted === true) return []
-  const labRun = LabRun.open(formatRun({ ...run, branches: [] }), Infinity)
+  const labRun = LabRun.open(formatRun({ ...run, branches: [] }), Infinity, engines)
   const branch = await new Promise<LabBranch | undefined>((resolve) => {
     const finish = () => {
       signal?.removeEventListener('abort', finish)

@@ -18,6 +18,7 @@ import { bytes, FakeCluster } from '#test/database/client/support/fake-cluster'
 import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { openFolders } from '#tools/folders/open-folders'
 import { serveLab } from '#tools/lab/serve-lab'
+import { loadSimulatedEngines } from '#tools/simulation/cluster/load-simulated-engines'
 import type { TestedEngineView } from '#tools/workbench/run-events'
 import { MemoryFiles } from './memory-files'
 
@@ -187,14 +188,14 @@ export class CommandLine {
         this.changeCode = onChange
         return () => undefined
       },
-      startLabThread: ({ received }) => {
+      startLabThread: ({ received }, engines = {}) => {
         const { stackTraceLimit } = Error
         const end = () => {
           // The Lab changes it for its whole thread, which other tests share here.
           Error.stackTraceLimit = stackTraceLimit
           return Promise.resolve()
         }
-        return { post: this.serveLab(received), end }
+        return { post: this.serveLab(received, () => loadSimulatedEngines(engines)), end }
       },
       processors: 1,
       readKeys: () => terminalKeys(Readable.from([this.keys]) as TerminalInput, new AbortController().signal),

@@ -27,6 +27,11 @@ describe('parseWindowCommandLine', () => {
     expect(parseWindowCommandLine(['--stores=1'])).toMatchObject({ stores: 1 })
     expect(() => parseWindowCommandLine(['--no-cluster', '--stores=1'])).toThrow('cannot be combined with --stores')
     expect(() => parseWindowCommandLine(['a.lab', '--stores=1'])).toThrow('--stores is an option of a cluster')
+    expect(() => parseWindowCommandLine(['a.lab', '--engine=level'])).toThrow('--engine is an option of a cluster')
+    expect(() => parseWindowCommandLine(['--engine=levl'])).toThrow('or a path such as')
+    expect(parseWindowCommandLine(['a.lab', '--engine=./a.ts', '--add-engine=./b.ts'])).toMatchObject({
+      engine: './a.ts',
+    })
     expect(() => parseWindowCommandLine(['--workspace', '-'])).toThrow('needs a path')
   })
 

@@ -47,7 +47,7 @@ it('declares the start options with the limits of a cluster', () => {
   expect(startOptions).toMatchObject({
     coordinators: { range: [1, TOPOLOGY_LIMITS.coordinators] },
     stores: { range: [1, TOPOLOGY_LIMITS.stores] },
-    engine: { choices: rawEngineNames },
+    engine: { placeholder: `${rawEngineNames.join('|')}|MODULE` },
     isolation: { choices: nodeIsolations },
     'base-port': { range: [0, MAX_BASE_PORT] },
   })

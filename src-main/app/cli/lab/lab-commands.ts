@@ -11,6 +11,7 @@ import { isLabLink, parseLinkAddress, parseLabLink, runNotInLinkError } from '#t
 import { storyLines } from '#tools/lab/story-lines'
 import { addCoverage, formatCoverage, noCoverage, type Coverage } from '#tools/simulation/cluster/coverage'
 import { focuses } from '#tools/simulation/cluster/draw/draw-focus'
+import { loadSimulatedEngines } from '#tools/simulation/cluster/load-simulated-engines'
 import { plantedBugs, type PlantedBugName } from '#tools/simulation/cluster/planted-bugs'
 import { EVENTS_WITHOUT_CONSENT, type ReplayOptions } from '#tools/simulation/cluster/replay'
 import { formatRun, parseRun, type SimulationRun } from '#tools/simulation/cluster/run-file'
@@ -21,6 +22,8 @@ import {
   type ClusterReport,
   type ReplayReport,
 } from '#tools/simulation/cluster/simulate-cluster'
+import { modulesOfRun, type EngineChoice } from '#tools/simulation/cluster/simulated-engines'
+import { parseEngineSettings, parseRawEngine } from '../cluster/engine-option'
 import {
   defineCommand,
   exitStatus,
@@ -48,16 +51,27 @@ const limitOption = {
   },
 } as const satisfies OptionTable
 
+const engineOptions = {
+  engine: { placeholder: 'MODULE', help: 'your own raw engine, if the run names it; it runs with your permissions' },
+  'add-engine': {
+    placeholder: 'MODULE',
+    repeatable: true,
+    help: 'an Engine of your own, if the run names it; repeatable',
+  },
+} as const satisfies OptionTable
+
 const runCommand = defineCommand({
   acceptsDash: true,
   details:
     'Prints the number of events, the simulated time and the trace hash, which are the same each time. The exit status is 1 ' +
     'only if a check fails, or if this version behaves differently from the one that wrote the file.',
-  options: { trace: { help: 'print a line per event' }, ...limitOption, ...jsonOption },
+  options: { trace: { help: 'print a line per event' }, ...limitOption, ...engineOptions, ...jsonOption },
   async run(options, context) {
     const run = await readRun(options, context)
+    const engines = await loadSimulatedEngines(engineChoiceOf(options))
     const lines: string[] = []
     const report = await replayRun(run, {
+      engines,
       ...limitsOf(options, context),
       ...(options.trace && { print: (line) => lines.push(line) }),
     })
@@ -67,7 +81,8 @@ const runCommand = defineCommand({
     if (violation === undefined && !run.actions.some(({ action }) => action.form === 'finish')) {
       context.output.note('The final checks were skipped, because the run has no action "finish".')
     }
-    if (!options.json) for (const line of await storyLines(report.run, context.signal)) context.output.note(line)
+    if (!options.json)
+      for (const line of await storyLines(report.run, context.signal, undefined, engines)) context.output.note(line)
     await printResult(
       context,
       options,
@@ -103,12 +118,25 @@ const searchCommand = defineCommand({
       choices: bugNames,
       help: `give the stores a bug, to see one found: ${bugNames.join(', ')}`,
     },
+    engine: {
+      ...engineOptions.engine,
+      help: 'give all nodes your own raw engine, which must use the Disk that it gets',
+    },
+    'add-engine': {
+      ...engineOptions['add-engine'],
+      help: 'create the tables on an Engine of your own; repeat it to let each seed choose one',
+    },
+    set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine or Engine' },
     details: { help: 'list how often the runs reached each rare place in the code' },
     ...jsonOption,
   },
   async run(options, context) {
     options.refuseTogether('details', ['json'])
+    options.refuseTogether('bug', ['engine', 'add-engine'])
     options.expectPositionals()
+    const choice = { ...engineChoiceOf(options), settings: parseEngineSettings(options.set) }
+    if (options.has('set') && !options.has('engine') && !options.has('add-engine'))
+      throw usageError('--set needs an engine of your own.', 'Omit it, or name one with --engine or --add-engine.')
     const focus = options.focus
     const bug = options.bug
     const seeds = options.seeds ?? DEFAULT_SEEDS
@@ -119,7 +147,7 @@ const searchCommand = defineCommand({
     let total = 0
     let coverage = noCoverage
     let progressLine = ''
-    const search = searchSeeds(context, { first, seeds, events, focus, bug }, (result, seed) => {
+    const search = searchSeeds(withEngines(context, choice), { first, seeds, events, focus, bug }, (result, seed) => {
       tried.set(seed, result.found !== undefined)
       total += result.events
       coverage = addCoverage(coverage, result.coverage)
@@ -154,23 +182,31 @@ const shrinkCommand = defineCommand({
       ...limitOption['max-events'],
       help: `give up if the given run has more events (default: ${EVENTS_WITHOUT_CONSENT})`,
     },
+    ...engineOptions,
   },
   async run(options, context) {
     const originalRun = await readRun(options, context)
+    const choice = engineChoiceOf(options)
+    const engines = await loadSimulatedEngines(choice)
     context.output.progress(`${pluralize(originalRun.actions.length, 'action', 'actions')} left`)
-    const originalReport = await replayRun(originalRun, limitsOf(options, context))
+    const originalReport = await replayRun(originalRun, { ...limitsOf(options, context), engines })
     for (const line of divergenceLines(originalRun, originalReport)) context.output.note(line)
     const shortestRun = parseRun(
-      await shrinkInThreads(context, formatRun({ ...originalReport.run, branches: [] }), (actionCount) => {
-        context.output.progress(`${pluralize(actionCount, 'action', 'actions')} left`)
-      }),
+      await shrinkInThreads(
+        withEngines(context, choice),
+        formatRun({ ...originalReport.run, branches: [] }),
+        (actionCount) => {
+          context.output.progress(`${pluralize(actionCount, 'action', 'actions')} left`)
+        },
+      ),
     )
     const isInterrupted = context.signal.aborted
     if (isInterrupted) context.output.note('Interrupted. This is the shortest run so far.')
-    const report = await replayRun(shortestRun, { untilMs: replayDeadlineMs(shortestRun) })
+    const report = await replayRun(shortestRun, { untilMs: replayDeadlineMs(shortestRun), engines })
     context.output.progress(undefined)
     context.output.note(`${originalReport.run.actions.length} actions became ${shortestRun.actions.length}.`)
-    for (const line of [...(await storyLines(report.run)), ...violationText(report)]) context.output.note(line)
+    const story = await storyLines(report.run, undefined, undefined, engines)
+    for (const line of [...story, ...violationText(report)]) context.output.note(line)
     await context.output.write(formatRun(report.run))
     return isInterrupted ? exitStatus.interrupted : exitStatus.ok
   },
@@ -178,13 +214,16 @@ const shrinkCommand = defineCommand({
 
 const openCommand = defineCommand({
   details: 'Instead of a file, it also takes a link that the Lab has copied, in quotation marks.',
-  options: { headless: { help: 'always use a browser' } },
+  options: { headless: { help: 'always use a browser' }, ...engineOptions },
   async run(options, context) {
     const [file = ''] = options.expectPositionals('FILE')
     // Parse the run first, so that an invalid one is reported before the program starts.
-    await readRun(options, context)
+    const { settings } = await readRun(options, context)
+    modulesOfRun(settings, await loadSimulatedEngines(engineChoiceOf(options)))
     const status = await context.startProgram([
       ...(options.headless ? ['--headless'] : []),
+      ...(settings.rawEngine === undefined ? [] : ['--engine', resolve(options.engine ?? '')]),
+      ...options['add-engine'].flatMap((path) => ['--add-engine', resolve(path)]),
       // Electron refuses addresses of other sites.
       isLabLink(file) ? `#${parseLinkAddress(file)}` : resolve(file),
     ])
@@ -246,6 +285,18 @@ function limitsOf(options: Options<typeof limitOption>, { signal }: CommandConte
   }
   return { signal, onTurn }
 }
+
+/** Reads the engines that the user names. @throws SandboxError INVALID_ARGUMENT for a misspelt name */
+function engineChoiceOf({ engine, 'add-engine': addedEngines }: Options<typeof engineOptions>): EngineChoice {
+  if (engine !== undefined) parseRawEngine(engine, [])
+  return { engine: engine === undefined ? undefined : { name: engine }, addedEngines }
+}
+
+/** Returns a context whose threads load these engines. */
+const withEngines = (context: CommandContext, engines: EngineChoice): CommandContext => ({
+  ...context,
+  startLabThread: (listener) => context.startLabThread(listener, engines),
+})
 
 async function readRun(options: ParsedOptions, context: CommandContext): Promise<SimulationRun> {
   const [path = ''] = options.expectPositionals('FILE')

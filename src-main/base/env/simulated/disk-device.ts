@@ -92,6 +92,7 @@ export interface DiskBackingStore {
 
 /** One run of a process that uses the device. */
 interface DeviceUser {
+  readonly isBusy: boolean
   end(): void
 }
 
@@ -175,6 +176,10 @@ export class DiskDevice {
     this.#dirtyFiles.clear()
     for (const file of files) if (file.isDirty) this.#dirtyFiles.add(file)
     this.#countUsedBytes()
+  }
+
+  get isBusy(): boolean {
+    return [...this.#mounts].some(({ isBusy }) => isBusy)
   }
 
   addMount(mount: DeviceUser): void {

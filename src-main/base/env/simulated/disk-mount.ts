@@ -231,6 +231,10 @@ export class DiskMount implements Disk {
     })
   }
 
+  get isBusy(): boolean {
+    return this.#abortCallbacks.size > 0
+  }
+
   /** Fails an operation of a process that has ended, or never answers if the device is silent after the end. */
   #refuse<T>(operation: DiskOperation, path: string): Promise<T> {
     return this.device.isSilentAfterEnd ? new Promise(() => undefined) : Promise.reject(endedError(operation, path))

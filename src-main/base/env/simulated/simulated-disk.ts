@@ -92,6 +92,11 @@ export class SimulatedDisk extends ForwardingDisk {
     return this.#device.lostNames
   }
 
+  /** Whether an operation waits for its latency, or hangs. */
+  get isBusy(): boolean {
+    return this.#device.isBusy
+  }
+
   get operationCount(): number {
     return this.#device.operationCount
   }

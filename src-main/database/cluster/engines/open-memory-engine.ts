@@ -15,3 +15,7 @@ export const openLoggedMemoryEngine: typeof openRawEngine = (_engine, { columnFa
     atomicIngestBytes: ATOMIC_INGEST_BYTES,
     storage: { disk, directory, writeAheadLog: true },
   })
+
+/** Opens the memory engine with a WAL that it syncs on request, as LevelDB does. */
+export const openSyncedMemoryEngine: typeof openRawEngine = (_engine, { columnFamilies, disk, directory }) =>
+  RawMemEngine.open({ columnFamilies, storage: { disk, directory, writeAheadLog: true, syncWrites: true } })

@@ -20,6 +20,8 @@ export interface RawMemEngineOptions {
         readonly directory: string
         /** Whether to keep a write-ahead log, so that no data is lost when the process dies. Default false. */
         readonly writeAheadLog?: boolean | undefined
+        /** Whether a write can ask for a sync of that log. Default false, as with RocksDB's binding. */
+        readonly syncWrites?: boolean | undefined
       }
     | undefined
 }
@@ -64,7 +66,13 @@ export class RawMemEngine extends ManagedRawEngine<MemorySnapshot> {
       for (const name of families) if (!trees.has(name)) trees.set(name, new SortedTree())
       const hasLog = storage?.writeAheadLog === true && image !== undefined
       const driver = hasLog ? await WalMemoryDriver.recover(trees, image, storage.disk) : new MemoryDriver(trees, image)
-      const supports = { ...SUPPORT_WITHOUT_DISK, persistent: image !== undefined, survivesProcessDeath: hasLog }
+      const syncWrites = hasLog && storage.syncWrites === true
+      const supports = {
+        ...SUPPORT_WITHOUT_DISK,
+        persistent: image !== undefined,
+        survivesProcessDeath: hasLog,
+        syncWrites,
+      }
       return new RawMemEngine(driver, supports, options.atomicIngestBytes)
     } catch (thrown) {
       await image?.release()

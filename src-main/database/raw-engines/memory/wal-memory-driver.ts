@@ -18,6 +18,7 @@ export class WalMemoryDriver extends MemoryDriver {
   readonly #log: WriteAheadLog
   /** The number of the last batch. The image contains it, too. */
   #lastBatchNumber: number
+  #failedSync: Promise<void> | undefined
   readonly #writeQueue = new SerialQueue()
   readonly #flushQueue = new SerialQueue()
   /** Syncs and removes log files one at a time. */
@@ -48,15 +49,24 @@ export class WalMemoryDriver extends MemoryDriver {
     return new WalMemoryDriver(trees, image, new WriteAheadLog(disk, directory))
   }
 
-  override write(operations: readonly RawWriteOperation[]): Promise<void> {
+  override write(operations: readonly RawWriteOperation[], sync = false): Promise<void> {
     return this.#writeQueue.run(async () => {
+      if (this.#failedSync !== undefined) await this.#failedSync
       const batchNumber = this.#lastBatchNumber + 1
       const value = new TextEncoder().encode(String(batchNumber))
       const all = [...operations, { kind: 'put', columnFamily: systemColumnFamily, key: lastBatchKey, value } as const]
       await this.#log.append(batchNumber, all)
+      if (sync) await this.#syncWrite()
       this.#lastBatchNumber = batchNumber
       await super.write(all)
     })
+  }
+
+  /** Syncs a batch before readers see it. After a failure the log may have a gap, so all later writes fail, too. */
+  async #syncWrite(): Promise<void> {
+    this.#failedSync = this.#fileQueue.run(() => this.#log.sync())
+    await this.#failedSync
+    this.#failedSync = undefined
   }
 
   /** Syncs the log, and recovers from a failed sync as the RocksDB driver does. */

@@ -34,6 +34,15 @@ export const en = {
   // A user's engines.
   engineNotGiven: 'This run needs the engine {name}, whose code is not part of a run.',
   giveEngine: 'If you trust that engine, repeat the command, or start the program, with "{option} MODULE".',
+  noEnginesInBrowser:
+    'This run needs an engine of your own, which the website cannot load. Open it in the installed program.',
+  notRepeated: 'Seed {seed} fails, but takes another course when it is repeated. The failure: {reason}',
+  makeRepeatable:
+    'Keep no state in the module of the engine, and let neither the time nor random numbers decide what it does.',
+  notPersistent:
+    'The Engine {name} is not persistent, so each restart would count as a loss of rows. Test it with "engine test".',
+  needsSyncWrites:
+    'The Engine {name} has no Raft log, so a crash would lose rows unless the raw engine has "syncWrites". Omit --engine, or name one that has.',
   notSimulated: {
     refused: 'The engine {engine} cannot be simulated: {reason}',
     advice: 'A run repeats only with "memory", or with a module that waits for nothing but the Disk that it is given.',

@@ -29,6 +29,12 @@ export const zhCN: Texts<typeof en> = {
   engineNotAdded: '运行中没有 Engine {name}。请在这一行之前加上 "added-engine {name}"。',
   engineNotGiven: '这个运行需要引擎 {name}，而运行中不包含引擎的代码。',
   giveEngine: '如果你信任这个引擎，请加上 "{option} MODULE" 重新执行命令或启动程序。',
+  noEnginesInBrowser: '这个运行需要你自己的引擎，而网站无法加载它。请在安装的程序中打开。',
+  notRepeated: '种子 {seed} 失败了，但重复运行时过程不同。失败原因：{reason}',
+  makeRepeatable: '请不要在引擎的模块中保存状态，也不要让时间或随机数决定它的行为。',
+  notPersistent: 'Engine {name} 不是持久的，每次重启都会被当作丢失数据。请用 "engine test" 测试它。',
+  needsSyncWrites:
+    'Engine {name} 没有 Raft 日志，如果底层引擎不支持 "syncWrites"，崩溃就会丢失数据。请去掉 --engine，或指定支持它的引擎。',
   notSimulated: {
     refused: '无法模拟引擎 {engine}：{reason}',
     advice: '只有使用 "memory"，或使用只等待所给 Disk 的模块，运行才能重现。',

@@ -157,6 +157,7 @@ export const en = {
   unsettled: 'it never settled',
   neverEnds: 'The action “{action}” has not ended within {seconds} s, although all faults were repaired.',
   unfinished: 'the action “{action}” has not ended',
+  busyDisk: 'the disk of {node} is never idle',
   noCoordinator: 'no coordinator runs',
   openJob: 'the job {job} is open',
   missing: 'region {region} of {store node} is missing',

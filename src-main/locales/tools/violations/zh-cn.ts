@@ -126,6 +126,7 @@ export const zhCN: Texts<typeof en> = {
   unsettled: '始终没有稳定',
   neverEnds: '所有故障都已修复，但操作“{action}”在 {seconds} 秒内没有结束。',
   unfinished: '操作“{action}”尚未结束',
+  busyDisk: '{node} 的磁盘始终不空闲',
   noCoordinator: '没有正在运行的 Coordinator',
   openJob: '任务 {job} 尚未完成',
   missing: '{Store node} 上缺少 Region {region}',

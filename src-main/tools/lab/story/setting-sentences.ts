@@ -43,7 +43,7 @@ const settingClauses: Clauses<RunSettings> = {
   network: (network, defaults) => describeNetworkChanges(network, defaults),
   disk: ({ sync }) => text('story.setup.sync', { ms: formatRange(sync) }),
   messageBytes: (count) => text('story.setup.messageBytes', { count }),
-  engine: (engine) => (engine === 'durable' ? text('story.setup.durable') : []),
+  engine: (engine) => (engine === 'memory' ? [] : text('story.setup.durable')),
   segmentBytes: (count) => text('story.setup.segmentBytes', { count }),
   estimateBytes: (count) => text('story.setup.estimateBytes', { count }),
   // Overrides keep the names that they have in the documentation.

@@ -15,7 +15,6 @@ import { describeLackingSteps, stepsThatClusterLacks } from '#database/raw-engin
 import { loadFailed } from '#database/raw-engines/module/import-engine-module'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
-import type { EngineModule } from '#database/raw-engines/module/storage-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
@@ -33,7 +32,8 @@ export async function loadSimulatedEngines(choice: EngineChoice): Promise<Simula
   const { engine, addedEngines = [] } = choice
   const engineSettings = { ...choice.settings, ...engine?.settings }
   const isMemory = engine?.name === 'memory'
-  const raw = engine === undefined || isMemory ? undefined : await loadRawEngine(engine.name, engineSettings)
+  const { raw, lacksSyncWrites = isMemory } =
+    engine === undefined || isMemory ? {} : await loadRawEngine(engine.name, engineSettings)
   const added: LoadedEngine[] = []
   for (const path of addedEngines.map((each) => resolve(each))) {
     refuseOutsideWorld(path)
@@ -49,10 +49,10 @@ export async function loadSimulatedEngines(choice: EngineChoice): Promise<Simula
     ...(added.length > 0 && { addedEngines: added.map(({ module }) => module.name) }),
     ...(Object.keys(engineSettings).length > 0 && { engineSettings }),
   }
-  return { raw, added, settings }
+  return { raw, added, settings, lacksSyncWrites }
 }
 
-async function loadRawEngine(given: string, settings: Readonly<Record<string, string>>): Promise<EngineModule> {
+async function loadRawEngine(given: string, settings: Readonly<Record<string, string>>) {
   if (given.startsWith(EXECUTABLE_PREFIX)) throw refusal(given, text('labErrors.notSimulated.executable'))
   if (rawEngineNames.some((name) => name === given)) throw refusal(given, text('labErrors.notSimulated.native'))
   const path = resolve(given)
@@ -62,9 +62,11 @@ async function loadRawEngine(given: string, settings: Readonly<Record<string, st
   const { disk } = simulation.addNode('trial')
   // No real folder can be below the module's file, so an engine that uses real files fails, and leaves none behind.
   const directory = toDiskPath(path)
+  let lacksSyncWrites = false
   const tryEngine = async (): Promise<Text | undefined> => {
     const engine = await openModuleEngine(module, { disk, directory, settings })
     const lacking = stepsThatClusterLacks(engine.missingSteps)
+    lacksSyncWrites = !engine.supports.persistent || !engine.supports.syncWrites
     const key = Uint8Array.of(1)
     await engine.write(new RawWriteBatch().put(key, key))
     await engine.get(key)
@@ -83,7 +85,7 @@ async function loadRawEngine(given: string, settings: Readonly<Record<string, st
     })
   await simulation.clock.runUntil(() => hasEnded)
   if (reason !== undefined) throw refusal(path, reason)
-  return module
+  return { raw: module, lacksSyncWrites }
 }
 
 function refuseOutsideWorld(path: string): void {

@@ -257,9 +257,10 @@ export class Replay {
     const isCollected = () =>
       this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
       (keepsAllVersions || findUncollectedRegion(this.#monitor) === undefined) &&
-      findPartialSnapshot(this.cluster) === undefined
+      findPartialSnapshot(this.cluster) === undefined &&
+      this.#monitor.findBusyEngine() === undefined
     if (await this.#runUntil(isCollected, limitMs)) {
-      if (!keepsAllVersions) await checkGarbage(this.#monitor)
+      if (!keepsAllVersions) await this.#monitor.readEngines(this.cluster, () => checkGarbage(this.#monitor))
       return this.violation === undefined
     }
     reportUncollected(this.#monitor, this.cluster, limitMs)

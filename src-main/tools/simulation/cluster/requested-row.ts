@@ -1,6 +1,6 @@
 // On Live, each store reads the row of the user's request through its Engine. That would change a simulated run, because
 // it fills the Engine's caches and draws random delays. So the Lab reads the raw engines from outside. They are in memory,
-// and a read ends within the event in which it began.
+// and a read ends within the event in which it began. A user's raw engine may use its disk or a cache, so its row stays unknown.
 
 import type { OpenNode } from '#database/cluster/node/node-platform'
 import { firstEntry } from '#database/engine/mvcc/newest-versions'
@@ -8,8 +8,10 @@ import { versionRange, visibleValue } from '#database/engine/mvcc/version-codec'
 import { MAX_LOGGED_VALUE_BYTES, rangeContains } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { NodeId } from '#database/raft/core/model/node-id'
+import { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import type { RawReader } from '#database/raw-engines/raw-engine'
 import { StoreNode } from '#database/store/store-node'
+import { isReplicated } from './simulated-engines'
 
 /** A key with the beginning of its value, which is undefined if the raw engine has no such row. */
 export interface RawRow {
@@ -38,7 +40,7 @@ export class RequestedRow {
   /** Adds a node that has opened. Call it before the simulation delays the reads of its raw engine. */
   opened(nodeId: NodeId, { role, rawEngine }: OpenNode): void {
     this.#rows.delete(nodeId)
-    if (role instanceof StoreNode)
+    if (role instanceof StoreNode && !(rawEngine instanceof ModuleRawEngine))
       this.#stores.set(nodeId, { meta: role.meta, iterate: rawEngine.iterate.bind(rawEngine) })
   }
 
@@ -69,7 +71,9 @@ export class RequestedRow {
     const store = this.#stores.get(storeId)
     if (store === undefined) return undefined
     // During a split or a merge, the ranges of two regions can contain the key.
-    const regionIds = store.meta.list().flatMap(({ id, range }) => (rangeContains(range, key) ? id : []))
+    const regionIds = store.meta
+      .list()
+      .flatMap((region) => (isReplicated(region) && rangeContains(region.range, key) ? region.id : []))
     const version = await firstEntry(store, { range: versionRange(key, undefined) })
     // Simulated clients set no TTL, so the time does not matter.
     const value = version && visibleValue(version.value, 0)?.subarray(0, MAX_LOGGED_VALUE_BYTES)

@@ -18,7 +18,7 @@ import type { RunObserver } from './run-observer'
 import type { RunSettings } from './run-settings'
 import { nodeSettingsOf, schedulerSettingsOf } from './setting-overrides'
 import { SimulatedCluster } from './simulated-cluster'
-import { modulesOfRun, type SimulatedEngines } from './simulated-engines'
+import { hasSingleReplicas, modulesOfRun, type SimulatedEngines } from './simulated-engines'
 
 export interface RunPartsOptions {
   /** Receives one line of trace for each event. */
@@ -73,12 +73,19 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
       snapshotLogBytes: logLimitsRandom.pick([2_000, 1_000_000]),
       ...(messageBytes !== undefined && { maxMessageBytes: messageBytes }),
     },
-    { segmentBytes, observer, ignoredChecks, bug: bug && (plantedBugs[bug] as PlantedBug) },
+    {
+      segmentBytes,
+      observer,
+      ignoredChecks,
+      bug: bug && (plantedBugs[bug] as PlantedBug),
+      hasSingleReplicas: hasSingleReplicas(settings, options.engines),
+    },
   )
   const reuse = new KeyReuseCounter(clock)
   const cluster = await SimulatedCluster.open(simulation, {
     topology: { coordinators, stores },
-    engine,
+    // An added Engine may have no Raft log that would restore its last writes.
+    engine: engine ?? (settings.addedEngines && 'synced'),
     engineSettings: settings.engineSettings,
     engines: modulesOfRun(settings, options.engines),
     settings: nodeSettings,
@@ -92,12 +99,14 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
         random: random.fork(`messages of ${nodeId}`),
         faults: () => runner.network,
         takePlannedFault: (to: number, regionId: number) => runner.takeMessageFault(nodeId, to, regionId),
+        isDiskBusy: () => cluster.machine(nodeId).disk.isBusy,
         durableNames: (directory: string) => cluster.machine(nodeId).disk.durableNames(directory),
         applyDelayMs: () => runner.applyDelaysMs.get(nodeId) ?? 0,
         readDelayMs: () => runner.readDelaysMs.get(nodeId) ?? 0,
       }
       const hooks = monitor.hooks(nodeId, isCurrent, control, (node) => {
-        reuse.watch(node.rawEngine)
+        // The counter decodes each write, and an added Engine may have a format of its own.
+        if (settings.addedEngines === undefined) reuse.watch(node.rawEngine)
         if (settings.estimateBytes !== undefined) roundEstimates(node.rawEngine, settings.estimateBytes)
         options.onOpen?.(node)
       })

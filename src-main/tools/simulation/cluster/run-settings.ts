@@ -7,7 +7,7 @@ type DurationRange = readonly [min: number, max: number]
 
 /** The engines of a run. A user's engine is named by its module's `name`, so a run says nothing about files. */
 export interface EngineNames {
-  /** The nodes' raw engine, unless they have {@link rawEngine}. Default `memory`. */
+  /** The nodes' raw engine, unless they have {@link rawEngine}. Default `memory`, or `synced` with {@link addedEngines}. */
   readonly engine?: RunEngine | undefined
   /** The user's raw engine, which all nodes have. */
   readonly rawEngine?: string | undefined
@@ -44,8 +44,9 @@ export interface RunSettings extends EngineNames {
  * The raw engines of simulated nodes.
  * - `memory` loses unflushed writes when the node's process ends.
  * - `durable` survives that, like RocksDB, but a power loss can take its last writes.
+ * - `synced` can also make a single write durable, like LevelDB.
  */
-export const runEngines = ['memory', 'durable'] as const
+export const runEngines = ['memory', 'durable', 'synced'] as const
 export type RunEngine = (typeof runEngines)[number]
 
 /** The behaviour of the simulated network: a message's delay in ms, and the probabilities of its faults. */

@@ -3,6 +3,7 @@ import type { KeyLeader } from './replay'
 import type { RunViolation, SimulationRun } from './run-file'
 import { keysNamedBy } from './shrink-edits'
 import { replayRun } from './simulate-cluster'
+import type { SimulatedEngines } from './simulated-engines'
 
 /** The extra time that an attempt gets, because a violation may come later when messages take another course. */
 const EXTRA_MS = 5_000
@@ -27,7 +28,7 @@ export const replayDeadlineMs = ({ violation, actions }: SimulationRun): number 
   Math.max(violation?.atMs ?? 0, actions.at(-1)?.atMs ?? 0) + EXTRA_MS
 
 /** Simulates a candidate run, and reports whether it fails. @throws SandboxError CANCELLED, CLUSTER_NOT_READY */
-export async function attemptRun(run: SimulationRun): Promise<RunAttempt> {
+export async function attemptRun(run: SimulationRun, engines?: SimulatedEngines): Promise<RunAttempt> {
   const actions: Array<RunAttempt['actions'][number]> = []
   let lastEvent = Infinity
   const {
@@ -35,6 +36,7 @@ export async function attemptRun(run: SimulationRun): Promise<RunAttempt> {
     events,
     violation,
   } = await replayRun(run, {
+    engines,
     // The final checks take as long as they need.
     untilMs: run.actions.at(-1)?.action.form === 'finish' ? 0 : replayDeadlineMs(run),
     onAction(action, replay) {

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { visibleText } from '#base/strings/visible-text'
 import type { LoadedEngine } from '#database/engine/added/guarded-engine'
+import type { Region } from '#database/model/region'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
 import { text } from '#locales/tools/text'
 import type { EngineNames } from './run-settings'
@@ -24,6 +25,8 @@ export interface EngineModules {
 export interface SimulatedEngines extends EngineModules {
   /** The settings with which a new run uses them. A recorded run has its own. */
   readonly settings: EngineNames
+  /** Whether the raw engine cannot make a single write durable, so that only a Raft log protects the last writes. */
+  readonly lacksSyncWrites?: boolean
 }
 
 /** Whether a run needs code of the user's. */
@@ -47,3 +50,11 @@ export function modulesOfRun({ rawEngine, addedEngines = [] }: EngineNames, give
   })
   return { raw: rawEngine === undefined ? undefined : given.raw, added }
 }
+
+/** Whether a region has a Raft group. The others have one replica, whose rows may be in a format of the user's. */
+export const isReplicated = ({ storeEngine }: Pick<Region, 'storeEngine'>): boolean =>
+  storeEngine === 'STORE_ENG_RAFT_STORE'
+
+/** Whether the tables of a run are on an Engine that keeps only one replica. */
+export const hasSingleReplicas = ({ tableEngine }: EngineNames, { added = [] }: EngineModules = {}): boolean =>
+  added.some(({ module }) => module.name === tableEngine && module.replicated !== true)

@@ -2,7 +2,11 @@ import type { SimulatedNode, Simulation } from '#base/env/simulated'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
-import { openLoggedMemoryEngine, openMemoryEngine } from '#database/cluster/engines/open-memory-engine'
+import {
+  openLoggedMemoryEngine,
+  openMemoryEngine,
+  openSyncedMemoryEngine,
+} from '#database/cluster/engines/open-memory-engine'
 import type { NodeHooks } from '#database/cluster/node/node-platform'
 import { createNodeFactory } from '#database/cluster/node/node-runtime'
 import { forwardTo, type CreateNode } from '#database/cluster/node/runnable-node'
@@ -36,13 +40,15 @@ export function machineOf(simulation: Simulation, name: string): SimulatedNode {
 export function simulatedNodeFactory({
   simulation,
   network,
-  engine,
+  engine = 'memory',
   engineSettings,
   engines: { raw, added = [] } = {},
   hooks,
   onEnd,
 }: SimulatedNodeOptions): CreateNode {
-  const openBuiltIn = engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine
+  const openBuiltIn = { memory: openMemoryEngine, durable: openLoggedMemoryEngine, synced: openSyncedMemoryEngine }[
+    engine
+  ]
   const addedEngines = added.map(({ module }) => module.name)
   /** In a simulation, an Engine's name takes the place of its path. */
   const addedEngine = (name: string) => {

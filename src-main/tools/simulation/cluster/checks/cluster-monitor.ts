@@ -4,6 +4,7 @@ import type { NodeHooks, OpenNode } from '#database/cluster/node/node-platform'
 import { MetaStateMachine } from '#database/coordinator/meta/meta-state-machine'
 import { META_REGION_ID, regions } from '#database/coordinator/meta/meta-table'
 import { memberIdOf, nodeOfMember } from '#database/model/member-id'
+import { storeIdsOf } from '#database/model/region'
 import { isMajority } from '#database/raft/core/model/membership'
 import type { Message } from '#database/raft/core/model/message'
 import type { NodeId } from '#database/raft/core/model/node-id'
@@ -13,6 +14,7 @@ import { GROUP_START } from '#database/raft/node/node-recovery'
 import type { RaftNodeOptions, RaftSettings } from '#database/raft/node/raft-node-options'
 import type { StateMachine } from '#database/raft/node/state-machine'
 import type { PeerMessage, PeerMessageHandler } from '#database/raft/transport/peer-message'
+import { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
 import type { CheckName } from '#tools/simulation/common/rules'
@@ -26,6 +28,8 @@ import { internalInvariants } from '../invariants/internal-invariants'
 import { InvariantMonitor, type MonitoredNode } from '../invariants/invariant-monitor'
 import type { PlantedBug } from '../planted-bugs'
 import type { RunObserver } from '../run-observer'
+import type { SimulatedCluster } from '../simulated-cluster'
+import { isReplicated } from '../simulated-engines'
 import { CaughtUpVoters } from './caught-up-voters'
 import { watchConsistencyChecks } from './consistency-checks'
 
@@ -41,6 +45,8 @@ interface NodeControl
     Pick<MonitoredNode, 'durableNames'> {
   /** Returns the current extra delay with which the node applies entries. */
   readonly applyDelayMs: () => number
+  /** Returns whether the node's disk is working. Only a user's raw engine needs it. */
+  readonly isDiskBusy?: () => boolean
 }
 
 export interface ClusterMonitorOptions {
@@ -49,6 +55,8 @@ export interface ClusterMonitorOptions {
   readonly bug?: PlantedBug | undefined
   readonly observer?: RunObserver | undefined
   readonly ignoredChecks?: readonly string[] | undefined
+  /** Whether the run's tables have no Raft groups, so that each store may have the only copy of some rows. */
+  readonly hasSingleReplicas?: boolean
 }
 
 /** Observes all Raft groups of a simulated cluster, and runs a group's invariant checks at each of its events. */
@@ -79,13 +87,16 @@ export class ClusterMonitor {
   readonly #bug: PlantedBug | undefined
   readonly #observer: RunObserver | undefined
   readonly #segmentBytes: number | undefined
+  readonly #hasSingleReplicas: boolean
+  /** For each running node with a user's raw engine, a function that returns whether its disk is working. */
+  readonly #userDisks = new Map<NodeId, NodeControl['isDiskBusy']>()
   #violation: ClusterViolation | undefined
 
   /** Creates the monitor. `settings` override the Raft settings of all groups. */
   constructor(
     trace: RunTrace,
     settings: Partial<RaftSettings>,
-    { segmentBytes, bug, observer, ignoredChecks = [] }: ClusterMonitorOptions = {},
+    { segmentBytes, bug, observer, ignoredChecks = [], hasSingleReplicas = false }: ClusterMonitorOptions = {},
   ) {
     this.#trace = trace
     this.#settings = settings
@@ -95,6 +106,7 @@ export class ClusterMonitor {
     this.ignoredChecks = new Set([...ignoredChecks, ...checksDisabledForBug])
     this.#observer = observer
     this.#segmentBytes = segmentBytes
+    this.#hasSingleReplicas = hasSingleReplicas
   }
 
   /** The first violation only, because later ones may be its consequences. */
@@ -125,7 +137,21 @@ export class ClusterMonitor {
   leaderOf(regionId: number): NodeId | undefined {
     const leaders = [...(this.#groups.get(regionId)?.group.nodes ?? [])].filter(({ isLeader }) => isLeader)
     const [newestLeader] = leaders.sort((left, right) => right.term - left.term)
-    return newestLeader && nodeOfMember(newestLeader.id)
+    if (newestLeader !== undefined) return nodeOfMember(newestLeader.id)
+    const region = this.metadata?.state.get(regions, regionId)
+    return region === undefined || isReplicated(region)
+      ? undefined
+      : storeIdsOf(region).find((id) => this.nodes.has(id))
+  }
+
+  /** Returns a node whose raw engine is a user's and may be waiting for the disk, in which case a read could wait, too. */
+  findBusyEngine(): NodeId | undefined {
+    return [...this.#userDisks].find(([, isBusy]) => isBusy?.())?.[0]
+  }
+
+  /** Runs a check that reads the raw engines. No simulated time passes, even if a user's engine uses its disk for that. */
+  async readEngines(cluster: Pick<SimulatedCluster, 'inspect'>, check: () => Promise<void>): Promise<void> {
+    await (this.#userDisks.size > 0 ? cluster.inspect(check) : check())
   }
 
   /** Returns the hooks that instrument a node from one start to its end. `onOpen` is called before the node starts. */
@@ -155,6 +181,7 @@ export class ClusterMonitor {
         // A store with a damaged log opens a second time without having ended.
         if (this.nodes.has(nodeId)) this.onNodeEnded?.(nodeId)
         this.nodes.set(nodeId, node)
+        if (node.rawEngine instanceof ModuleRawEngine) this.#userDisks.set(nodeId, control.isDiskBusy)
         invariantHooks.opened(node)
         watchConsistencyChecks(node.role, (description, regionId) => {
           this.report('same-state', description, nodeId, regionId)
@@ -171,6 +198,7 @@ export class ClusterMonitor {
   nodeEnded(nodeId: NodeId): void {
     this.onNodeEnded?.(nodeId)
     this.nodes.delete(nodeId)
+    this.#userDisks.delete(nodeId)
     this.#metadataByNode.delete(nodeId)
     this.#receivers.delete(nodeId)
     for (const member of this.#membersOn(nodeId)) member.isRunning = false
@@ -180,6 +208,9 @@ export class ClusterMonitor {
 
   /** Returns whether, without this node's disk, a majority of each group would keep all votes and acknowledged entries. */
   mayLoseDisk(nodeId: NodeId): boolean {
+    // The coordinators may not know yet, or no longer run to say, which stores have such tables.
+    const isCoordinator = this.#groups.get(META_REGION_ID)?.group.has(nodeId) === true
+    if (this.#hasSingleReplicas && !isCoordinator) return false
     return [...this.#groups].every(([regionId, { group }]) => {
       const { voters, oldVoters } = group.membership
       const isOnThisNode = (id: NodeId) => nodeOfMember(id) === nodeId
@@ -208,6 +239,8 @@ export class ClusterMonitor {
 
   /** Returns whether the coordinators, and each region that they know, can elect a leader without these nodes. */
   hasMajoritiesWithout(outsiders: ReadonlySet<NodeId>): boolean {
+    const singleReplicas = this.metadata?.state.list(regions).filter((region) => !isReplicated(region)) ?? []
+    if (singleReplicas.flatMap(storeIdsOf).some((id) => outsiders.has(id))) return false
     return [...this.#groups].every(([regionId, { group }]) => {
       const state = this.metadata?.state
       if (regionId !== META_REGION_ID && state !== undefined && state.get(regions, regionId) === undefined) return true

@@ -11,6 +11,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { StoreNode } from '#database/store/store-node'
 import { text } from '#locales/tools/text'
 import type { SimulatedCluster } from '../simulated-cluster'
+import { isReplicated } from '../simulated-engines'
 import type { ClusterMonitor } from './cluster-monitor'
 
 /** The contents of a replica, as one line of text for each record. */
@@ -20,7 +21,10 @@ type ReplicaDump = readonly string[]
  * Checks that replicas which have all applied the same entries store equal data, and that nothing is left of dropped
  * regions. Takes no simulated time.
  */
-export async function checkData(monitor: ClusterMonitor, cluster: SimulatedCluster): Promise<void> {
+export const checkData = (monitor: ClusterMonitor, cluster: SimulatedCluster): Promise<void> =>
+  monitor.readEngines(cluster, () => compareReplicas(monitor, cluster))
+
+async function compareReplicas(monitor: ClusterMonitor, cluster: SimulatedCluster): Promise<void> {
   /** The dump of each region's first replica, with which the others are compared. */
   const firstDumpByRegion = new Map<number, { readonly nodeId: NodeId; readonly content: ReplicaDump }>()
   const compareWithFirstReplica = (regionId: number, nodeId: NodeId, content: ReplicaDump): void => {
@@ -92,7 +96,7 @@ async function dumpRegions(
     const { maxAppliedTs, maxEndingTs, safePoint, historyStartTs } = record
     dumpByRegion.set(id, [`the timestamps ${[maxAppliedTs, maxEndingTs, safePoint, historyStartTs].join(', ')}`])
   }
-  const ranges = regions.map(({ id, range }) => ({ id, range: encodeRange(range) }))
+  const ranges = regions.map((region) => ({ ...region, range: encodeRange(region.range) }))
   for (const columnFamily of dataFamilies(rawEngine)) {
     for await (const { key, value } of rawEngine.iterate({ columnFamily })) {
       const owningRegion = ranges.find(({ range }) => rangeContains(range, key))
@@ -102,7 +106,7 @@ async function dumpRegions(
         continue
       }
       dumpByRegion.get(owningRegion.id)?.push(`${keyText} with the value ${bytesToHex(value)} in ${columnFamily}`)
-      if (columnFamily !== defaultColumnFamily) continue
+      if (columnFamily !== defaultColumnFamily || !isReplicated(owningRegion)) continue
       const { maxAppliedTs = 0n, maxEndingTs = 0n } = boundsByRegion.get(owningRegion.id) ?? {}
       const knownTs = isTombstoneOrExpiring(value) && maxEndingTs < maxAppliedTs ? maxEndingTs : maxAppliedTs
       if (versionTimestamp(key) > knownTs) report.newerVersion(owningRegion.id, key, knownTs)

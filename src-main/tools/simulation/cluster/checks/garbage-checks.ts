@@ -21,7 +21,9 @@ import type { ClusterMonitor } from './cluster-monitor'
 export function findUncollectedRegion(
   monitor: ClusterMonitor,
 ): { readonly nodeId: number; readonly regionId: number } | undefined {
-  for (const { id } of monitor.metadata?.state.list(regions) ?? []) {
+  for (const { id, addedEngine } of monitor.metadata?.state.list(regions) ?? []) {
+    // An added Engine need not collect old versions.
+    if (addedEngine !== undefined) continue
     const regionId = Number(id)
     const leaderId = monitor.leaderOf(regionId)
     const collector = leaderId === undefined ? undefined : collectorOn(monitor, leaderId, regionId)
@@ -56,9 +58,9 @@ export async function checkGarbage(monitor: ClusterMonitor): Promise<void> {
   for (const [nodeId, { role }] of monitor.nodes) {
     if (!(role instanceof StoreNode)) continue
     for (const region of role.regions.list()) {
-      const { id, range, leaderStoreId } = region
+      const { id, range, leaderStoreId, addedEngine } = region
       // Check only the leader. Followers may apply the last removal later, and have the same data after recovery.
-      if (leaderStoreId !== nodeId || isPlaceholderRange(range)) continue
+      if (leaderStoreId !== nodeId || isPlaceholderRange(range) || addedEngine !== undefined) continue
       const rawEngine = role.storage.rawEngineOf(region)
       const garbageKey = await findGarbage(rawEngine, range)
       if (garbageKey === undefined) continue

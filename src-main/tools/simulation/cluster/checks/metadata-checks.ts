@@ -13,6 +13,7 @@ import { StoreNode } from '#database/store/store-node'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { IdEpochType } from '#proto/dingodb/coordinator_pb'
+import { isReplicated } from '../simulated-engines'
 import type { ClusterMonitor } from './cluster-monitor'
 
 /** The interval of the checks on stores. Reading all their metadata at each event would dominate the run time. */
@@ -127,7 +128,12 @@ export class MetadataChecks {
       role instanceof StoreNode ? [] : [nodeId],
     )
     const members = new Map([[META_REGION_ID, coordinators]])
-    for (const [regionId, { peers }] of expectedRegions) members.set(regionId, peers.map(memberIdOfPeer))
+    for (const [regionId, region] of expectedRegions)
+      if (isReplicated(region)) members.set(regionId, region.peers.map(memberIdOfPeer))
+      else if (this.#monitor.leaderOf(regionId) === undefined)
+        return text('violations.noLeader', { name: text('violations.region', { region: regionId }) })
+    const busyNodeId = this.#monitor.findBusyEngine()
+    if (busyNodeId !== undefined) return text('violations.busyDisk', { node: text.node(busyNodeId) })
     return [...members].map(([regionId, nodeIds]) => this.#findLag(regionId, nodeIds)).find(Boolean)
   }
 

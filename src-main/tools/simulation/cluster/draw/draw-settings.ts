@@ -1,8 +1,10 @@
 import type { Random } from '#base/env'
+import { SandboxError } from '#base/errors/sandbox-error'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
+import { text } from '#locales/tools/text'
 import type { RunSettings } from '../run-settings'
 import { nodeSettingsOf, overrideRules, type SettingOverrides } from '../setting-overrides'
-import type { SimulatedEngines } from '../simulated-engines'
+import { hasSingleReplicas, type SimulatedEngines } from '../simulated-engines'
 import type { RunWeights } from './draw-focus'
 
 /** The chance that a setting differs from its default. Most runs have a few that do. */
@@ -13,7 +15,10 @@ const OFTEN_CHANCE = 0.35
 /** The chance of a store count that the focus does not name. Large clusters spend their events on heartbeats. */
 const ANY_SIZE_CHANCE = 0.1
 
-/** Draws the cluster, the network and the disks of a run. */
+/**
+ * Draws the cluster, the network and the disks of a run.
+ * @throws SandboxError ENGINE_NOT_SUPPORTED if `engines` may lose acknowledged writes, which the checks would report
+ */
 export function drawSettings(
   seed: string,
   random: Random,
@@ -25,7 +30,7 @@ export function drawSettings(
   // Fork the generator, so that these choices do not affect the rest of a seed.
   const storageRandom = random.fork('storage')
   const sizeRandom = random.fork('size')
-  return {
+  const settings: RunSettings = {
     seed,
     coordinators: random.pick([1, 1, 2, 3, 3, 3, 3, 4, 4, 5]),
     stores: sizeRandom.chance(ANY_SIZE_CHANCE)
@@ -50,11 +55,23 @@ export function drawSettings(
     messageBytes: random.fork('messages').pick([undefined, undefined, undefined, 1, 2_000]),
     overrides: drawOverrides(random),
     program: undefined,
-    ...(engines?.settings.addedEngines && {
-      tableEngine: random.fork('table engine').pick(engines.settings.addedEngines),
-    }),
-    ...engines?.settings,
   }
+  return engines === undefined ? settings : withEngines(settings, random.fork('engines'), engines)
+}
+
+function withEngines(drawn: RunSettings, random: Random, engines: SimulatedEngines): RunSettings {
+  const { addedEngines } = engines.settings
+  const settings = { ...drawn, tableEngine: addedEngines && random.pick(addedEngines), ...engines.settings }
+  if (!hasSingleReplicas(settings, engines)) return settings
+  const { tableEngine: name = '' } = settings
+  const isPersistent = engines.added?.find(({ module }) => module.name === name)?.module.persistent !== false
+  if (!isPersistent || engines.lacksSyncWrites === true)
+    throw new SandboxError(
+      'ENGINE_NOT_SUPPORTED',
+      text(isPersistent ? 'labErrors.needsSyncWrites' : 'labErrors.notPersistent', { name }),
+    )
+  const { replicas: _replicas, ...overrides } = settings.overrides ?? {}
+  return { ...settings, engine: undefined, overrides }
 }
 
 function drawOverrides(random: Random): SettingOverrides | undefined {
