@@ -151,6 +151,7 @@ const table = {
         'operations/*',
         'cluster',
         'stepping',
+        'server',
         'library-api',
         'simulation',
         'lab',
@@ -158,7 +159,7 @@ const table = {
       ],
       mayImportTypes: ['tracing'],
     },
-    server: { mayImport: ['cluster', 'options', 'session', 'api'] },
+    server: { mayImport: ['cluster', 'options', 'session', 'api'], mayImportTypes: ['tracing'] },
     electron: { mayImport: ['cluster', 'options', 'session', 'api', 'files'] },
     browser: {
       mayImport: ['rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'session', 'api'],

@@ -16,8 +16,8 @@ import { faultsOf, nodesOf } from '#tools/library-api/cluster-faults'
 import type { Cluster } from '#tools/library-api/library-types'
 import { readOptions } from '#tools/library-api/read-options'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
+import type { TestScreens } from '../server/test-screens'
 import type { readClusterOptions } from './cluster-options'
-import type { TestScreens } from './test-screens'
 
 type ClusterChoices = ReturnType<typeof readClusterOptions>
 
@@ -109,7 +109,9 @@ function screensOf(host: ClusterHost, entries: NodeEntries, { allowOtherAccounts
   let isClosed = false
   const open = async () => {
     try {
-      return await (await import('./test-screens')).openTestScreens({ host, events, entries, allowOtherAccounts })
+      return await (
+        await import('../server/test-screens')
+      ).openTestScreens({ host, events, entries, allowOtherAccounts })
     } catch (thrown) {
       opening = undefined
       throw thrown

@@ -15,11 +15,11 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import { createApi } from '../api/api'
 import { assetsOnDisk } from '../api/assets'
-import { listenHttp } from '../server/http-server'
-import { STOP_NOTICE_DELAY_MS } from '../server/serve'
 import type { Machine } from '../session/machine'
 import { createNativeMachine } from '../session/native-machine'
 import { openSandbox } from '../session/open-sandbox'
+import { listenHttp } from './http-server'
+import { STOP_NOTICE_DELAY_MS } from './serve'
 
 export interface TestScreens {
   /** Returns the one-time URL that opens the page in a browser. It changes after each use. */
