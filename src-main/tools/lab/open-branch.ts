@@ -1,11 +1,13 @@
 import { DEFAULT_EPOCH_MS } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { indexes, regions as regionTable, tables } from '#database/coordinator/meta/meta-table'
+import { engineNameOf, storeIdsOf } from '#database/model/region'
 import { text } from '#locales/tools/text'
 import type { Action } from '../simulation/cluster/actions'
 import type { Replay } from '../simulation/cluster/replay'
 import { SETTLE_MS, type Position, type SimulationRun, type RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
+import { isReplicated } from '../simulation/cluster/simulated-engines'
 import { formatStatement } from '../simulation/common/statements'
 import type { BranchRecording, LabResponse, LabBranch, LabCause, LabFailure, LabViolation } from './lab-view'
 import type { RecordedRegion, RegionRecording } from './recording'
@@ -158,10 +160,15 @@ export function recordedRegionsOf({ metadata }: Replay, parts: ReturnType<typeof
     metadata?.list(regionTable).map(({ id, tableId, indexId }) => [id, tableNamesById.get(tableId || indexId) ?? '']),
   )
   const recordedRegionIds = parts.flatMap(({ part }) => [...part.regions.keys()])
-  return [...new Set([...tableNamesByRegion.keys(), ...recordedRegionIds])].map((regionId) => ({
-    regionId,
-    tableName: tableNamesByRegion.get(regionId) ?? '',
-  }))
+  return [...new Set([...tableNamesByRegion.keys(), ...recordedRegionIds])].map((regionId) => {
+    const region = metadata?.get(regionTable, regionId)
+    const [storeId] = region === undefined || isReplicated(region) ? [] : storeIdsOf(region)
+    return {
+      regionId,
+      tableName: tableNamesByRegion.get(regionId) ?? '',
+      ...(region && storeId !== undefined && { onlyCopy: { storeId, engine: engineNameOf(region) } }),
+    }
+  })
 }
 
 /** Checks that a branch is fully recorded and contains the event. @throws SandboxError INVALID_ARGUMENT */
@@ -202,6 +209,7 @@ export function regionRecordingOf(branch: OpenBranch, regionId: number): RegionR
   })
   return {
     regionId,
+    onlyCopy: branch.regions.find((region) => region.regionId === regionId)?.onlyCopy,
     replicas: parts.flatMap(({ replicas }) => replicas),
     messages: parts.flatMap(({ messages }) => messages).sort((one, other) => one.sentAt - other.sentAt),
   }

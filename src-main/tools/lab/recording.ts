@@ -41,6 +41,7 @@ export interface RegionRecording {
   readonly regionId: number
   readonly replicas: readonly RecordedReplica[]
   readonly messages: readonly RecordedMessage[]
+  readonly onlyCopy?: RecordedRegion['onlyCopy']
 }
 
 /** A disk whose operations never end, or end with errors. */
@@ -63,4 +64,6 @@ export interface RecordedCluster {
 export interface RecordedRegion {
   readonly regionId: number
   readonly tableName: string
+  /** The store and the Engine of a region without Raft, which has no states or messages to record. */
+  readonly onlyCopy?: { readonly storeId: number; readonly engine: string } | undefined
 }

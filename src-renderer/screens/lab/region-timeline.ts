@@ -52,17 +52,19 @@ export function firstIndexReuse(replicas: readonly RecordedReplica[]): number {
 /** An index of a region's recording, which gives its state at any event without a request to the server. */
 export class RegionTimeline {
   readonly byStore: ReadonlyMap<number, readonly RecordedReplica[]>
+  readonly onlyCopy: RegionRecording['onlyCopy']
   readonly #messages: readonly RecordedMessage[]
   /** The recording as a log, like that of Live. */
   readonly #changes: ReadonlyArray<SceneChange & { readonly at: number }>
   readonly #checkpoints: Scene[] = [EMPTY_SCENE]
 
-  constructor({ replicas, messages }: RegionRecording, clusters: readonly RecordedCluster[] = []) {
+  constructor({ replicas, messages, onlyCopy }: RegionRecording, clusters: readonly RecordedCluster[] = []) {
     const clusterChanges = clusters.map((cluster) => ({ kind: 'cluster', cluster, at: cluster.at, atMs: 0 }) as const)
     this.#changes = [...replicas.map(changeOf), ...clusterChanges].sort((one, other) => one.at - other.at)
     const byStore = groupBy(replicas, ({ storeId }) => storeId)
     this.byStore = new Map([...byStore].sort(([left], [right]) => left - right))
     this.#messages = messages
+    this.onlyCopy = onlyCopy
   }
 
   /** Returns the state of the region at an event. */

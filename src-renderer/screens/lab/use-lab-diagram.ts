@@ -76,10 +76,12 @@ export function useLabDiagram(source: () => DiagramSource) {
     const frame: RegionFrame = timeline?.at(event.value) ?? { ...EMPTY_SCENE, replicas: new Map(), messages: [] }
     const { nodes, replicas, brokenDisks = [] } = frame
     // Stores can be added or removed during the run.
-    const storeIds = [...(timeline?.byStore.keys() ?? [])].filter((id) => nodes.size === 0 || nodes.has(id))
+    const recordedIds = timeline?.onlyCopy ? [timeline.onlyCopy.storeId] : [...(timeline?.byStore.keys() ?? [])]
+    const storeIds = recordedIds.filter((id) => nodes.size === 0 || nodes.has(id))
     const voterIds = storeIds.filter((id) => !['learner', undefined].includes(replicas.get(id)?.role))
     return { ...frame, storeIds, voterIds, brokenDisks }
   })
+  const onlyCopy = computed(() => source().timeline?.onlyCopy)
   const actions = computed(() => source().actions)
   const powerActions = computed(() => actions.value.filter(({ text }) => /^(power-loss|start|kill|stop) /.test(text)))
   const isStarting = (storeId: number) => scene.value.nodes.get(storeId) === 'starting'
@@ -111,6 +113,7 @@ export function useLabDiagram(source: () => DiagramSource) {
   function lineOf(storeId: number, replica: RecordedReplica | undefined): StoreLine {
     const cut = powerCutOf(storeId)
     if (cut === undefined && !isRunningIn(scene.value, storeId)) return { text: t('live.line.notRunning') }
+    if (onlyCopy.value) return { text: t('live.line.addedEngine', { engine: onlyCopy.value.engine }) }
     if (replica === undefined) return { text: t('lab.noReplica') }
     if (cut !== undefined) {
       const unsaved = replica.entries.filter(({ index }) => index > replica.savedIndex)
@@ -126,7 +129,7 @@ export function useLabDiagram(source: () => DiagramSource) {
   /** Returns a text to show instead of the store's role or state, if there is one. */
   function statusOverrideOf(storeId: number, replica: RecordedReplica | undefined): string | undefined {
     if (isRunningIn(scene.value, storeId)) {
-      if (replica === undefined) return t('lab.noRole')
+      if (replica === undefined) return onlyCopy.value ? undefined : t('lab.noRole')
       const isReplaced = replica.role === 'leader' && replica.term < (leaderIn(scene.value)?.term ?? 0)
       return isReplaced ? t('lab.oldLeader') : undefined
     }
@@ -340,6 +343,7 @@ export function useLabDiagram(source: () => DiagramSource) {
       const replica = scene.value.replicas.get(storeId)
       return {
         ordinal: storeNumber(storeId),
+        hasRaft: onlyCopy.value === undefined,
         reason: statusOverrideOf(storeId, replica),
         line: lineOf(storeId, replica),
         engine: { name: undefined, row: replica?.row },

@@ -50,7 +50,7 @@ export const en = {
     native: 'it is native code, which uses real files.',
     uses: '{line} uses {name}.',
     waits: 'it waits for something outside the simulation, such as a real file, a timer or native code.',
-    noFiles: 'it has saved nothing on its Disk, and does not declare "persistent: false".',
+    noFiles: 'it has saved nothing on its Disk.',
     fails: 'it fails on a simulated Disk. {reason}',
   },
 

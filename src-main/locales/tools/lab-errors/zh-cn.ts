@@ -42,7 +42,7 @@ export const zhCN: Texts<typeof en> = {
     native: '它是原生代码，使用真实的文件。',
     uses: '{line} 使用了 {name}。',
     waits: '它在等待模拟之外的事物，例如真实的文件、定时器或原生代码。',
-    noFiles: '它没有在 Disk 上保存任何内容，也没有声明 "persistent: false"。',
+    noFiles: '它没有在 Disk 上保存任何内容。',
     fails: '它在模拟的 Disk 上出错。{reason}',
   },
   linkDamaged: '链接不完整或已损坏。',

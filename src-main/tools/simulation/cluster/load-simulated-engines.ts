@@ -66,14 +66,14 @@ async function loadRawEngine(given: string, settings: Readonly<Record<string, st
   const tryEngine = async (): Promise<Text | undefined> => {
     const engine = await openModuleEngine(module, { disk, directory, settings })
     const lacking = stepsThatClusterLacks(engine.missingSteps)
-    lacksSyncWrites = !engine.supports.persistent || !engine.supports.syncWrites
+    lacksSyncWrites = !engine.supports.syncWrites
     const key = Uint8Array.of(1)
     await engine.write(new RawWriteBatch().put(key, key))
     await engine.get(key)
     await engine.close({ flush: true })
-    if (lacking.length > 0) throw new SandboxError('ENGINE_NOT_SUPPORTED', describeLackingSteps(engine.name, lacking))
+    if (lacking.length > 0) return describeLackingSteps(engine.name, lacking)
     const hasFiles = disk.sparseFiles(`${directory}/data`).size > 0
-    return hasFiles || !engine.supports.persistent ? undefined : text('labErrors.notSimulated.noFiles')
+    return hasFiles ? undefined : text('labErrors.notSimulated.noFiles')
   }
   let reason: Text | undefined = text('labErrors.notSimulated.waits')
   let hasEnded = false

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { acceptRealTime } from '#test/support/real-time'
 import { LabReplay } from '#tools/lab/lab-replay'
+import { LabRun } from '#tools/lab/lab-run'
 import { loadSimulatedEngines } from '#tools/simulation/cluster/load-simulated-engines'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import { replayRun } from '#tools/simulation/cluster/simulate-cluster'
@@ -134,6 +135,14 @@ describe('a run that names an engine', () => {
     expect(recorded.replay.traceHash).toBe(traceHash)
   })
 
+  it('records the store and the Engine of a region without Raft, for its card in the Lab', async () => {
+    const engines = await loadSimulatedEngines({ addedEngines: [engineFile('my-upper-engine')] })
+    const run = LabRun.open(upperRun.replace('1+2', '1+1'), undefined, engines)
+    await new Promise<void>((resolve) => run.onChange(({ branches }) => branches[0]?.state === 'done' && resolve()))
+    run.close()
+    expect(run.region('main', 1001).onlyCopy).toEqual({ storeId: 20001, engine: 'my-upper-engine' })
+  })
+
   it('keeps the only replica of a table through power losses, and does not lose its disk', async () => {
     const faults = ['put t/k 2', 'power-loss leader of t/k keeps none', 'lose-disk store-1', 'lose-disk store-2']
     const lines = [...faults, 'keep-faults', 'finish'].map((action, index) => `@0/${6000 + 100 * index}ms ${action}`)
@@ -162,7 +171,9 @@ describe('lab search', () => {
     const path = engineFile('my-upper-engine', ['this.evict(datum)', 'undefined'])
     const found = await search('--add-engine', path)
     expect([found.status, parseRun(found.stdout).settings.tableEngine]).toEqual([1, 'my-upper-engine'])
-    const { stderr } = await lab('shrink', `${upperRun}@0/6000ms finish`, '--add-engine', path)
+    // Little is left to shrink, which keeps the test short.
+    const run = `${upperRun.replace('1+2', '1+1\nnetwork delay=1ms\ndisk sync=1ms')}@0/6000ms finish`
+    const { stderr } = await lab('shrink', run, '--add-engine', path)
     expect(stderr).toMatch(/tables on the Engine .?my-upper-engine.*The check linearizability failed/s)
   })
 })
