@@ -16,7 +16,7 @@ import { loadFailed } from '#database/raw-engines/module/import-engine-module'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
-import type { Text } from '#locales/text'
+import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { EngineChoice, SimulatedEngines } from './simulated-engines'
 
@@ -63,7 +63,7 @@ async function loadRawEngine(given: string, settings: Readonly<Record<string, st
   // No real folder can be below the module's file, so an engine that uses real files fails, and leaves none behind.
   const directory = toDiskPath(path)
   let lacksSyncWrites = false
-  const tryEngine = async (): Promise<Text | undefined> => {
+  const tryEngine = async (): Promise<TextValue | undefined> => {
     const engine = await openModuleEngine(module, { disk, directory, settings })
     const lacking = stepsThatClusterLacks(engine.missingSteps)
     lacksSyncWrites = !engine.supports.syncWrites
@@ -75,7 +75,7 @@ async function loadRawEngine(given: string, settings: Readonly<Record<string, st
     const hasFiles = disk.sparseFiles(`${directory}/data`).size > 0
     return hasFiles ? undefined : text('labErrors.notSimulated.noFiles')
   }
-  let reason: Text | undefined = text('labErrors.notSimulated.waits')
+  let reason: TextValue | undefined = text('labErrors.notSimulated.waits')
   let hasEnded = false
   void tryEngine()
     .catch((thrown: unknown) => text('labErrors.notSimulated.fails', { reason: SandboxError.from(thrown).fullText }))
@@ -94,7 +94,7 @@ function refuseOutsideWorld(path: string): void {
     throw refusal(path, text('labErrors.notSimulated.uses', { line: formatSourceLine(found), name: found.match }))
 }
 
-const refusal = (engine: string, reason: Text): SandboxError =>
+const refusal = (engine: string, reason: TextValue): SandboxError =>
   new SandboxError('ENGINE_NOT_SUPPORTED', text('labErrors.notSimulated.refused', { engine, reason }), {
     advice: text('labErrors.notSimulated.advice'),
   })

@@ -5,6 +5,8 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { acceptRealTime } from '#test/support/real-time'
 import { LabReplay } from '#tools/lab/lab-replay'
 import { LabRun } from '#tools/lab/lab-run'
+import { LabThread, type StartLabThread } from '#tools/lab/lab-thread'
+import { serveLab } from '#tools/lab/serve-lab'
 import { loadSimulatedEngines } from '#tools/simulation/cluster/load-simulated-engines'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import { replayRun } from '#tools/simulation/cluster/simulate-cluster'
@@ -104,6 +106,12 @@ describe('a run that names an engine', () => {
       expect.stringMatching(/needs the engine my-engine.*"--engine MODULE"/s),
     ])
     expect((await lab(command, upperRun)).stderr).toContain('"--add-engine MODULE"')
+  })
+
+  it('is refused in a browser, whose thread cannot load engines', async () => {
+    const start: StartLabThread = ({ received }) => ({ post: serveLab(received), end: () => Promise.resolve() })
+    const thread = new LabThread(start, { failed: () => undefined })
+    await expect(thread.call('open', rawRun)).rejects.toThrow('which the website cannot load')
   })
 
   it('does not load a module that it names by its path', async () => {

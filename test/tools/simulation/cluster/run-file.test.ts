@@ -163,3 +163,21 @@ it('reads S1, C1 and ids in a run, and saves the names that files have always ha
   expect(formatRun(parseRun(run('S1', 'C1')))).toBe(saved)
   expect(formatRun(parseRun(run('20001', '22001')))).toBe(saved)
 })
+
+describe("the lines of a user's engines", () => {
+  it('are written as they were read', () => {
+    const lines =
+      'raw-engine "my engine"\nadded-engine a\nadded-engine b\nengine-setting size "1 MiB"\ntable-engine b\n'
+    const run = parseRun(`dingo-lab 1\nseed 1\n${lines}`)
+    expect(run.settings).toMatchObject({ rawEngine: 'my engine', engineSettings: { size: '1 MiB' } })
+    expect(formatRun(run)).toContain(lines)
+  })
+
+  it.each([
+    ['table-engine a', 'The run has no Engine a'],
+    ['added-engine a\nadded-engine a', 'already has a line "added-engine a"'],
+    [Array.from({ length: 200 }, (_, index) => `engine-setting s${index} 1`).join('\n'), 'can have 200 settings'],
+  ])('are refused if they do not fit (%#)', (lines, message) => {
+    expect(() => parseRun(`dingo-lab 1\nseed 1\n${lines}`)).toThrow(message)
+  })
+})
