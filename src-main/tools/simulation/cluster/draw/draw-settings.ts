@@ -70,7 +70,7 @@ function withEngines(drawn: RunSettings, random: Random, engines: SimulatedEngin
       'ENGINE_NOT_SUPPORTED',
       text(isPersistent ? 'labErrors.needsSyncWrites' : 'labErrors.notPersistent', { name }),
     )
-  const { replicas: _replicas, ...overrides } = settings.overrides ?? {}
+  const overrides = Object.fromEntries(Object.entries(settings.overrides ?? {}).filter(([key]) => key !== 'replicas'))
   return { ...settings, engine: undefined, overrides }
 }
 
