@@ -1,7 +1,7 @@
 /** The errors of Engines that users add to a store. */
 export const en = {
   notRaw:
-    'it is an Engine, not a raw engine. Add it to a cluster with "cluster --add-engine FILE", or test it with "engine test FILE".',
+    'it is an Engine, not a raw engine. Add it to a cluster with "cluster --add-engine FILE", or test it with "engine test ENGINE".',
   notUpper:
     'its default export must have "name" and "createEngine". "`dingo-sandbox engine new --upper`" writes an example. For a raw engine, use --engine.',
   invalidName:

@@ -47,7 +47,7 @@ export const en = {
   summary: '{name} is an Engine: it serves regions with one replica, on a raw engine that the test provides.',
   replicatedSummary: '{name} is a replicated Engine: it wraps the reads and writes of RaftKvEngine.',
   needsClusters:
-    'Nothing was tested: a replicated Engine needs simulated clusters. In a terminal, run "`dingo-sandbox engine test {file}`".',
+    'Nothing was tested: a replicated Engine needs simulated clusters. In a terminal, run "`dingo-sandbox engine test {engine}`".',
   hasTransactions: 'It has transactions.',
   noTransactions: 'It has no transactions, so a cluster refuses transactional tables on it.',
   hasCollector:

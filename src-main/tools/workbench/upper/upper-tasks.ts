@@ -109,7 +109,7 @@ export async function observeUpperEngine(
     unusedMethods: ['findSplitKey'],
     upper,
   }
-  const skip: Task = async () => ({ skipped: text('upperTests.needsClusters', { file: shellQuote(path) }) })
+  const skip: Task = async () => ({ skipped: text('upperTests.needsClusters', { engine: shellQuote(path) }) })
   return { view, prepareTask: (task) => (isReplicated ? skip : prepareTask(task, subject, upper.hasTransactions)) }
 }
 
