@@ -109,6 +109,7 @@ describe('the npm package', () => {
     expect(paths.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path)).toSorted()).toEqual([
       'resources/engines/engine-types.d.ts',
       'resources/engines/my-engine.ts',
+      'resources/engines/my-replicated-engine.ts',
       'resources/engines/my-upper-engine.ts',
       'resources/engines/upper-engine-types.d.ts',
     ])
