@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
+import { ClusterClient } from '#database/client/cluster-client'
 import type { LoadedEngine } from '#database/engine/added/guarded-engine'
 import type { UpperEngineModule } from '#database/engine/added/upper-engine-module'
 import { storeIdsOf } from '#database/model/region'
@@ -109,6 +110,27 @@ it('fails only the requests of a region whose Engine has thrown, and keeps its R
   await cluster.run(client.regions.transferLeadership(regionId, follower))
   await cluster.put('bob', '2')
   await cluster.until(async () => new Set(await raftStates(host, client, regionId)).size === 1)
+})
+
+it('reports an unknown outcome for a write whose Engine throws after Raft has taken it', async () => {
+  const cluster = await start(
+    replicated(({ createRaftKvEngine }) => {
+      const raft = createRaftKvEngine()
+      return {
+        ...raft,
+        asyncWrite: (...call) => raft.asyncWrite(...call).then(() => Promise.reject(new Error('planted'))),
+      }
+    }),
+  )
+  await createRegion(cluster)
+  const { env, simulated, host } = cluster
+  const client = new ClusterClient({
+    ...env,
+    channels: simulated.createChannels(),
+    coordinators: host.addresses().coordinators,
+  })
+  const error = { code: 'CLIENT_OUTCOME_UNKNOWN', message: expect.stringContaining('planted') }
+  await expect(cluster.run(client.kv.put(keyOf('bob'), keyOf('1')))).rejects.toMatchObject(error)
 })
 
 it('refuses rows that a replicated Engine writes past the log', async () => {

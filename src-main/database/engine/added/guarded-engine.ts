@@ -24,7 +24,14 @@ import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Engine, EngineTransactions, RegisteredEngine, TimestampProvider } from '../engine'
 import type { EngineContext } from '../engine-context'
-import { engineClosed, notLeader, regionExists, replicaNotFound, requestCancelled } from '../engine-errors'
+import {
+  engineClosed,
+  notLeader,
+  outcomeUnknown,
+  regionExists,
+  replicaNotFound,
+  requestCancelled,
+} from '../engine-errors'
 import type { EngineListener } from '../engine-listener'
 import { plainReader, type EngineReader, type EngineScan } from '../engine-reader'
 import type { Collector } from '../mvcc/region-collector'
@@ -395,9 +402,13 @@ export class GuardedEngine implements RegisteredEngine {
   ): Promise<Result> {
     const region = this.#requireRegion(context.regionId)
     if (context.rpc?.aborted === true) throw requestCancelled(region.id)
+    const hadFailed = this.#failureOf(region) !== undefined
     try {
       return await this.#call(region, method, work, shape)
     } catch (thrown) {
+      const failure = this.#failureOf(region)
+      // The write may already be in the log.
+      if (this.isReplicated && !hadFailed && failure !== undefined) throw outcomeUnknown(region.id, failure)
       throw toWriteError(region.id, thrown)
     } finally {
       region.writeCount += 1
