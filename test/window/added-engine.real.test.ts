@@ -67,3 +67,40 @@ it('offers to restart the stores with an edited Engine, and shows what it prints
   await page.getByRole('tab', { name: 'Output' }).click()
   await page.getByRole('log').getByText('the new code').waitFor()
 })
+
+it('creates a table with replicas on a replicated Engine, and says that the Workbench cannot test it', async (context) => {
+  const userData = temporaryDirectory()
+  const module = join(projectDirectory, 'resources', 'engines', 'my-replicated-engine.ts')
+  const cluster = ['--base-port', '0', '--coordinators', '1', '--stores', '2']
+  const { app, page } = await startWindow(context, userData.path, [...cluster, '--add-engine', module])
+  onTestFinished(async () => {
+    await app.close()
+    userData.remove()
+  })
+  const api = apiOfPage(page)
+
+  await page.evaluate(`location.hash = '/data/new'`)
+  await page.getByText('my-replicated-engine').click()
+  await page.getByRole('textbox', { name: 'Name' }).fill('demo')
+  await page.locator('form summary').click()
+  await page.getByLabel('Replicas', { exact: true }).fill('2')
+  await page.getByRole('button', { name: 'Create table' }).click()
+  await page.waitForURL(/data\/\d+$/)
+
+  const tableId = Number(page.url().split('/').at(-1))
+  const { bytes } = await api.keyspace.resolve.query({ key: { kind: 'table', tableId, text: 'ada' } })
+  const { operation, json } = getRequest(bytes)
+  const { traceId } = await api.tracing.run.mutate({ operation, json, step: 'each' })
+  await page.evaluate(`location.hash = '/live?trace=${traceId}'`)
+  const live = new LiveScreen(page)
+  await live.headlineSays(/^KvGet/)
+  await live.stepUntil(/^S\d runs leader.prove in the Engine my-replicated-engine$/)
+  await live.stepUntil(/^S\d runs cache.lookup in the Engine my-replicated-engine$/)
+
+  await page.evaluate(`location.hash = '/workbench'`)
+  await page.getByRole('button', { name: /Test my-replicated-engine/ }).click()
+  await page
+    .getByText(/Nothing was tested.*engine test .*my-replicated-engine\.ts/)
+    .first()
+    .waitFor()
+})

@@ -123,7 +123,7 @@ export const en = {
     memory:
       'MemEngine keeps one replica in memory, mainly for tests. It contains its own raw engine. After a restart, its regions exist and are empty.',
     added:
-      'This Engine was added to the store from a file. It keeps one replica, without Raft. Its own code decides what it reads from the raw engine and writes to it.',
+      'This Engine was added to the store from a file. Its own code decides how it reads and writes: in the raw engine, with one replica, or through RaftKvEngine, with several.',
     ownRaw: 'Only MemEngine uses this raw engine. It keeps the rows in memory and writes nothing to the disk.',
     raw: 'The raw engine stores keys and values as bytes, and hides the library that does it. RaftKvEngine, RocksEngine, added Engines and the saved records share it. Another raw engine can replace it.',
     controller:

@@ -122,7 +122,7 @@ export const zhCN: typeof en = {
       'MemEngine 在内存中保存一个副本，主要用于测试。它包含自己的底层引擎。重启后，它的 Region 还在，但数据已清空。',
     ownRaw: '这个底层引擎只有 MemEngine 使用。它把数据放在内存中，不写磁盘。',
     added:
-      '这个 Engine 是从文件添加到 Store 的。它只保存一个副本，不用 Raft。从底层引擎读什么、向它写什么，都由它自己的代码决定。',
+      '这个 Engine 是从文件添加到 Store 的。如何读写由它自己的代码决定：直接使用底层引擎，只有一个副本；或者通过 RaftKvEngine，有多个副本。',
     raw: '底层引擎以字节形式保存 key 和值，并隐藏所用库的细节。RaftKvEngine、RocksEngine、添加的 Engine 和已保存的记录共用它。它可以换成别的底层引擎。',
     controller:
       'RegionController 执行 Coordinator 的命令，例如创建、分裂或删除 Region。它先保存每条命令，因此重启后可以继续执行。',

@@ -85,7 +85,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     const stepLine = stepLineOf(storeId)
     if (stepLine !== undefined) return stepLine
     const engine = region.tile.value?.addedEngine
-    if (engine !== undefined) return { text: t('live.line.addedEngine', { engine }) }
+    if (engine !== undefined && !region.hasRaft.value) return { text: t('live.line.addedEngine', { engine }) }
     if (replica === undefined) return { text: t(region.hasRaft.value ? 'live.line.unknown' : 'live.line.noRaft') }
     return diagram.lineOf(replica)
   }

@@ -10,7 +10,7 @@ export function codeOfStage(
   stages: readonly StageEvent[],
 ): StageCode | undefined {
   const { stage, cause, operation } = event
-  // The only built-in engine that an added one can pass a request to is RocksEngine.
+  // An added Engine without Raft can pass a request only to RocksEngine.
   const engine = storageModeOf(stages, undefined) === 'added' ? 'rocks' : engineOfRequest(stages)
   const variants = [cause.id.split('.').at(-1), operation, engine]
   return variants.map((each) => codes[`${stage}:${each ?? ''}`]).find((code) => code !== undefined) ?? codes[stage]
