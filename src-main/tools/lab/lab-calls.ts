@@ -46,8 +46,17 @@ export interface LabCalls {
    * @param helperCount the number of other threads that try candidates. Use `LabThread.shrink`, which forwards to them.
    */
   shrink(text: string, helperCount: number): Promise<void>
+  /** Replays a run, and says whether and why it fails. */
+  explain(text: string): Promise<ExplainedRun>
   /** Simulates a candidate for the thread that is shrinking a run. */
   attempt(run: SimulationRun): Promise<RunAttempt>
+}
+
+/** A run as a replay has recorded it, with the lines of "What happened" if it breaks a rule. */
+export interface ExplainedRun {
+  readonly text: string
+  readonly violation: SimulationRun['violation']
+  readonly story: readonly string[]
 }
 
 export interface SeedOptions {

@@ -8,6 +8,7 @@ import type { RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
 import { reportUnhandledRejections } from '../simulation/cluster/simulate-cluster'
 import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
+import { EngineStages } from './engine-stages'
 import { RunRecorder } from './run-recorder'
 import { ActionJournal } from './story/action-journal'
 
@@ -31,12 +32,12 @@ export class LabReplay {
 
   readonly #state: ReplayState
 
-  private constructor(replay: Replay, recorder: RunRecorder, state: ReplayState) {
+  private constructor(replay: Replay, recorder: RunRecorder, state: ReplayState, stages: EngineStages) {
     this.replay = replay
     this.recorder = recorder
     this.#state = state
     recorder.follow(replay)
-    this.journal = new ActionJournal(replay, (regionId) => recorder.leaderOf(regionId))
+    this.journal = new ActionJournal(replay, (regionId) => recorder.leaderOf(regionId), stages)
     recorder.onPerformed = (action, response) => {
       this.journal.recordEnd(action, response)
     }
@@ -54,11 +55,13 @@ export class LabReplay {
   ): Promise<LabReplay> {
     const recorder = new RunRecorder()
     const state = { isStopped: false, isInspected: false, hasUserEngine: namesUserEngine(settings) }
-    const replay = await Replay.start(settings, {
-      engines,
+    const stages = new EngineStages(() => replay.event)
+    const replay: Replay = await Replay.start(settings, {
+      engines: stages.wrap(engines),
       observer: recorder,
       onTurn: onYield,
       onOpen: (node) => {
+        if (settings.addedEngines !== undefined) stages.watch(node)
         const isInspected = () => state.isInspected
         readLocallyWhenInspected(node, isInspected)
         reportLeadersWhenInspected(node, isInspected, (regionId) => recorder.leaderOf(regionId))
@@ -69,7 +72,7 @@ export class LabReplay {
         },
       },
     })
-    return new LabReplay(replay, recorder, state)
+    return new LabReplay(replay, recorder, state, stages)
   }
 
   get event(): number {

@@ -12,11 +12,12 @@ import { file_sandbox_inspection } from '#proto/sandbox/inspection_pb'
 import { simulateWithCoverage } from '../simulation/cluster/coverage'
 import { formatRun, parseRun, type SimulationRun } from '../simulation/cluster/run-file'
 import { shrinkRun } from '../simulation/cluster/shrink'
-import { attemptRun } from '../simulation/cluster/shrink-attempt'
+import { attemptRun, replayDeadlineMs } from '../simulation/cluster/shrink-attempt'
 import { replayRun, type ClusterReport } from '../simulation/cluster/simulate-cluster'
 import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
 import type { LabCalls, LabHostCalls, LabNodeRequest } from './lab-calls'
 import { LabRun } from './lab-run'
+import { storyLines } from './story-lines'
 
 const serviceRegistry = createRegistry(
   file_dingodb_coordinator,
@@ -106,6 +107,13 @@ export function serveLab(post: PostMessage, loadEngines?: () => Promise<Simulate
           lastPostedRun = shortestRun
         },
       })
+    },
+    async explain(text) {
+      const given = parseRun(text)
+      const engines = await enginesOf(given)
+      const { run: replayed } = await replayRun(given, { engines, untilMs: replayDeadlineMs(given) })
+      const story = await storyLines(replayed, undefined, Infinity, engines)
+      return { text: formatRun(replayed), violation: replayed.violation, story }
     },
     async attempt(candidate) {
       const engines = await enginesOf(candidate)

@@ -210,6 +210,10 @@ export const en = {
   },
   wrong: {
     step: 'The answer in step {step} is wrong.',
+    stages: {
+      wrong: 'On {node}, the request passed through {stages}.',
+      missed: 'On {node}, the write passed through {stages}.',
+    },
     although: '{answer}, although {write} was confirmed earlier.',
     noOrder: '{answer}, which does not fit the other requests for this row.',
     value: '{node} answers {value} for {key}',

@@ -208,6 +208,10 @@ export const zhCN: Texts<typeof en> = {
   },
   wrong: {
     step: '第 {step} 步的应答是错误的。',
+    stages: {
+      wrong: '在 {node} 上，这个请求经过了 {stages}。',
+      missed: '在 {node} 上，这次写入经过了 {stages}。',
+    },
     although: '{answer}，但此前已经确认过{write}。',
     noOrder: '{answer}，这与这一行的其他请求矛盾。',
     value: '{node} 应答 {key} 的值是 {value}',

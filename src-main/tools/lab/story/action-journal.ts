@@ -10,6 +10,7 @@ import type { Replay } from '#tools/simulation/cluster/replay'
 import type { RunAction } from '#tools/simulation/cluster/run-file'
 import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import { LEADER_OF, valuesOf } from '#tools/simulation/common/statements'
+import type { EngineStages } from '../engine-stages'
 import type { LeadersAtAction } from './action-sentences'
 import type { StoryRequest } from './explain-wrong-response'
 import { commaList, formatLiteral } from './story-formatting'
@@ -36,6 +37,7 @@ type Rows = ReadonlyMap<string, string | readonly string[]>
 export class ActionJournal {
   readonly #replay: Replay
   readonly #leaderOf: (regionId: number) => number
+  readonly #engineStages: EngineStages | undefined
   readonly #leadersByAction = new Map<Action, LeadersAtAction>()
   readonly #regionIdsByAction = new Map<Action, number | undefined>()
   /** The event of each `start`, and whether the node was up at that point. */
@@ -45,7 +47,8 @@ export class ActionJournal {
   readonly #outcomesByAction = new Map<Action, ActionOutcome>()
 
   /** Creates a journal. `leaderOf` returns the Raft member that leads a region now, or 0 if none does. */
-  constructor(replay: Replay, leaderOf: (regionId: number) => number) {
+  constructor(replay: Replay, leaderOf: (regionId: number) => number, engineStages?: EngineStages) {
+    this.#engineStages = engineStages
     this.#replay = replay
     this.#leaderOf = leaderOf
   }
@@ -96,7 +99,8 @@ export class ActionJournal {
     return this.#replay.workload.log.requests.map((request, requestIndex) => {
       while ((this.#requestsBefore[step] ?? Infinity) <= requestIndex) step += 1
       const hasAction = request.client !== EXTRA_CLIENT && actions[step - 1]?.action.form !== 'finish'
-      return { ...request, step: hasAction ? step : undefined }
+      const stages = request.mark && this.#engineStages?.stagesOf(request)
+      return { ...request, step: hasAction ? step : undefined, ...(stages && { stages }) }
     })
   }
 

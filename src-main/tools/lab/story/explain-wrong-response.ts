@@ -5,11 +5,13 @@ import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-lo
 import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import type { StorySentence } from '../lab-view'
 import type { RecordedReplica } from '../recording'
-import { formatLiteral } from './story-formatting'
+import { commaList, formatLiteral } from './story-formatting'
 
 /** A request with the number of the action that made it. Requests of the extra client and the final check have none. */
 export interface StoryRequest extends LoggedRequest {
   readonly step?: number | undefined
+  /** The stages of an added Engine that a request with a `mark` has passed through. */
+  readonly stages?: readonly string[]
 }
 
 /** The reasons why a rule is broken. */
@@ -45,6 +47,12 @@ export function explainWrongResponse(
   const prematureWrite = relevantRequests.findLast((request) => isAcknowledgedBeforeCommit(request, replicas))
   if (prematureWrite?.endedAt !== undefined) {
     sentences.push({ event: prematureWrite.endedAt, text: text('lab.story.early', { node: storeOf(prematureWrite) }) })
+  }
+  for (const request of relevantRequests) {
+    const { mark, stages = [], endedAt = event } = request
+    if (mark === undefined || stages.length === 0) continue
+    const parameters = { node: storeOf(request), stages: commaList(stages, 'story.items') }
+    sentences.push({ event: endedAt, text: text(`story.wrong.stages.${mark}`, parameters) })
   }
   if (wrong.step !== undefined) sentences.push({ event, text: text('story.wrong.step', { step: wrong.step }) })
   return { requests: relevantRequests, sentences, why: describeInconsistency(wrong, missedWrite) }

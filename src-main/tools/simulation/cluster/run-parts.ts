@@ -131,9 +131,12 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     if (code === 'INTERNAL')
       monitor.report('no-exception', text('violations.callFailed', { method, address, reason: message }))
   }
-  // Background work has no caller, so its defects show only as warnings.
+  // Background work has no caller, so its defects show only as warnings. So does an added Engine that has failed, which
+  // the final restart would hide.
   cluster.host.subscribe((event) => {
-    if (event.kind === 'warning' && event.warning.code === 'INTERNAL')
+    if (event.kind !== 'warning') return
+    const { code, details } = event.warning
+    if (code === 'INTERNAL' || (code === 'DINGODB_ERROR' && 'engine' in details))
       monitor.report('no-exception', SandboxError.deserialize(event.warning).fullText, event.nodeId)
   })
   const checks = new MetadataChecks(monitor)

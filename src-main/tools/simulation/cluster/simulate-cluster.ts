@@ -4,6 +4,7 @@ import { tablesNeededBy, type Action } from './actions'
 import type { ClusterViolation } from './checks/cluster-monitor'
 import { ActionGenerator } from './draw/draw-actions'
 import { RunWeights, type Focus } from './draw/draw-focus'
+import { drawHandovers } from './draw/draw-handovers'
 import { drawLastingFaults } from './draw/draw-lasting-faults'
 import { drawSettings } from './draw/draw-settings'
 import { plantedBugs, type PlantedBug, type PlantedBugName } from './planted-bugs'
@@ -68,6 +69,16 @@ export async function simulateCluster(seed: string, events: number, options: Run
   }
   const replay = await Replay.start(settings, options)
   function* generateActions(): Iterable<RunAction> {
+    if (
+      options.engines?.added?.some(({ module }) => module.name === settings.tableEngine && module.replicated === true)
+    ) {
+      for (const round of drawHandovers(random.fork('handovers'), settings.stores, replay.atMs)) {
+        for (const drawn of round) yield { event: 0, ...drawn }
+        options.onProgress?.(replay.event)
+        // The final checks will report this answer, and a short run shrinks faster.
+        if (replay.workload.keyValues.findViolation()?.blocked !== undefined) return yield { event: 0, action: FINISH }
+      }
+    }
     const generator = new ActionGenerator(settings, random, replay.atMs, weights)
     if (bug?.needsOldLeader === true) generator.beginWithOldLeader(replay.atMs)
     while (replay.event < events * (generator.isIdle(replay.atMs) ? IDLE_OVERRUN_FACTOR : 1)) {

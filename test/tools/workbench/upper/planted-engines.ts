@@ -39,6 +39,12 @@ export async function loadTemplate(edits: Edits = [], engine: EngineName = 'step
   }
 }
 
+/** The mistakes of a replicated Engine that only a cluster shows. */
+export const KEEPS_CACHE_OF_OLD_TERM: Edits = [[/^ +cache\.clear\(\)\n/m, '']]
+export const READS_WITHOUT_PROOF: Edits = [
+  ['raft.newReader(context)', "raft.newReader({ ...context, readMode: 'leader' })"],
+]
+
 const PUT_RECORD = 'mvcc.putRecord(batch, this.replica.id, record)'
 export const WRITE = 'await mvcc.write(context, batch, { sync: rawEngine.supports.syncWrites })'
 const RECORD_ALONE = `{ const batch = mvcc.newBatch(); ${PUT_RECORD}; ${WRITE} }`

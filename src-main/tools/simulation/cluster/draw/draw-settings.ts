@@ -62,6 +62,9 @@ export function drawSettings(
 function withEngines(drawn: RunSettings, random: Random, engines: SimulatedEngines): RunSettings {
   const { addedEngines } = engines.settings
   const settings = { ...drawn, tableEngine: addedEngines && random.pick(addedEngines), ...engines.settings }
+  const { vary = {} } = engines.added?.find(({ module }) => module.name === settings.tableEngine)?.module ?? {}
+  for (const [name, choices] of Object.entries(vary))
+    settings.engineSettings = { [name]: String(random.fork(name).pick(choices)), ...settings.engineSettings }
   if (!hasSingleReplicas(settings, engines)) return settings
   const { tableEngine: name = '' } = settings
   const isPersistent = engines.added?.find(({ module }) => module.name === name)?.module.persistent !== false
