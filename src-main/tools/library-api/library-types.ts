@@ -386,7 +386,7 @@ export interface SearchOptions extends CommonOptions {
   readonly only?: readonly RunName[] | undefined
   /** The runs to leave out. */
   readonly skip?: readonly RunName[] | undefined
-  /** The time for each run, in whole seconds. Default: 10 or 20, depending on the run. */
+  /** The time for each run, in whole seconds. Default: 10 or 20, depending on the run; a replicated Engine gets 20 seeds. */
   readonly seconds?: number | undefined
   /** The seed from which each run counts upwards. Default: `DINGO_SANDBOX_FIRST_SEED`, or else a random one. */
   readonly firstSeed?: number | undefined

@@ -78,6 +78,8 @@ export class EngineTests<Kept extends Finding> {
   readonly #runner: EngineRunner
   readonly #options: EngineTestsOptions<Kept>
   #engineView: TestedEngineView | undefined
+  /** Whether {@link observe} has probed the engine since the last test. */
+  #isObserved = false
   #firstSeed = 1
   /** The statements that no process of the present test has reached. */
   #unreached: UnreachedStatements = {}
@@ -96,6 +98,13 @@ export class EngineTests<Kept extends Finding> {
     this.#options = options
   }
 
+  /** Loads the engine and returns what it is, which the next {@link run} then need not do. @throws the errors of {@link run} */
+  async observe(signal: AbortSignal | undefined): Promise<TestedEngineView> {
+    const view = await this.#probeCapabilities(signal)
+    this.#isObserved = true
+    return view
+  }
+
   /**
    * Runs the tests, starting with the saved failures and the runs that failed last time. If a basic run fails, it reports
    * only its simplest finding, and the later runs are skipped.
@@ -108,7 +117,8 @@ export class EngineTests<Kept extends Finding> {
     const hasFailed = (run: RunName) =>
       !this.#skippedResults.has(run) && (this.#results.get(run)?.findings.length ?? 0) > 0
     // Probe the capabilities lazily, so that the last defects are retried first: that takes only milliseconds.
-    let hasProbed = false
+    let hasProbed = this.#isObserved
+    this.#isObserved = false
     const probeOnce = async () => {
       if (!hasProbed) await this.#probeCapabilities(signal)
       hasProbed = true
@@ -217,7 +227,7 @@ export class EngineTests<Kept extends Finding> {
     )
   }
 
-  async #probeCapabilities(signal: AbortSignal | undefined): Promise<void> {
+  async #probeCapabilities(signal: AbortSignal | undefined): Promise<TestedEngineView> {
     const { engine, onEvent } = this.#options
     await onEvent({ kind: 'begun', run: 'capabilities' })
     const engineView = await this.#runner.observeEngine({
@@ -228,6 +238,7 @@ export class EngineTests<Kept extends Finding> {
     const hasChanged = JSON.stringify(engineView) !== JSON.stringify(this.#engineView)
     this.#engineView = engineView
     if (hasChanged) await onEvent({ kind: 'observed', engine: engineView })
+    return engineView
   }
 
   /**

@@ -100,6 +100,8 @@ export function truncateLine(line: string, maxLength = MAX_LINE_LENGTH): string 
 /** An engine as the user named it. */
 export interface NamedEngine {
   readonly spec: RawEngineSpec
+  /** The name as the user typed it, which for a module is its path. */
+  readonly path: string
   /** The arguments that name the engine and its settings, for commands that use it again. */
   readonly words: string
   /** A form of `words` without `--allow`, for a cluster, which confines no engine. */
@@ -121,6 +123,7 @@ export function parseNamedEngine(text: string, options: Options<typeof setOption
   const allowed = paths.map((path) => (path === 'all' ? path : resolve(path)))
   return {
     spec: typeof spec === 'string' || allowed.length === 0 ? spec : { ...spec, allowed },
+    path: text,
     words: [shellArguments, ...paths.map((path) => `--allow ${shellQuote(path)}`)].join(' '),
     clusterWords: shellArguments,
     sharedWords: settings.length === 0 ? redactedName : `${redactedName} --set NAME=VALUE`,

@@ -60,7 +60,7 @@ const MAX_SHOWN_PLACES = 40
 export const testCommand = engineCommand({
   details:
     `${ENGINE_ARGUMENT_HELP} It runs in a process of its own, and a module is confined to its project. Each defect is saved in engine-failures/, and the ` +
-    'last line is a command that repeats it. The next test replays these files first.',
+    'last line is a command that repeats it. The next test replays these files first. A replicated Engine runs in simulated clusters instead, with all your permissions.',
   options: {
     ...execOption,
     watch: { help: 'test again whenever code in the folder of the engine changes, failed tests first' },
@@ -166,6 +166,11 @@ class ConsoleTestRunner {
   /** Tests the engine, prints the results, and returns the exit status. */
   async run(signal?: AbortSignal): Promise<number> {
     const { json, runsAll } = this.#options
+    // Other engines are probed only after their last defect was tried again.
+    if (this.#observedEngine === undefined || this.#observedEngine.upper?.isReplicated === true) {
+      const { name, upper } = await reportInterruption(this.#tests.observe(signal), () => this.#interruptedText())
+      if (upper?.isReplicated === true) return this.#testInClusters(name, signal)
+    }
     let results = await reportInterruption(this.#tests.run(signal, runsAll), () => this.#interruptedText())
     // With JSON, each run has one line, so a shorter list of operations could not be reported.
     if (!json) {
@@ -174,6 +179,29 @@ class ConsoleTestRunner {
     }
     if ([...results.values()].some((result) => runVerdict(result) === 'failed')) return exitStatus.failed
     return incompleteRuns(results).length > 0 ? exitStatus.incomplete : exitStatus.ok
+  }
+
+  async #testInClusters(name: string, signal: AbortSignal | undefined): Promise<number> {
+    const { engine, runs, fileSystem, seed, firstSeed, timeMs, json } = this.#options
+    if (runs.length < runNames.length || fileSystem !== undefined) {
+      throw usageError(
+        'A replicated Engine has one test, in simulated clusters.',
+        'Omit --only, --skip and --file-system.',
+      )
+    }
+    const { environment, env } = this.#context
+    const { testInClusters } = await import('./test-in-clusters')
+    const options = {
+      name,
+      path: engine.path,
+      settings: typeof engine.spec === 'string' ? undefined : engine.spec.settings,
+      words: engine.clusterWords,
+      firstSeed: seed ?? firstSeed ?? chooseFirstSeed(environment, env.random),
+      isSingleSeed: seed !== undefined,
+      timeMs,
+      json,
+    }
+    return reportInterruption(testInClusters(this.#context, options, signal), () => 'The test was interrupted.')
   }
 
   #interruptedText(): string {

@@ -11,6 +11,8 @@ interface SeedSearchOptions extends SeedOptions {
   readonly seeds: number
   /** The number of events in each run. */
   readonly events: number
+  /** Returns whether to begin no further seed. */
+  readonly isOver?: () => boolean
 }
 
 interface FailingRun {
@@ -28,7 +30,7 @@ interface FailingRun {
  */
 export async function searchSeeds(
   { startLabThread, processors, signal }: Pick<CommandContext, 'startLabThread' | 'processors' | 'signal'>,
-  { first, seeds, events, ...options }: SeedSearchOptions,
+  { first, seeds, events, isOver, ...options }: SeedSearchOptions,
   onResult: (result: SeedResult, seed: number) => void,
 ): Promise<FailingRun | undefined> {
   const threads = Array.from(
@@ -42,7 +44,7 @@ export async function searchSeeds(
   let nextSeed = first
   async function trySeeds(thread: LabThread): Promise<void> {
     // After a violation, the seeds in flight still finish, because a lower one may also fail.
-    while (nextSeed < first + seeds && failingRuns.size === 0) {
+    while (nextSeed < first + seeds && failingRuns.size === 0 && isOver?.() !== true) {
       const seed = nextSeed++
       const result = await thread.call('trySeed', String(seed), events, options)
       onResult(result, seed)
