@@ -12,7 +12,7 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { createApi } from '../api/api'
 import { assetsOnDisk, type Assets } from '../api/assets'
 import { developmentContentSecurityPolicy } from '../api/security-headers'
-import { ownEnginesOf, type StartOptions } from '../options/screen-arguments'
+import type { StartOptions } from '../options/screen-arguments'
 import { createNativeMachine } from '../session/native-machine'
 import { openSandbox, type Sandbox } from '../session/open-sandbox'
 import { logDefect } from '../session/program-log'
@@ -103,7 +103,7 @@ async function start(options: StartOptions, fatalErrors: FatalErrorHandler, item
   const env = hostEnv()
   let markPageUsable: () => void = () => undefined
   const allowOtherAccounts = options['allow-other-accounts']
-  const labEngines = ownEnginesOf(options)
+  const { labEngines } = options
   const machine = createNativeMachine({ host: 'electron', env, built: __dirname, allowOtherAccounts, labEngines })
   const opening: Promise<Sandbox> = openSandbox(machine, {
     userDataDirectory,

@@ -2,7 +2,6 @@ import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { isLink } from '#tools/lab/common/links'
-import type { EngineChoice } from '#tools/simulation/cluster/simulated-engines'
 import { listOptions, type OptionTable, type OptionValues } from './option-table'
 import { parseOptions, usageError, type Options } from './parse-options'
 import { newClusterOptions, startOptions } from './start-options.mjs'
@@ -13,6 +12,10 @@ export interface StartOptions extends Partial<OptionValues<typeof startOptions>>
   readonly item?: string | undefined
   /** Whether one of `newClusterOptions` was given. */
   readonly shapesCluster?: boolean
+  /** The user's own engines among the options, which the Lab uses, too. Undefined if there are none. */
+  readonly labEngines?:
+    | { readonly engine: { readonly name: string } | undefined; readonly addedEngines: readonly string[] }
+    | undefined
 }
 
 /**
@@ -44,25 +47,22 @@ export function readStartOptions(options: Options<typeof startOptions>, item: st
   const clusterNames = [...(['workspace', 'ephemeral'] as const).filter((name) => options.has(name)), ...shapingNames]
   const [clusterName] = clusterNames
   if (options['no-cluster'] && clusterName) throw usageError(`--no-cluster cannot be combined with --${clusterName}.`)
-  const { engine } = options
+  const { engine, 'add-engine': addedEngines } = options
+  const ownEngine = engine !== undefined && isModulePath(engine) ? { name: engine } : undefined
   // A misspelt name must not become a path.
-  if (engine !== undefined && !isModulePath(engine) && !rawEngineNames.some((name) => name === engine))
+  if (engine !== undefined && ownEngine === undefined && !rawEngineNames.some((name) => name === engine))
     throw usageError(`--engine is ${rawEngineNames.join(', ')} or a path such as ./my-engine.ts, not "${engine}".`)
   // A file opens instead of a cluster, so the option would have no effect. But a run may need the user's engines.
-  const labOptions = engine !== undefined && isModulePath(engine) ? ['engine', 'add-engine'] : ['add-engine']
+  const labOptions = ownEngine === undefined ? ['add-engine'] : ['engine', 'add-engine']
   const unusedName = clusterNames.find((name) => !labOptions.includes(name))
   if (item && !isLink(item) && unusedName)
     throw usageError(
       `--${unusedName} is an option of a cluster, but ${item} opens instead of a cluster. Give only one of them.`,
     )
   if (options['keep-versions'] !== undefined) parseKeepVersions(options['keep-versions'])
-  return { ...options, item: item || undefined, shapesCluster: shapingNames.length > 0 }
+  const labEngines =
+    ownEngine !== undefined || addedEngines.length > 0 ? { engine: ownEngine, addedEngines } : undefined
+  return { ...options, item: item || undefined, shapesCluster: shapingNames.length > 0, labEngines }
 }
 
 const isModulePath = (engine: string): boolean => /[/\\.]/.test(engine) && !engine.startsWith(EXECUTABLE_PREFIX)
-
-/** Returns the user's own engines among the start options, which the Lab uses, too. */
-export const ownEnginesOf = ({ engine, 'add-engine': addedEngines = [] }: StartOptions): EngineChoice => ({
-  engine: engine !== undefined && isModulePath(engine) ? { name: engine } : undefined,
-  addedEngines,
-})

@@ -9,7 +9,6 @@ import { hostEnv } from '#database/cluster/host-env'
 import { program } from '#database/cluster/program'
 import { userDataDirectory } from '#database/cluster/workspace/user-data-directory'
 import { createSignalHandler } from '../cli/common/signal-handler'
-import { ownEnginesOf } from '../options/screen-arguments'
 import { createNativeMachine } from '../session/native-machine'
 import { FatalErrorHandler } from '../session/shutdown'
 import { parseCommandLine, usage, type ServeArguments } from './command-line'
@@ -52,7 +51,7 @@ async function serveUntilStopped(command: ServeArguments): Promise<never> {
   }
   let server: HeadlessServer
   try {
-    const labEngines = ownEnginesOf(command)
+    const { labEngines } = command
     const machine = createNativeMachine({
       host: 'headless',
       env: hostEnv(),

@@ -26,7 +26,7 @@ export interface NativeMachineOptions {
   /** Whether the clusters that the program opens also serve other accounts. */
   readonly allowOtherAccounts?: boolean | undefined
   /** The user's engines for the Lab. */
-  readonly labEngines?: EngineChoice
+  readonly labEngines?: EngineChoice | undefined
 }
 
 /** Returns the {@link Machine} of Node and Electron, which runs nodes in threads and processes and connects them by gRPC. */

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
 import { isLink } from '#tools/lab/common/links'
-import { ownEnginesOf, type StartOptions } from '../options/screen-arguments'
+import type { StartOptions } from '../options/screen-arguments'
 import type { Sandbox } from './open-sandbox'
 import { resolveItem, openAtStart, buildOpenRequest, type StartContext } from './start-options'
 
@@ -41,9 +41,8 @@ export async function openForSecondInstance(
     )
   if (item !== undefined) {
     // The threads of the Lab got their engines at the start.
-    const { engine, addedEngines = [] } = ownEnginesOf(options)
-    if (engine !== undefined || addedEngines.length > 0) {
-      const option = engine === undefined ? 'add-engine' : 'engine'
+    if (options.labEngines !== undefined) {
+      const option = options.labEngines.engine === undefined ? 'add-engine' : 'engine'
       throw new SandboxError('INVALID_ARGUMENT', text('programErrors.onlyAtFirstStart', { option }))
     }
     const pathOrLink = resolveItem(startContext, item)

@@ -30,7 +30,7 @@ describe('parseWindowCommandLine', () => {
     expect(() => parseWindowCommandLine(['a.lab', '--engine=level'])).toThrow('--engine is an option of a cluster')
     expect(() => parseWindowCommandLine(['--engine=levl'])).toThrow('or a path such as')
     expect(parseWindowCommandLine(['a.lab', '--engine=./a.ts', '--add-engine=./b.ts'])).toMatchObject({
-      engine: './a.ts',
+      labEngines: { engine: { name: './a.ts' }, addedEngines: ['./b.ts'] },
     })
     expect(() => parseWindowCommandLine(['--workspace', '-'])).toThrow('needs a path')
   })
