@@ -73,6 +73,7 @@ export default defineConfig({
           'counter-hooks': at('src-main/base/env/real/user-modules/counter-hooks.ts'),
           library: at('src-main/app/library/library.ts'),
           'library-worker': at('src-main/app/library/library-worker.ts'),
+          'simulate-worker': at('src-main/app/library/simulate-worker.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },
         output: {

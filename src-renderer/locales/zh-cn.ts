@@ -26,6 +26,7 @@ import { zhCN as tableErrors } from '#locales/database/table-errors/zh-cn'
 import { zhCN as traceErrors } from '#locales/database/trace-errors/zh-cn'
 import { zhCN as vectorRequests } from '#locales/database/vector-requests/zh-cn'
 import { zhCN as vectorTables } from '#locales/database/vector-tables/zh-cn'
+import { zhCN as application } from '#locales/tools/application/zh-cn'
 import { zhCN as engines } from '#locales/tools/engines/zh-cn'
 import { zhCN as folders } from '#locales/tools/folders/zh-cn'
 import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
@@ -206,6 +207,7 @@ export const zhCN: Messages = {
   requestBars,
   rowComparison,
   labRequests,
+  application,
   heatSummary,
   changePicture,
   jobPicture,

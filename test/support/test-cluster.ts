@@ -1,24 +1,19 @@
 import { simulatedEnv } from '#base/env/simulated'
-import { ClusterClient } from '#database/client/cluster-client'
+import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { createRegion, keyOf } from './raft-region'
 
-/** A started cluster in the simulation, with a client. Time passes only in {@link run} and {@link until}. */
+/** The simulated cluster and client that `simulate` uses, for tests of our own parts. Time passes only in {@link run} and {@link until}. */
 export class TestCluster {
   readonly simulated: SimulatedCluster
   readonly client: ClusterClient
 
   constructor(simulated: SimulatedCluster) {
     this.simulated = simulated
-    this.client = new ClusterClient({
-      ...simulated.env,
-      channels: simulated.createChannels(),
-      coordinators: simulated.host.addresses().coordinators,
-      // Only this client writes its keys.
-      retryUnknown: true,
-    })
+    // Only this client writes its keys.
+    this.client = simulated.openClient({ retryUnknown: true })
   }
 
   /** Nothing needs to be closed. */

@@ -17,18 +17,23 @@ const rawEngineSchema = z.pipe(
   ),
 )
 
+/** The options that `startCluster` and `simulate` share. */
+export const sharedClusterOptions = {
+  stores: integer(1, TOPOLOGY_LIMITS.stores),
+  coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
+  engine: rawEngineSchema,
+  addedEngines: z.array(pathSchema),
+  schedulers: z.boolean(),
+  timeoutMs: timeoutSchema,
+}
+
 /** Reads the options of `startCluster`, without looking at files. @throws SandboxError INVALID_ARGUMENT */
 export function readClusterOptions(options: unknown) {
   const { stores, coordinators, ...others } = readOptions(options, 'startCluster', {
-    stores: integer(1, TOPOLOGY_LIMITS.stores),
-    coordinators: integer(1, TOPOLOGY_LIMITS.coordinators),
-    engine: rawEngineSchema,
+    ...sharedClusterOptions,
     storeEngines: z.array(rawEngineSchema),
-    addedEngines: z.array(pathSchema),
     directory: nonEmptyString,
-    schedulers: z.boolean(),
     allowOtherAccounts: z.boolean(),
-    timeoutMs: timeoutSchema,
   })
   const { storeEngines = [], addedEngines = [], schedulers = false } = others
   return { ...others, topology: omitUndefined({ stores, coordinators }), storeEngines, addedEngines, schedulers }

@@ -57,10 +57,10 @@ export async function connectLibraryClient(given: string | readonly string[], op
 }
 
 /** Opens the client of a cluster that this process runs. */
-export const connectToOwnCluster = (...[env, options]: Parameters<typeof connectToCluster>): Client =>
+export const connectToOwnCluster = (...[env, options, wrap]: Parameters<typeof connectToCluster>): Client =>
   openLibraryClient({
     env,
     transport: grpcTransport,
     coordinators: options.coordinators,
-    client: connectToCluster(env, options),
+    client: connectToCluster(env, options, wrap),
   })

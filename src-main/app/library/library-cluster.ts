@@ -71,7 +71,11 @@ export async function startLibraryCluster(
       const { recordTimeline } = await import('#tools/inspection/timeline/timeline-file')
       timelineFile = await recordTimeline(host.log, { ...env, path: timelinePathOf(directory, host.clusterId), warn })
     }
-    const [{ failed }, { connectToOwnCluster }] = await Promise.all([host.start(), import('./connect-client')])
+    const [{ failed }, { connectToOwnCluster }, { realFaults }] = await Promise.all([
+      host.start(),
+      import('./connect-client'),
+      import('./real-faults'),
+    ])
     // A test must not begin with fewer nodes than it has asked for.
     const error = host.nodes().find(({ nodeId }) => nodeId === failed[0]?.nodeId)?.lastError
     if (error !== undefined) throw SandboxError.deserialize(error)
@@ -81,7 +85,9 @@ export async function startLibraryCluster(
       timeoutMs: choices.timeoutMs,
       identity: host.identity,
     }
-    const cluster = clusterOf(host, closeHost, screens, connectToOwnCluster({ ...env, secrets }, connection))
+    const { withFaults, wrapChannels } = realFaults(host)
+    const client = connectToOwnCluster({ ...env, secrets }, connection, wrapChannels)
+    const cluster = clusterOf(host, closeHost, screens, { client, withFaults })
     host.subscribe(({ kind }) => (kind === 'node' || kind === 'removed' ? onNodes(cluster) : undefined))
     onNodes(cluster)
     return cluster
@@ -137,7 +143,7 @@ function clusterOf(
   host: ClusterHost,
   closeHost: () => Promise<void>,
   screens: Pick<Cluster, 'watch' | 'close'>,
-  client: Cluster['client'],
+  { client, withFaults }: Pick<Cluster, 'client' | 'withFaults'>,
 ): Cluster {
   // The screens close first, because they resume the requests that wait at a breakpoint.
   const close = () => screens.close().finally(() => client.close().finally(closeHost))
@@ -149,6 +155,7 @@ function clusterOf(
     client,
     nodes: () => nodesOf(host),
     ...faultsOf(host),
+    withFaults,
     watch: screens.watch,
     close,
     [Symbol.asyncDispose]: close,

@@ -12,12 +12,15 @@ import type {
   SandboxError as PublicError,
   SearchOptions,
 } from '#tools/library-api/library-types'
+import type { SimulatedCluster, SimulateOptions, SimulationSummary } from '#tools/library-api/simulate-types'
 import { LibraryThread } from './library-thread'
 import type { ClusterState } from './library-worker'
+import { runSimulation } from './simulate'
 import type { EngineReport } from './test-engine'
 
 export type { ErrorCode } from '#base/errors/error-codes'
 export type * from '#tools/library-api/library-types'
+export type * from '#tools/library-api/simulate-types'
 export { createHistory } from './history'
 export { models } from './history-models'
 export type * from './history-types'
@@ -42,6 +45,19 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   closable(cluster.client)
   Object.defineProperty(cluster, 'addresses', { get: () => state.addresses })
   return Object.assign(cluster, { nodes: () => state.nodes.map((node) => ({ ...node })) })
+}
+
+/**
+ * Runs `test` once for each seed, on a new simulated cluster. Inside it, timers, the time and `Math.random` follow the
+ * seed. A failure is shrunk to the faults that it needs, and saved in `simulation-failures/`, whose seeds run first.
+ * @throws SandboxError SIMULATION_FAILED, whose `cause` is the error of `test`; SIMULATION_STUCK; SIMULATION_NOT_REPEATABLE,
+ * each with `details.seed`; INVALID_ARGUMENT; ENGINE_NOT_SUPPORTED
+ */
+export function simulate(
+  options: SimulateOptions,
+  test: (cluster: SimulatedCluster) => unknown,
+): Promise<SimulationSummary> {
+  return runSimulation(options, test, new Error())
 }
 
 /**

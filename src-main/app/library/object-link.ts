@@ -5,6 +5,7 @@ import { AsyncResource } from 'node:async_hooks'
 import { Buffer } from 'node:buffer'
 import { isDate, isUint8Array } from 'node:util/types'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { methodsOf } from '#base/methods-of'
 
 type Fields = ReadonlyArray<readonly [name: string, value: Wire]>
 type Methods = ReadonlyArray<readonly [name: string, isEnumerable: boolean]>
@@ -202,14 +203,3 @@ export class ObjectLink {
 /** Gives an error the stack of an earlier call, which names the line of the user. */
 export const withStack = (error: Error, site: Error): Error =>
   Object.assign(error, { stack: `${error.name}: ${error.message}${site.stack?.replace(/^.*/, '') ?? ''}` })
-
-/** Returns the names of an object's own functions, and of the methods of its class. */
-function methodsOf(object: object): string[] {
-  const prototype = Object.getPrototypeOf(object) as object | null
-  const owners = prototype === null || Object.getPrototypeOf(prototype) === null ? [object] : [object, prototype]
-  return owners.flatMap((owner) =>
-    Object.getOwnPropertyNames(owner).filter(
-      (name) => name !== 'constructor' && typeof Object.getOwnPropertyDescriptor(owner, name)?.value === 'function',
-    ),
-  )
-}

@@ -118,6 +118,9 @@ export const errorCodes = {
   RUN_IS_OVER: 'nothing can be changed at this event of the run',
   RUN_FILE_INVALID: 'the run file cannot be read',
   LINK_INVALID: 'the link cannot be opened',
+  SIMULATION_FAILED: 'a simulated test has failed with a seed',
+  SIMULATION_STUCK: 'a simulated test does not end',
+  SIMULATION_NOT_REPEATABLE: 'a simulated test depends on the outside world',
 
   HISTORY_NOT_LINEARIZABLE: 'no order of the recorded calls explains their results',
   HISTORY_NOT_CHECKED: 'the search for an order gave up, or no call has a result',

@@ -12,6 +12,7 @@ import { clusterReplacedError, fingerprintOf, isSameCluster } from './cluster-fi
  * DingoDB executes a call for any cluster, so writes go only over {@link CheckedConnections}. So do reads of rows, unless the
  * answers themselves prove their cluster.
  *
+ * @param wrap adds an interceptor to the client's calls
  * @throws SandboxError INVALID_ARGUMENT without a coordinator address
  */
 export function connectToCluster(
@@ -21,6 +22,7 @@ export function connectToCluster(
     readonly secrets?: Pick<NodeSecrets, 'find'> | undefined
   },
   options: Omit<ClusterClientOptions, 'channels' | 'clock' | 'random'>,
+  wrap = (channels: RpcChannels): RpcChannels => channels,
 ): ClusterClient {
   const { clock, random } = env
   const { identity = new ClusterIdentity(), timeoutMs = DEFAULT_TIMEOUT_MS } = options
@@ -43,7 +45,7 @@ export function connectToCluster(
     readStores: async (channels) => (identity.isUnique ? undefined : readStores(channels)),
   })
   let firstReading: Promise<unknown> | undefined
-  const client: ClusterClient = openClient({
+  const checkedChannels: RpcChannels = {
     to: (address) => ({
       address: shared.to(address).address,
       unary: async (method, request, callOptions) => {
@@ -67,7 +69,8 @@ export function connectToCluster(
       closed.abort()
       await Promise.all([shared.close(), checked.close()])
     },
-  })
+  }
+  const client: ClusterClient = openClient(wrap(checkedChannels))
   return client
 }
 

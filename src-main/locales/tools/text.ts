@@ -1,6 +1,7 @@
 import { typedParameters } from '../database/parameters'
 import { databaseTexts } from '../database/text'
 import { loadTexts, type IdsIn } from '../text'
+import { en as application } from './application/en'
 import { en as folders } from './folders/en'
 import { en as labErrors } from './lab-errors/en'
 import { en as labRequests } from './lab-requests/en'
@@ -31,6 +32,7 @@ export const toolsTexts = {
   violations,
   lab,
   labRequests,
+  application,
   story,
   logEntry: logEntryMessages.en,
   toolErrors,

@@ -332,7 +332,9 @@ export class LabRun {
     branch.story = storyOfBranch(branch, this.#run.settings, replay.journal)
     branch.writeOutcome = writeOutcomeOf(branch, replay.journal)
     branch.isDone = true
-    if (branch.violation !== undefined) branch.cause = { event: undefined, curve: [] }
+    // The search for a cause continues a run in other ways, which is impossible without the user's code.
+    if (branch.violation !== undefined && branch.violation.check !== 'application')
+      branch.cause = { event: undefined, curve: [] }
     showProgress()
     this.#cache.add(replay, branch.actions)
     this.#warmCache(branch.name)
@@ -342,7 +344,7 @@ export class LabRun {
 
   async #findCause(branch: OpenBranch): Promise<void> {
     const { violation } = branch
-    if (violation === undefined) return
+    if (violation === undefined || branch.cause === undefined) return
     const range = { from: firstEventOf(branch), to: Math.min(violation.event, finalChecksEventOf(branch)) }
     const stillViolates = async (event: number, seed: string): Promise<boolean> => {
       const sharedActions = actionsUpTo(branch, event)

@@ -15,6 +15,7 @@ import { LogEntrySchema } from '#proto/sandbox/inspection_pb'
 import { NO_TABLES } from '../inspection/keys/key-view'
 import { rowText } from '../inspection/regions/live-region'
 import { summarizeLogEntry, type LogEntrySummary } from '../inspection/regions/log-entry'
+import { ApplicationCall } from '../simulation/application/call-records'
 import type { Action } from '../simulation/cluster/actions'
 import type { KeyValueResponse } from '../simulation/cluster/clients/key-value-workload'
 import { messageKind } from '../simulation/cluster/message-kind'
@@ -86,6 +87,7 @@ export class RunRecorder implements RunObserver {
   /** Reads the log of a cluster that has just started, and has no regions yet. */
   follow(replay: Replay): void {
     this.#replay = replay
+    replay.workload.application.onKey = (key) => this.#row.watch(key)
     replay.cluster.host.log.onEvent(({ id, body }) => this.#read(id.nodeId, body))
     replay.cluster.host.subscribe((event) => {
       this.#isClusterChanged = true
@@ -185,8 +187,9 @@ export class RunRecorder implements RunObserver {
     this.onPerformed?.(action, response)
     if (this.#part === undefined) return
     if (action.form.startsWith('disk ')) this.#isClusterChanged = true
-    if (SandboxError.is(response)) {
-      this.#part.answers.set(action, { event: this.#event, error: response.serialize() })
+    const error = response instanceof ApplicationCall ? response.error : response
+    if (SandboxError.is(error)) {
+      this.#part.answers.set(action, { event: this.#event, error: error.serialize() })
       return
     }
     const summary = summarizeResponse(action, response)

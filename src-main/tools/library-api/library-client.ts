@@ -18,7 +18,7 @@ import { type CatalogueTable, findTableById } from '#tools/inspection/tables/cat
 import { planCreation } from '#tools/operations/change-table'
 import { shortName, findTable } from '#tools/operations/find-table'
 import { expectTransactional, findKeyInTransaction } from '#tools/operations/rows'
-import type { RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
+import { listTraceableNodes, openRemoteStepping, type RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
 import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/traced-rows'
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
 import type { Client, Table, Transaction, Bytes, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
@@ -123,7 +123,6 @@ async function runTrace({ env, transport, client, ...connection }: LibraryConnec
       'RPC_FAILED',
       'Only clusters of this program can be traced: DingoDB does not report its stages.',
     )
-  const { listTraceableNodes, openRemoteStepping } = await import('#tools/stepping/remote-stepping')
   const nodes = await listTraceableNodes(client)
   const remote = await openRemoteStepping(env, transport, { ...connection, nodes, describeKey: formatStoreKey })
   try {

@@ -73,16 +73,22 @@ export interface ClusterOptions {
   readonly timeoutMs?: number | undefined
 }
 
-/** A running cluster with real disks and real connections. */
-export interface Cluster extends ClusterFaults, AsyncDisposable {
-  /** The `host:port` of each node, in the order of their ids. DingoDB's SDKs need those of the coordinators. */
-  readonly addresses: { readonly coordinators: readonly string[]; readonly stores: readonly string[] }
-  /** The folder with the data of all nodes. */
-  readonly directory: string
+/** The members that a real and a simulated cluster share, so that one test runs on both. */
+export interface ClusterUnderTest extends ClusterFaults {
   /** A client that may change this cluster. It closes with the cluster. */
   readonly client: Client
   /** Returns the coordinators and then the stores, with their present state. */
   nodes(): readonly ClusterNode[]
+  /** Runs `work` while random faults hit the calls of `client`. It repairs them before it returns the result of `work`. */
+  withFaults<Result>(work: () => Result | PromiseLike<Result>): Promise<Result>
+}
+
+/** A running cluster with real disks and real connections. */
+export interface Cluster extends ClusterUnderTest, AsyncDisposable {
+  /** The `host:port` of each node, in the order of their ids. DingoDB's SDKs need those of the coordinators. */
+  readonly addresses: { readonly coordinators: readonly string[]; readonly stores: readonly string[] }
+  /** The folder with the data of all nodes. */
+  readonly directory: string
   /**
    * Serves all screens for this cluster on 127.0.0.1 until it closes, and returns their address. An address opens one
    * browser; call it again for another.

@@ -11,7 +11,10 @@ export const MAX_FIRST_SEED = 999_999_999
  * Returns the seed from which the runs of a test count upwards. It is random, unless the environment pins it.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function chooseFirstSeed(environment: Readonly<Record<string, string | undefined>>, random: Random): number {
+export function chooseFirstSeed(
+  environment: Readonly<Record<string, string | undefined>>,
+  random: Pick<Random, 'integer'>,
+): number {
   const pinned = environment[FIRST_SEED_VARIABLE] ?? ''
   if (pinned === '') return random.integer(1, MAX_FIRST_SEED)
   if (/^\d+$/.test(pinned) && Number(pinned) <= MAX_FIRST_SEED) return Number(pinned)

@@ -207,6 +207,7 @@ export const en = {
     regions: 'Each key is in exactly one region',
     stores: 'Stores do not fail on their own',
     recovery: 'A repaired cluster works again',
+    application: 'Your test passes',
   },
   findingCause: 'Searching for the cause …',
   goToCause: 'Go to the cause',

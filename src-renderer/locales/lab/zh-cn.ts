@@ -194,6 +194,7 @@ export const zhCN: Texts<typeof en> = {
     regions: '每个 key 恰好属于一个 Region',
     stores: 'Store 不会自行出现故障',
     recovery: '故障修复后，集群恢复工作',
+    application: '你的测试通过',
   },
   findingCause: '正在查找原因……',
   goToCause: '转到原因',

@@ -139,10 +139,11 @@ const timeView = useTimeView({
   },
   seek,
 })
-/** Whether the time bar also shows the clients and the stores. Findings and comparisons are read from these rows. */
+const hasCalls = computed(() => lab.branches[0]?.actions[0]?.text.startsWith('connect ') === true)
+/** Whether the time bar also shows the clients and the stores. Findings, tests and comparisons are read from these rows. */
 const isTimelineOpen = ref(false)
 watch(
-  [() => lab.view?.isFinding === true, () => lab.comparedBranch !== undefined],
+  [() => lab.view?.isFinding === true || hasCalls.value, () => lab.comparedBranch !== undefined],
   ([isFinding, isComparing]) => (isTimelineOpen.value = isFinding || isComparing),
   { immediate: true },
 )

@@ -101,15 +101,18 @@ const leaderships = computed(() =>
 
 /** The positions and labels of the actions. A label that would cover the next mark is left out. */
 const actionMarks = computed(() =>
-  shown.actions.map((action, place, allActions) => {
-    const at = xOf(action.event)
-    const label = actionLabel(action.text)
-    const nextAction = allActions[place + 1]
-    const labelEnd = at + 16 + labelWidth(label)
-    const isCutOff = view?.zoomed !== undefined && labelEnd > width.value
-    const hasRoom = !isCutOff && (nextAction === undefined || xOf(nextAction.event) > labelEnd)
-    return { ...action, place, at, label, hasRoom }
-  }),
+  // The calls of a user's code have bars.
+  shown.actions
+    .filter(({ text }) => !/^(call|connect) /.test(text))
+    .map((action, place, allActions) => {
+      const at = xOf(action.event)
+      const label = actionLabel(action.text)
+      const nextAction = allActions[place + 1]
+      const labelEnd = at + 16 + labelWidth(label)
+      const isCutOff = view?.zoomed !== undefined && labelEnd > width.value
+      const hasRoom = !isCutOff && (nextAction === undefined || xOf(nextAction.event) > labelEnd)
+      return { ...action, place, at, label, hasRoom }
+    }),
 )
 
 /** The branches to draw: the newest ones, and always the current one. */

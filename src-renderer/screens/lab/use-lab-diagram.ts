@@ -19,6 +19,7 @@ import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { LabAction } from '#tools/lab/lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica } from '#tools/lab/recording'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
+import { formatCall } from '#tools/simulation/common/application-calls'
 import { splitWords } from '#tools/simulation/common/statements'
 import { type NotableEvent, type RegionFrame, upperBound, type RegionTimeline } from './region-timeline'
 import { describeRequest, describeResult } from './requests/request-chart'
@@ -61,7 +62,7 @@ function markOn(
 const mayKeepUnsaved = (powerCutAction: string): boolean => !powerCutAction.endsWith(' keeps none')
 
 /** Matches the actions that the client's card shows. */
-const shownRequests = /^(put|get|delete|get-many|put-vector|delete-vector|search) /
+const shownRequests = /^(put|get|delete|get-many|put-vector|delete-vector|search|call) /
 
 /** Builds the Live screen's diagram for one event of a recorded run. Its menu actions fork the run at that event. */
 export function useLabDiagram(source: () => DiagramSource) {
@@ -265,6 +266,8 @@ export function useLabDiagram(source: () => DiagramSource) {
   function cardText(statement: string): string {
     const [verb, path = '', value, ...rest] = splitWords(statement)
     const key = path.slice(path.indexOf('/') + 1)
+    // The card has no room for the table and the line.
+    if (verb === 'call') return formatCall({ target: '', method: rest[0] ?? '', args: rest[1] ?? '[]' }).slice(1)
     // Use a short text for a search, because the card would cut off the query in the full label.
     if (verb === 'search') {
       return t(`requestBars.ask.${rest[1] === 'odd' ? 'search-odd' : 'search'}`, { key: `[${rest.at(-1)}]` })

@@ -5,6 +5,7 @@ import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { namingNodes, translateText } from '#renderer/services/messages/translate-text'
 import { riskOf, verdictNameOf } from '#tools/lab/common/lab-verdicts'
 import type { LabViolation } from '#tools/lab/lab-view'
+import { formatCall, formatSite, isArgumentList } from '#tools/simulation/common/application-calls'
 import { describeApplyResult } from '#tools/simulation/common/rules'
 import { splitWords } from '#tools/simulation/common/statements'
 import type { NotableEvent } from './region-timeline'
@@ -66,6 +67,16 @@ const namedActions = [
   ] as const),
 ] as const
 
+const applicationActions = [
+  'connect',
+  'fail',
+  'kill',
+  'power-loss',
+  'lose-answer',
+  'delay-request',
+  'delay-answer',
+] as const
+
 /** Returns the key in a path, such as `ada` for `people/ada`. */
 const keyOfPath = (path = '') => path.slice(path.indexOf('/') + 1)
 
@@ -110,6 +121,18 @@ export function useLabMessages() {
     return { form: namedActions.find((namedAction) => namedAction === `${verb} ${qualifier}`) ?? verb, target }
   }
 
+  /** Returns the label of a call of a user's code, or of a fault that hits its message. */
+  function applicationLabel(text: string): string | undefined {
+    const [verb, ...tokens] = tokenize(text)
+    const [site = '', target = '', method = '', args = ''] = tokens
+    if (verb === 'call' && isArgumentList(args))
+      return t('application.label.call', { call: formatCall({ target, method, args }), site: formatSite(site) })
+    const name = applicationActions.find((each) => each === verb)
+    const isCrash = name === 'kill' || name === 'power-loss'
+    if (name === undefined || (isCrash && tokens.at(-1) !== 'answering')) return undefined
+    return t(`application.label.${name}`, { node: takeNode(tokens) })
+  }
+
   /** Returns an action's short label for the time bar, where there is little room. */
   function actionLabel(text: string): string {
     const [, omittedAction] = /^without (.+)$/s.exec(text) ?? []
@@ -118,6 +141,8 @@ export function useLabMessages() {
     if (Number(count) > 1) {
       return t(`requestBars.ask.${verb}-vectors`, { key: `${firstId}–${Number(firstId) + Number(count) - 1}` })
     }
+    const label = applicationLabel(text)
+    if (label !== undefined) return label
     const { form, ...textParameters } = parseAction(text)
     const [, fate] = /^message .* (lost|twice|late)$/.exec(text) ?? []
     if (fate !== undefined) return t(`lab.messageFate.${fate}`, textParameters)

@@ -137,6 +137,9 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   LESSON_NOT_WAITING: 'host',
   RUN_IS_OVER: 'host',
   RUN_FILE_INVALID: 'host',
+  SIMULATION_FAILED: 'host',
+  SIMULATION_STUCK: 'host',
+  SIMULATION_NOT_REPEATABLE: 'host',
   LINK_INVALID: 'host',
   INTERNAL: 'host',
 }

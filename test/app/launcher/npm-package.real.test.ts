@@ -270,7 +270,7 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
       // The runner's own types need other settings.
       await writeFile(
         join(projectOf(source), 'runner.d.ts'),
-        "declare module 'vitest' { function test(name: string, run: () => Promise<void>, timeoutMs: number): void }",
+        "declare module 'vitest' { function test(name: string, run: () => Promise<unknown>, timeoutMs: number): void }",
       )
       const code = `import { connect, SandboxError, startCluster, type Table } from 'dingodb-store-sandbox'
       export async function findTable(): Promise<Table> {

@@ -49,6 +49,7 @@ it('exports only what its page describes', () => {
     'connect',
     'createHistory',
     'models',
+    'simulate',
     'startCluster',
     'testEngine',
   ])

@@ -1,14 +1,17 @@
 // Usage: npm run bench -- library
 // Measures how long a new process takes until its cluster is ready, with the library and with the command, beside an empty
-// Node program. Then it measures operations of the library.
+// Node program. Then it measures operations of the library, and one test on real and on simulated clusters.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import type * as Library from '#app/library/library'
+import { applications } from '#test/app/library/applications'
 
 const RUNS = 11
 const ROWS = 2_000
+const REAL_TESTS = 15
+const SEEDS = 200
 const WITH_LIBRARY = `require(${JSON.stringify(resolve('out/main/library.cjs'))}).startCluster().then((cluster) => {
   process.once('SIGTERM', cluster.close)
   console.log('ready')
@@ -61,6 +64,33 @@ async function measureOperations(): Promise<Record<string, number>> {
   return result
 }
 
+/** Returns the mean ms of a run of a queue like the README's, on real clusters and in `simulate`. */
+async function measureTest(): Promise<Record<string, number>> {
+  const require = createRequire(import.meta.url)
+  const { simulate, startCluster } = require(resolve('out/main/library.cjs')) as typeof Library
+  const test = applications.repeatedJob(true)
+  const meanMsOf = async (count: number, work: () => Promise<unknown>) => {
+    const startedMs = performance.now()
+    await work()
+    return Math.round((performance.now() - startedMs) / count)
+  }
+  const onRealClusters = (hasFaults: boolean) => async () => {
+    for (let run = 0; run < REAL_TESTS; run++) {
+      const cluster = await startCluster()
+      await test(hasFaults ? cluster : { ...cluster, withFaults: async (work) => work() }).finally(cluster.close)
+    }
+  }
+  return {
+    startCluster: await meanMsOf(REAL_TESTS, onRealClusters(true)),
+    'startCluster, without faults': await meanMsOf(REAL_TESTS, onRealClusters(false)),
+    // The first includes the start of the thread, and the time in which its code is compiled.
+    [`a seed of the first ${SEEDS}`]: await meanMsOf(SEEDS, () => simulate({ seeds: SEEDS, firstSeed: 1 }, test)),
+    [`a seed of the next ${SEEDS}`]: await meanMsOf(SEEDS, () =>
+      simulate({ seeds: SEEDS, firstSeed: SEEDS + 1 }, test),
+    ),
+  }
+}
+
 export async function main(): Promise<number> {
   const times = subjects.map((): number[] => [])
   // In turns, because the speed of a machine changes.
@@ -76,5 +106,6 @@ export async function main(): Promise<number> {
   }))
   console.table(rows)
   console.table({ µs: await measureOperations() })
+  console.table({ ms: await measureTest() })
   return 0
 }

@@ -19,6 +19,7 @@ it('has a whole sentence for each action, which names all its keys, values and n
         VALUE: `v${place}`,
         NODE: `store-${place + 1}`,
         MS: '70',
+        SITE: 'Queue.ts:14',
       }
       return own[name] ?? actionRules[name]?.possible.split(/,? /)[0] ?? 'word'
     })
@@ -26,7 +27,8 @@ it('has a whole sentence for each action, which names all its keys, values and n
     expect(sentence, form).toMatch(/^[A-Z\d][^{}]+\.$/)
     expect(sentence, form).not.toMatch(/undefined|NaN|story\./)
     for (const [place, value] of values.entries()) {
-      if (/^(KEY|VALUE|NODE|MS|NAME)$/.test(names[place]!))
+      // Without a message to hit, a delay has no length. simulate.real.test.ts has the sentences of those that hit one.
+      if (/^(KEY|VALUE|NODE|NAME)$/.test(names[place]!) || (names[place] === 'MS' && !form.startsWith('delay-')))
         expect(sentence, form).toContain(value.replace('store-', 'S'))
     }
   }

@@ -41,6 +41,7 @@ export const verdictsEn = {
     progress: 'Writes fail although a majority is healthy',
     doctor: 'The diagnosis does not fit the faults',
     liveness: 'A read fails although all faults are repaired',
+    application: 'Your test failed',
     // These are more specific than the verdict of their check.
     'lost-write': 'A confirmed write is lost',
     'two-votes': 'A node votes twice in one term',

@@ -43,6 +43,7 @@ export const verdictsZhCN: Texts<typeof verdictsEn> = {
     progress: '多数节点正常，写入却一直失败',
     doctor: '诊断与实际故障不符',
     liveness: '故障都已修复，读取却失败了',
+    application: '你的测试失败了',
     'lost-write': '已确认的写入丢失了',
     'two-votes': '有节点在一个 term 中投了两次票',
     'early-vote': '有节点在选票落盘之前就投了票',

@@ -87,6 +87,7 @@ const risksByVerdict: Readonly<Record<VerdictName, keyof typeof verdictsEn.could
   liveness: undefined,
   progress: undefined,
   doctor: undefined,
+  application: undefined,
   'lost-write': undefined,
   'two-votes': 'electTwo',
   'early-vote': 'electTwo',

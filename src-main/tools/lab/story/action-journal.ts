@@ -4,6 +4,7 @@ import { nodeOfMember } from '#database/model/member-id'
 import { shortNodeName } from '#database/model/node-number'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { ApplicationCall } from '#tools/simulation/application/call-records'
 import type { Action } from '#tools/simulation/cluster/actions'
 import type { KeyValueResponse } from '#tools/simulation/cluster/clients/key-value-workload'
 import type { Replay } from '#tools/simulation/cluster/replay'
@@ -12,6 +13,7 @@ import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import { LEADER_OF, valuesOf } from '#tools/simulation/common/statements'
 import type { EngineStages } from '../engine-stages'
 import type { LeadersAtAction } from './action-sentences'
+import { describeCallOutcome } from './call-sentences'
 import type { StoryRequest } from './explain-wrong-response'
 import { commaList, formatLiteral } from './story-formatting'
 
@@ -20,7 +22,7 @@ const MAX_SHOWN_ROWS = 3
 const MAX_SHOWN_VALUES = 3
 /** Matches the actions whose clients wait for a response. */
 const REQUEST_FORMS =
-  /^(put|get|get-many|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop|vector-table|put-vector|delete-vector|search) /
+  /^(put|get|get-many|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop|vector-table|put-vector|delete-vector|search|call) /
 /** Matches the requests that take several calls, so that a client may have responses before the request ends. */
 const MULTI_CALL_FORMS = /^(scan|append|read|read-all) /
 
@@ -44,6 +46,7 @@ export class ActionJournal {
   readonly #nodeStarts = new Map<Action, { readonly event: number; readonly wasUp: boolean }>()
   /** For each action in order, how many requests clients had begun before it. */
   readonly #requestsBefore: number[] = []
+  readonly #responsesByAction = new Map<Action, unknown>()
   readonly #outcomesByAction = new Map<Action, ActionOutcome>()
 
   /** Creates a journal. `leaderOf` returns the Raft member that leads a region now, or 0 if none does. */
@@ -75,6 +78,7 @@ export class ActionJournal {
   /** Records the outcome of an action, as `RunObserver.performed` receives it. */
   recordEnd(action: Action, response: unknown): void {
     const { event, cluster } = this.#replay
+    this.#responsesByAction.set(action, response)
     if (typeof response !== 'object' || response === null || !('output' in response)) {
       this.#outcomesByAction.set(action, {
         event,
@@ -114,6 +118,11 @@ export class ActionJournal {
     return this.#regionIdsByAction.get(action)
   }
 
+  /** Returns the response to an action that has ended. */
+  responseTo(action: Action): unknown {
+    return this.#responsesByAction.get(action)
+  }
+
   /** Returns how an action ended. If it has not ended, the event is 0. */
   outcomeOf(action: Action): ActionOutcome {
     const noResponseClause = text(MULTI_CALL_FORMS.test(action.form) ? 'story.answer.unfinished' : 'story.answer.none')
@@ -134,6 +143,7 @@ export class ActionJournal {
 }
 
 function describeOutcome({ form, values }: Action, response: unknown): Text | undefined {
+  if (response instanceof ApplicationCall) return describeCallOutcome(response)
   if (SandboxError.is(response)) return describeFailure(response, form, values)
   if (form === 'get KEY as of MS') return text('story.answer.noVersion')
   if (form.startsWith('append ')) return values[3] === 'rolled-back' ? undefined : text('story.answer.committed')
@@ -153,6 +163,7 @@ function describeFailure({ code }: SandboxError, form: string, values: readonly 
   if (code === 'NODE_WRONG_STATE' && form === 'lose-disk NODE') return text('story.answer.diskKept')
   if (code === 'NODE_WRONG_STATE' && form === 'damage-log NODE') return text('story.answer.logKept')
   if (code === 'NODE_WRONG_STATE' && form === 'restore NODE') return text('story.answer.notRestored')
+  if (form === 'fail DIGEST TEXT') return text('application.answer.otherAnswers')
   const needsLeader = form.startsWith('transfer ') || values.some((value) => value.startsWith(LEADER_OF))
   return text(code === 'NODE_NOT_FOUND' && needsLeader ? 'story.answer.noLeader' : 'story.answer.failed')
 }

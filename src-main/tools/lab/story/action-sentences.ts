@@ -14,6 +14,7 @@ import type { PauseMoment } from '#tools/simulation/cluster/clients/client-proce
 import type { MessageKind } from '#tools/simulation/cluster/message-kind'
 import { changeSettings, type NetworkSettings } from '#tools/simulation/cluster/run-settings'
 import { argumentNames, LEADER_OF, valuesOf } from '#tools/simulation/common/statements'
+import { callSentences } from './call-sentences'
 import { describeNetworkChanges } from './setting-sentences'
 import { commaList, formatDuration, formatLiteral, formatRounded } from './story-formatting'
 
@@ -31,14 +32,23 @@ type SentenceBuilders = { readonly [Form in ActionForm]: (...values: Parameters<
 /** A baseline that differs from every network that an action can set. */
 const unknownNetwork: NetworkSettings = { delay: [-1, -1], loss: 0, duplicate: 0, reorder: 0 }
 
-/** Describes an action in plain words, without its outcome. */
-export function describeAction(action: Action, leaders: LeadersAtAction): Text {
+/** Describes an action in plain words, without its outcome. @param response says which message a fault has hit */
+export function describeAction(action: Action, leaders: LeadersAtAction, response?: unknown): Text {
   if (linksNodeToItself(action, leaders)) return text('story.fault.sameNode')
   const names = argumentNames(action.form)
   const values = typedValuesOf(action).map((value, index) =>
     typeof value === 'string' && ['KEY', 'VALUE', 'NAME'].includes(names[index] ?? '') ? formatLiteral(value) : value,
   )
-  const builders: SentenceBuilders = { ...requestSentences, ...changeSentences(leaders), ...faultSentences(leaders) }
+  const builders: SentenceBuilders = {
+    ...requestSentences,
+    ...changeSentences(leaders),
+    ...faultSentences(leaders),
+    ...callSentences(
+      (name) => describeNode(name, leaders, 'first'),
+      (name) => describeNode(name, leaders),
+      response,
+    ),
+  }
   // The form determines the types of the arguments, but TypeScript cannot relate the two here.
   return (builders[action.form] as (...values: ReadonlyArray<string | number>) => Text)(...values)
 }

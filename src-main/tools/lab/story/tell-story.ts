@@ -25,10 +25,12 @@ export const MAX_STORY_ACTIONS = 30
 const LAST_ACTIONS = 12
 /** The maximum number of faults to list. A search produces far fewer, but a run from a file can have thousands. */
 const MAX_FAULTS = 500
+/** The number of a test's calls that are stressed during a call that a fault has hit, and after it. */
+const CALLS_AROUND_HIT = 2
 /** Matches the actions that only read or write rows. */
-const ROW_REQUEST_FORMS = /^(put|get|insert|delete|scan|batch|append|read|search)\b/
+const ROW_REQUEST_FORMS = /^(put|get|insert|delete|scan|batch|append|read|search|call)\b/
 /** Matches the actions that prepare a run, end it, or set a clock. */
-const SETUP_FORMS = /^(\S*table|schedulers|eager-client|clock|reseed|keep-faults|finish)\b/
+const SETUP_FORMS = /^(\S*table|schedulers|eager-client|clock|reseed|keep-faults|finish|connect|fail)\b/
 const REGION_CHANGE_FORMS = /^(split|merge|move|transfer)\b/
 /** The number of sentences that fit between setup and verdict in a window 800 px high, even if a few wrap. */
 const SENTENCES_ON_SCREEN = 24
@@ -60,14 +62,17 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
   const { settings, journal, violation, firstEvent } = run
   const { wrongRequest, explanation, involvedRequests = [] } = explainMistake(run) ?? {}
   const mistakeAt = wrongRequest?.endedAt ?? violation?.event ?? Infinity
-  const reasonSteps = new Set(involvedRequests.map(({ step }) => step))
+  const isTest = run.actions[0]?.action.form === 'connect MS'
+  const reasonSteps = new Set(isTest ? stepsAroundFaults(run) : involvedRequests.map(({ step }) => step))
   const withoutAction = (explanation?.requests ?? [])
     .filter(({ step }) => step === undefined)
     .map((each) => ({ event: Math.min(each.endedAt ?? each.askedAt, mistakeAt), text: describeRequest(each) }))
   const reasons = [...withoutAction, ...(explanation?.sentences ?? [])].map((each) => ({ ...each, isReason: true }))
 
   const all = run.actions.map((each, index) => ({ ...each, step: index + 1, end: journal.outcomeOf(each.action) }))
-  const actions = all.length > MAX_STORY_ACTIONS ? chooseActions(all, reasonSteps, mistakeAt) : all
+  // Only its author knows which calls of a test matter, so the story has all that fit.
+  const actions =
+    all.length > (isTest ? MAX_FAULTS : MAX_STORY_ACTIONS) ? chooseActions(all, reasonSteps, mistakeAt) : all
   const count = all.length - actions.length
   const opening = [...describeSetup(settings), ...(count === 0 ? [] : [text('story.leftOut', { count })])]
   const maxClusterEvents = Math.max(
@@ -77,7 +82,11 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
   const steps = actions.map((numberedAction) => ({
     event: numberedAction.event,
     step: numberedAction.step,
-    text: describeAction(numberedAction.action, journal.leadersAt(numberedAction.action)),
+    text: describeAction(
+      numberedAction.action,
+      journal.leadersAt(numberedAction.action),
+      journal.responseTo(numberedAction.action),
+    ),
     regionId: journal.regionAt(numberedAction.action),
     isReason: reasonSteps.has(numberedAction.step),
     isMinor: !reasonSteps.has(numberedAction.step) && isMinorAction(numberedAction, run),
@@ -128,6 +137,24 @@ function explainMistake({ settings, actions, journal, violation, regions }: Reco
 }
 
 /**
+ * Returns the steps that a reader of a test's run needs first: its faults, the calls that they hit, and the calls right
+ * after those, which show how the code has reacted.
+ */
+function stepsAroundFaults({ actions, journal }: RecordedRun): readonly number[] {
+  const calls = journal.requestsOf(actions).filter(({ kind }) => kind === 'call')
+  const aroundHits = calls.flatMap((call) => {
+    const { mark, askedAt, endedAt = Infinity, client } = call
+    if (mark !== 'hit') return []
+    const before = calls.findLast((other) => other.client === client && other.endedAt === askedAt)
+    const during = calls.filter((other) => other.askedAt > askedAt && other.askedAt < endedAt).slice(-CALLS_AROUND_HIT)
+    const after = calls.filter((other) => other !== call && other.askedAt >= endedAt).slice(0, CALLS_AROUND_HIT)
+    return [before, call, ...during, ...after].flatMap((each) => each?.step ?? [])
+  })
+  const isFault = ({ form }: RunAction['action']) => !ROW_REQUEST_FORMS.test(form) && !SETUP_FORMS.test(form)
+  return [...aroundHits, ...actions.flatMap(({ action }, index) => (isFault(action) ? index + 1 : []))]
+}
+
+/**
  * Chooses the actions to mention for a long run: the requests that the verdict depends on, all faults before the
  * mistake, and the last actions before it.
  */
@@ -149,7 +176,7 @@ const isOtherRegion = (regionId: number | undefined, violation: LabViolation | u
 function isMinorAction({ action, event }: RunAction, { journal, violation, clusters }: RecordedRun): boolean {
   if (REGION_CHANGE_FORMS.test(action.form)) return isOtherRegion(journal.regionAt(action), violation)
   // Without a verdict, the answers to requests are the result of the run.
-  if (ROW_REQUEST_FORMS.test(action.form)) return violation !== undefined
+  if (ROW_REQUEST_FORMS.test(action.form)) return violation !== undefined && violation.check !== 'application'
   if (action.form !== 'resume NODE') return SETUP_FORMS.test(action.form)
   const [node] = valuesOf(action, 'NODE')
   const clusterBefore = clusters.findLast(({ at }) => at < event)

@@ -1,5 +1,6 @@
 import type { ActiveDiskFault, DiskFaultRule, Survival } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { printableLine } from '#base/strings/visible-text'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import { jobs } from '#database/coordinator/meta/meta-table'
@@ -76,7 +77,7 @@ export class ActionRunner {
     this.network = parts.network
     this.accidents = new Accidents(parts.cluster, parts.watch)
     this.#onError = parts.onError
-    this.#handlers = { ...requestHandlers(parts.workload), ...this.#faultHandlers() }
+    this.#handlers = { ...requestHandlers(parts.workload), ...this.#faultHandlers(), ...this.#applicationHandlers() }
     this.#monitor.onSent = this.#onMessageSent
     this.#healthyNetwork = { ...parts.network, loss: 0, duplicate: 0, reorder: 0 }
   }
@@ -304,6 +305,41 @@ export class ActionRunner {
         this.finalAccident = accident as FinalAccident
       },
       finish: () => undefined,
+    } satisfies Partial<ActionHandlers>
+  }
+
+  #applicationHandlers() {
+    const { application } = this.#workload
+    const hit = (name: string, moment: 'request' | 'answer', fate: 'lost' | number) => {
+      const nodeId = this.resolveNode(name)
+      return application.hit(
+        this.#host.nodes().find((node) => node.nodeId === nodeId)?.serverAddress ?? '',
+        moment,
+        fate,
+      )
+    }
+    const beforeAnswering = (form: 'kill NODE' | 'power-loss NODE') => async (name: string) => {
+      const fault = hit(name, 'answer', 'lost')
+      return (await this.perform({ form, values: [name] })) ?? fault
+    }
+    return {
+      'connect MS': (ms) => application.connect(ms),
+      'call SITE TARGET METHOD ARGUMENTS': (site, target, method, args) =>
+        application.call({ site, target, method, args }),
+      'fail DIGEST TEXT': (digest, reason) => {
+        if (digest !== application.digest) throw skippedError()
+        this.#monitor.report(
+          'application',
+          text('application.failed', { reason: printableLine(reason) }),
+          0,
+          application.lastRegionId,
+        )
+      },
+      'lose-answer NODE': (name) => hit(name, 'answer', 'lost'),
+      'delay-answer NODE MS': (name, ms) => hit(name, 'answer', ms),
+      'delay-request NODE MS': (name, ms) => hit(name, 'request', ms),
+      'kill NODE before answering': beforeAnswering('kill NODE'),
+      'power-loss NODE before answering': beforeAnswering('power-loss NODE'),
     } satisfies Partial<ActionHandlers>
   }
 

@@ -1,6 +1,7 @@
 import type { Survival } from '#base/env/simulated/crash-options'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import { checkTable, MAX_PARTITIONS } from '#database/model/rows/table-description'
+import { isArgumentList } from '../common/application-calls'
 import { argumentNames, LEADER_OF, valuesOf, type ArgumentRule, type Statement } from '../common/statements'
 import { pauseCalls, pauseMoments } from './clients/client-process'
 import { messageKinds } from './message-kind'
@@ -130,6 +131,18 @@ export const actionForms = [
   'keep-faults',
   /** Makes `finish` end with an accident that can cost rows, and check that `doctor` says so. */
   'final-accident ACCIDENT',
+  /** Opens the client of a user's code, with a time limit for each call. */
+  'connect MS',
+  /** Makes a call of a user's code; see common/application-calls.ts. */
+  'call SITE TARGET METHOD ARGUMENTS',
+  /** Reports that the user's test has failed, but only if its calls have had the answers that the digest stands for. */
+  'fail DIGEST TEXT',
+  /** Loses the answer that the user's client is about to read. The four forms after it hit such a message, too. */
+  'lose-answer NODE',
+  'delay-answer NODE MS',
+  'delay-request NODE MS',
+  'kill NODE before answering',
+  'power-loss NODE before answering',
   /** Repairs everything, then checks that the cluster recovers, agrees and has lost nothing. */
   'finish',
 ] as const
@@ -239,6 +252,7 @@ export const actionRules: Readonly<Record<string, ArgumentRule>> = {
   },
   VECTORS: { possible: `1 … ${MAX_VECTORS}`, isValid: (value) => isPositiveInteger(value, MAX_VECTORS) },
   POINT: { possible: '1 … 1000000', isValid: (value) => isPositiveInteger(value, 1_000_000) },
+  ARGUMENTS: { possible: '[], ["ada","London"]', isValid: isArgumentList },
   SETTING: networkRule,
   MS: {
     possible: `0 … ${MAX_TIME_MS}`,

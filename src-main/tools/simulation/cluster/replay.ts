@@ -149,20 +149,21 @@ export class Replay {
     return this.cluster.host.nodes().flatMap(({ nodeId, name }) => (leaderIds.has(nodeId) ? [name, name] : name))
   }
 
-  /** Runs until a position, or until a violation if that comes first. @throws SandboxError CANCELLED */
-  async runTo({ event, atMs = 0 }: Position): Promise<void> {
-    const isReached = () => this.event >= event && (this.#clock.nextEventMs ?? Infinity) >= atMs
-    if (await this.#runUntil(isReached)) this.#clock.skipTo(atMs)
+  /** Runs until a position, a violation or an interruption, whichever comes first. @throws SandboxError CANCELLED */
+  async runTo({ event, atMs = 0 }: Position, isInterrupted = () => false): Promise<void> {
+    const isReached = () => isInterrupted() || (this.event >= event && (this.#clock.nextEventMs ?? Infinity) >= atMs)
+    if ((await this.#runUntil(isReached)) && !isInterrupted()) this.#clock.skipTo(atMs)
   }
 
-  /** Begins an action. Its effects follow as time passes. */
-  act(action: Action): void {
-    this.#trace.action(formatStatement(action))
-    const responsePromise = this.#runner.perform(action)
-    this.#track(
-      responsePromise.then((response) => this.#options.observer?.performed(action, response)),
-      formatStatement(action),
-    )
+  /** Begins an action. Its effects follow as time passes. @param onEnd gets the response, as an observer does */
+  act(action: Action, onEnd?: (response: unknown) => void): void {
+    const statement = formatStatement(action)
+    this.#trace.action(statement)
+    const report = (response: unknown) => {
+      this.#options.observer?.performed(action, response)
+      onEnd?.(response)
+    }
+    this.#track(this.#runner.perform(action).then(report), statement)
   }
 
   /**

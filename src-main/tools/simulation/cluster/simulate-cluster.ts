@@ -157,7 +157,8 @@ export async function reportUnhandledRejections(replay: Replay, work: () => Prom
   }
 }
 
-function reportOf(replay: Replay, run: SimulationRun): ClusterReport {
+/** Completes a run with the end and the violation that its replay has reached. */
+export function reportOf(replay: Replay, run: SimulationRun): ClusterReport {
   const { event, atMs, traceHash, violation } = replay
   const position = { event, atMs }
   const found = violation && { violation: { ...position, check: violation.check, message: violation.message } }

@@ -1,6 +1,7 @@
 import { memoize } from '#base/collections'
 import type { Env, Random } from '#base/env'
 import type { CrashOptions, Simulation, SimulatedDisk, SimulatedNode } from '#base/env/simulated'
+import { ClusterClient, type ClusterClientOptions } from '#database/client/cluster-client'
 import { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { ClusterParts } from '#database/cluster/cluster-parts'
@@ -108,6 +109,13 @@ export class SimulatedCluster {
   /** Creates RPC channels for a client of this cluster. A named `caller` gets network links of its own. */
   createChannels(caller = HOST): RpcChannels {
     return this.host.identity.guard(this.network.channels(caller))
+  }
+
+  /** Opens a client of this cluster. By default, it has the host's clock, randomness and links. */
+  openClient(options: Partial<Omit<ClusterClientOptions, 'coordinators'>> = {}): ClusterClient {
+    const { clock, random } = this.env
+    const { channels = this.createChannels() } = options
+    return new ClusterClient({ clock, random, ...options, channels, coordinators: this.host.addresses().coordinators })
   }
 
   /**

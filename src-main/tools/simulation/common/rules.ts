@@ -31,6 +31,7 @@ const CHECKS_BY_RULE = {
   regions: ['no-overlap', 'no-gap', 'epoch-grows', 'same-epoch', 'no-leftovers', 'writes-in-range', 'frozen-regions'],
   stores: ['node-failed', 'no-exception'],
   recovery: ['recovery', 'liveness', 'progress', 'doctor'],
+  application: ['application'],
 } as const
 
 export type RuleName = keyof typeof CHECKS_BY_RULE

@@ -211,7 +211,8 @@ function onKey(keyEvent: KeyboardEvent): void {
   background: var(--color-alarm);
 }
 
-.bar.missed {
+.bar.missed,
+.bar.hit {
   border: 2px solid var(--color-alarm);
   background: var(--color-alarm-surface);
 }
@@ -242,7 +243,7 @@ function onKey(keyEvent: KeyboardEvent): void {
   color: var(--color-done-by-person);
 }
 
-.words:is(.wrong, .missed) > span {
+.words:is(.wrong, .missed, .hit) > span {
   z-index: 1;
   flex: none;
   background: var(--color-alarm-surface);

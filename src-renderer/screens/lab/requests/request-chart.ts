@@ -16,8 +16,8 @@ export interface RequestBar extends EventSpan {
   /** The event that a click jumps to: the response, or else the request. */
   readonly moment: number
   readonly outcome: 'done' | 'refused' | 'unknown'
-  /** The request's part in a violation: `wrong` got an impossible response; `missed` is the write confirmed before it. */
-  readonly mark: 'wrong' | 'missed' | undefined
+  /** The request's part in a violation: `wrong` got an impossible response; `missed` is the write confirmed before it; a fault has `hit` a call. */
+  readonly mark: LoggedRequest['mark']
   /** Makes the text on demand, because only a few of thousands are ever shown. */
   readonly text: () => TextValue
 }
@@ -38,7 +38,7 @@ export interface RequestChart {
 
 /** Returns a client's number, from 1. It is 0 for the extra client, and undefined for other senders. */
 function clientNumberOf({ client }: LoggedRequest): number | undefined {
-  const [, number] = /^client (\d+)$/.exec(client) ?? []
+  const [, number] = /^(?:client|application) (\d+)$/.exec(client) ?? []
   return client === EXTRA_CLIENT ? 0 : number === undefined ? undefined : Number(number)
 }
 
@@ -52,7 +52,11 @@ export function requestChartOf(
   const allClients = [...new Set(requests.map(clientNumberOf))]
   const numberedClients = allClients.filter((client) => client !== undefined).sort((left, right) => left - right)
   const own = numberedClients.slice(0, allClients.length > MAX_ROWS ? MAX_ROWS - 1 : MAX_ROWS)
-  const rows = own.map((number) => (number === 0 ? text('requestBars.eager') : text('requestBars.client', { number })))
+  const isTest = requests.every(({ kind }) => kind === 'call')
+  const rows = own.map((number) => {
+    if (isTest) return text('application.row')
+    return number === 0 ? text('requestBars.eager') : text('requestBars.client', { number })
+  })
   const bars = requests.map((request): RequestBar => {
     const { askedAt, endedAt = Infinity } = request
     const end = request.outcome === undefined || endedAt > last ? undefined : { at: endedAt, outcome: request.outcome }
@@ -119,12 +123,16 @@ const valueText = ({ value }: LoggedRequest): TextValue =>
   value === null ? text('requestBars.nothing') : abbreviate(String(value))
 
 /** Describes a request in a few words. */
-export const describeRequest = (request: LoggedRequest): TextValue =>
-  text(`requestBars.ask.${request.kind}`, { key: abbreviate(request.key), value: valueText(request) })
+export function describeRequest(request: LoggedRequest): TextValue {
+  const { kind, key, site = '' } = request
+  if (kind === 'call') return text('application.callAt', { call: key, site })
+  return text(`requestBars.ask.${kind}`, { key: abbreviate(key), value: valueText(request) })
+}
 
 /** Describes the result of a read, scan or search. Returns undefined for other requests. */
 export function describeResult(request: LoggedRequest): TextValue | undefined {
   const { kind, value, wrongRow } = request
+  if (kind === 'call') return value === null ? undefined : String(value)
   if (wrongRow?.value === null) return text('requestBars.noRow', { key: abbreviate(wrongRow.key) })
   if (wrongRow) return text('requestBars.row', { key: abbreviate(wrongRow.key), value: abbreviate(wrongRow.value) })
   if (typeof value === 'number')
@@ -137,7 +145,7 @@ function barText(loggedRequest: LoggedRequest, outcome: RequestBar['outcome'], m
   const value = describeResult(loggedRequest)
   const answered = value === undefined ? request : text('requestBars.found', { request, value })
   const withOutcome = outcome === 'done' ? answered : text(`requestBars.outcome.${outcome}`, { request })
-  return mark === undefined ? withOutcome : text(`requestBars.mark.${mark}`, { request: withOutcome })
+  return mark === undefined || mark === 'hit' ? withOutcome : text(`requestBars.mark.${mark}`, { request: withOutcome })
 }
 
 /** Lists a cluster's active faults. `startedNodeIds` collects the nodes seen running: only those can count as down. */

@@ -21,21 +21,29 @@ const { branch, event, until } = defineProps<{
 }>()
 const emit = defineEmits<{ seek: [event: number] }>()
 
+/** The number of sentences of a test that fit into the tab. */
+const MAX_UNFOLDED_TEST = 24
+
 const { t } = useI18n()
 const lab = useLabStore()
 const { violationText } = useLabMessages()
 const story = computed(() => branch.story ?? [])
+/** Whether a user's test has failed. Without its code, the Lab can neither shorten the run nor look for the cause. */
+const isTest = computed(() => branch.violation?.check === 'application')
 const isLong = computed(
   () =>
     branch.violation !== undefined &&
+    !isTest.value &&
     story.value.filter(({ step }) => step !== undefined).length < branch.actions.length,
 )
 const isShrinking = computed(() => lab.view?.search?.opened !== undefined && !lab.view.search.isDone)
 const isWhole = computed(() => until === Infinity && branch.state === 'done')
 const hasFinished = computed(() => branch.actions.some(({ text }) => text === 'finish'))
 
-/** Only a run that is too long to list all its actions is abridged. */
-const abridgedStory = computed(() => (isLong.value ? foldStory(story.value) : story.value))
+/** A test is abridged, and so is a run that is too long to list all its actions. */
+const abridgedStory = computed(() =>
+  isLong.value || (isTest.value && story.value.length > MAX_UNFOLDED_TEST) ? foldStory(story.value) : story.value,
+)
 const showsAll = ref(false)
 const listedSentences = computed(() =>
   (showsAll.value ? story.value : abridgedStory.value).filter((each) => each.event <= until),
@@ -89,7 +97,7 @@ function goToSentence(sentenceEvent: number, index: number): void {
       {{ t(showsAll ? 'lab.fold' : 'lab.unfold') }}
     </button>
     <SentenceList :sentences :position="event" :label="t('lab.tab.story')" @seek="goToSentence">
-      <template v-if="isWhole && branch.violation">
+      <template v-if="isWhole && branch.cause">
         <ActionButton
           class="result"
           :title="t('lab.causeText')"
@@ -99,7 +107,7 @@ function goToSentence(sentenceEvent: number, index: number): void {
         >
         <ActionButton v-if="canShrink && !isLong" @click="shrinkRun">{{ t('lab.shorten') }}</ActionButton>
       </template>
-      <template v-else-if="isWhole">
+      <template v-else-if="isWhole && !branch.violation">
         <p class="result full-width quiet">{{ t(hasFinished ? 'lab.allHold' : 'lab.noneFound') }}</p>
         <ActionButton v-if="!hasFinished" @click="runFinalCheck">{{ t('lab.finish') }}</ActionButton>
       </template>

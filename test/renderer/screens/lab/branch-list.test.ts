@@ -70,7 +70,7 @@ it('names the filter of a search', async () => {
 })
 
 it('names all actions of runs in the language of the user', async () => {
-  const names = actionForms.map((form) => form.replace('FATE', 'lost'))
+  const names = actionForms.map((form) => form.replace('FATE', 'lost').replace('ARGUMENTS', '[]'))
   const { tab } = await open(
     names.map((name) => branch(name)),
     'zh-CN',

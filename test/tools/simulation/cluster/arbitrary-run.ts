@@ -42,6 +42,7 @@ const values: Readonly<Record<string, fc.Arbitrary<string>>> = {
   MOMENT: fc.constantFrom(...pauseMoments),
   CALL: fc.constantFrom(...Object.keys(pauseCalls)),
   PAGING: fc.constantFrom('page=1', 'limit=25', 'pause=100'),
+  ARGUMENTS: fc.array(anyText).map((texts) => JSON.stringify(texts)),
   MS: ms.map(String),
   COUNT: count,
   VECTORS: count,

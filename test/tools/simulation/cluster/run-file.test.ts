@@ -79,7 +79,7 @@ describe('parseRun', () => {
     ['a message by its number', `${head}@1 message 5 drop`, 3, 'is not valid here'],
     ['an unknown action', `${head}@1 run rm`, 3, '"run rm" is not valid here'],
     ['an incomplete action', `${head}@1 lose-disk`, 3, 'Possible: lose-disk NODE.'],
-    ['an incomplete leader', `${head}@1 kill leader of`, 3, 'Possible: kill NODE.'],
+    ['an incomplete leader', `${head}@1 kill leader of`, 3, 'Possible: kill NODE, kill NODE before answering.'],
     ['an invalid node', `${head}@1 kill host`, 3, 'Possible: S1, C1, leader of TABLE/KEY'],
     ['a node that the cluster lacks', `${head}@1 kill store-4`, 3, 'A cluster 3+3 does not have this node'],
     ['a key without a table', `${head}@1 get b`, 3, 'Possible: TABLE/KEY'],

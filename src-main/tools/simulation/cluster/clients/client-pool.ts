@@ -1,4 +1,4 @@
-import { ClusterClient } from '#database/client/cluster-client'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { whenDone } from '../invariants/internal-invariants'
@@ -81,7 +81,7 @@ export class ClientPool {
   create(name: string, maxCalls = Infinity, process?: ClientProcess): NamedClient {
     const { clock, random } = this.#cluster.env
     let remainingCalls = maxCalls
-    const client: ClusterClient = new ClusterClient({
+    const client: ClusterClient = this.#cluster.openClient({
       clock: process?.clock ?? clock,
       random: random.fork(name),
       channels: wrapChannels(this.#cluster.createChannels(), (channel) => (method, request, options) => {
@@ -96,7 +96,6 @@ export class ClientPool {
           if (method.parent === StoreService) this.#lastAddresses.set(name, channel.address)
         })
       }),
-      coordinators: this.#cluster.host.addresses().coordinators,
       timeoutMs: OPERATION_TIMEOUT_MS,
     })
     this.#names.set(client, name)

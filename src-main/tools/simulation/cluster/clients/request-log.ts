@@ -7,12 +7,14 @@ import { splitPath } from './workload-table'
 export interface LoggedRequest {
   /** The client's name, such as `client 2`. */
   readonly client: string
-  /** The kind of request. `append` and `read` are transactions. */
+  /** The kind of request. `append` and `read` are transactions, and `call` is a call of a user's code. */
   readonly kind:
     | ('get' | 'get-past' | 'put' | 'put-if' | 'delete' | 'scan' | 'delete-range' | 'append' | 'read')
-    | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search' | 'search-odd')
-  /** The key without its table. It is the table for a range, ids such as `3–7` for vectors, and the query for a search. */
+    | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search' | 'search-odd' | 'call')
+  /** The key without its table. It is the table for a range, ids such as `3–7` for vectors, the query for a search, and the whole of a `call`. */
   readonly key: string
+  /** The file and line of a `call`. */
+  site?: string
   /** The table's name, or undefined for a transaction. */
   readonly table?: string | undefined
   /** The start timestamp of a transaction that has begun. */
@@ -28,8 +30,8 @@ export interface LoggedRequest {
   endedAt?: number
   /** The outcome. A `refused` request had no effect, and an `unknown` one may still take effect. */
   outcome?: 'done' | 'refused' | 'unknown'
-  /** The request's part in a violation: it got the `wrong` response, or is the earlier confirmed write that was `missed`. */
-  mark?: 'wrong' | 'missed'
+  /** The request's part in a violation: it got the `wrong` response, or is the earlier confirmed write that was `missed`. A fault has `hit` a call. */
+  mark?: 'wrong' | 'missed' | 'hit'
   /** The row that makes the answer of a scan or search impossible. `value` is null if the answer lacks the row. */
   wrongRow?: { readonly key: string; readonly value: string | null }
 }

@@ -6,6 +6,7 @@ import { rangeContains } from '#database/model/key-range'
 import { storeIdsOf, type RegionEntry } from '#database/model/region'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { Application } from '#tools/simulation/application/application'
 import type { KeyValueOperation } from '#tools/simulation/client-history'
 import type { CheckName } from '#tools/simulation/common/rules'
 import { formatKeyValueOperation } from '#tools/simulation/linearizability/models/key-value'
@@ -71,6 +72,7 @@ export class Workload {
   readonly keyValues: KeyValueWorkload
   readonly transactions: TransactionWorkload
   readonly vectors: VectorWorkload
+  readonly application: Application
   readonly #cluster: SimulatedCluster
   readonly #options: WorkloadOptions
   /** The tables by name. The value is undefined while a table is being created, and for vector tables. */
@@ -88,6 +90,7 @@ export class Workload {
       regionId: this.regionIdOf(path),
     }))
     const { clients, log } = this
+    this.application = new Application(cluster, log, options.metadata)
     this.keyValues = new KeyValueWorkload({
       clients,
       log,
@@ -434,7 +437,7 @@ export class Workload {
   /** Returns the key at `TABLE/KEY` as the cluster has it, or undefined if there is no such table. */
   encodePath(path: string): Uint8Array | undefined {
     const [name, key] = splitPath(path)
-    return this.#tables.get(name)?.encode(key) ?? this.vectors.encode(path)
+    return this.#tables.get(name)?.encode(key) ?? this.vectors.encode(path) ?? this.application.encodePath(path)
   }
 
   #regionOf(path: string): RegionEntry | undefined {

@@ -1,0 +1,116 @@
+// `simulate-worker.cjs`: the thread in which the clusters of `simulate` run, one simulation at a time.
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parentPort } from 'node:worker_threads'
+import * as z from 'zod/mini'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { DEFAULT_TIMEOUT_MS } from '#database/client/client-core'
+import { DEFAULT_TOPOLOGY } from '#database/cluster/cluster-topology'
+import { DEFAULT_NODE_SETTINGS } from '#database/cluster/node/node-settings'
+import { integer } from '#database/cluster/validation'
+import { readOptions } from '#tools/library-api/read-options'
+import type { SimulationSummary } from '#tools/library-api/simulate-types'
+import { faultKinds } from '#tools/simulation/application/aimed-faults'
+import { runSeed, type Turn, type TurnResult } from '#tools/simulation/application/run-seed'
+import { searchSeeds } from '#tools/simulation/application/search-seeds'
+import { loadSimulatedEngines } from '#tools/simulation/cluster/load-simulated-engines'
+import { defaultDisk, defaultNetwork, MAX_TIME_MS, type RunSettings } from '#tools/simulation/cluster/run-settings'
+import { programVersion } from '#tools/simulation/cluster/simulate-cluster'
+import { decodeValue } from '#tools/simulation/common/application-calls'
+import { chooseFirstSeed, MAX_FIRST_SEED } from '#tools/workbench/first-seed'
+import { sharedClusterOptions } from './cluster-options'
+import { readSavedSeeds, reportOutcome } from './simulation-report'
+
+const DEFAULT_SEEDS = 100
+const DEFAULT_TIME_LIMIT_MS = 600_000
+/** The real time for which a function that waits for nothing in the simulation may still wait for the outside world. */
+const OUTSIDE_WAIT_MS = 1_000
+/** The time after which an unused thread asks to be ended. */
+const IDLE_MS = 2_000
+
+interface Start {
+  readonly kind: 'start'
+  /** The options, as `encodeValue` writes them. A URL is a handle. */
+  readonly options: string
+  /** The name of the file that has called `simulate`, without its folder. */
+  readonly testFile: string
+  readonly environment: NodeJS.ProcessEnv
+}
+
+export type ToSimulation = Start | { readonly kind: 'turn'; readonly result: TurnResult }
+
+export type FromSimulation =
+  | { readonly kind: 'turn'; readonly turn: Turn }
+  | { readonly kind: 'passed'; readonly summary: SimulationSummary }
+  | { readonly kind: 'failed'; readonly error: SerializedSandboxError }
+  | { readonly kind: 'idle' }
+
+const post = (message: FromSimulation): void => parentPort?.postMessage(message)
+let onTurnResult: (result: TurnResult) => void
+let idleTimer: NodeJS.Timeout | undefined
+
+function takeTurn(turn: Turn): Promise<TurnResult> {
+  post({ kind: 'turn', turn })
+  return new Promise((resolve) => (onTurnResult = resolve))
+}
+
+async function simulate({ options: encodedOptions, testFile, environment }: Start): Promise<SimulationSummary> {
+  const given = decodeValue(encodedOptions, { bytes: (bytes) => bytes, handle: (url) => url })
+  const options = readOptions(given, 'simulate', {
+    seeds: integer(1, MAX_FIRST_SEED),
+    firstSeed: integer(0, MAX_FIRST_SEED),
+    faults: z.array(z.enum(faultKinds)),
+    timeLimitMs: integer(1, MAX_TIME_MS / 2),
+    quiet: z.boolean(),
+    signal: z.unknown(),
+    ...sharedClusterOptions,
+    timeoutMs: integer(1, MAX_TIME_MS),
+  })
+  const { seeds = DEFAULT_SEEDS, faults = faultKinds, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options
+  const { stores = DEFAULT_TOPOLOGY.stores, coordinators = DEFAULT_TOPOLOGY.coordinators } = options
+  const { engine, addedEngines = [], timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  const engines = await loadSimulatedEngines({ engine, addedEngines })
+  const settings: Omit<RunSettings, 'seed'> = {
+    coordinators,
+    stores,
+    network: defaultNetwork,
+    disk: defaultDisk,
+    // An added Engine without Raft relies on synced writes.
+    engine: addedEngines.length > 0 ? 'synced' : 'durable',
+    // A run of the Lab keeps versions more briefly than a real cluster does.
+    overrides: {
+      keepVersionsMs: String(DEFAULT_NODE_SETTINGS.keepVersionsMs),
+      ...(options.schedulers === true && { schedulers: 'on' }),
+    },
+    ...engines.settings,
+    program: programVersion,
+  }
+  const firstSeed = options.firstSeed ?? chooseFirstSeed(environment, { integer: () => 1 })
+  const savedSeeds = options.firstSeed === undefined ? await readSavedSeeds(testFile) : []
+  function* allSeeds(): Iterable<number> {
+    yield* savedSeeds
+    for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) if (!savedSeeds.includes(seed)) yield seed
+  }
+  let hasWaited = false
+  const outcome = await searchSeeds(allSeeds(), async (seed, only) => {
+    const seedOptions = { engines, timeoutMs, timeLimitMs, faults, only, takeTurn }
+    const result = await runSeed({ ...seedOptions, settings: { ...settings, seed: String(seed) } })
+    if (result.failure?.kind !== 'stuck' || hasWaited) return result
+    hasWaited = true
+    // If the function continues meanwhile, its thread reports that, and ends this one.
+    await sleep(OUTSIDE_WAIT_MS)
+    return result
+  })
+  return reportOutcome(outcome, testFile, { engine: engine?.name, addedEngines })
+}
+
+parentPort?.on('message', (message: ToSimulation) => {
+  if (message.kind === 'turn') return onTurnResult(message.result)
+  clearTimeout(idleTimer)
+  void simulate(message)
+    .then(
+      (summary) => post({ kind: 'passed', summary }),
+      (thrown: unknown) => post({ kind: 'failed', error: SandboxError.from(thrown).serialize() }),
+    )
+    .finally(() => (idleTimer = setTimeout(() => post({ kind: 'idle' }), IDLE_MS)))
+})

@@ -1,0 +1,67 @@
+// The sentences about the calls of a user's code, and about the faults that hit their messages.
+
+import type { Text, TextValue } from '#locales/text'
+import { text } from '#locales/tools/text'
+import { MessageFault, type ApplicationCall } from '#tools/simulation/application/call-records'
+import { formatCall, formatSite, formatValue } from '#tools/simulation/common/application-calls'
+import { formatDuration } from './story-formatting'
+
+/**
+ * Returns the builders of the sentences.
+ * @param subject names a node at the beginning of a sentence, and `object` elsewhere
+ * @param response the response to the action, which says which message it has hit
+ */
+export function callSentences(
+  subject: (name: string) => TextValue,
+  object: (name: string) => TextValue,
+  response: unknown,
+) {
+  const hit = response instanceof MessageFault ? describeMessage(response) : undefined
+  const missed = (name: string) => text('application.fault.missed', { node: object(name) })
+  const crash = (id: 'kill' | 'powerLoss') => (name: string) =>
+    hit === undefined
+      ? text(`story.fault.${id}`, { node: subject(name) })
+      : text(`application.fault.${id}`, { node: subject(name), done: hit.done })
+  return {
+    'connect MS': (ms: number) => text('application.connect', { time: formatDuration(ms) }),
+    'call SITE TARGET METHOD ARGUMENTS': (site: string, target: string, method: string, args: string) =>
+      text('application.call', { site: formatSite(site), call: formatCall({ target, method, args }) }),
+    'fail DIGEST TEXT': () => text('application.fail'),
+    'kill NODE before answering': crash('kill'),
+    'power-loss NODE before answering': crash('powerLoss'),
+    'lose-answer NODE': (name: string) =>
+      hit === undefined
+        ? missed(name)
+        : text(`application.fault.${hit.isCommit ? 'lostCommit' : 'lost'}`, { node: subject(name), done: hit.done }),
+    'delay-request NODE MS': (name: string, ms: number) =>
+      hit === undefined
+        ? missed(name)
+        : text('application.fault.lateRequest', { node: object(name), call: hit.call, time: formatDuration(ms) }),
+    'delay-answer NODE MS': (name: string, ms: number) =>
+      hit === undefined
+        ? missed(name)
+        : text('application.fault.lateAnswer', { node: subject(name), done: hit.done, time: formatDuration(ms) }),
+  }
+}
+
+function describeMessage({ message, call: knownCall }: MessageFault) {
+  const { method, isRead, commits } = message
+  const { statement } = knownCall ?? {}
+  const call =
+    statement === undefined
+      ? text('application.request', { method })
+      : text('application.callAt', { call: formatCall(statement), site: formatSite(statement.site) })
+  // The answer to a transaction's request can be a conflict.
+  const done = text(method.startsWith('Kv') && !isRead ? 'application.committed' : 'application.executed', { call })
+  return { call, done, isCommit: commits !== undefined }
+}
+
+/** Describes how a call has ended. */
+export function describeCallOutcome({ statement, result = 'null', error, hasValue }: ApplicationCall): Text {
+  if (error !== undefined) return text('application.answer.error', { code: error.code })
+  if (hasValue) return text('application.answer.value', { value: formatValue(result) })
+  if (!result.startsWith('{"$handle"') || !['transaction', 'commit', 'abort'].includes(statement.method))
+    return text('application.answer.done')
+  const name = formatValue(result)
+  return text(statement.method === 'transaction' ? 'application.answer.begun' : 'application.answer.again', { name })
+}
