@@ -2,6 +2,7 @@
 // performs it with the library's own client.
 
 import { Buffer } from 'node:buffer'
+import { unescape } from 'node:querystring'
 import { stripVTControlCharacters } from 'node:util'
 import { SimulatedClock } from '#base/env/simulated/simulated-clock'
 import { TimedRandom } from '#base/env/simulated/timed-random'
@@ -212,10 +213,11 @@ export class SimulatedFunction {
 export function siteOf(error: Error): string | undefined {
   // A test runner reads source maps here. It must not use the function's random numbers for that.
   const stack = worlds.run({ world: undefined }, () => error.stack ?? '')
-  const frames = [...stack.matchAll(/^\s+at (?:.*?\()?(.*?)([^/\\]+:\d+):\d+\)?$/gm)]
+  const frames = [...stack.matchAll(/^\s+at (?:.*?\()?(.*?)([^/\\\n]+:\d+):\d+\)?$/gm)]
   const isOwn = (folder = '', place = '') =>
     (folder + place).startsWith('node:') || /[/\\](out[/\\]main|src-main[/\\]app[/\\]library)[/\\]$/.test(folder)
-  return frames.find(([, folder, place]) => !isOwn(folder, place))?.[2]
+  const [, folder, place] = frames.find((frame) => !isOwn(frame[1], frame[2])) ?? []
+  return folder?.includes('file:') === true ? unescape(place ?? '') : place
 }
 
 function failureOf(thrown: unknown): Failure {
