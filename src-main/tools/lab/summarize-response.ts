@@ -3,7 +3,6 @@ import { text } from '#locales/tools/text'
 import { ApplicationCall } from '../simulation/application/call-records'
 import type { Action } from '../simulation/cluster/actions'
 import { splitPath } from '../simulation/cluster/clients/workload-table'
-import { formatValue } from '../simulation/common/application-calls'
 import { formatLiteral } from './story/story-formatting'
 
 /** The number of rows that fit on the client's card in the Lab. */
@@ -16,8 +15,7 @@ const MAX_SHOWN_ROWS = 3
  * not show
  */
 export function summarizeResponse({ form }: Action, response: unknown): TextValue | undefined {
-  if (response instanceof ApplicationCall)
-    return response.hasValue ? formatValue(response.result ?? 'null') : text('labRequests.done')
+  if (response instanceof ApplicationCall) return response.shownResult ?? text('labRequests.done')
   if (/^(put|delete)-vector /.test(form)) return text('labRequests.done')
   if (form === 'get KEY as of MS' && response === undefined) return text('labRequests.notSent')
   if (!/^(search|get-many) /.test(form)) return undefined

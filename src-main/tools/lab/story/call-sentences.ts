@@ -57,9 +57,9 @@ function describeMessage({ message, call: knownCall }: MessageFault) {
 }
 
 /** Describes how a call has ended. */
-export function describeCallOutcome({ statement, result = 'null', error, hasValue }: ApplicationCall): Text {
+export function describeCallOutcome({ statement, result = 'null', error, shownResult }: ApplicationCall): Text {
   if (error !== undefined) return text('application.answer.error', { code: error.code })
-  if (hasValue) return text('application.answer.value', { value: formatValue(result) })
+  if (shownResult !== undefined) return text('application.answer.value', { value: shownResult })
   if (!result.startsWith('{"$handle"') || !['transaction', 'commit', 'abort'].includes(statement.method))
     return text('application.answer.done')
   const name = formatValue(result)

@@ -24,7 +24,6 @@ import {
   encodeValue,
   formatCall,
   formatSite,
-  formatValue,
   type CallStatement,
 } from '../common/application-calls'
 import { TraceHash } from '../trace-hash'
@@ -129,7 +128,7 @@ export class Application {
       const result = await this.#invoke(statement)
       if (result instanceof LibraryTable) this.#addHandle(result.name, result)
       call.result = encodeValue(result, (value) => this.#names.get(value))
-      this.#log.recordResponse(request, call.hasValue ? formatValue(call.result) : null)
+      this.#log.recordResponse(request, call.shownResult ?? null)
     } catch (thrown) {
       call.error = SandboxError.from(thrown)
       this.#log.recordFailure(request, call.error)

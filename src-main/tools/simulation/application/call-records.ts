@@ -1,5 +1,5 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
-import type { CallStatement } from '../common/application-calls'
+import { formatValue, type CallStatement } from '../common/application-calls'
 import type { GatedMessage } from './call-gates'
 
 /** A call of the user's code with its outcome. It is the response to the action `call`. Its positions are events. */
@@ -16,9 +16,13 @@ export class ApplicationCall {
     this.askedAt = askedAt
   }
 
-  /** Whether the result is worth showing. A missing row is, but a handle or the `undefined` of a put is not. */
-  get hasValue(): boolean {
-    return this.statement.method.startsWith('get') || !/^\{"\$(undefined|handle)"/.test(this.result ?? '')
+  /** The result in a few characters, if it is worth showing. A missing row is, but a handle or the `undefined` of a put is not. */
+  get shownResult(): string | undefined {
+    const { result = 'null', statement } = this
+    if (/^\{"\$(undefined|handle)"/.test(result) && !statement.method.startsWith('get')) return undefined
+    if (!/^(scan|next)/.test(statement.method)) return formatValue(result)
+    const { rows } = JSON.parse(result) as { readonly rows: readonly unknown[] }
+    return rows.length < 2 ? formatValue(JSON.stringify(rows)) : `Array(${rows.length})`
   }
 
   get isOutcomeUnknown(): boolean {

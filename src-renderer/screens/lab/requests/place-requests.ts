@@ -122,7 +122,7 @@ class LabelLayout {
   /** Labels a marked bar, covering other bars if there is no free space. */
   #labelMarked(span: PlacedBar): void {
     const { bar } = span
-    const text = this.#translate(bar.text())
+    const text = bar.label ?? this.#translate(bar.text())
     const width = Math.min(this.#width, widthOf(text))
     const insideLeft = Math.max(0, span.left) + GAP
     const sideLefts = [endOf(span) + GAP, span.left - GAP - width]
@@ -143,7 +143,7 @@ class LabelLayout {
         this.#isFree(bar.row, left, width, (owner) => owner === (left === barEnd ? undefined : placedBar)),
       )
     if (findFreeLeft(MIN_LABEL_WIDTH) === undefined) return
-    const text = this.#translate(bar.text())
+    const text = bar.label ?? this.#translate(bar.text())
     const width = widthOf(text)
     const left = findFreeLeft(width)
     if (left !== undefined) this.#addLabel({ row: bar.row, left, width, text, bar, isBefore: false })

@@ -20,6 +20,8 @@ export interface RequestBar extends EventSpan {
   readonly mark: LoggedRequest['mark']
   /** Makes the text on demand, because only a few of thousands are ever shown. */
   readonly text: () => TextValue
+  /** A shorter text for the bar itself. */
+  readonly label?: string | undefined
 }
 
 /** A period during which the same faults are active. */
@@ -71,6 +73,7 @@ export function requestChartOf(
       mark,
       moment: end === undefined || outcome === 'unknown' ? askedAt : end.at,
       text: () => barText(request, outcome, mark),
+      label: request.site && `${/\.(\w+)\(/.exec(request.key)?.[1] ?? ''} ${request.site}`,
     }
   })
   const haveRun = new Set<number>()
