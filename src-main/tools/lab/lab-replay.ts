@@ -3,12 +3,12 @@ import {
   reportLeadersWhenInspected,
   readLocallyWhenInspected,
 } from '../simulation/cluster/clients/inspection-overrides'
+import { EngineStages } from '../simulation/cluster/engine-stages'
 import { Replay, type ReplayOptions } from '../simulation/cluster/replay'
 import type { RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
 import { reportUnhandledRejections } from '../simulation/cluster/simulate-cluster'
 import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
-import { EngineStages } from './engine-stages'
 import { RunRecorder } from './run-recorder'
 import { ActionJournal } from './story/action-journal'
 

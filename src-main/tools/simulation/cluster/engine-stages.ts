@@ -7,8 +7,8 @@ import type { LoadedEngine } from '#database/engine/added/guarded-engine'
 import type { EngineHost } from '#database/engine/added/upper-engine-module'
 import type { EngineContext } from '#database/engine/engine-context'
 import { StoreNode } from '#database/store/store-node'
-import type { LoggedRequest } from '../simulation/cluster/clients/request-log'
-import type { SimulatedEngines } from '../simulation/cluster/simulated-engines'
+import type { LoggedRequest } from './clients/request-log'
+import type { SimulatedEngines } from './simulated-engines'
 
 /** One RPC to a region of an added Engine. */
 interface EngineCall {
