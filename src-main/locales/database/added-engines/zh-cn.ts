@@ -2,7 +2,8 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  notRaw: '它是上层 Engine，不是底层引擎。请用“cluster --add-engine FILE”把它加入集群，或用“engine test ENGINE”测试它。',
+  notRaw:
+    '它是上层 Engine，不是底层引擎。请用“cluster --add-engine FILE”把它加入集群，或用“engine test ENGINE”测试它。',
   notUpper:
     '它的默认导出必须包含 name 和 createEngine。可以用“`dingo-sandbox engine new --upper`”生成示例。底层引擎请使用 --engine。',
   invalidName: 'Engine 的名称必须以字母开头，最多包含 32 个字母、数字、“-”和“_”，且不能与内置名称相同。',

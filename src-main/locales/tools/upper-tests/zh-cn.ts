@@ -45,7 +45,8 @@ export const zhCN: Texts<typeof en> = {
   notForRaw: '这些操作针对的是 Engine，而这是底层引擎。请选择保存它们时所用的 Engine。',
   summary: '{name} 是一个 Engine：它在测试提供的底层引擎之上，为单副本 Region 提供服务。',
   replicatedSummary: '{name} 是一个带复制的 Engine：它包装了 RaftKvEngine 的读写。',
-  needsClusters: '没有进行任何测试：带复制的 Engine 需要模拟集群。请在终端中运行“`dingo-sandbox engine test {engine}`”。',
+  needsClusters:
+    '没有进行任何测试：带复制的 Engine 需要模拟集群。请在终端中运行“`dingo-sandbox engine test {engine}`”。',
   hasTransactions: '它支持事务。',
   noTransactions: '它不支持事务，因此集群会拒绝在它上面创建事务表。',
   hasCollector: '它带有垃圾回收器。测试会检查被覆盖的版本是否已回收，但不检查墓碑和过期的值。',
