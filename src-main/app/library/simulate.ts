@@ -95,7 +95,10 @@ function takeTurns(start: ToSimulation, test: TestFunction, signal: AbortSignal 
 function takeWorker(): Worker {
   for (const idle of idleWorkers) if (idleWorkers.delete(idle)) return idle
   // The options of the test's process can load its runner's code, or forbid a worker's file.
-  const worker = new Worker(join(__dirname, 'simulate-worker.cjs'), { execArgv: [] })
+  const worker = new Worker(join(__dirname, 'simulate-worker.cjs'), {
+    execArgv: [],
+    resourceLimits: { maxYoungGenerationSizeMb: 64 },
+  })
   // Jest loads this module again for each test file, so threads would pile up.
   worker.on('message', ({ kind }: FromSimulation) => {
     if (kind === 'idle' && idleWorkers.delete(worker)) void worker.terminate()

@@ -1,5 +1,5 @@
 // Runs a user's function on one seed. The function is in another thread, and the two take turns: the cluster runs until
-// the function has an answer or a timer, and then stands still until the function waits again. So the speed of neither
+// the function has an answer or a timer, and then pauses until the function waits again. So the speed of neither
 // thread affects the run.
 //
 // Only actions reach the cluster. The timers of the function and of the faults are not events of the cluster's clock,
@@ -102,7 +102,7 @@ class SeedRun {
   readonly #faultClock = new SimulatedClock()
   readonly #actions: RunAction[] = []
   readonly #responses = new Map<Action, unknown>()
-  /** The work that waits while the cluster stands still. Faults go before calls, so that they hit their own message. */
+  /** The work that waits while the cluster is paused. Faults go before calls, so that they hit their own message. */
   readonly #messages: GatedMessage[] = []
   readonly #faultActions: QueuedAction[] = []
   readonly #callActions: QueuedAction[] = []
