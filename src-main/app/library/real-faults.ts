@@ -5,7 +5,7 @@ import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { faultsOf } from '#tools/library-api/cluster-faults'
 import type { ClusterUnderTest } from '#tools/library-api/library-types'
 import { AimedFaults } from '#tools/simulation/application/aimed-faults'
-import { CallGates } from '#tools/simulation/application/call-gates'
+import { CallGates, type Fate } from '#tools/simulation/application/call-gates'
 import type { ActionForm } from '#tools/simulation/cluster/actions'
 
 /** The time after a fault in which its calls usually end, in ms. Real calls are not tracked. */
@@ -16,7 +16,7 @@ export function realFaults(host: ClusterHost) {
   const clock = new RealClock()
   const gates = new CallGates(clock)
   const faults = faultsOf(host)
-  const hit = (node: string, moment: 'request' | 'answer', fate: 'lost' | number) =>
+  const hit = (node: string, moment: 'request' | 'answer', fate: Fate) =>
     gates.hit(host.nodes().find(({ name }) => name === node)?.serverAddress ?? '', moment, fate)
   const handlers: Partial<Record<ActionForm, (node: string, ms: number) => unknown>> = {
     'kill NODE': (node) => faults.kill(node),
@@ -28,7 +28,7 @@ export function realFaults(host: ClusterHost) {
     reconnect: () => faults.reconnect(),
     'disk NODE slow MS': faults.slowDisk,
     'disk NODE sound': (node) => faults.slowDisk(node, 0),
-    'lose-answer NODE': (node) => hit(node, 'answer', 'lost'),
+    'lose-answer NODE': (node) => hit(node, 'answer', 'cut-off'),
     'delay-answer NODE MS': (node, ms) => hit(node, 'answer', ms),
     'delay-request NODE MS': (node, ms) => hit(node, 'request', ms),
   }

@@ -1,6 +1,5 @@
 // `simulate-worker.cjs`: the thread in which the clusters of `simulate` run, one simulation at a time.
 
-import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
 import * as z from 'zod/mini'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -23,8 +22,6 @@ import { readSavedSeeds, reportOutcome } from './simulation-report'
 
 const DEFAULT_SEEDS = 100
 const DEFAULT_TIME_LIMIT_MS = 600_000
-/** The real time for which a function that waits for nothing in the simulation may still wait for the outside world. */
-const OUTSIDE_WAIT_MS = 1_000
 /** The time after which an unused thread asks to be ended. */
 const IDLE_MS = 2_000
 
@@ -91,16 +88,10 @@ async function simulate({ options: encodedOptions, testFile, environment }: Star
     yield* savedSeeds
     for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) if (!savedSeeds.includes(seed)) yield seed
   }
-  let hasWaited = false
-  const outcome = await searchSeeds(allSeeds(), async (seed, only) => {
-    const seedOptions = { engines, timeoutMs, timeLimitMs, faults, only, takeTurn }
-    const result = await runSeed({ ...seedOptions, settings: { ...settings, seed: String(seed) } })
-    if (result.failure?.kind !== 'stuck' || hasWaited) return result
-    hasWaited = true
-    // If the function continues meanwhile, its thread reports that, and ends this one.
-    await sleep(OUTSIDE_WAIT_MS)
-    return result
-  })
+  const seedOptions = { engines, timeoutMs, timeLimitMs, faults, takeTurn }
+  const outcome = await searchSeeds(allSeeds(), (seed, only) =>
+    runSeed({ ...seedOptions, only, settings: { ...settings, seed: String(seed) } }),
+  )
   return reportOutcome(outcome, testFile, { engine: engine?.name, addedEngines })
 }
 

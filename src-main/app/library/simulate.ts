@@ -50,7 +50,10 @@ function takeTurns(start: ToSimulation, test: TestFunction, signal: AbortSignal 
   const post = (message: ToSimulation) => worker.postMessage(message)
   let run: SimulatedFunction | undefined
   return new Promise<SimulationSummary>((resolve, reject) => {
+    let hasEnded = false
     const end = (isWorkerIdle: boolean) => {
+      if (hasEnded) return
+      hasEnded = true
       run?.close()
       turnEnds.close()
       signal?.removeEventListener('abort', onAbort)
@@ -71,7 +74,9 @@ function takeTurns(start: ToSimulation, test: TestFunction, signal: AbortSignal 
         const { start: first } = message.turn
         if (first !== undefined) {
           run?.close()
-          run = new SimulatedFunction(test, first, (line) => giveUp(withStack(outsideError(first.seed, line), site)))
+          run = new SimulatedFunction(test, first, (event) =>
+            giveUp(withStack(outsideError(first.seed, event, run?.thrown), site)),
+          )
         }
         run?.beginTurn(message.turn)
         endTurn.postMessage(0)
@@ -106,10 +111,9 @@ function takeWorker(): Worker {
   return worker.on('error', () => idleWorkers.delete(worker))
 }
 
-function outsideError(seed: string, site: string | undefined): SandboxError {
-  const reason = 'after it had waited for a file, a socket, an import or a real timer'
-  const advice = 'Do that before simulate(). Call setTimeout itself, and not a copy that was taken earlier.'
-  const event = site === undefined ? 'it ended' : `it continued at ${site}`
-  const message = `The function depends on the outside world: with seed ${seed}, ${event} ${reason}. ${advice}`
-  return new SandboxError('SIMULATION_NOT_REPEATABLE', message, { details: { seed: Number(seed) } })
+function outsideError(seed: string, event: string, cause: unknown): SandboxError {
+  const advice =
+    'Use files, sockets and import() before simulate(). Call setTimeout itself, and not a copy that was taken earlier.'
+  const message = `The function depends on the outside world: with seed ${seed}, ${event}. ${advice}`
+  return new SandboxError('SIMULATION_NOT_REPEATABLE', message, { details: { seed: Number(seed) }, cause })
 }

@@ -17,6 +17,8 @@ import { worlds, type SimulatedWorld } from './simulated-globals'
 
 /** The readings of the time in one turn after which the function must be waiting for it to change. */
 const MAX_CLOCK_READS = 1_000_000
+/** The turns that calls in flight get after the function has returned. A loop in the background would never end. */
+const MAX_TURNS_AFTER_RETURN = 200
 const MAX_MESSAGE_CHARACTERS = 300
 
 export type TestFunction = (cluster: SimulatedCluster) => unknown
@@ -29,7 +31,7 @@ export class SimulatedFunction {
   thrown: unknown
   readonly #test: TestFunction
   readonly #seed: number
-  readonly #onOutOfTurn: (site: string | undefined) => void
+  readonly #onOutside: (event: string) => void
   readonly #context: { world: SimulatedWorld | undefined }
   readonly #clock: SimulatedClock
   readonly #objects = new Map<string, object>()
@@ -38,15 +40,21 @@ export class SimulatedFunction {
   readonly #requests: FunctionRequest[] = []
   #nodes: readonly ClusterNode[] = []
   #end: TurnResult['end']
+  /** The number of turns since the function has returned, or undefined until then. */
+  #turnsAfterReturn: number | undefined
+  /** The first real work that the function has started. */
+  #realWork: string | undefined
+  /** The calls of `withFaults` that have not returned. */
+  readonly #openScopes = new Set<Error>()
   #isInTurn = false
   #lastId = 0
   #clockReads = 0
 
-  /** @param onOutOfTurn called if something other than the simulation lets the function continue, with its line */
-  constructor(test: TestFunction, start: NonNullable<Turn['start']>, onOutOfTurn: (site: string | undefined) => void) {
+  /** @param onOutside called with a clause that says how the function has depended on the outside world */
+  constructor(test: TestFunction, start: NonNullable<Turn['start']>, onOutside: (event: string) => void) {
     this.#test = test
     this.#seed = Number(start.seed)
-    this.#onOutOfTurn = onOutOfTurn
+    this.#onOutside = onOutside
     this.#clock = new SimulatedClock({ epochMs: start.epochMs })
     this.#context = {
       world: {
@@ -60,7 +68,14 @@ export class SimulatedFunction {
           )
         },
         onTimer: () => this.#expectTurn(() => siteOf(new Error())),
-        onError: (thrown) => this.#finish({ thrown }),
+        onError: (thrown) => this.#fail(thrown),
+        onOutside: (what) => {
+          if (this.#realWork !== undefined) return
+          const site = new Error()
+          // A test runner has timers of its own, for example to send the output of `console.log`.
+          if (!/node_modules[/\\]@?(vitest|jest)/.test(frameOf(site)?.folder ?? ''))
+            this.#realWork = `${what}${placeOf(siteOf(site))}`
+        },
       },
     }
   }
@@ -79,8 +94,19 @@ export class SimulatedFunction {
 
   /** Returns what the function has done. Call it when its promises have settled. */
   endTurn(): TurnResult {
+    const { nextEventMs } = this.#clock
+    // Calls that the function has not awaited may still fail it.
+    if (
+      this.#turnsAfterReturn !== undefined &&
+      (this.#pending.size === 0 || ++this.#turnsAfterReturn > MAX_TURNS_AFTER_RETURN)
+    )
+      this.#end ??= { failure: undefined }
     this.#isInTurn = false
-    return { requests: this.#requests.splice(0), nextTimerMs: this.#clock.nextEventMs, end: this.#end }
+    const isStuck = this.#end === undefined && this.#pending.size === 0 && nextEventMs === undefined
+    const { failure } = this.#end ?? {}
+    if (this.#realWork !== undefined && (isStuck || failure !== undefined))
+      this.#onOutside(`it started ${this.#realWork}, and ${failure ? `failed with "${failure.message}"` : 'waited'}`)
+    return { requests: this.#requests.splice(0), nextTimerMs: nextEventMs, end: this.#end }
   }
 
   /** Ends the run. Its calls and timers never end, so that work in the background stops. */
@@ -98,30 +124,42 @@ export class SimulatedFunction {
     }
     const run = async () => this.#test(cluster)
     worlds.run(this.#context, run).then(
-      () => this.#finish(undefined),
-      (thrown: unknown) => this.#finish({ thrown }),
+      () => {
+        this.#expectTurn(() => undefined)
+        this.#turnsAfterReturn = 0
+        for (const site of this.#openScopes) {
+          const message = `The function has returned before withFaults()${placeOf(siteOf(site))} has. Add await.`
+          this.#fail(withStack(new SandboxError('INVALID_ARGUMENT', message), site))
+        }
+      },
+      (thrown: unknown) => this.#fail(thrown),
     )
   }
 
-  #finish(failed: { readonly thrown: unknown } | undefined): void {
+  #fail(thrown: unknown): void {
     if (this.#end !== undefined) return
+    this.thrown = thrown
     this.#expectTurn(() => undefined)
-    this.thrown = failed?.thrown
-    this.#end = { failure: failed && failureOf(failed.thrown) }
+    this.#end = { failure: failureOf(thrown) }
   }
 
   #expectTurn(site: () => string | undefined): void {
-    if (!this.#isInTurn && this.#end === undefined && this.#context.world !== undefined) this.#onOutOfTurn(site())
+    if (this.#isInTurn || this.#end !== undefined || this.#context.world === undefined) return
+    this.#onOutside(
+      `it continued${placeOf(site())} after ${this.#realWork ?? 'something that the simulation does not control'}`,
+    )
   }
 
   readonly #withFaults = async <Result>(work: () => Result | PromiseLike<Result>): Promise<Result> => {
     const site = new Error()
     if (typeof work !== 'function') throw new SandboxError('INVALID_ARGUMENT', 'withFaults() takes a function.')
+    this.#openScopes.add(site)
     await this.#request({ kind: 'begin-faults' }, site)
     try {
       return await work()
     } finally {
       await this.#request({ kind: 'end-faults' }, site)
+      this.#openScopes.delete(site)
     }
   }
 
@@ -209,16 +247,23 @@ export class SimulatedFunction {
   }
 }
 
-/** Returns the first file and line of a stack that belongs neither to this package nor to Node, such as `queue.ts:14`. */
-export function siteOf(error: Error): string | undefined {
+/** Returns the first frame of a stack that belongs neither to this package nor to Node. */
+function frameOf(error: Error): { readonly folder: string; readonly line: string } | undefined {
   // A test runner reads source maps here. It must not use the function's random numbers for that.
   const stack = worlds.run({ world: undefined }, () => error.stack ?? '')
-  const frames = [...stack.matchAll(/^\s+at (?:.*?\()?(.*?)([^/\\\n]+:\d+):\d+\)?$/gm)]
-  const isOwn = (folder = '', place = '') =>
-    (folder + place).startsWith('node:') || /[/\\](out[/\\]main|src-main[/\\]app[/\\]library)[/\\]$/.test(folder)
-  const [, folder, place] = frames.find((frame) => !isOwn(frame[1], frame[2])) ?? []
-  return folder?.includes('file:') === true ? unescape(place ?? '') : place
+  const matches = stack.matchAll(/^\s+at (?:.*?\()?(.*?)([^/\\\n]+:\d+):\d+\)?$/gm)
+  const frames = Array.from(matches, ([, folder = '', line = '']) => ({ folder, line }))
+  const ownFolder = /[/\\](out[/\\]main|src-main[/\\]app[/\\]library)[/\\]$/
+  return frames.find(({ folder, line }) => !(folder + line).startsWith('node:') && !ownFolder.test(folder))
 }
+
+/** Returns the file and line of the user's code in a stack, such as `queue.ts:14`. */
+export function siteOf(error: Error): string | undefined {
+  const frame = frameOf(error)
+  return frame?.folder.includes('file:') === true ? unescape(frame.line) : frame?.line
+}
+
+const placeOf = (site: string | undefined): string => (site === undefined ? '' : ` at ${site}`)
 
 function failureOf(thrown: unknown): Failure {
   const { code, name, message = thrown } = Object(thrown) as { code?: unknown; name?: unknown; message?: unknown }

@@ -1,7 +1,7 @@
 // Lets timers, the time and randomness follow a simulation. The replacements are global, but each one asks in which
 // asynchronous context it is called, so code outside the simulated function gets the original.
 
-import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
+import { AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks'
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers'
@@ -21,8 +21,10 @@ export interface SimulatedWorld {
   onRead(): void
   /** Called whenever the function sets a timer. */
   onTimer(): void
-  /** Called with the error of a timer's callback. */
+  /** Called with the error of a timer's callback, or of a promise without a handler. */
   onError(thrown: unknown): void
+  /** Called when the function starts something real, such as `a real timer`. */
+  onOutside(what: string): void
 }
 
 /** Has the world of the running function. Code that outlives its run has undefined there. */
@@ -180,6 +182,12 @@ function replaceGlobals(): ReadonlyArray<() => void> {
   simulate(crypto, 'randomUUID', randomUuid)
   simulate(globalThis.crypto, 'randomUUID', randomUuid)
   simulate(performance, 'now', (world) => now(world, 'monotonicMs'))
+  simulate(process.hrtime, 'bigint', (world) => BigInt(Math.round(now(world, 'monotonicMs') * 1e6)))
+  simulate(process, 'hrtime', (world, [seconds, nanoseconds]: readonly [number, number] = [0, 0]) => {
+    const passed = Math.round(now(world, 'monotonicMs') * 1e6) - seconds * 1e9 - nanoseconds
+    return [Math.floor(passed / 1e9), passed % 1e9]
+  })
+  simulate(process, 'uptime', (world) => now(world, 'monotonicMs') / 1000)
   simulate(Date, 'now', (world) => now(world, 'wallTimeMs'))
   replace(globalThis, 'Date', {
     construct(original, args: unknown[], newTarget) {
@@ -187,7 +195,40 @@ function replaceGlobals(): ReadonlyArray<() => void> {
       return Reflect.construct(original, world === undefined ? args : [now(world, 'wallTimeMs')], newTarget) as object
     },
   })
+  const { prototype } = Date
+  const realConstructor = prototype.constructor
+  prototype.constructor = Date
+  restorers.push(() => (prototype.constructor = realConstructor))
   return restorers
+}
+
+/** The kinds of Node's asynchronous resources for which a simulation does not wait. */
+const REAL_WORK: ReadonlyArray<readonly [type: RegExp, what: string]> = [
+  [/^(Timeout|Immediate)$/, 'a real timer'],
+  [/^FSREQ/, 'a file operation'],
+  [/^(TCP|GETADDRINFO|PIPECONNECT|UDP|HTTP)/, 'a connection'],
+  [/REQUEST$|^(ZLIB|PROCESSWRAP|WORKER)$/, 'work in another thread or process'],
+]
+
+/** Reports the real work and the unhandled rejections of simulated functions, until the returned function is called. */
+function watchFunctions(): () => void {
+  const hook = createHook({
+    init(_id, type) {
+      const [, what] = (type !== 'PROMISE' && REAL_WORK.find(([types]) => types.test(type))) || []
+      if (what !== undefined) worlds.getStore()?.world?.onOutside(what)
+    },
+  }).enable()
+  const onRejection = (reason: unknown) => {
+    const world = worlds.getStore()?.world
+    if (world !== undefined) world.onError(reason)
+    // Without this listener, Node would do the same.
+    else if (process.listenerCount('unhandledRejection') === 1) throw reason
+  }
+  process.on('unhandledRejection', onRejection)
+  return () => {
+    hook.disable()
+    process.off('unhandledRejection', onRejection)
+  }
 }
 
 let userCount = 0
@@ -196,7 +237,7 @@ let restorers: ReadonlyArray<() => void> = []
 /** Runs `work` with the replacements in place. Several simulations share them. */
 export async function withSimulatedGlobals<Result>(work: () => Promise<Result>): Promise<Result> {
   if (++userCount === 1) {
-    restorers = replaceGlobals()
+    restorers = [...replaceGlobals(), watchFunctions()]
     syncBuiltinESMExports()
   }
   try {

@@ -247,6 +247,22 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
     expect(await node(`node_modules/${jest}/bin/jest.js`, 'jest.test.js')).toContain('1 passed')
   })
 
+  it.each([
+    ['mistake.mjs', 'node:test', ['--test']],
+    ['mistake.test.js', '@jest/globals', ['node_modules/jest/bin/jest.js']],
+  ])("reports the mistake that the README's example names, in %s", async (file, runner, args) => {
+    await writeExample(file, runner)
+    const path = join(projectOf(source), file)
+    await writeFile(path, readFileSync(path, 'utf8').replace('`${producer}-${job}`', 'String(Math.random())'))
+    const output = await node(...args, file).catch(({ stdout, stderr }: Record<string, string>) => `${stdout}${stderr}`)
+    await rm(path)
+    expect(output).toMatch(
+      new RegExp(
+        `Seed \\d+ fails: 11 == 10[^]*jobs\\.put\\(.*\\(${file}:12\\)[^]*lab open simulation-failures/${file}-seed-`,
+      ),
+    )
+  })
+
   // library.real.test.ts replaces the same globals by hand.
   it("runs the README's example with jsdom and fake timers", nightly, async () => {
     await writeExample('jest.test.js', '@jest/globals')

@@ -194,8 +194,44 @@ describe('withFaults', { timeout: 300_000 }, () => {
       }),
     )
     expect(error.cause).toMatchObject({ code: 'CLIENT_OUTCOME_UNKNOWN' })
-    expect(error.message).toMatch(/has executed transaction\.commit\(\) .*, but all answers to that are lost/)
+    expect(error.message).toMatch(
+      /has executed transaction\.commit\(\) .*, but its answer is lost, and that transaction reaches no store again/,
+    )
   })
+
+  it('lets no transaction time out behind the locks of one that is cut off', async () => {
+    const { unknownOutcomes } = await simulate(
+      { seeds: 8, faults: ['lost-answer'] },
+      async ({ client, withFaults }) => {
+        const accounts = await client.createTable('accounts', { transactional: true, splitAt: ['b'] })
+        const transfer = () =>
+          client.transaction(async (work) => {
+            for (const key of 'ab') await work.put(accounts, key, `${String(await work.get(accounts, key))}!`)
+          })
+        const worker = async () => {
+          for (let count = 0; count < 2; count++)
+            await transfer().catch((error: Library.SandboxError) =>
+              assert.equal(error.code, 'CLIENT_OUTCOME_UNKNOWN', error),
+            )
+        }
+        await withFaults(() => Promise.all([worker(), worker()]))
+      },
+    )
+    expect(unknownOutcomes).toBeGreaterThan(2)
+  })
+
+  it("does not repair a fault of the test's own", () =>
+    simulate({ seeds: 5, faults: ['partition'] }, async ({ client, withFaults, disconnect }) => {
+      const table = await client.createTable('rows')
+      const put = () => table.put('a', '1').catch(() => undefined)
+      await withFaults(() =>
+        put()
+          .then(() => disconnect('S3'))
+          .then(put)
+          .then(put),
+      )
+      assert.notEqual((await client.doctor()).verdict, 'healthy')
+    }))
 
   it('counts the calls, the faults and the unknown outcomes of a pass', async () => {
     const unknownSeeds = new Set<number>()
@@ -263,6 +299,7 @@ describe('one test body', { timeout: 120_000 }, () => {
 describe('time and randomness', { timeout: 120_000 }, () => {
   async function observe() {
     const startMs = Date.now()
+    const startNs = process.hrtime.bigint()
     let ticks = 0
     const interval = setInterval(() => (ticks += 1), 1_000)
     clearTimeout(Number(setTimeout(() => assert.fail(), 10)))
@@ -271,6 +308,7 @@ describe('time and randomness', { timeout: 120_000 }, () => {
     await assert.rejects(sleep(9_000, undefined, { signal: AbortSignal.timeout(500) }), { name: 'AbortError' })
     return {
       ticks,
+      passedNs: process.hrtime.bigint() - startNs,
       passedMs: new Date().getTime() - startMs,
       drawn: [Math.random(), randomUUID(), performance.now()].join(),
     }
@@ -282,7 +320,7 @@ describe('time and randomness', { timeout: 120_000 }, () => {
     await Promise.all([run(1), run(2)])
     vi.useFakeTimers()
     await run(1).finally(vi.useRealTimers)
-    for (const each of runs) expect(each).toMatchObject({ ticks: 59, passedMs: 60_500 })
+    for (const each of runs) expect(each).toMatchObject({ ticks: 59, passedMs: 60_500, passedNs: 60_500_000_000n })
     expect(runs).toHaveLength(6)
     expect(new Set(runs.map(({ drawn }) => drawn)).size).toBe(2)
   })
@@ -295,6 +333,7 @@ describe('time and randomness', { timeout: 120_000 }, () => {
     const outside = new Promise<void>((resolve) => (onInside = resolve)).then(() => Date.now())
     await simulate({ seeds: 1 }, () => {
       onInside()
+      assert.equal(new Date().constructor, Date)
       assert.equal(new Date().getUTCFullYear(), 2026)
     })
     expect(await outside).toBeGreaterThanOrEqual(realMs)
@@ -313,8 +352,19 @@ describe('a function that cannot be simulated', { timeout: 120_000 }, () => {
       ({ client }) =>
         new Promise((resolve) => realSetTimeout(resolve, 20)).then(async () => void (await client.tables())),
       'NOT_REPEATABLE',
-      'continued at simulate.real.test.ts:',
+      'a real timer at simulate.real.test.ts:',
     ],
+    [
+      'gives up on a real timer',
+      () =>
+        Promise.race([
+          new Promise<void>((resolve) => realSetTimeout(resolve, 1_000)),
+          sleep(5_000).then(() => assert.fail()),
+        ]),
+      'NOT_REPEATABLE',
+      'it started a real timer',
+    ],
+    ['does not await withFaults', async (cluster) => void cluster.withFaults(() => sleep(1)), 'FAILED', 'Add await'],
     [
       'counts its runs',
       async ({ client }) => void (await client.createTable(`t${counter++}`)),
@@ -335,6 +385,17 @@ describe('a function that cannot be simulated', { timeout: 120_000 }, () => {
       },
       'FAILED',
       'Simulated time passes only while',
+    ],
+    [
+      'does not await a check that fails',
+      async ({ client }) =>
+        void client
+          .tables()
+          .catch(() => [])
+          .then(() => setTimeout(() => assert.fail('late'), 0))
+          .then(client.doctor),
+      'FAILED',
+      'late',
     ],
     ['throws in a timer', () => new Promise(() => setTimeout(() => assert.fail('late'), 5)), 'FAILED', 'late'],
   ])('fails if it %s', async (_name, test, code, message) => {

@@ -14,7 +14,7 @@ export const en = {
     kill: '{node} is killed after it has {done}, and before it answers.',
     powerLoss: '{node} loses power after it has {done}, and before it answers.',
     lost: '{node} has {done}, but its answer is lost.',
-    lostCommit: '{node} has {done}, but all answers to that are lost.',
+    lostCommit: '{node} has {done}, but its answer is lost, and that transaction reaches no store again.',
     lateRequest: 'On its way to {node}, {call} is delayed by {time}.',
     lateAnswer: '{node} has {done}, but its answer takes {time}.',
     missed: 'Nothing happens: no message to or from {node} is due now.',

@@ -16,7 +16,7 @@ export const zhCN: Texts<typeof en> = {
     kill: '{node} 已{done}，但在应答前被强制终止。',
     powerLoss: '{node} 已{done}，但在应答前断电。',
     lost: '{node} 已{done}，但应答丢失。',
-    lostCommit: '{node} 已{done}，但对此的所有应答都丢失。',
+    lostCommit: '{node} 已{done}，但应答丢失，而且该事务再也连不上任何 Store。',
     lateRequest: '{call} 在发往 {node} 的途中延迟 {time}。',
     lateAnswer: '{node} 已{done}，但应答在途中用了 {time}。',
     missed: '没有变化：此刻没有发往或来自 {node} 的消息。',

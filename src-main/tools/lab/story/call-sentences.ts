@@ -3,7 +3,7 @@
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { MessageFault, type ApplicationCall } from '#tools/simulation/application/call-records'
-import { formatCall, formatSite, formatValue } from '#tools/simulation/common/application-calls'
+import { formatCall, formatSite } from '#tools/simulation/common/application-calls'
 import { formatDuration } from './story-formatting'
 
 /**
@@ -45,23 +45,24 @@ export function callSentences(
 }
 
 function describeMessage({ message, call: knownCall }: MessageFault) {
-  const { method, isRead, commits } = message
+  const { method, commits } = message
   const { statement } = knownCall ?? {}
   const call =
     statement === undefined
       ? text('application.request', { method })
       : text('application.callAt', { call: formatCall(statement), site: formatSite(statement.site) })
-  // The answer to a transaction's request can be a conflict.
-  const done = text(method.startsWith('Kv') && !isRead ? 'application.committed' : 'application.executed', { call })
+  // A condition may have failed, and the answer to a transaction's request can be a conflict.
+  const done = text(/^Kv(Batch)?(Put|Delete)$/.test(method) ? 'application.committed' : 'application.executed', {
+    call,
+  })
   return { call, done, isCommit: commits !== undefined }
 }
 
 /** Describes how a call has ended. */
-export function describeCallOutcome({ statement, result = 'null', error, shownResult }: ApplicationCall): Text {
+export function describeCallOutcome({ statement, handle: name, error, shownResult }: ApplicationCall): Text {
   if (error !== undefined) return text('application.answer.error', { code: error.code })
   if (shownResult !== undefined) return text('application.answer.value', { value: shownResult })
-  if (!result.startsWith('{"$handle"') || !['transaction', 'commit', 'abort'].includes(statement.method))
+  if (name === undefined || !['transaction', 'commit', 'abort'].includes(statement.method))
     return text('application.answer.done')
-  const name = formatValue(result)
   return text(statement.method === 'transaction' ? 'application.answer.begun' : 'application.answer.again', { name })
 }

@@ -97,7 +97,11 @@ const drawFault: Readonly<Record<FaultKind, (aim: Aim) => Fault | undefined>> = 
     repair: action('clock NODE ahead MS', store, '0'),
     group: 'clock',
   }),
-  'lost-answer': ({ store }) => ({ start: action('lose-answer NODE', store) }),
+  'lost-answer': ({ store, message }) => ({
+    start: action('lose-answer NODE', store),
+    // Others wait until the locks of that transaction expire.
+    ...(message.commits !== undefined && { group: 'outage' }),
+  }),
   delay,
   transfer: ({ place }) => place && { start: action('transfer KEY', place.path), group: 'region' },
   split: ({ place }) => place && { start: action('split KEY', place.path), group: 'region' },
@@ -131,7 +135,7 @@ export interface AimedFaultsOptions {
   /** The only faults that may happen. By default, each message can draw one. */
   readonly only?: readonly PlacedFault[] | undefined
   readonly clock: Pick<Clock, 'sleep'>
-  readonly host: Pick<ClusterHost, 'nodes'>
+  readonly host: Pick<ClusterHost, 'nodes' | 'faults'>
   readonly placeOf: (key: Uint8Array | undefined) => KeyPlace | undefined
   /** Performs an action, and resolves when it has ended. It does not reject. */
   readonly perform: (action: Action) => Promise<unknown>
@@ -152,6 +156,7 @@ export class AimedFaults {
   readonly #activeFaults = new Set<Promise<void>>()
   #repairController = new AbortController()
   #openScopes = 0
+  #suspensions = 0
   /** The faults that last, or whose calls are still in flight. */
   #recentFaults: Array<{ readonly group: Fault['group']; isOver: () => boolean }> = []
 
@@ -170,8 +175,19 @@ export class AimedFaults {
   }
 
   /** Repairs all faults, and resolves when that is done. */
-  async end(): Promise<void> {
+  end(): Promise<void> {
     this.#openScopes -= 1
+    return this.#repair()
+  }
+
+  /** Runs a fault of the test's own while no other lasts, whose repair could undo it. */
+  async without<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#suspensions += 1
+    await this.#repair()
+    return work().finally(() => (this.#suspensions -= 1))
+  }
+
+  async #repair(): Promise<void> {
     this.#repairController.abort()
     this.#repairController = new AbortController()
     await Promise.all(this.#activeFaults)
@@ -181,7 +197,7 @@ export class AimedFaults {
   aimAt(message: GatedMessage): void {
     const { moment, method, address, key, isRead } = message
     const { seed, only, host, placeOf } = this.#options
-    if (this.#openScopes === 0) return
+    if (this.#openScopes === 0 || this.#suspensions > 0) return
     const kind = `${moment} ${method}`
     const count = (this.#messageCounts.get(kind) ?? 0) + 1
     this.#messageCounts.set(kind, count)
@@ -199,6 +215,10 @@ export class AimedFaults {
     this.#recentFaults = this.#recentFaults.filter(({ isOver }) => !isOver())
     const isBlocked = this.#recentFaults.some(({ group }) => group !== undefined && group === fault?.group)
     if (fault === undefined || (isBlocked && fault.mayOverlap !== true)) return
+    // The repair would also end a fault of the test's own.
+    const ownFaults = [host.faults.cutLinks, host.faults.delayedLinks, host.faults.slowDisks].flat()
+    const isHealthy = ownFaults.length === 0 && nodes.every(({ state }) => state === 'running')
+    if (fault.group === 'outage' && fault.repair !== undefined && !isHealthy) return
     this.struck.push({ kind, count, drawnAt, action: fault.start })
     const active = this.#strike(fault, drawMs(random, 100, 6)).finally(() => this.#activeFaults.delete(active))
     this.#activeFaults.add(active)

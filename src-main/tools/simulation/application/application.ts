@@ -4,9 +4,10 @@
 // Objects have handles, and no call takes a function. A transaction is therefore a handle for one attempt:
 // `client.transaction` returns it, and its `commit` or `abort` returns the next one after a conflict.
 
+import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { methodsOf } from '#base/methods-of'
-import { textOfBytes } from '#base/strings/visible-text'
+import { decodeText } from '#base/strings/visible-text'
 import { regions, tables, type MetaView } from '#database/coordinator/meta/meta-table'
 import { rangeContains } from '#database/model/key-range'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
@@ -24,11 +25,12 @@ import {
   encodeValue,
   formatCall,
   formatSite,
+  formatValue,
   type CallStatement,
 } from '../common/application-calls'
 import { TraceHash } from '../trace-hash'
 import type { KeyPlace } from './aimed-faults'
-import { CallGates, type GatedMessage } from './call-gates'
+import { CallGates, type Fate, type GatedMessage } from './call-gates'
 import { ApplicationCall, MessageFault } from './call-records'
 
 /** The number of rows that one call of a scan returns. */
@@ -49,6 +51,8 @@ export interface ScanPage {
   readonly rest?: { next(): Promise<ScanPage>; return(): Promise<ScanPage> }
 }
 
+const encoder = new TextEncoder()
+
 type Method = (...args: unknown[]) => unknown
 
 /** Performs the calls of a user's code on a simulated cluster, and keeps them with their answers. */
@@ -58,6 +62,8 @@ export class Application {
   onMessage: ((message: GatedMessage) => void) | undefined
   /** Called with the key of each request for a row. It must have no effect on the run. */
   onKey: ((key: Uint8Array) => void) | undefined
+  /** Whether calls keep their whole results, for code that waits for them. */
+  keepsResults = false
   /** All calls, in the order in which they began. */
   readonly calls: ApplicationCall[] = []
   /** All handles, in the order in which they were made. */
@@ -123,25 +129,29 @@ export class Application {
     request.site = formatSite(statement.site)
     this.calls.push(call)
     this.#callsInFlight.add(call)
-    this.#hash.addText(`${statement.target} ${statement.method} ${statement.args}`)
+    this.#addToDigest(`${statement.target} ${statement.method} ${statement.args}`)
     try {
       const result = await this.#invoke(statement)
       if (result instanceof LibraryTable) this.#addHandle(result.name, result)
-      call.result = encodeValue(result, (value) => this.#names.get(value))
+      const json = encodeValue(result, (value) => this.#names.get(value))
+      this.#addToDigest(json)
+      if (this.keepsResults) call.result = json
+      call.handle = this.#names.get(result as object)
+      if (call.handle === undefined) call.shownResult = showResult(statement.method, result, json)
       this.#log.recordResponse(request, call.shownResult ?? null)
     } catch (thrown) {
       call.error = SandboxError.from(thrown)
+      this.#addToDigest(call.error.code)
       this.#log.recordFailure(request, call.error)
     }
     call.endedAt = this.#event
     this.#callsInFlight.delete(call)
     if (call.isOutcomeUnknown || this.#messageFaults.some((fault) => fault.call === call)) request.mark = 'hit'
-    this.#hash.addText(call.error?.code ?? call.result ?? '')
     return call
   }
 
   /** Gives a fate to the message that waits for a store or from it. Returns undefined if none waits. */
-  hit(address: string, moment: GatedMessage['moment'], fate: 'lost' | number): MessageFault | undefined {
+  hit(address: string, moment: GatedMessage['moment'], fate: Fate): MessageFault | undefined {
     const message = this.gates.hit(address, moment, fate)
     if (message === undefined) return undefined
     const fault = new MessageFault(message, [...this.#callsInFlight])
@@ -160,7 +170,8 @@ export class Application {
     const region = this.#regionOf(key)
     const table = region && this.#metadata()?.get(tables, region.tableId)
     if (key === undefined || region === undefined || table === undefined) return undefined
-    const path = `${table.name.toLowerCase()}/${textOfBytes(key.subarray(USER_KEY_OFFSET))}`
+    const row = key.subarray(USER_KEY_OFFSET)
+    const path = `${table.name.toLowerCase()}/${decodeText(row) || `0x${bytesToHex(row)}`}`
     this.#keysByPath.set(path, key)
     return { path, storeIds: storeIdsOf(region) }
   }
@@ -172,6 +183,11 @@ export class Application {
 
   get #event(): number {
     return this.#cluster.simulation.clock.eventCount
+  }
+
+  /** `addText` would keep each text. */
+  #addToDigest(part: string): void {
+    this.#hash.addBytes(encoder.encode(part))
   }
 
   #regionOf(key: Uint8Array | undefined) {
@@ -226,9 +242,12 @@ export class Application {
     }
     const rest = {
       next: () => this.#readPage(scan),
-      return: async () => (await scan.return?.()) && { rows: [], notes: scan.notes },
+      async return() {
+        await scan.return?.()
+        return { rows: [], notes: scan.notes }
+      },
     }
-    return { rows, rest: this.#addHandle('scan', rest) as NonNullable<ScanPage['rest']> }
+    return { rows, rest: this.#addHandle('scan', rest) }
   }
 
   /** Resolves to the first attempt of a transaction. */
@@ -264,6 +283,11 @@ export class Application {
       .finally(() => this.#openTransactions.delete(open))
     return Promise.race([firstAttempt, ended])
   }
+}
+
+function showResult(method: string, result: unknown, json: string): string | undefined {
+  if (result === undefined && !method.startsWith('get')) return undefined
+  return /^(scan|next|return)/.test(method) ? `Array(${(result as ScanPage).rows.length})` : formatValue(json)
 }
 
 const unknownError = (name: string): SandboxError =>

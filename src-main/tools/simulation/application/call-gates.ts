@@ -7,6 +7,8 @@ import { wrapChannels, type CallOptions, type RpcChannel, type RpcChannels } fro
 
 /** The methods that read or write rows for a call of the library. The others find leaders, or clean up. */
 const ROW_METHODS = /^(Kv(?!ScanRelease)\w+|Txn(Get|BatchGet|Scan|Prewrite|Commit))$/
+/** The methods with which a client commits its own transaction, and keeps its locks. */
+const COMMIT_METHODS = /^Txn(Prewrite|Commit|HeartBeat)$/
 const READ_METHODS = /Get|Scan/
 
 /** The fields in which those methods have their keys, and those that say whether a request can commit a transaction. */
@@ -20,6 +22,12 @@ interface RowRequest {
   readonly tryOnePc?: boolean
   readonly useAsyncCommit?: boolean
 }
+
+/**
+ * A fault of a message: it is `lost`, or waits for a number of ms. `cut-off` loses it, and if it can commit a transaction,
+ * also the later requests of that transaction. Otherwise the client would repeat it, and always learn the outcome.
+ */
+export type Fate = 'lost' | 'cut-off' | number
 
 /** A request for rows that is about to leave, or a successful answer that the client is about to read. */
 export interface GatedMessage {
@@ -35,8 +43,7 @@ export interface GatedMessage {
   readonly commits: bigint | undefined
   /** The time that the request had left when it was made. */
   readonly timeoutMs: number | undefined
-  /** A fault: the message is lost, or waits for a number of ms. */
-  fate?: 'lost' | number
+  fate?: Fate
   /** Called when the fault is over, and the client learns the outcome. */
   onPassed?: () => void
 }
@@ -47,15 +54,15 @@ export class CallGates {
   onMessage: ((message: GatedMessage) => void) | undefined
   readonly #clock: Clock
   readonly #waiting: GatedMessage[] = []
-  /** The transactions whose commit has lost its answer. The client repeats it, so all later answers are lost, too. */
-  readonly #silenced = new Set<bigint>()
+  /** The start timestamps of the transactions that are cut off. Their locks expire, so others can continue. */
+  readonly #cutOff = new Set<bigint | undefined>()
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
   /** Gives a fate to the newest message of this kind that waits, and returns that message. */
-  hit(address: string, moment: GatedMessage['moment'], fate: 'lost' | number): GatedMessage | undefined {
+  hit(address: string, moment: GatedMessage['moment'], fate: Fate): GatedMessage | undefined {
     const message = this.#waiting.findLast((each) => each.address === address && each.moment === moment)
     if (message === undefined || message.fate !== undefined) return undefined
     return Object.assign(message, { fate })
@@ -63,6 +70,8 @@ export class CallGates {
 
   wrap(channels: RpcChannels): RpcChannels {
     return wrapChannels(channels, (channel) => async (method, request, options = {}) => {
+      if (COMMIT_METHODS.test(method.name) && this.#cutOff.has((request as RowRequest).startTs))
+        throw lostError(channel.address, method)
       if (this.onMessage === undefined || !ROW_METHODS.test(method.name)) return channel.unary(method, request, options)
       const { timeoutMs } = options
       const response = this.#pass(channel, method, request as RowRequest, options, () =>
@@ -81,7 +90,7 @@ export class CallGates {
     { signal, timeoutMs }: CallOptions,
     send: () => Promise<Response>,
   ): Promise<Response> {
-    const canCommit = method.name === 'TxnCommit' || request.tryOnePc === true || request.useAsyncCommit === true
+    const canCommit = request.tryOnePc === true || request.useAsyncCommit === true
     const common = {
       address,
       timeoutMs,
@@ -90,16 +99,14 @@ export class CallGates {
       key: request.key ?? request.keys?.[0] ?? (request.kv ?? request.kvs?.[0] ?? request.mutations?.[0])?.key,
       commits: canCommit ? request.startTs : undefined,
     }
-    const lostError = () => nodeUnavailable(address, methodName(method), true, 'ECONNRESET')
     await this.#hold({ ...common, moment: 'request' }, signal)
     const response = await send()
     if (responseError(response as FallibleResponse) !== undefined) return response
-    if (common.commits !== undefined && this.#silenced.has(common.commits)) throw lostError()
     const answer: GatedMessage = { ...common, moment: 'answer' }
     await this.#hold(answer, signal)
-    if (answer.fate !== 'lost') return response
-    if (common.commits !== undefined) this.#silenced.add(common.commits)
-    throw lostError()
+    if (typeof answer.fate !== 'string') return response
+    if (answer.fate === 'cut-off' && common.commits !== undefined) this.#cutOff.add(common.commits)
+    throw lostError(address, method)
   }
 
   async #hold(message: GatedMessage, signal: AbortSignal | undefined): Promise<void> {
@@ -114,3 +121,6 @@ export class CallGates {
     }
   }
 }
+
+const lostError = (address: string, method: DescMethodUnary) =>
+  nodeUnavailable(address, methodName(method), true, 'ECONNRESET')

@@ -1,5 +1,5 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
-import { formatValue, type CallStatement } from '../common/application-calls'
+import type { CallStatement } from '../common/application-calls'
 import type { GatedMessage } from './call-gates'
 
 /** A call of the user's code with its outcome. It is the response to the action `call`. Its positions are events. */
@@ -7,22 +7,17 @@ export class ApplicationCall {
   readonly statement: CallStatement
   readonly askedAt: number
   endedAt: number | undefined
-  /** The result, as `encodeValue` writes it. */
+  /** The result as `encodeValue` writes it, until the user's code has it. The Lab keeps only {@link shownResult}. */
   result: string | undefined
+  /** The result in a few characters, if it is worth showing. A missing row is, but a handle or the `undefined` of a put is not. */
+  shownResult: string | undefined
+  /** The handle of the result, if it has one. */
+  handle: string | undefined
   error: SandboxError | undefined
 
   constructor(statement: CallStatement, askedAt: number) {
     this.statement = statement
     this.askedAt = askedAt
-  }
-
-  /** The result in a few characters, if it is worth showing. A missing row is, but a handle or the `undefined` of a put is not. */
-  get shownResult(): string | undefined {
-    const { result = 'null', statement } = this
-    if (/^\{"\$(undefined|handle)"/.test(result) && !statement.method.startsWith('get')) return undefined
-    if (!/^(scan|next)/.test(statement.method)) return formatValue(result)
-    const { rows } = JSON.parse(result) as { readonly rows: readonly unknown[] }
-    return rows.length < 2 ? formatValue(JSON.stringify(rows)) : `Array(${rows.length})`
   }
 
   get isOutcomeUnknown(): boolean {
@@ -51,9 +46,9 @@ export class MessageFault {
     const { passedAt = Infinity, message } = this
     let calls = this.#candidates.filter(({ endedAt = Infinity }) => endedAt >= passedAt)
     // The client does not repeat a write whose answer is lost, unless it belongs to a transaction.
-    if (message.fate === 'lost' && message.method.startsWith('Kv') && !message.isRead && calls.length > 1)
+    if (typeof message.fate === 'string' && message.method.startsWith('Kv') && !message.isRead && calls.length > 1)
       calls = calls.filter((call) => call.isOutcomeUnknown && call.endedAt === passedAt)
-    if (message.fate === 'lost' && message.commits !== undefined && calls.length > 1)
+    if (message.fate === 'cut-off' && message.commits !== undefined && calls.length > 1)
       calls = calls.filter((call) => call.isOutcomeUnknown && call.statement.method === 'commit')
     return calls.length === 1 ? calls[0] : undefined
   }

@@ -115,6 +115,7 @@ class SeedRun {
     const { application } = replay.workload
     this.#replay = replay
     this.#options = options
+    application.keepsResults = true
     application.onMessage = (message) => this.#messages.push(message)
     this.#faults = new AimedFaults({
       seed: options.settings.seed,
@@ -213,11 +214,14 @@ class SeedRun {
     const answer = (call?: unknown) => {
       const outcome = call instanceof ApplicationCall ? { result: call.result, error: call.error?.serialize() } : {}
       this.#answers.push({ id: request.id, ...outcome })
+      if (call instanceof ApplicationCall) call.result = undefined
     }
     if (request.kind === 'call') {
       const { site, target, method, args } = request.statement
       const call = action('call SITE TARGET METHOD ARGUMENTS', site, target, method, args)
-      this.#callActions.push({ action: call, onEnd: answer })
+      const perform = () => new Promise((onEnd) => this.#callActions.push({ action: call, onEnd }))
+      const response = target === 'cluster' ? this.#faults.without(perform) : perform()
+      response.then(answer, this.#replay.reportError)
     } else if (request.kind === 'begin-faults') answer(this.#faults.begin())
     else this.#faults.end().then(answer, this.#replay.reportError)
   }
@@ -231,7 +235,7 @@ class SeedRun {
         : `${this.#options.timeLimitMs / 1000} s of simulated time (timeLimitMs)`
     const reason =
       kind === 'stuck'
-        ? 'waits for something that never comes: it has no call in flight, and no timer'
+        ? 'waits for something that never comes, or for the outside world: it has no call in flight, and no timer'
         : `has not ended after ${limit}`
     return { kind, name: kind, message: `The function ${reason}. ${where}` }
   }

@@ -11,6 +11,7 @@ import { canBeTornTail } from '#database/raft/log/log-damage'
 import { CoordinatorChannel } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import type { Fate } from '../application/call-gates'
 import { Accidents } from './accidents'
 import { messageFates, typedValuesOf, type Action, type ActionHandlers, type FinalAccident } from './actions'
 import type { ClusterMonitor } from './checks/cluster-monitor'
@@ -310,7 +311,7 @@ export class ActionRunner {
 
   #applicationHandlers() {
     const { application } = this.#workload
-    const hit = (name: string, moment: 'request' | 'answer', fate: 'lost' | number) => {
+    const hit = (name: string, moment: 'request' | 'answer', fate: Fate) => {
       const nodeId = this.resolveNode(name)
       return application.hit(
         this.#host.nodes().find((node) => node.nodeId === nodeId)?.serverAddress ?? '',
@@ -335,7 +336,7 @@ export class ActionRunner {
           application.lastRegionId,
         )
       },
-      'lose-answer NODE': (name) => hit(name, 'answer', 'lost'),
+      'lose-answer NODE': (name) => hit(name, 'answer', 'cut-off'),
       'delay-answer NODE MS': (name, ms) => hit(name, 'answer', ms),
       'delay-request NODE MS': (name, ms) => hit(name, 'request', ms),
       'kill NODE before answering': beforeAnswering('kill NODE'),

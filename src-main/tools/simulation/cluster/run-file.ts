@@ -5,6 +5,7 @@ import { visibleText } from '#base/strings/visible-text'
 import { checkTopology, DEFAULT_TOPOLOGY, type ClusterTopology } from '#database/cluster/cluster-topology'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { decodeValue } from '../common/application-calls'
 import {
   MAX_RUN_CHARACTERS,
   formatStatement,
@@ -257,6 +258,7 @@ class RunParser {
   #regionCount = 0
   #vectorCount = 0
   #paddedBytes = 0
+  #longestCall = 0
   readonly #addStoreActions: Action[] = []
 
   /** Parses the next line. @throws SandboxError INVALID_ARGUMENT */
@@ -405,9 +407,23 @@ class RunParser {
     this.#currentTimeline.actions.push(runAction)
   }
 
+  /** Counts the regions of a new table, and refuses a read that could copy one long value for each of many keys. */
+  #countCall({ values: [, , method = '', args = ''] }: Action): void {
+    const [first, second] = decodeValue(args, { bytes: String, handle: String }) as [
+      unknown,
+      { splitAt?: unknown } | null,
+    ]
+    const lengthOf = (list: unknown) => (Array.isArray(list) ? list.length : 0)
+    if (method === 'createTable') this.#regionCount += 1 + lengthOf(second?.splitAt)
+    if (!method.startsWith('get')) this.#longestCall = Math.max(this.#longestCall, args.length)
+    else if (lengthOf(first) * this.#longestCall > MAX_PADDED_BYTES)
+      throw invalidArgument(text('labErrors.tooLongValues', { size: MAX_PADDED_BYTES / MEBIBYTE }))
+  }
+
   #countData(action: Action): void {
     this.#paddedBytes = addPaddedBytes(this.#paddedBytes, action)
     this.#regionCount += Number(valuesOf(action, 'REGIONS')[0] ?? 0)
+    if (action.form === 'call SITE TARGET METHOD ARGUMENTS') this.#countCall(action)
     if (!action.form.startsWith('search ')) this.#vectorCount += Number(valuesOf(action, 'VECTORS')[0] ?? 0)
     if (this.#regionCount <= MAX_REGIONS && this.#vectorCount <= MAX_VECTORS) return
     throw invalidArgument(text('labErrors.tooMuchData', { regions: MAX_REGIONS, vectors: MAX_VECTORS }))

@@ -39,6 +39,13 @@ it.each(['{}', '[', '[{"$bigint":"x"}]', '[{"$fields":1}]'])('refuses a run file
   expect(() => parseRun(`${HEAD}@0 call a.ts:1 client tables ${args}`)).toThrow(/^Line 4/)
 })
 
+it('refuses a run file whose calls would take too much memory', () => {
+  const call = (method: string, ...args: unknown[]) => `@0 call a.ts:1 client ${method} ${JSON.stringify(args)}\n`
+  const keys = Array.from({ length: 1_000 }, (_, index) => String(index))
+  expect(() => parseRun(HEAD + call('createTable', 'a', { splitAt: keys }).repeat(5))).toThrow(/^Line 8/)
+  expect(() => parseRun(HEAD + call('put', 'a', 'x'.repeat(200_000)) + call('getMany', keys))).toThrow(/^Line 5/)
+})
+
 it('lets a run file call only the methods of the library', async () => {
   const replay = await Replay.start(parseRun(HEAD).settings)
   const { application } = replay.workload
