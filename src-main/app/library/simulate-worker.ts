@@ -22,6 +22,8 @@ import { readSavedSeeds, reportOutcome } from './simulation-report'
 
 const DEFAULT_SEEDS = 100
 const DEFAULT_TIME_LIMIT_MS = 600_000
+/** This exceeds the time of a vote, so two elections in a row do not fail, which would exceed a call's time limit. */
+const START_GAP_MS = 7
 /** The time after which an unused thread asks to be ended. */
 const IDLE_MS = 2_000
 
@@ -72,6 +74,7 @@ async function simulate({ options: encodedOptions, testFile, environment }: Star
     stores,
     network: defaultNetwork,
     disk: defaultDisk,
+    startGapMs: START_GAP_MS,
     // An added Engine without Raft relies on synced writes.
     engine: addedEngines.length > 0 ? 'synced' : 'durable',
     // A run of the Lab keeps versions more briefly than a real cluster does.

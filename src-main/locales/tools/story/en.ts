@@ -33,6 +33,7 @@ export const en = {
     rawEngine: 'the raw engine {name}',
     tableEngine: 'tables on the Engine {name}',
     durable: 'raw engines that survive a crash',
+    startGap: 'nodes start {ms} ms apart',
     estimateBytes: 'size estimates in steps of {count} byte | size estimates in steps of {count} bytes',
     segmentBytes: 'log files of {count} byte | log files of {count} bytes',
   },

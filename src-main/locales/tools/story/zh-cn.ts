@@ -35,6 +35,7 @@ export const zhCN: Texts<typeof en> = {
     rawEngine: '底层引擎 {name}',
     tableEngine: '表使用 Engine {name}',
     durable: '底层引擎在崩溃后保留数据',
+    startGap: '各节点相隔 {ms} ms 启动',
     estimateBytes: '大小估算以 {count} 字节为步长',
     segmentBytes: '日志文件大小为 {count} 字节',
   },

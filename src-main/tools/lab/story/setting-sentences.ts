@@ -46,6 +46,7 @@ const settingClauses: Clauses<RunSettings> = {
   engine: (engine) => (engine === 'memory' ? [] : text('story.setup.durable')),
   segmentBytes: (count) => text('story.setup.segmentBytes', { count }),
   estimateBytes: (count) => text('story.setup.estimateBytes', { count }),
+  startGapMs: (ms) => text('story.setup.startGap', { ms }),
   // Overrides keep the names that they have in the documentation.
   overrides: formatAssignments,
 }

@@ -120,6 +120,7 @@ const lineForms = [
   'table-engine MODULE',
   'segments BYTES',
   'estimates BYTES',
+  'start-gap COUNT',
   'set OPTION CHOICE',
   'bug BUG',
   'program VERSION',
@@ -174,6 +175,7 @@ export function formatRun({ settings, branches, ...main }: SimulationRun): strin
     ...userEngineStatements(settings).map((statement) => ({ text: formatStatement(statement) })),
     ...(segmentBytes === undefined ? [] : [{ text: `segments ${segmentBytes}` }]),
     ...(settings.estimateBytes === undefined ? [] : [{ text: `estimates ${settings.estimateBytes}` }]),
+    ...(settings.startGapMs === undefined ? [] : [{ text: `start-gap ${settings.startGapMs}` }]),
     ...Object.entries(settings.overrides ?? {}).map(([name, value]) => ({ text: `set ${name} ${value}` })),
     ...(bug === undefined ? [] : [{ text: `bug ${bug}` }]),
     ...(program === undefined ? [] : [{ text: formatStatement({ form: 'program VERSION', values: [program] }) }]),
@@ -347,6 +349,9 @@ class RunParser {
         return
       case 'segments BYTES':
         Object.assign(this.#settings, { segmentBytes: Number(firstValue) })
+        return
+      case 'start-gap COUNT':
+        Object.assign(this.#settings, { startGapMs: Number(firstValue) })
         return
       case 'estimates BYTES':
         Object.assign(this.#settings, { estimateBytes: Number(firstValue) })

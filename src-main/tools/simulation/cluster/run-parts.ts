@@ -89,6 +89,7 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     engineSettings: settings.engineSettings,
     engines: modulesOfRun(settings, options.engines),
     settings: nodeSettings,
+    startGapMs: settings.startGapMs,
     travelMs: network.delay,
     reorder: network.reorder,
     hooks: (nodeId, isCurrent) => {

@@ -24,7 +24,7 @@ const ORDERED_METHOD = methodName(PeerService.method.exchange)
 export interface SimulatedClusterOptions
   extends
     Partial<Pick<ClusterOptions, 'topology' | 'settings' | 'schedulers'>>,
-    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine' | 'engineSettings' | 'engines'> {
+    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine' | 'engineSettings' | 'engines' | 'startGapMs'> {
   /** The range of a message's latency, in ms. Default 0.2 to 0.6. */
   readonly travelMs?: readonly [min: number, max: number]
   /** The probability that a request or response arrives much later. Default 0. */

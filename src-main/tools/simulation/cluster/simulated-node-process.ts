@@ -22,6 +22,8 @@ export interface SimulatedNodeOptions extends Pick<EngineNames, 'engine' | 'engi
   readonly network: LocalNetwork
   /** The user's engines. A simulation has no files from which nodes could load them. */
   readonly engines?: EngineModules | undefined
+  /** See `RunSettings`. */
+  readonly startGapMs?: number | undefined
   /** Returns the hooks for one run of a node, from its start until it stops or is killed. */
   readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks | undefined) | undefined
   readonly onEnd?: ((nodeId: NodeId) => void) | undefined
@@ -43,6 +45,7 @@ export function simulatedNodeFactory({
   engine = 'memory',
   engineSettings,
   engines: { raw, added = [] } = {},
+  startGapMs,
   hooks,
   onEnd,
 }: SimulatedNodeOptions): CreateNode {
@@ -87,6 +90,8 @@ export function simulatedNodeFactory({
       }
     })
     const resolvesOnKill = rejectsOnKill.catch(() => undefined)
+    // The last two digits of an id are the node's number.
+    const start = () => (startGapMs ? clock.sleep((nodeId % 100) * startGapMs).then(() => node.start()) : node.start())
     let hasEnded = false
     /** Ends the process only once, because the machine may later run the next process. */
     const endProcess = () => {
@@ -97,7 +102,7 @@ export function simulatedNodeFactory({
     }
     return {
       ...forwardTo(node),
-      start: () => Promise.race([node.start(), rejectsOnKill]),
+      start: () => Promise.race([start(), rejectsOnKill]),
       stop: (options) => Promise.race([node.stop(options), resolvesOnKill]).finally(endProcess),
       kill() {
         endProcess()

@@ -123,6 +123,7 @@ export const arbitraryRun: fc.Arbitrary<SimulationRun> = fc
       disk: fc.record({ sync: range }),
       messageBytes: fc.option(fc.integer({ min: 1, max: 9_999_999 }), { nil: undefined }),
       engine: fc.constantFrom(...runEngines, undefined),
+      startGapMs: fc.option(fc.integer({ min: 1, max: 1_000 }), { nil: undefined }),
       estimateBytes: fc.option(fc.integer({ min: 1, max: 9_999_999 }), { nil: undefined }),
       segmentBytes: fc.option(fc.integer({ min: 1, max: 9_999_999 }), { nil: undefined }),
       overrides: fc.constantFrom(undefined, { replicas: '2' }, { readMode: 'read-index', 'raft.tickMs': '100' }),
