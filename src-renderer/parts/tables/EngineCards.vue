@@ -65,13 +65,21 @@ const addedChoices = computed(() => {
       code: name,
       name: t('newTable.engineName.added'),
       text: t(
-        `newTable.engineHint.${ofStores[0]?.isReplicated === true ? 'replicated' : 'added'}${ofStores.every((each) => each.hasTransactions) ? '' : 'WithoutTransactions'}`,
+        `newTable.engineHint.${hintOf(
+          ofStores[0]?.isReplicated === true,
+          ofStores.every((each) => each.hasTransactions),
+        )}`,
       ),
       disabledReason: disabledReason.value,
     }),
   )
 })
 const choices = computed(() => [...builtInChoices.value, ...addedChoices.value])
+
+function hintOf(isReplicated: boolean, hasTransactions: boolean): string {
+  if (isReplicated) return hasTransactions ? 'replicated' : 'replicatedWithoutTransactions'
+  return hasTransactions ? 'added' : 'addedWithoutTransactions'
+}
 </script>
 
 <template>

@@ -137,9 +137,6 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   LESSON_NOT_WAITING: 'host',
   RUN_IS_OVER: 'host',
   RUN_FILE_INVALID: 'host',
-  SIMULATION_FAILED: 'host',
-  SIMULATION_STUCK: 'host',
-  SIMULATION_NOT_REPEATABLE: 'host',
   LINK_INVALID: 'host',
   INTERNAL: 'host',
 }
@@ -148,6 +145,9 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
 export type UntranslatedCode =
   | 'HISTORY_NOT_LINEARIZABLE'
   | 'HISTORY_NOT_CHECKED'
+  | 'SIMULATION_FAILED'
+  | 'SIMULATION_STUCK'
+  | 'SIMULATION_NOT_REPEATABLE'
   | 'DISK_CLOSED'
   | 'NETWORK_MESSAGE_TOO_LARGE'
   | 'ENGINE_CLOSED'

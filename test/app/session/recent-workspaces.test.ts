@@ -123,7 +123,7 @@ describe('buildOpenRequest', () => {
   it.each([
     [{ stores: '10' }, /--stores is a whole number from 1 to 9/],
     [{ coordinators: '1.5' }, /--coordinators/],
-    [{ engine: 'sqlite' }, /--engine is rocksdb, level or memory/],
+    [{ engine: 'sqlite' }, /--engine is rocksdb, level, memory or a path/],
     [{ 'base-port': '65300' }, /--base-port/],
     [{ ephemeral: true, workspace: '/w' }, /--ephemeral cannot be combined/],
   ])('rejects the start options %j with a message', (values, sentence) => {

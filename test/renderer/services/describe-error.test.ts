@@ -113,6 +113,9 @@ describe('error texts', () => {
       RAFT_NODE_EXISTS: true,
       HISTORY_NOT_LINEARIZABLE: true,
       HISTORY_NOT_CHECKED: true,
+      SIMULATION_FAILED: true,
+      SIMULATION_STUCK: true,
+      SIMULATION_NOT_REPEATABLE: true,
     }
     for (const language of ['en', 'zh-CN'] as const) {
       const translate = createTranslator(language).global.t as unknown as typeof t
