@@ -9,7 +9,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { markCovered } from '#base/coverage-points'
 import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { wasCutShort } from '#database/rpc/attempt-time'
+import { neededAttemptMs, wasCutShort } from '#database/rpc/attempt-time'
 import { dingoError, isNotServed } from '#database/rpc/errors/dingo-error'
 import { responseError, throwIfError, type FallibleResponse } from '#database/rpc/errors/response-error'
 import type { LeaderSearch, VoterGroup } from '#database/rpc/leader-search'
@@ -173,7 +173,10 @@ export class RegionCaller {
       this.#router.cache.setLeader(route, leader)
       return
     }
-    if (failure !== undefined) retry.recordFailure(failure)
+    // In the last moments before the deadline, the followers' answers can arrive without the leader's.
+    const isCutShort =
+      remainingMs < neededAttemptMs(0) && retry.lastFailure !== undefined && isPermanentFailure !== true
+    if (failure !== undefined && !isCutShort) retry.recordFailure(failure)
     if (isPermanentFailure !== true) return
     if (failure !== undefined && failure.code !== 'DINGODB_ERROR') throw retry.finalError(failure)
     // None of these stores has the region any longer.
