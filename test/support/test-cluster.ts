@@ -1,14 +1,16 @@
-import { simulatedEnv } from '#base/env/simulated'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterTopology } from '#database/cluster/cluster-topology'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
-import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
+import { testSettings } from '#tools/simulation/application/run-seed'
+import { Replay } from '#tools/simulation/cluster/replay'
+import type { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { createRegion, keyOf } from './raft-region'
 
-/** The simulated cluster and client that `simulate` uses, for tests of our own parts. Time passes only in {@link run} and {@link until}. */
+/** A simulated cluster with a client, for tests of our own parts. Time passes only in {@link run} and {@link until}. */
 export class TestCluster {
   readonly simulated: SimulatedCluster
   readonly client: ClusterClient
+  #replay: Replay | undefined
 
   constructor(simulated: SimulatedCluster) {
     this.simulated = simulated
@@ -16,15 +18,17 @@ export class TestCluster {
     this.client = simulated.openClient({ retryUnknown: true })
   }
 
-  /** Nothing needs to be closed. */
+  /** Starts the cluster that `simulate` gives to a user's test. Nothing needs to be closed. */
   static async start<Cluster extends TestCluster>(
     this: new (simulated: SimulatedCluster) => Cluster,
     topology: ClusterTopology = { coordinators: 1, stores: 3 },
-    settings?: Partial<NodeSettings>,
+    settings: Partial<Omit<NodeSettings, 'raft'>> = {},
   ): Promise<Cluster> {
-    const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology, settings })
-    await simulated.run(simulated.host.start())
-    return new this(simulated)
+    const overrides = Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)]))
+    const replay = await Replay.start(testSettings(1, { ...topology, overrides }))
+    const cluster = new this(replay.cluster)
+    cluster.#replay = replay
+    return cluster
   }
 
   get host() {
@@ -35,9 +39,17 @@ export class TestCluster {
     return this.simulated.env
   }
 
-  /** Lets time pass until the work is done. */
-  run<T>(work: Promise<T>): Promise<T> {
-    return this.simulated.run(work)
+  /** Lets time pass until the work is done. @throws if a check of the simulation has failed meanwhile */
+  async run<T>(work: Promise<T>): Promise<T> {
+    const result = await this.simulated.run(work)
+    const { violation } = this.#replay ?? {}
+    if (violation !== undefined) throw new Error(`The check ${violation.check} has failed: ${violation.message}`)
+    return result
+  }
+
+  /** For a test that replaces disks or forges requests, which the checks would take for a defect. */
+  stopChecks(): void {
+    this.#replay = undefined
   }
 
   /** Lets time pass until this is so. @throws after a minute */

@@ -5,16 +5,14 @@ import * as z from 'zod/mini'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { DEFAULT_TIMEOUT_MS } from '#database/client/client-core'
 import { DEFAULT_TOPOLOGY } from '#database/cluster/cluster-topology'
-import { DEFAULT_NODE_SETTINGS } from '#database/cluster/node/node-settings'
 import { integer } from '#database/cluster/validation'
 import { readOptions } from '#tools/library-api/read-options'
 import type { SimulationSummary } from '#tools/library-api/simulate-types'
 import { faultKinds } from '#tools/simulation/application/aimed-faults'
-import { runSeed, type Turn, type TurnResult } from '#tools/simulation/application/run-seed'
+import { runSeed, testSettings, type Turn, type TurnResult } from '#tools/simulation/application/run-seed'
 import { searchSeeds } from '#tools/simulation/application/search-seeds'
 import { loadSimulatedEngines } from '#tools/simulation/cluster/load-simulated-engines'
-import { defaultDisk, defaultNetwork, MAX_TIME_MS, type RunSettings } from '#tools/simulation/cluster/run-settings'
-import { programVersion } from '#tools/simulation/cluster/simulate-cluster'
+import { MAX_TIME_MS } from '#tools/simulation/cluster/run-settings'
 import { decodeValue } from '#tools/simulation/common/application-calls'
 import { chooseFirstSeed, MAX_FIRST_SEED } from '#tools/workbench/first-seed'
 import { sharedClusterOptions } from './cluster-options'
@@ -22,8 +20,6 @@ import { readSavedSeeds, reportOutcome } from './simulation-report'
 
 const DEFAULT_SEEDS = 100
 const DEFAULT_TIME_LIMIT_MS = 600_000
-/** This exceeds the time of a vote, so two elections in a row do not fail, which would exceed a call's time limit. */
-const START_GAP_MS = 7
 /** The time after which an unused thread asks to be ended. */
 const IDLE_MS = 2_000
 
@@ -31,8 +27,8 @@ interface Start {
   readonly kind: 'start'
   /** The options, as `encodeValue` writes them. A URL is a handle. */
   readonly options: string
-  /** The name of the file that has called `simulate`, without its folder. */
-  readonly testFile: string
+  /** The file and line of the call of `simulate`, such as `queue.test.ts:5`. */
+  readonly site: string
   readonly environment: NodeJS.ProcessEnv
 }
 
@@ -53,7 +49,7 @@ function takeTurn(turn: Turn): Promise<TurnResult> {
   return new Promise((resolve) => (onTurnResult = resolve))
 }
 
-async function simulate({ options: encodedOptions, testFile, environment }: Start): Promise<SimulationSummary> {
+async function simulate({ options: encodedOptions, site, environment }: Start): Promise<SimulationSummary> {
   const given = decodeValue(encodedOptions, { bytes: (bytes) => bytes, handle: (url) => url })
   const options = readOptions(given, 'simulate', {
     seeds: integer(1, MAX_FIRST_SEED),
@@ -69,33 +65,26 @@ async function simulate({ options: encodedOptions, testFile, environment }: Star
   const { stores = DEFAULT_TOPOLOGY.stores, coordinators = DEFAULT_TOPOLOGY.coordinators } = options
   const { engine, addedEngines = [], timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const engines = await loadSimulatedEngines({ engine, addedEngines })
-  const settings: Omit<RunSettings, 'seed'> = {
+  const overrides = options.schedulers === true ? { schedulers: 'on' } : {}
+  // An added Engine without Raft relies on synced writes.
+  const settings = {
     coordinators,
     stores,
-    network: defaultNetwork,
-    disk: defaultDisk,
-    startGapMs: START_GAP_MS,
-    // An added Engine without Raft relies on synced writes.
-    engine: addedEngines.length > 0 ? 'synced' : 'durable',
-    // A run of the Lab keeps versions more briefly than a real cluster does.
-    overrides: {
-      keepVersionsMs: String(DEFAULT_NODE_SETTINGS.keepVersionsMs),
-      ...(options.schedulers === true && { schedulers: 'on' }),
-    },
+    overrides,
+    ...(addedEngines.length > 0 && { engine: 'synced' as const }),
     ...engines.settings,
-    program: programVersion,
   }
   const firstSeed = options.firstSeed ?? chooseFirstSeed(environment, { integer: () => 1 })
-  const savedSeeds = options.firstSeed === undefined ? await readSavedSeeds(testFile) : []
+  const savedSeeds = options.firstSeed === undefined ? await readSavedSeeds(site) : []
   function* allSeeds(): Iterable<number> {
     yield* savedSeeds
     for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) if (!savedSeeds.includes(seed)) yield seed
   }
   const seedOptions = { engines, timeoutMs, timeLimitMs, faults, takeTurn }
   const outcome = await searchSeeds(allSeeds(), (seed, only) =>
-    runSeed({ ...seedOptions, only, settings: { ...settings, seed: String(seed) } }),
+    runSeed({ ...seedOptions, only, settings: testSettings(seed, settings) }),
   )
-  return reportOutcome(outcome, testFile, { engine: engine?.name, addedEngines })
+  return reportOutcome(outcome, site, { engine: engine?.name, addedEngines })
 }
 
 parentPort?.on('message', (message: ToSimulation) => {

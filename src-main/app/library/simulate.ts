@@ -34,7 +34,7 @@ export async function runSimulation(
     options: encodeValue(others, (value) =>
       String(value).startsWith('file:') && 'href' in value ? String(value) : undefined,
     ),
-    testFile: siteOf(site)?.replace(/:\d+$/, '') ?? 'test',
+    site: siteOf(site) ?? 'test',
     environment: { ...process.env },
   }
   const summary = await withSimulatedGlobals(() => takeTurns(start, test, signal, site))
@@ -113,7 +113,7 @@ function takeWorker(): Worker {
 
 function outsideError(seed: string, event: string, cause: unknown): SandboxError {
   const advice =
-    'Use files, sockets and import() before simulate(). Call setTimeout itself, and not a copy that was taken earlier.'
+    'Use files, sockets and import() before simulate(). Wait with setTimeout itself: an earlier copy of it is real, and so are helpers such as expect.poll.'
   const message = `The function depends on the outside world: with seed ${seed}, ${event}. ${advice}`
   return new SandboxError('SIMULATION_NOT_REPEATABLE', message, { details: { seed: Number(seed) }, cause })
 }

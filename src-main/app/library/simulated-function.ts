@@ -268,7 +268,9 @@ const placeOf = (site: string | undefined): string => (site === undefined ? '' :
 function failureOf(thrown: unknown): Failure {
   const { code, name, message = thrown } = Object(thrown) as { code?: unknown; name?: unknown; message?: unknown }
   const whole = stripVTControlCharacters(typeof message === 'object' ? 'an object was thrown' : String(message))
-  const line = whole.replace(/\s+/g, ' ').trim() || String(name)
+  const lines = whole.split('\n').flatMap((each) => each.trim() || [])
+  // A longer message has a difference or a chart, which the test runner shows with the cause.
+  const line = (lines.length > 2 ? lines[0]?.replace(/:$/, '') : lines.join(' ')) || String(name)
   const shown = line.length > MAX_MESSAGE_CHARACTERS ? `${line.slice(0, MAX_MESSAGE_CHARACTERS)}…` : line
   return { kind: 'thrown', name: String(code ?? name), message: shown }
 }

@@ -24,12 +24,12 @@ interface EnginePaths {
   readonly addedEngines: readonly string[]
 }
 
-/** A name that needs no quotation marks in a shell. */
-const prefixOf = (testFile: string): string => `${testFile.replace(/[^\p{L}\p{N}._-]/gu, '_')}-seed-`
+/** Returns the start of the names of a test file's failures. It needs no quotation marks in a shell. */
+const prefixOf = (site: string): string => `${site.replace(/:\d+$/, '').replace(/[^\p{L}\p{N}._-]/gu, '_')}-seed-`
 
 /** Returns the seeds with which a test of this file has failed. */
-export async function readSavedSeeds(testFile: string): Promise<readonly number[]> {
-  const prefix = prefixOf(testFile)
+export async function readSavedSeeds(site: string): Promise<readonly number[]> {
+  const prefix = prefixOf(site)
   const names = await readdir(FOLDER).catch(() => [])
   const seeds = names.flatMap(
     (name) => (name.startsWith(prefix) && /^(\d{1,10})-\w+\.lab$/.exec(name.slice(prefix.length))?.[1]) || [],
@@ -43,7 +43,7 @@ export async function readSavedSeeds(testFile: string): Promise<readonly number[
  */
 export async function reportOutcome(
   outcome: SearchOutcome,
-  testFile: string,
+  site: string,
   engines: EnginePaths,
 ): Promise<SimulationSummary> {
   if (outcome.kind === 'passed') {
@@ -52,7 +52,7 @@ export async function reportOutcome(
     const unknown = `${pluralize(unknownOutcomes, 'call')} had an unknown outcome`
     return {
       ...outcome.totals,
-      message: `${testFile}: ${pluralize(seeds, 'seed')} passed, with ${counts}; ${unknown}.`,
+      message: `${site}: ${pluralize(seeds, 'seed')} passed, with ${counts}; ${unknown}.`,
     }
   }
   const { seed } = outcome
@@ -62,10 +62,10 @@ export async function reportOutcome(
     throw new SandboxError('SIMULATION_NOT_REPEATABLE', message, { details: { seed } })
   }
   const { failure, faults } = outcome.result
-  const { file, sentence } = await saveRun(outcome, testFile, engines)
+  const { file, sentence } = await saveRun(outcome, site, engines)
   const reason = `${failure?.kind === 'cluster' ? 'A check of the cluster has found: ' : ''}${failure?.message ?? ''}`
   const lines = [
-    `Seed ${seed} fails: ${reason}${/[.!?…]$/.test(reason) ? '' : '.'} ${describeNeed(outcome)}`,
+    `Seed ${seed} fails: ${reason}${/[.!?…]$/.test(reason) ? '' : '.'} ${describeNeed(outcome)}`.trimEnd(),
     ...describeFaults(outcome.result).map((line) => `  ${line}`),
     `Repeat it with firstSeed: ${seed}. ${sentence}`,
   ]
@@ -77,7 +77,7 @@ export async function reportOutcome(
 
 function describeNeed({ faultCount, result, isMinimal }: Failed): string {
   const needed = result.faults.length
-  if (faultCount === 0) return 'It had no fault of withFaults.'
+  if (faultCount === 0) return ''
   const all = `Of its ${pluralize(faultCount, 'fault')}`
   if (needed === 0) return `${all}, none is needed.`
   if (!isMinimal) return `${all}, these are enough:`
@@ -104,6 +104,13 @@ function describeFaults({ run, faults, responses, calls }: SeedResult): readonly
     return `${sentence} ${describe(call)} is in flight${isUnknown ? ', and its outcome is unknown' : others}.`
   })
   for (const call of unnamed) lines.push(`The outcome of ${describe(call)} is unknown.`)
+  for (const call of calls) {
+    const { target, method, args } = call.statement
+    if (target === 'cluster') lines.push(`The test itself calls ${describe(call)}.`)
+    const [, engine] = (method === 'createTable' && /"engine":"(rocks|memory)"/i.exec(args)) || []
+    if (engine !== undefined && faults.some(({ action }) => /^(kill|power-loss) /.test(action.form)))
+      lines.push(`${describe(call)} makes a table without replicas, which can lose rows in such a fault.`)
+  }
   const more = lines.length > MAX_LISTED_LINES ? [`… and ${lines.length - MAX_LISTED_LINES} more.`] : []
   return [...lines.slice(0, MAX_LISTED_LINES), ...more]
 }
@@ -123,9 +130,9 @@ function describeDifference(one: SeedResult, other: SeedResult): string {
 }
 
 /** Saves a run for the Lab. A failure is reported even if that is not possible. */
-async function saveRun({ seed, result }: Failed, testFile: string, { engine, addedEngines }: EnginePaths) {
+async function saveRun({ seed, result }: Failed, site: string, { engine, addedEngines }: EnginePaths) {
   const { run } = result
-  const file = `${FOLDER}/${prefixOf(testFile)}${seed}-${run.end?.traceHash.slice(0, 4) ?? ''}.lab`
+  const file = `${FOLDER}/${prefixOf(site)}${seed}-${run.end?.traceHash.slice(0, 4) ?? ''}.lab`
   let text = formatRun(run)
   const quote = (path: string) => (/^[\w./:-]+$/.test(path) ? path : `"${path}"`)
   const options = [
@@ -135,10 +142,10 @@ async function saveRun({ seed, result }: Failed, testFile: string, { engine, add
   let sentence = `Watch it: npx dingo-sandbox lab open ${file}${options.join('')}`
   try {
     parseRun(text)
-  } catch (thrown) {
+  } catch {
     // The next simulation still begins with this seed.
     text = formatRun({ settings: run.settings, actions: [], notes: [], branches: [] })
-    sentence = `The Lab cannot open so long a run. ${SandboxError.from(thrown).message}`
+    sentence = 'The Lab cannot open so long a run.'
   }
   try {
     await mkdir(FOLDER, { recursive: true })

@@ -4,6 +4,7 @@ import { TestCluster } from '#test/support/test-cluster'
 
 test('a client finds a region that has an older epoch than its cache, after all nodes were restored', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
+  cluster.stopChecks()
   const { host, client } = cluster
   const disks = host.nodes().map(({ nodeId }) => cluster.simulated.machine(nodeId).disk)
   await cluster.createRegion()

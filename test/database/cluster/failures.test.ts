@@ -49,6 +49,7 @@ test('restores a store and a coordinator that have lost their disks', async () =
     [20_002, 22_002],
     [20_003, 22_003],
   ]) {
+    cluster.stopChecks()
     await cluster.run(Promise.all(lost.map((nodeId) => simulated.loseDisk(nodeId))))
     // Once after a stop of all nodes; otherwise while the others run, as when a disk is replaced.
     const running = host.nodes().flatMap(({ nodeId, state }) => (state === 'running' ? [nodeId] : []))

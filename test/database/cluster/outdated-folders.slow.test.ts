@@ -1,4 +1,5 @@
 import { assert, describe, expect, it } from 'vitest'
+import { simulatedEnv } from '#base/env/simulated'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { readClusterRecord } from '#database/cluster/cluster-record'
 import { nodeConfigs } from '#database/cluster/node-configs'
@@ -6,6 +7,7 @@ import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { verdictJson } from '#tools/inspection/diagnosis/findings'
+import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { simulatedNodeFactory } from '#tools/simulation/cluster/simulated-node-process'
 
 const STORES = [20_001, 20_002, 20_003] as const
@@ -17,7 +19,12 @@ class Cluster extends TestCluster {
   regionId = 0
 
   static async withRow(engine?: 'rocks'): Promise<Cluster> {
-    const cluster = await Cluster.start({ coordinators: 3, stores: 3 })
+    // These tests build logs of equal lengths, which the early compaction of `start` would disturb.
+    const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), {
+      topology: { coordinators: 3, stores: 3 },
+    })
+    await simulated.run(simulated.host.start())
+    const cluster = new Cluster(simulated)
     cluster.regionId = await cluster.createRegion(engine)
     await cluster.put('ada', 'old')
     await cluster.pass(1_000)

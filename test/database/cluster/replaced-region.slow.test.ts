@@ -19,6 +19,7 @@ async function replace(disk: Disk, folder: string, source: string): Promise<void
 
 test('keys fail at once with the cause, if restored coordinators have missed a split and a merge', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 3 })
+  cluster.stopChecks()
   const { client, host, simulated } = cluster
   const folder = host.nodes().find(({ nodeId }) => nodeId === C1)?.directory ?? ''
   const copyWhileStopped = async (from: string, to: string) => {

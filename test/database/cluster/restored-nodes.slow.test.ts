@@ -95,6 +95,7 @@ function partsOf({ simulated, host, client, env }: TestCluster) {
 const withStores = (stores: number, body: (parts: ReturnType<typeof partsOf>) => Promise<void>) => async () => {
   keepUsedIds()
   const cluster = await TestCluster.start({ coordinators: 1, stores })
+  cluster.stopChecks()
   await cluster.run(body(partsOf(cluster)))
 }
 

@@ -9,6 +9,7 @@ import { readIntendedAnswers, readScenarios, scenarioFiles } from './scenario-fi
 describe('the recorded scenarios of a real DingoDB', () => {
   it.each(scenarioFiles)('get the answers of %s, except for the listed differences', async (file) => {
     const cluster = await ScenarioCluster.start()
+    cluster.stopChecks()
     const intended = new Map(readIntendedAnswers(file).map(({ at, answer }) => [at, answer]))
     const unlisted: string[] = []
     for (const scenario of readScenarios(file)) {

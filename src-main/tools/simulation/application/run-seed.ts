@@ -7,6 +7,8 @@
 
 import { SimulatedClock } from '#base/env/simulated'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import type { ClusterTopology } from '#database/cluster/cluster-topology'
+import { DEFAULT_NODE_SETTINGS } from '#database/cluster/node/node-settings'
 import { jobs } from '#database/coordinator/meta/meta-table'
 import { nodesOf } from '#tools/library-api/cluster-faults'
 import type { ClusterNode } from '#tools/library-api/library-types'
@@ -14,8 +16,8 @@ import type { FaultKind } from '#tools/library-api/simulate-types'
 import { action, type Action } from '../cluster/actions'
 import { Replay, type ReplayOptions } from '../cluster/replay'
 import type { RunAction, SimulationRun } from '../cluster/run-file'
-import type { RunSettings } from '../cluster/run-settings'
-import { reportOf, reportUnhandledRejections } from '../cluster/simulate-cluster'
+import { defaultDisk, defaultNetwork, type RunSettings } from '../cluster/run-settings'
+import { programVersion, reportOf, reportUnhandledRejections } from '../cluster/simulate-cluster'
 import type { CallStatement } from '../common/application-calls'
 import { AimedFaults, type PlacedFault, type StruckFault } from './aimed-faults'
 import type { HandleDescription } from './application'
@@ -23,7 +25,10 @@ import type { GatedMessage } from './call-gates'
 import { ApplicationCall } from './call-records'
 
 /** The number of turns after which a function counts as endless. A loop of calls that fail at once lets no time pass. */
-export const MAX_TURNS = 50_000
+export const MAX_TURNS = 20_000
+
+/** This exceeds the time of a vote. Two split votes in a row would use up the time limit of a call. */
+const START_GAP_MS = 7
 
 /** The news for the function. The first turn of a run starts it. Without answers, its next timer is due. */
 export interface Turn {
@@ -84,6 +89,18 @@ export interface SeedResult {
   /** The response to each action that has ended. */
   readonly responses: ReadonlyMap<Action, unknown>
 }
+
+/** Returns the settings of a test's cluster. They are as close to those of a real cluster as a run can be. */
+export const testSettings = (seed: number, choices: ClusterTopology & Partial<RunSettings>): RunSettings => ({
+  seed: String(seed),
+  network: defaultNetwork,
+  disk: defaultDisk,
+  engine: 'durable',
+  startGapMs: START_GAP_MS,
+  program: programVersion,
+  ...choices,
+  overrides: { keepVersionsMs: String(DEFAULT_NODE_SETTINGS.keepVersionsMs), ...choices.overrides },
+})
 
 /** Starts a cluster, and runs the function on it. @throws SandboxError CLUSTER_NOT_READY; the errors of `takeTurn` */
 export async function runSeed(options: SeedOptions): Promise<SeedResult> {
@@ -227,8 +244,9 @@ class SeedRun {
   }
 
   #limitFailure(kind: 'stuck' | 'endless'): Failure {
-    const site = this.#replay.workload.application.calls.at(-1)?.statement.site
-    const where = site === undefined ? 'It has made no call.' : `Its last call was at ${site}.`
+    const { statement, error } = this.#replay.workload.application.calls.findLast(({ endedAt }) => endedAt) ?? {}
+    const thrown = error === undefined ? '' : `, and threw ${error.code}`
+    const where = statement === undefined ? 'No call has ended.' : `Its last call was at ${statement.site}${thrown}.`
     const limit =
       this.#turnCount >= MAX_TURNS
         ? `${MAX_TURNS} answers and timers`

@@ -55,7 +55,8 @@ export async function searchSeeds(seeds: Iterable<number>, run: SeedRunner): Pro
 async function shrinkFailure(seed: number, first: SeedResult, run: SeedRunner): Promise<SearchOutcome> {
   let events = 0
   const shrinker = new Shrinker<{ readonly faults: readonly PlacedFault[] }>(first, {
-    isOver: () => events > MAX_SHRINK_EVENTS,
+    // Each run of an endless function takes seconds.
+    isOver: () => events > MAX_SHRINK_EVENTS || first.failure?.kind === 'endless',
     async attempt({ faults }) {
       const result = await run(seed, faults)
       events += result.run.end?.event ?? 0
@@ -76,7 +77,7 @@ async function shrinkFailure(seed: number, first: SeedResult, run: SeedRunner): 
     .flatMap((fault) => Array.from({ length: FIRST_MESSAGES }, (_, index) => ({ ...fault, count: index + 1 })))
   await shrinker.applyFirst(alone.map((fault) => () => ({ faults: [fault] })))
   const best = shrinker.best as SeedResult
-  const result = await run(seed, best.faults)
+  const result = shrinker.attempts === 0 ? best : await run(seed, best.faults)
   if (!areSameRuns(best, result)) return { kind: 'differs', seed, results: [best, result] }
   return { kind: 'failed', seed, faultCount: first.faults.length, result, isMinimal: !shrinker.isOver }
 }

@@ -25,6 +25,7 @@ async function clusterWithRow(coordinatorCount = 1) {
   await pass()
   const regionId = (await cluster.run(cluster.client.regions.list()))[0]?.entry.id
   async function wipe(...nodeIds: readonly number[]) {
+    cluster.stopChecks()
     for (const nodeId of nodeIds) await cluster.run(simulated.loseDisk(nodeId))
     for (const nodeId of nodeIds) await cluster.run(host.startNode(nodeId))
     await pass()

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { explainConnectionFailure } from '#app/cli/connection'
 import { formatToolResult, formatClusterError, quoteUntrusted } from '#app/cli/mcp/format-tool-result'
+import { simulatedEnv } from '#base/env/simulated'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
@@ -14,6 +15,7 @@ import { fakeLab } from '#test/support/fake-lab'
 import { acceptRealTime } from '#test/support/real-time'
 import { TestCluster } from '#test/support/test-cluster'
 import { parseLinkAddress } from '#tools/lab/common/links'
+import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { CommandLine } from '../support'
 import { connectAssistant } from './mcp-session'
 
@@ -45,7 +47,12 @@ describe('mcp', () => {
   })
 
   it('returns keys and values of logs, locks and borders only with --rows', async () => {
-    const cluster = await TestCluster.start()
+    // The cluster of `TestCluster.start` would soon compact the log that this test reads.
+    const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), {
+      topology: { coordinators: 1, stores: 3 },
+    })
+    await simulated.run(simulated.host.start())
+    const cluster = new TestCluster(simulated)
     const commandLine = () => {
       const line = new CommandLine()
       const { coordinators } = cluster.host.addresses()

@@ -286,6 +286,7 @@ describe('garbage collection during an export', () => {
   }
 
   it('fails it if a store has removed its versions', async () => {
+    cluster.stopChecks()
     const saving = saveInWindow(async () => {
       await cluster.run(transfer())
       await cluster.run(cluster.client.clock.sleep(11_000))

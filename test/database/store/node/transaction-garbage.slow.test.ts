@@ -94,6 +94,7 @@ it.each([
 ])('rolls back a late lock although the records of its %s key are removed', async (_name, lock) => {
   const { cluster, store, startTs } = await forgottenCommit()
   const { client } = cluster
+  cluster.stopChecks()
   const lateRange = { start: bytes('xlatecomers/'), end: bytes('xlatecomers0') }
   await cluster.run(client.regions.create({ name: 'late', range: lateRange }))
   const [region] = await cluster.run(client.regions.scan(lateRange))
