@@ -43,7 +43,7 @@ import TimeBar from './TimeBar.vue'
 import { useComparison } from './use-comparison'
 import { useLabAddress } from './use-lab-address'
 import { useLabMenus } from './use-lab-menus'
-import { useLabMessages } from './use-lab-messages'
+import { isTestRun, useLabMessages } from './use-lab-messages'
 import { useLabScene } from './use-lab-scene'
 
 /** The Lab screen: replays a recorded run of a simulated cluster. */
@@ -139,7 +139,7 @@ const timeView = useTimeView({
   },
   seek,
 })
-const hasCalls = computed(() => lab.branches[0]?.actions[0]?.text.startsWith('connect ') === true)
+const hasCalls = computed(() => lab.branches.slice(0, 1).some(isTestRun))
 /** Whether the time bar also shows the clients and the stores. Findings, tests and comparisons are read from these rows. */
 const isTimelineOpen = ref(false)
 watch(

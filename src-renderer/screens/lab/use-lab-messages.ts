@@ -4,7 +4,7 @@ import { ownNodeNames } from '#database/model/node-names'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { namingNodes, translateText } from '#renderer/services/messages/translate-text'
 import { riskOf, verdictNameOf } from '#tools/lab/common/lab-verdicts'
-import type { LabViolation } from '#tools/lab/lab-view'
+import type { LabBranch, LabViolation } from '#tools/lab/lab-view'
 import { formatCall, formatSite, isArgumentList } from '#tools/simulation/common/application-calls'
 import { describeApplyResult } from '#tools/simulation/common/rules'
 import { splitWords } from '#tools/simulation/common/statements'
@@ -79,6 +79,10 @@ const applicationActions = [
 
 /** Returns the key in a path, such as `ada` for `people/ada`. */
 const keyOfPath = (path = '') => path.slice(path.indexOf('/') + 1)
+
+/** Whether a branch repeats the calls of a user's test. Only that test could say that it passes. */
+export const isTestRun = ({ actions }: Pick<LabBranch, 'actions'>): boolean =>
+  actions[0]?.text.startsWith('connect ') === true
 
 function tokenize(text: string): readonly string[] {
   try {

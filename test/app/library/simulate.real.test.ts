@@ -130,6 +130,20 @@ describe('a failure', { timeout: 120_000 }, () => {
     expect(seeds).toEqual([700, 700, 1, 2, 5, 5])
   })
 
+  it("says that a table has no replicas, and names the test's own faults", async () => {
+    const error = await failureOf(
+      simulate({ faults: ['kill'] }, async ({ client, withFaults, restart }) => {
+        await restart('C1')
+        const table = await client.createTable('rows', { engine: 'memory' })
+        await table.put('a', '1')
+        await withFaults(() => table.put('b', '1').catch(() => undefined))
+        assert.deepEqual(await table.getMany(['a']), [Buffer.from('1')])
+      }),
+    )
+    expect(error.message).toMatch(/^Seed \d+ fails: Expected values to be strictly deep-equal\. /)
+    expect(error.message).toMatch(/calls cluster.restart\('C1'\)[^]*makes a table without replicas/)
+  })
+
   it('is reported even if the Lab cannot open so long a run', async () => {
     const error = await failureOf(
       simulate({}, async ({ client }) => {

@@ -8,6 +8,7 @@ export const en = {
   fail: 'Your test ends.',
   callAt: '{call} ({site})',
   request: 'a request {method}',
+  requestFor: 'a request {method} for {key}',
   committed: 'committed {call}',
   executed: 'executed {call}',
   fault: {
@@ -37,5 +38,6 @@ export const en = {
     'delay-request': 'delay a request to {node}',
     'delay-answer': 'delay an answer of {node}',
   },
+  unknownResult: 'It is unknown whether your test would pass here',
   row: 'Your code',
 } as const

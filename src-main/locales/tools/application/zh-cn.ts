@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
   fail: '你的测试结束。',
   callAt: '{call}（{site}）',
   request: '一个 {method} 请求',
+  requestFor: '一个针对 {key} 的 {method} 请求',
   committed: '提交 {call}',
   executed: '执行 {call}',
   fault: {
@@ -39,5 +40,6 @@ export const zhCN: Texts<typeof en> = {
     'delay-request': '延迟发往 {node} 的一个请求',
     'delay-answer': '延迟 {node} 的一个应答',
   },
+  unknownResult: '无法知道你的测试在这里能否通过',
   row: '你的代码',
 }

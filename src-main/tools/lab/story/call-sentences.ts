@@ -1,5 +1,6 @@
 // The sentences about the calls of a user's code, and about the faults that hit their messages.
 
+import { formatStoreKey, rowOfKeyText } from '#database/model/keys/store-key'
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { MessageFault, type ApplicationCall } from '#tools/simulation/application/call-records'
@@ -45,11 +46,12 @@ export function callSentences(
 }
 
 function describeMessage({ message, call: knownCall }: MessageFault) {
-  const { method, commits } = message
+  const { method, commits, key } = message
   const { statement } = knownCall ?? {}
+  const row = key === undefined ? '' : rowOfKeyText(formatStoreKey(key))
   const call =
     statement === undefined
-      ? text('application.request', { method })
+      ? text(key === undefined ? 'application.request' : 'application.requestFor', { method, key: row })
       : text('application.callAt', { call: formatCall(statement), site: formatSite(statement.site) })
   // A condition may have failed, and the answer to a transaction's request can be a conflict.
   const done = text(/^Kv(Batch)?(Put|Delete)$/.test(method) ? 'application.committed' : 'application.executed', {

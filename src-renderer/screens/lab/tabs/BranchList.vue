@@ -11,7 +11,7 @@ import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import { verdictNameOf } from '#tools/lab/common/lab-verdicts'
 import type { LabBranch } from '#tools/lab/lab-view'
 import type { BranchDifference } from '../use-comparison'
-import { useLabMessages } from '../use-lab-messages'
+import { isTestRun, useLabMessages } from '../use-lab-messages'
 
 /** Lists the branches of a run, and lets the user switch, compare and remove them. */
 const { differences, atMs } = defineProps<{
@@ -28,8 +28,9 @@ const { t, locale } = useI18n()
 const lab = useLabStore()
 const { branchLabel } = useLabMessages()
 
-function outcomeText({ state, violation }: LabBranch): string {
+function outcomeText({ state, violation, actions }: LabBranch): string {
   if (state === 'running') return t('lab.recording')
+  if (violation === undefined && isTestRun({ actions })) return t('application.unknownResult')
   return violation === undefined ? t('lab.sound') : t(`lab.broken.${verdictNameOf(violation)}`)
 }
 

@@ -9,7 +9,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import type { ListedSentence } from '#renderer/ui/listed-sentence'
 import SentenceList from '#renderer/ui/SentenceList.vue'
 import type { LabBranch } from '#tools/lab/lab-view'
-import { useLabMessages } from '../use-lab-messages'
+import { isTestRun, useLabMessages } from '../use-lab-messages'
 import { foldStory } from './fold-story'
 
 /** The tab that narrates a branch, and says whether it violates a rule. The slot follows its buttons. */
@@ -21,8 +21,8 @@ const { branch, event, until } = defineProps<{
 }>()
 const emit = defineEmits<{ seek: [event: number] }>()
 
-/** The number of sentences of a test that fit into the tab. */
-const MAX_UNFOLDED_TEST = 24
+/** The number of sentences of a test that users read in one go. Any of its calls can be the cause. */
+const MAX_UNFOLDED_TEST = 45
 
 const { t } = useI18n()
 const lab = useLabStore()
@@ -107,6 +107,9 @@ function goToSentence(sentenceEvent: number, index: number): void {
         >
         <ActionButton v-if="canShrink && !isLong" @click="shrinkRun">{{ t('lab.shorten') }}</ActionButton>
       </template>
+      <p v-else-if="isWhole && !branch.violation && isTestRun(branch)" class="result full-width quiet">
+        {{ t('application.unknownResult') }}
+      </p>
       <template v-else-if="isWhole && !branch.violation">
         <p class="result full-width quiet">{{ t(hasFinished ? 'lab.allHold' : 'lab.noneFound') }}</p>
         <ActionButton v-if="!hasFinished" @click="runFinalCheck">{{ t('lab.finish') }}</ActionButton>
