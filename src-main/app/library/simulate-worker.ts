@@ -18,6 +18,7 @@ import { chooseFirstSeed, MAX_FIRST_SEED } from '#tools/workbench/first-seed'
 import { sharedClusterOptions } from './cluster-options'
 import { readSavedSeeds, reportOutcome } from './simulation-report'
 
+const STACK_FRAMES = Error.stackTraceLimit
 const DEFAULT_SEEDS = 100
 const DEFAULT_TIME_LIMIT_MS = 600_000
 /** The time after which an unused thread asks to be ended. */
@@ -64,6 +65,8 @@ async function simulate({ options: encodedOptions, site, environment }: Start): 
   const { seeds = DEFAULT_SEEDS, faults = faultKinds, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options
   const { stores = DEFAULT_TOPOLOGY.stores, coordinators = DEFAULT_TOPOLOGY.coordinators } = options
   const { engine, addedEngines = [], timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  // Nodes refuse many requests, and only the errors of a user's engine need their stack.
+  Error.stackTraceLimit = engine === undefined && addedEngines.length === 0 ? 0 : STACK_FRAMES
   const engines = await loadSimulatedEngines({ engine, addedEngines })
   const overrides = options.schedulers === true ? { schedulers: 'on' } : {}
   // An added Engine without Raft relies on synced writes.
