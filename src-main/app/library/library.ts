@@ -1,6 +1,7 @@
 // The entry of the package. A test runner replaces timers, classes and modules, so all work happens in a worker thread.
 
 import { AssertionError } from 'node:assert'
+import { TextDecoder, TextEncoder } from 'node:util'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError as ErrorClass } from '#base/errors/sandbox-error'
 import type {
@@ -15,7 +16,6 @@ import type {
 import type { SimulatedCluster, SimulateOptions, SimulationSummary } from '#tools/library-api/simulate-types'
 import { LibraryThread } from './library-thread'
 import type { ClusterState } from './library-worker'
-import { runSimulation } from './simulate'
 import type { EngineReport } from './test-engine'
 
 export type { ErrorCode } from '#base/errors/error-codes'
@@ -53,11 +53,15 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
  * @throws SandboxError SIMULATION_FAILED, whose `cause` is the error of `test`; SIMULATION_STUCK; SIMULATION_NOT_REPEATABLE,
  * each with `details.seed`; INVALID_ARGUMENT; ENGINE_NOT_SUPPORTED
  */
-export function simulate(
+export async function simulate(
   options: SimulateOptions,
   test: (cluster: SimulatedCluster) => unknown,
 ): Promise<SimulationSummary> {
-  return runSimulation(options, test, new Error())
+  const site = new Error()
+  // jsdom lacks these two. Only a simulation needs them in this thread, so it also loads only now.
+  for (const [name, value] of Object.entries({ TextDecoder, TextEncoder }))
+    (globalThis as Record<string, unknown>)[name] ??= value
+  return (await import('./simulate')).runSimulation(options, test, site)
 }
 
 /**

@@ -6,6 +6,7 @@ import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
+import { runInThisContext } from 'node:vm'
 import { bytesToHex } from '#base/bytes/hex'
 import type { Random, Timer } from '#base/env'
 import type { SimulatedClock } from '#base/env/simulated/simulated-clock'
@@ -212,6 +213,8 @@ const REAL_WORK: ReadonlyArray<readonly [type: RegExp, what: string]> = [
 
 /** Reports the real work and the unhandled rejections of simulated functions, until the returned function is called. */
 function watchFunctions(): () => void {
+  // Jest gives a test a copy of `process`, which gets no events.
+  const process = runInThisContext('process') as NodeJS.Process
   const hook = createHook({
     init(_id, type) {
       const [, what] = (type !== 'PROMISE' && REAL_WORK.find(([types]) => types.test(type))) || []

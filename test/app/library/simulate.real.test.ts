@@ -1,6 +1,7 @@
 // These tests are deterministic. They are in this lane because they need the built package and its thread.
 
 import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
@@ -8,6 +9,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type * as Library from '#app/library/library'
 import { english } from '#locales/tools/text'
@@ -18,7 +20,8 @@ import type { LabBranch } from '#tools/lab/lab-view'
 import { applications, type Test } from './applications'
 
 const require = createRequire(import.meta.url)
-const library = require(join(projectDirectory, 'out', 'main', 'library.cjs')) as typeof Library
+const BUILT = join(projectDirectory, 'out', 'main', 'library.cjs')
+const library = require(BUILT) as typeof Library
 const simulate: typeof library.simulate = (options, test) =>
   library.simulate({ quiet: true, firstSeed: 1, ...options }, test)
 
@@ -354,6 +357,14 @@ describe('time and randomness', { timeout: 120_000 }, () => {
     expect(originals()).toEqual(before)
   })
 })
+
+it('works in a process without the globals that jsdom lacks, and gives a rejection in the background its seed', async () => {
+  const script = `for (const name of ['TextEncoder', 'TextDecoder', 'structuredClone', 'setImmediate']) delete globalThis[name]
+    require(${JSON.stringify(BUILT)})
+      .simulate({ firstSeed: 3 }, ({ client }) => void client.tables().then(() => Promise.reject(new Error('late'))))
+      .catch((error) => console.log(error.message))`
+  expect((await promisify(execFile)(process.execPath, ['-e', script])).stdout).toContain('Seed 3 fails: late.')
+}, 120_000)
 
 describe('a function that cannot be simulated', { timeout: 120_000 }, () => {
   const realSetTimeout = setTimeout
