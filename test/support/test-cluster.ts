@@ -47,7 +47,7 @@ export class TestCluster {
     return result
   }
 
-  /** For a test that replaces disks or forges requests, which the checks would take for a defect. */
+  /** For a test that replaces disks, forges requests or pauses a leader's loop, which the checks would take for a defect. */
   stopChecks(): void {
     this.#replay = undefined
   }

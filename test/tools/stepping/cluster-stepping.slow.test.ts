@@ -65,6 +65,8 @@ describe('a traced put', () => {
   })
 
   it('keeps the time of expiry, however long it is paused at each stage', async () => {
+    // A breakpoint pauses the append from which the checks learn of the leader's commit.
+    cluster.stopChecks()
     const { clock } = cluster.env
     const expiresAtMs = clock.wallTimeMs() + 3_600_000
     const request = putRequest({ key: keyOf('a'), value: Uint8Array.of(1), timeToLiveMs: 3_600_000 })

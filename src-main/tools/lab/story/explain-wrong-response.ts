@@ -50,7 +50,7 @@ export function explainWrongResponse(
   }
   for (const request of relevantRequests) {
     const { mark, stages = [], endedAt = event } = request
-    if (mark === undefined || stages.length === 0) continue
+    if (mark === undefined || mark === 'hit' || stages.length === 0) continue
     const parameters = { node: storeOf(request), stages: commaList(stages, 'story.items') }
     sentences.push({ event: endedAt, text: text(`story.wrong.stages.${mark}`, parameters) })
   }
