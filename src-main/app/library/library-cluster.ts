@@ -12,8 +12,8 @@ import { openRealCluster } from '#database/cluster/real-cluster-parts'
 import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
 import type { CausedEvent } from '#database/tracing/events/event-source'
 import type { TimelineFile } from '#tools/inspection/timeline/timeline-file'
-import { faultsOf, nodesOf } from '#tools/library-api/cluster-faults'
-import type { Cluster } from '#tools/library-api/library-types'
+import { nodesOf } from '#tools/library-api/cluster-faults'
+import type { Cluster, ClusterFaults } from '#tools/library-api/library-types'
 import { readOptions } from '#tools/library-api/read-options'
 import { resolveStoreEngine } from '../cli/cluster/engine-option'
 import type { TestScreens } from '../server/test-screens'
@@ -85,9 +85,9 @@ export async function startLibraryCluster(
       timeoutMs: choices.timeoutMs,
       identity: host.identity,
     }
-    const { withFaults, wrapChannels } = realFaults(host)
+    const { faults, wrapChannels } = realFaults(host)
     const client = connectToOwnCluster({ ...env, secrets }, connection, wrapChannels)
-    const cluster = clusterOf(host, closeHost, screens, { client, withFaults })
+    const cluster = clusterOf(host, closeHost, screens, client, faults)
     host.subscribe(({ kind }) => (kind === 'node' || kind === 'removed' ? onNodes(cluster) : undefined))
     onNodes(cluster)
     return cluster
@@ -143,7 +143,8 @@ function clusterOf(
   host: ClusterHost,
   closeHost: () => Promise<void>,
   screens: Pick<Cluster, 'watch' | 'close'>,
-  { client, withFaults }: Pick<Cluster, 'client' | 'withFaults'>,
+  client: Cluster['client'],
+  faults: ClusterFaults & Pick<Cluster, 'withFaults'>,
 ): Cluster {
   // The screens close first, because they resume the requests that wait at a breakpoint.
   const close = () => screens.close().finally(() => client.close().finally(closeHost))
@@ -154,8 +155,7 @@ function clusterOf(
     directory: resolve(host.directory),
     client,
     nodes: () => nodesOf(host),
-    ...faultsOf(host),
-    withFaults,
+    ...faults,
     watch: screens.watch,
     close,
     [Symbol.asyncDispose]: close,

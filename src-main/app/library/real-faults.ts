@@ -3,7 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { faultsOf } from '#tools/library-api/cluster-faults'
-import type { ClusterUnderTest } from '#tools/library-api/library-types'
+import type { ClusterFaults, ClusterUnderTest } from '#tools/library-api/library-types'
 import { AimedFaults } from '#tools/simulation/application/aimed-faults'
 import { CallGates, type Fate } from '#tools/simulation/application/call-gates'
 import type { ActionForm } from '#tools/simulation/cluster/actions'
@@ -11,7 +11,7 @@ import type { ActionForm } from '#tools/simulation/cluster/actions'
 /** The time after a fault in which its calls usually end, in ms. Real calls are not tracked. */
 const CALM_MS = 1_000
 
-/** Returns `withFaults` for a real cluster, and the function that wraps the channels of its client. */
+/** Returns the faults of a real cluster with `withFaults`, and the function that wraps the channels of its client. */
 export function realFaults(host: ClusterHost) {
   const clock = new RealClock()
   const gates = new CallGates(clock)
@@ -71,5 +71,12 @@ export function realFaults(host: ClusterHost) {
     if (error !== undefined) throw error
     return outcome.value
   }
-  return { withFaults, wrapChannels: (channels: RpcChannels) => gates.wrap(channels) }
+  // The repair of a drawn fault must not undo one of the test's own.
+  const ownFaults = Object.fromEntries(
+    Object.entries(faults).map(([name, cause]: [string, (...args: unknown[]) => Promise<void>]) => [
+      name,
+      (...args: unknown[]) => (openScopes > 0 && aimed ? aimed.without(() => cause(...args)) : cause(...args)),
+    ]),
+  ) as unknown as ClusterFaults
+  return { faults: { ...ownFaults, withFaults }, wrapChannels: (channels: RpcChannels) => gates.wrap(channels) }
 }

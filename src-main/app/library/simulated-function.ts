@@ -4,6 +4,7 @@
 import { Buffer } from 'node:buffer'
 import { unescape } from 'node:querystring'
 import { stripVTControlCharacters } from 'node:util'
+import { isGeneratorObject } from 'node:util/types'
 import { SimulatedClock } from '#base/env/simulated/simulated-clock'
 import { TimedRandom } from '#base/env/simulated/timed-random'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -96,11 +97,14 @@ export class SimulatedFunction {
   endTurn(): TurnResult {
     const { nextEventMs } = this.#clock
     // Calls that the function has not awaited may still fail it.
-    if (
-      this.#turnsAfterReturn !== undefined &&
-      (this.#pending.size === 0 || ++this.#turnsAfterReturn > MAX_TURNS_AFTER_RETURN)
-    )
-      this.#end ??= { failure: undefined }
+    if (this.#turnsAfterReturn !== undefined && this.#pending.size === 0) this.#end ??= { failure: undefined }
+    else if (this.#turnsAfterReturn !== undefined && ++this.#turnsAfterReturn > MAX_TURNS_AFTER_RETURN)
+      this.#fail(
+        new SandboxError(
+          'INVALID_ARGUMENT',
+          'The function has returned, but its calls continue. Await that work, or stop it.',
+        ),
+      )
     this.#isInTurn = false
     const isStuck = this.#end === undefined && this.#pending.size === 0 && nextEventMs === undefined
     const { failure } = this.#end ?? {}
@@ -124,9 +128,13 @@ export class SimulatedFunction {
     }
     const run = async () => this.#test(cluster)
     worlds.run(this.#context, run).then(
-      () => {
+      (result) => {
         this.#expectTurn(() => undefined)
         this.#turnsAfterReturn = 0
+        if (isGeneratorObject(result))
+          this.#fail(
+            new SandboxError('INVALID_ARGUMENT', 'The function is a generator, so its body has not run. Remove the *.'),
+          )
         for (const site of this.#openScopes) {
           const message = `The function has returned before withFaults()${placeOf(siteOf(site))} has. Add await.`
           this.#fail(withStack(new SandboxError('INVALID_ARGUMENT', message), site))

@@ -27,10 +27,14 @@ interface EnginePaths {
 /** Returns the start of the names of a test file's failures. It needs no quotation marks in a shell. */
 const prefixOf = (site: string): string => `${site.replace(/:\d+$/, '').replace(/[^\p{L}\p{N}._-]/gu, '_')}-seed-`
 
-/** Returns the seeds with which a test of this file has failed. */
+/** Returns the seeds with which a test of this file has failed. @throws SandboxError DISK_IO */
 export async function readSavedSeeds(site: string): Promise<readonly number[]> {
   const prefix = prefixOf(site)
-  const names = await readdir(FOLDER).catch(() => [])
+  const names = await readdir(FOLDER).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === 'ENOENT') return []
+    const message = `The saved failures in ${FOLDER} cannot be read: ${cause.message}. Repair or remove that folder.`
+    throw new SandboxError('DISK_IO', message, { cause })
+  })
   const seeds = names.flatMap(
     (name) => (name.startsWith(prefix) && /^(\d{1,10})-\w+\.lab$/.exec(name.slice(prefix.length))?.[1]) || [],
   )

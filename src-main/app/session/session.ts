@@ -169,7 +169,7 @@ export class Session {
     this.#publishView()
   }
 
-  /** Works like {@link close} at the end of the program, but also lets go of a test's cluster. */
+  /** Works like {@link close} at the end of the program, but also releases a test's cluster. */
   end(): Promise<void> {
     if (this.#test !== undefined) this.continueTest()
     this.#test = undefined

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -145,6 +145,13 @@ describe('a failure', { timeout: 120_000 }, () => {
     )
     expect(error.message).toMatch(/^Seed \d+ fails: Expected values to be strictly deep-equal\. /)
     expect(error.message).toMatch(/calls cluster.restart\('C1'\)[^]*makes a table without replicas/)
+  })
+
+  it('cannot be skipped because its folder is unreadable', async () => {
+    await rm('simulation-failures', { recursive: true, force: true })
+    await writeFile('simulation-failures', '')
+    onTestFinished(() => rm('simulation-failures'))
+    expect((await failureOf(simulate({ firstSeed: undefined }, () => undefined))).code).toBe('DISK_IO')
   })
 
   it('is reported even if the Lab cannot open so long a run', async () => {
@@ -421,6 +428,23 @@ describe('a function that cannot be simulated', { timeout: 120_000 }, () => {
           .then(client.doctor),
       'FAILED',
       'late',
+    ],
+    [
+      'leaves a loop of calls behind',
+      async ({ client }) => {
+        const loop = (): Promise<unknown> => client.tables().then(loop)
+        void loop()
+      },
+      'FAILED',
+      'its calls continue',
+    ],
+    [
+      'is a generator',
+      function* () {
+        yield assert.fail()
+      } as never,
+      'FAILED',
+      'its body has not run',
     ],
     ['throws in a timer', () => new Promise(() => setTimeout(() => assert.fail('late'), 5)), 'FAILED', 'late'],
   ])('fails if it %s', async (_name, test, code, message) => {

@@ -25,7 +25,7 @@ import type { GatedMessage } from './call-gates'
 import { ApplicationCall } from './call-records'
 
 /** The number of turns after which a function counts as endless. A loop of calls that fail at once lets no time pass. */
-export const MAX_TURNS = 20_000
+const MAX_TURNS = 20_000
 
 /** This exceeds the time of a vote. Two split votes in a row would use up the time limit of a call. */
 const START_GAP_MS = 7

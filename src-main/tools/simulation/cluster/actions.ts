@@ -135,7 +135,7 @@ export const actionForms = [
   'connect MS',
   /** Makes a call of a user's code; see common/application-calls.ts. */
   'call SITE TARGET METHOD ARGUMENTS',
-  /** Reports that the user's test has failed, but only if its calls have had the answers that the digest stands for. */
+  /** Reports that the user's test has failed, but only if its calls and their answers have this hash. */
   'fail DIGEST TEXT',
   /** Loses the answer that the user's client is about to read. The four forms after it hit such a message, too. */
   'lose-answer NODE',

@@ -149,7 +149,7 @@ export class Replay {
     return this.cluster.host.nodes().flatMap(({ nodeId, name }) => (leaderIds.has(nodeId) ? [name, name] : name))
   }
 
-  /** Runs until a position, a violation or an interruption, whichever comes first. @throws SandboxError CANCELLED */
+  /** Runs until a position. A violation or an interruption ends it earlier. @throws SandboxError CANCELLED */
   async runTo({ event, atMs = 0 }: Position, isInterrupted = () => false): Promise<void> {
     const isReached = () => isInterrupted() || (this.event >= event && (this.#clock.nextEventMs ?? Infinity) >= atMs)
     if ((await this.#runUntil(isReached)) && !isInterrupted()) this.#clock.skipTo(atMs)

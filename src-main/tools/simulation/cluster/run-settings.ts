@@ -32,7 +32,7 @@ export interface RunSettings extends EngineNames {
   readonly segmentBytes?: number | undefined
   /** The step to which raw engines round their size estimates down. By default, estimates are exact. */
   readonly estimateBytes?: number | undefined
-  /** The time between the starts of two nodes. Without it, all tick at the same instant, so many more votes are split. */
+  /** The time between the starts of two nodes. Without it, all tick at the same instant, and split their votes far more often. */
   readonly startGapMs?: number | undefined
   /** The node and scheduler settings that differ from their defaults, if any do. */
   readonly overrides?: SettingOverrides | undefined

@@ -28,7 +28,7 @@ it('decodes each value of a call as it was', () => {
   )
 })
 
-it('shows a call on one short line, whatever its arguments contain', () => {
+it('shows a call on one short line, even with long or unprintable arguments', () => {
   const args = encodeValue(['a\n\u202e', Uint8Array.of(0, 255), 'x'.repeat(1_000), { ttlMs: 5 }], () => undefined)
   expect(formatCall({ target: 'jobs', method: 'put', args })).toBe(
     `jobs.put('a\\n\\u{202e}', '\\x00ff', '${'x'.repeat(35)}…, { ttlMs: 5 })`,
