@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useEventListener } from '@vueuse/core'
-import { ref, useTemplateRef, watch } from 'vue'
+import { inject, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { SNIFF_BYTES, fileExtensions, fileKind, textOfFile } from '#app/session/common/file-kind'
@@ -17,6 +17,7 @@ import { isEngineCode, openedCode } from '../services/opened-code'
 import { useSessionStore } from '../services/stores/session-store'
 import { useSystemStore } from '../services/stores/system-store'
 import { mayDiscardAll } from '../ui/fields/unsaved-input'
+import { startHashKey } from './page-router'
 
 /** Opens files that the user chooses or drops on the page, and shows those that the user opens from the desktop. */
 const { t } = useI18n()
@@ -131,7 +132,7 @@ watch(
   (item) => item && showOpenedItem(item),
 )
 // A URL that already has a route means a reload, which must not navigate to the last opened file again.
-const isFreshPage = window.location.hash.length <= 2
+const isFreshPage = inject(startHashKey, window.location.hash).length <= 2
 watch(
   () => system.info?.openedItem,
   (item, previousItem) => {

@@ -12,7 +12,7 @@ import { usePreferencesStore } from '../services/stores/preferences-store'
 import { useSessionStore } from '../services/stores/session-store'
 import App from './App.vue'
 import { createApp } from './create-app'
-import { createPageRouter } from './page-router'
+import { createPageRouter, startHashKey } from './page-router'
 import { routes } from './screens'
 import { ThemeSwitch } from './theme'
 
@@ -21,6 +21,8 @@ export async function openPage(program: ProgramConnection): Promise<void> {
   const root = document.documentElement
   const app = createApp(App)
   app.use(createPinia())
+  // The router gives an empty address a route while the texts of a language load.
+  app.provide(startHashKey, window.location.hash)
   // Use hash routes, because the server would look for a file at any other path.
   app.use(createPageRouter(createWebHashHistory(), routes))
   const client = createApiClient(program.fetch, () => app.runWithContext(useSessionStore).changeableCluster)

@@ -1,3 +1,4 @@
+import type { InjectionKey } from 'vue'
 import {
   createRouter,
   type RouteLocationNormalized,
@@ -31,3 +32,6 @@ export function createPageRouter(history: RouterHistory, routes: readonly RouteR
     leavingTo !== undefined && staysOnScreen(router.resolve(to).path) ? undefined : replace(to)
   return router
 }
+
+/** The hash of the page's address before the router has changed it. */
+export const startHashKey: InjectionKey<string> = Symbol('start hash')
