@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { BinaryReader } from '@bufbuild/protobuf/wire'
 import { credentials, makeGenericClientConstructor } from '@grpc/grpc-js'
+import { freePorts } from '#test/support/free-ports'
 
 /** Three processes on this machine. */
 export interface EtcdCluster {
@@ -13,29 +14,33 @@ export interface EtcdCluster {
   stop(): Promise<void>
 }
 
-const CLIENT_PORTS = [32379, 32479, 32579] as const
+const MEMBERS = 3
 /** The default of 2 GiB is too small for the rows and their updates. */
 const QUOTA_BYTES = 8 * 1024 ** 3
+/** The default of 128 is too small for an import in batches. */
+const MAX_TXN_OPERATIONS = 1_000
 
-/** Starts the `etcd` on the PATH with its default settings, except for the quota. */
+/** Starts the `etcd` on the PATH on free ports. It has its default settings, except for two limits. */
 export async function startEtcd(directory: string): Promise<EtcdCluster> {
   const { stdout } = await promisify(execFile)('etcd', ['--version']).catch((cause: unknown) => {
     throw new Error('This benchmark needs `etcd` on the PATH. Install it, and try again.', { cause })
   })
   const version = /etcd Version: (\S+)/.exec(stdout)?.[1] ?? ''
-  const peerUrl = (port: number) => `http://127.0.0.1:${port + 1}`
-  const initial = CLIENT_PORTS.map((port, index) => `m${index}=${peerUrl(port)}`).join(',')
-  const members = CLIENT_PORTS.map((port, index) => {
-    const url = `http://127.0.0.1:${port}`
+  const addresses = (await freePorts(2 * MEMBERS)).map((port) => `127.0.0.1:${port}`)
+  const clientAddresses = addresses.slice(0, MEMBERS)
+  const peerUrl = (index: number) => `http://${addresses[MEMBERS + index] ?? ''}`
+  const initial = clientAddresses.map((_, index) => `m${index}=${peerUrl(index)}`).join(',')
+  const members = clientAddresses.map((address, index) => {
+    const url = `http://${address}`
     const args = ['--name', `m${index}`, '--data-dir', join(directory, `m${index}`)]
     args.push('--listen-client-urls', url, '--advertise-client-urls', url)
-    args.push('--listen-peer-urls', peerUrl(port), '--initial-advertise-peer-urls', peerUrl(port))
+    args.push('--listen-peer-urls', peerUrl(index), '--initial-advertise-peer-urls', peerUrl(index))
     args.push('--initial-cluster', initial, '--initial-cluster-state', 'new', '--logger', 'zap', '--log-level', 'error')
-    args.push('--quota-backend-bytes', String(QUOTA_BYTES))
+    args.push('--quota-backend-bytes', String(QUOTA_BYTES), '--max-txn-ops', String(MAX_TXN_OPERATIONS))
     return spawn('etcd', args, { stdio: 'ignore' })
   })
   const stop = () => Promise.all(members.map(end)).then(() => undefined)
-  return { version, pids: members.map(({ pid }) => pid ?? 0), findLeader, stop }
+  return { version, pids: members.map(({ pid }) => pid ?? 0), findLeader: () => findLeader(clientAddresses), stop }
 }
 
 function end(member: ChildProcess): Promise<void> {
@@ -47,11 +52,10 @@ function end(member: ChildProcess): Promise<void> {
   })
 }
 
-async function findLeader(): Promise<string> {
+async function findLeader(addresses: readonly string[]): Promise<string> {
   const deadline = Date.now() + 20_000
   for (;;) {
-    for (const port of CLIENT_PORTS) {
-      const address = `127.0.0.1:${port}`
+    for (const address of addresses) {
       if (await leads(address)) return address
     }
     if (Date.now() > deadline) throw new Error('etcd elected no leader within 20 s')

@@ -10,7 +10,6 @@
 //   --wide            the time of one scroll on Data, with 8 and with 501 columns
 //   --interactions    the time from key or click to paint
 //   --changes         the time from a change of the cluster to its picture
-//   --stepping        the time from F10 to the next stage
 //   --lab             frames while the cursor is dragged through a run
 //   --regions N       frames of the screens of a distant cluster; its steps are written for 100000 regions
 import { spawn, spawnSync } from 'node:child_process'
@@ -25,7 +24,6 @@ import { measureGridScroll } from './grid-scroll'
 import { measureInteractions } from './interactions'
 import { measureLargeCluster } from './large-cluster'
 import { measureScrubbing } from './scrub'
-import { measureSteps } from './steps'
 import { measureWideTable } from './wide-table'
 
 /** Benchmarks run in the project's folder, and this file is bundled. */
@@ -33,7 +31,6 @@ const hookPath = join(process.cwd(), 'test/bench/window/report-interactive.cjs')
 const REGIONS = 30
 const INTERACTION_ROUNDS = 60
 const CHANGE_ROUNDS = 20
-const STEPPED_PUTS = 5
 
 /** In ms since the process started. */
 interface Start {
@@ -61,7 +58,6 @@ export async function main(args: readonly string[]): Promise<number> {
       grid: { type: 'boolean' },
       interactions: { type: 'boolean' },
       changes: { type: 'boolean' },
-      stepping: { type: 'boolean' },
       lab: { type: 'boolean' },
       regions: { type: 'string' },
     },
@@ -78,7 +74,6 @@ export async function main(args: readonly string[]): Promise<number> {
     values.wide && measureWideTable,
     values.interactions && (() => measureInteractions(INTERACTION_ROUNDS)),
     values.changes && (() => measureChanges(CHANGE_ROUNDS)),
-    values.stepping && (() => measureSteps(STEPPED_PUTS)),
     values.lab && measureScrubbing,
     regions > 0 && (() => measureLargeCluster(regions)),
   ].find(Boolean)

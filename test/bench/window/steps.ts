@@ -1,7 +1,6 @@
 import type { Page } from 'playwright-core'
 import type { Api } from '#test/window/support/api-of-page'
 import { goToAddress } from '../../window/support/page-scripts.js'
-import { inOpenedPage } from './opened-page'
 import { followSteps, takeStepTimes } from './step-times.js'
 import { timesOf, type Times } from './times'
 
@@ -10,20 +9,12 @@ const LOOK_MS = 150
 const MAX_STEPS = 60
 const HEADLINE = '.live h2'
 
-/**
- * From F10 to the paint of the next stage, for whole puts.
- *
- * @param puts without one for warming up
- * @throws Error if Chromium is not installed
- */
-export const measureSteps = (puts: number): Promise<Times> =>
-  inOpenedPage(async ({ page, api, tableId }) => {
-    await page.evaluate(followSteps)
-    await stepPut(api, page, tableId)
-    await page.evaluate(takeStepTimes)
-    for (let put = 0; put < puts; put++) await stepPut(api, page, tableId)
-    return timesOf(await page.evaluate(takeStepTimes))
-  })
+/** Measures from F10 to the paint of the next stage, for one whole put into the table `people`. */
+export async function timeSteps(page: Page, api: Api, tableId: number): Promise<Times> {
+  await page.evaluate(followSteps)
+  await stepPut(api, page, tableId)
+  return timesOf(await page.evaluate(takeStepTimes))
+}
 
 async function stepPut(api: Api, page: Page, tableId: number): Promise<void> {
   const { bytes } = await api.keyspace.resolve.query({ key: { kind: 'table', tableId, text: 'ada' } })
