@@ -12,6 +12,7 @@ import { intersectRanges, prefixRange, type KeyBounds, type KeyRange } from '#da
 import { nodeNameOf } from '#database/model/node-number'
 import { COLUMN_FAMILIES, familiesToOpen } from '#database/raw-engines/column-family'
 import { catalogRange } from '#database/raw-engines/level/level-catalog'
+import type { MergeOptions } from '#database/raw-engines/native-files/merge-runs'
 import { damageOf, StoredDatabase, type FileDamage } from '#database/raw-engines/native-files/stored-database'
 import { text } from '#locales/tools/text'
 import { FrozenDirectory } from './frozen-directory'
@@ -73,16 +74,16 @@ export class NodeFolder {
   }
 
   /** Returns the pairs of a column family, and each damage in its place. Never change the pairs. */
-  async *scan(family: string, bounds: KeyBounds, isReverse = false): AsyncGenerator<PageOrDamage> {
+  async *scan(family: string, bounds: KeyBounds, options?: MergeOptions): AsyncGenerator<PageOrDamage> {
     const byte = this.#familyBytes?.get(family)
-    if (this.#familyBytes === undefined) return yield* scanAroundDamage(this.database, family, bounds, isReverse)
+    if (this.#familyBytes === undefined) return yield* scanAroundDamage(this.database, family, bounds, options)
     if (byte === undefined) return
     const prefixed = (key: Uint8Array | undefined) => key && concatBytes(Uint8Array.of(byte), key)
     const range = {
       start: prefixed(bounds.start) ?? Uint8Array.of(byte),
       end: prefixed(bounds.end) ?? Uint8Array.of(byte + 1),
     }
-    for await (const item of scanAroundDamage(this.database, 'default', range, isReverse)) {
+    for await (const item of scanAroundDamage(this.database, 'default', range, options)) {
       if (isPage(item)) yield item.map(({ key, value }) => ({ key: key.subarray(1), value }))
       else yield* this.inFamilies(item).filter((each): each is Required<FileDamage> => each.lost?.family === family)
     }
@@ -120,16 +121,19 @@ export async function* scanAroundDamage(
   database: StoredDatabase,
   family: string,
   bounds: KeyBounds,
-  isReverse = false,
+  options: MergeOptions = {},
 ): AsyncGenerator<PageOrDamage> {
   for (let rest = bounds; ;) {
     try {
-      return yield* database.scan(family, rest, isReverse)
+      return yield* database.scan(family, rest, options)
     } catch (thrown) {
       const damage = damageOf(thrown)
       if (damage?.lost === undefined) throw thrown
       yield { ...damage, lost: damage.lost }
-      rest = isReverse ? { ...rest, end: damage.lost.range.start } : { ...rest, start: damage.lost.range.end }
+      rest =
+        options.isReverse === true
+          ? { ...rest, end: damage.lost.range.start }
+          : { ...rest, start: damage.lost.range.end }
     }
   }
 }

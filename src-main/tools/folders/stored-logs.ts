@@ -142,7 +142,7 @@ export class DingoLogs implements StoredLogs {
     const hasLostWrites = [log, meta].some((database) => database?.logDamage.some(({ kind }) => kind === 'writes'))
     if (log === undefined || hasLostWrites) return undefined
     const indexAtEnd = async (isReverse: boolean) => {
-      for await (const [pair] of log.scan('default', entriesOf(id), isReverse)) return pair && indexOf(pair.key)
+      for await (const [pair] of log.scan('default', entriesOf(id), { isReverse })) return pair && indexOf(pair.key)
       return undefined
     }
     try {

@@ -22,6 +22,7 @@ import type { ExpiringPair } from '#database/model/expiring-pair'
 import { rangeContains, rangesOverlap, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { defaultColumnFamily } from '#database/raw-engines/column-family'
+import { DELETED } from '#database/raw-engines/native-files/merge-runs'
 import type { FileDamage } from '#database/raw-engines/native-files/stored-database'
 import { text } from '#locales/tools/text'
 import { Op, type LockInfo } from '#proto/dingodb/store_pb'
@@ -155,8 +156,9 @@ const visitRawRows: Visitor = async (folder, storedRange, { nowMs, onDamage }, a
 
 const visitTransactionalRows: Visitor = async (folder, storedRange, { keysOnly, hasCommitted, onDamage }, add) => {
   const { lock: lockFamily, write: writeFamily, data: dataFamily } = transactionFamilies
-  const locks = new Cursor(folder.scan(lockFamily, storedRange), onDamage)
-  const writes = new Cursor(folder.scan(writeFamily, storedRange), onDamage)
+  // Each commit leaves a deleted lock. Without them, every page would search the rest of the range for its next lock.
+  const locks = new Cursor(folder.scan(lockFamily, storedRange, { withDeleted: true }), onDamage)
+  const writes = new Cursor(folder.scan(writeFamily, storedRange, { withDeleted: true }), onDamage)
   // A damaged block of long values costs no row if it has only old ones.
   let values: Cursor | undefined
   const readLongValue = async (key: Uint8Array) => {
@@ -172,8 +174,8 @@ const visitTransactionalRows: Visitor = async (folder, storedRange, { keysOnly, 
   let write = await writes.fill()
   for (let first = earlierOf(lock, write); first !== undefined; first = earlierOf(lock, write)) {
     const { key } = first
-    const lockOfKey = first === lock ? lock : undefined
-    if (lockOfKey !== undefined) {
+    const lockOfKey = first === lock && lock.value !== DELETED ? lock : undefined
+    if (first === lock) {
       locks.advance()
       lock = locks.current ?? (await locks.fill())
     }
@@ -181,7 +183,7 @@ const visitTransactionalRows: Visitor = async (folder, storedRange, { keysOnly, 
     // The commits that can be read before any damage, newest first.
     const commits: Uint8Array[] = []
     for (; write !== undefined && isSameUserKey(write.key, key); write = writes.current ?? (await writes.fill())) {
-      if (!writes.hidesNewer(key)) commits.push(write.value)
+      if (write.value !== DELETED && !writes.hidesNewer(key)) commits.push(write.value)
       writes.advance()
     }
     try {
@@ -253,7 +255,7 @@ export async function missingRowsOf(
   const { family, range } = lost
   const stored = encodeRange(region.range)
   const findKey = async (bounds: KeyBounds, isReverse: boolean, isWhole: (pair: KeyValue) => boolean) => {
-    for await (const item of folder.scan(family, bounds, isReverse))
+    for await (const item of folder.scan(family, bounds, { isReverse }))
       for (const pair of isPage(item) ? item : []) {
         try {
           if (isWhole(pair) && rangeContains(stored, pair.key)) return decodeVersionKey(pair.key)

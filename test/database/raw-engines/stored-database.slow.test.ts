@@ -55,7 +55,7 @@ const open = (files: Files) =>
 
 async function scan(database: StoredDatabase, bounds: KeyBounds, isReverse = false) {
   const rows: Array<[string, string]> = []
-  for await (const page of database.scan('default', bounds, isReverse))
+  for await (const page of database.scan('default', bounds, { isReverse }))
     for (const { key, value } of page) rows.push([hex(key), hex(value)])
   return rows
 }

@@ -4,7 +4,7 @@
 
 import { BinaryReader } from '@bufbuild/protobuf/wire'
 import { compareBytes, keyAfter, noBytes } from '#base/bytes/bytes'
-import type { RunContent, RunPart } from './merge-runs'
+import { runOfDeletions, type RangeDeletion, type Run, type RunPart } from './merge-runs'
 import { EntryType, type TableEntry } from './table-file'
 
 const HEADER_BYTES = 12
@@ -60,8 +60,8 @@ export class LoggedWrites {
   #usedBytes = 0
   /** The place of each write: the number of its buffer times 2^32, and its offset. */
   readonly #places: number[] = []
-  readonly #deletions: Array<NonNullable<RunContent['deletions']>[number]> = []
-  #run: RunContent | undefined
+  readonly #deletions: RangeDeletion[] = []
+  #runs: readonly Run[] | undefined
 
   /** Copies a write. */
   add({ key, value, sequence, type }: TableEntry): void {
@@ -87,9 +87,9 @@ export class LoggedWrites {
     this.#usedBytes += length
   }
 
-  /** The writes in parts, as a table has them in blocks. */
-  get run(): RunContent {
-    if (this.#run !== undefined) return this.#run
+  /** The writes in parts, as a table has them in blocks, and the range deletions. */
+  get runs(): readonly Run[] {
+    if (this.#runs !== undefined) return this.#runs
     // The sort is stable, so the newest write of a key comes first.
     const places = this.#places.reverse().sort((left, right) => compareBytes(this.#keyAt(left), this.#keyAt(right)))
     const parts: RunPart[] = []
@@ -99,7 +99,7 @@ export class LoggedWrites {
       const read = () => Promise.resolve({ entries: places.slice(from, to).map((place) => this.#entryAt(place)) })
       parts.push({ range, read })
     }
-    return (this.#run = { parts, deletions: this.#deletions })
+    return (this.#runs = [parts, runOfDeletions(this.#deletions)])
   }
 
   #keyAt(place: number): Uint8Array {

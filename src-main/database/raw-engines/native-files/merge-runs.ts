@@ -2,17 +2,27 @@
 // with the highest sequence number counts, unless a later range deletion covers it. A run is opened only when the merge
 // reaches its first key. A damaged block ends the merge at the first key that it may have had, so an older write of
 // another run never takes the place of a lost one.
+//
+// Each page of a scan begins a new merge, so a merge must cost only as much as it reads: it finds its first part of a run
+// by binary search, and looks at the next part only when it has reached the one before.
 
-import { compareBytes, type KeyValue } from '#base/bytes/bytes'
-import { rangeContains, type KeyRange } from '#database/model/key-range'
+import { compareBytes, largerKey, smallerKey, type KeyValue } from '#base/bytes/bytes'
+import { lowerBound } from '#base/collections'
+import { isEmptyRange, rangeContains, rangesOverlap, type KeyRange } from '#database/model/key-range'
 import { EntryType, type TableEntry } from './table-file'
 
 const PAGE_BYTES = 256 * 1024
 
+/** The value of a deleted key in a merge `withDeleted`. Only its identity distinguishes it from an empty value. */
+export const DELETED = new Uint8Array(0)
+
 /** A deletion of the keys in a range that were written before it. */
-interface RangeDeletion extends KeyRange {
+export interface RangeDeletion extends KeyRange {
   readonly sequence: number
 }
+
+/** Parts whose ranges do not overlap, in the order of their keys. */
+export type Run = readonly RunPart[]
 
 /** A part of a run whose entries are read together. */
 export interface RunPart {
@@ -21,11 +31,21 @@ export interface RunPart {
   readonly read: () => Promise<RunContent>
 }
 
-/** The entries of a part in the order of their keys, or the parts and range deletions of a whole run. */
+/** The content of a part: entries in the order of their keys, the runs of a whole table, or a deletion of its range. */
 export interface RunContent {
   readonly entries?: readonly TableEntry[]
-  readonly parts?: readonly RunPart[]
-  readonly deletions?: readonly RangeDeletion[]
+  readonly runs?: readonly Run[]
+  readonly deletion?: RangeDeletion
+}
+
+/** The options of {@link mergeRuns}. */
+export interface MergeOptions {
+  readonly isReverse?: boolean
+  /**
+   * Whether deleted keys are returned, too, with the value {@link DELETED}. A reader that walks through two column
+   * families together needs them, or it would pass all deleted keys of one family to find its next pair.
+   */
+  readonly withDeleted?: boolean
 }
 
 interface OpenPart {
@@ -33,25 +53,32 @@ interface OpenPart {
   position: number
 }
 
-/** Returns the present pairs in `range`, in pages that are not empty. It ends with the error of a damaged part. */
+/** Returns the pairs in `range`, in pages that are not empty. It ends with the error of a damaged part. */
 export async function* mergeRuns(
-  runs: readonly RunPart[],
+  runs: readonly Run[],
   range: KeyRange,
-  isReverse: boolean,
+  { isReverse = false, withDeleted = false }: MergeOptions,
 ): AsyncGenerator<readonly KeyValue[]> {
   const direction = isReverse ? -1 : 1
-  const overlaps = ({ start, end }: KeyRange) =>
-    compareBytes(start, range.end) < 0 && compareBytes(range.start, end) < 0
-  const beginningOf = (part: RunPart) => (isReverse ? part.range.end : part.range.start)
-  /** The parts that the merge has not reached, the next one last. */
-  let waiting: RunPart[] = []
-  const wait = (parts: readonly RunPart[]) => {
-    waiting = [...waiting, ...parts.filter((part) => overlaps(part.range))]
-    waiting.sort((left, right) => direction * compareBytes(beginningOf(right), beginningOf(left)))
+  /** The next part of each run that the merge has not reached, the nearest one last. */
+  const waiting: Array<{ readonly run: Run; readonly position: number; readonly beginning: Uint8Array }> = []
+  const wait = (run: Run, position: number) => {
+    const part = run[position]
+    if (part === undefined || !rangesOverlap(part.range, range)) return
+    const beginning = isReverse ? part.range.end : part.range.start
+    const place = lowerBound(waiting, (other) => direction * compareBytes(other.beginning, beginning) >= 0)
+    waiting.splice(place, 0, { run, position, beginning })
   }
-  wait(runs)
+  const begin = (run: Run) =>
+    wait(
+      run,
+      isReverse
+        ? lowerBound(run, (part) => compareBytes(part.range.start, range.end) < 0) - 1
+        : lowerBound(run, (part) => compareBytes(part.range.end, range.start) <= 0),
+    )
+  runs.forEach(begin)
   let open: OpenPart[] = []
-  const deletions = new DeletedRanges()
+  let deletions: RangeDeletion[] = []
   let page: KeyValue[] = []
   let pageBytes = 0
   for (;;) {
@@ -60,9 +87,9 @@ export async function* mergeRuns(
       const entry = entries[position] as TableEntry
       if (next === undefined || direction * compareBytes(entry.key, next.key) < 0) next = entry
     }
-    const part = waiting.at(-1)
-    const order = part && next ? compareBytes(beginningOf(part), next.key) : undefined
-    const isPartDue = part !== undefined && (order === undefined || (isReverse ? order > 0 : order <= 0))
+    const due = waiting.at(-1)
+    const order = due && next ? compareBytes(due.beginning, next.key) : undefined
+    const isPartDue = due !== undefined && (order === undefined || (isReverse ? order > 0 : order <= 0))
     // The page comes before the next read, which may fail.
     if (page.length > 0 && (isPartDue || next === undefined || pageBytes >= PAGE_BYTES)) {
       yield page
@@ -71,11 +98,22 @@ export async function* mergeRuns(
     }
     if (isPartDue) {
       waiting.pop()
-      const { entries = [], parts, deletions: found = [] } = await part.read()
-      if (parts !== undefined) wait(parts)
-      deletions.add(found.filter(overlaps))
+      wait(due.run, due.position + direction)
+      const part = due.run[due.position] as RunPart
+      const content = await part.read()
+      content.runs?.forEach(begin)
+      if (content.deletion !== undefined) {
+        const isAhead = ({ start, end }: KeyRange) =>
+          direction * compareBytes(isReverse ? start : end, due.beginning) > 0
+        deletions = [...deletions.filter(isAhead), content.deletion]
+      }
       // The index gives a key to the first block that has it, so the part's own range leaves out older writes.
-      const wanted = entries.filter(({ key }) => rangeContains(range, key) && rangeContains(part.range, key))
+      const { entries = [] } = content
+      const positionOf = (bound: Uint8Array) => lowerBound(entries, ({ key }) => compareBytes(key, bound) < 0)
+      const wanted = entries.slice(
+        positionOf(largerKey(range.start, part.range.start)),
+        positionOf(smallerKey(range.end, part.range.end)),
+      )
       if (wanted.length > 0) open.push({ entries: isReverse ? wanted.reverse() : wanted, position: 0 })
       continue
     }
@@ -90,32 +128,26 @@ export async function* mergeRuns(
       hasEnded ||= each.position === each.entries.length
     }
     if (hasEnded) open = open.filter(({ entries, position }) => position < entries.length)
-    if (newest.type !== EntryType.value || newest.sequence < deletions.sequenceAt(newest.key)) continue
-    page.push(newest)
+    const isPresent = newest.type === EntryType.value && !isCovered(newest, deletions)
+    if (!isPresent && !withDeleted) continue
+    page.push(isPresent ? newest : { key: newest.key, value: DELETED })
     pageBytes += newest.key.length + newest.value.length
   }
 }
 
-/** The range deletions of a read. Neighbouring keys have the same answer, so it is kept with the range that it holds for. */
-class DeletedRanges {
-  readonly #deletions: RangeDeletion[] = []
-  #last: { start?: Uint8Array; end?: Uint8Array; sequence: number } | undefined
+const isCovered = ({ key, sequence }: TableEntry, deletions: readonly RangeDeletion[]): boolean =>
+  deletions.some((deletion) => deletion.sequence > sequence && rangeContains(deletion, key))
 
-  add(deletions: readonly RangeDeletion[]): void {
-    for (const deletion of deletions) this.#deletions.push(deletion)
-    if (deletions.length > 0) this.#last = undefined
-  }
-
-  /** Returns the sequence number of the newest deletion that covers a key, or 0. */
-  sequenceAt(key: Uint8Array): number {
-    if (this.#last !== undefined && rangeContains(this.#last, key)) return this.#last.sequence
-    const found: { start?: Uint8Array; end?: Uint8Array; sequence: number } = { sequence: 0 }
-    for (const deletion of this.#deletions) {
-      if (rangeContains(deletion, key)) found.sequence = Math.max(found.sequence, deletion.sequence)
-      for (const bound of [deletion.start, deletion.end])
-        if (rangeContains(found, bound)) found[compareBytes(bound, key) <= 0 ? 'start' : 'end'] = bound
-    }
-    this.#last = found
-    return found.sequence
-  }
+/** Cuts range deletions at all their bounds, and keeps the newest for each piece, as RocksDB's fragmented tombstones do. */
+export function runOfDeletions(deletions: readonly RangeDeletion[]): Run {
+  const bounds = deletions.flatMap(({ start, end }) => [start, end]).sort(compareBytes)
+  const positionOf = (key: Uint8Array) => lowerBound(bounds, (bound) => compareBytes(bound, key) < 0)
+  const sequences = new Float64Array(bounds.length)
+  for (const { start, end, sequence } of deletions.toSorted((left, right) => left.sequence - right.sequence))
+    sequences.fill(sequence, positionOf(start), positionOf(end))
+  return bounds.flatMap((start, position) => {
+    const deletion = { start, end: bounds[position + 1] ?? start, sequence: sequences[position] ?? 0 }
+    if (deletion.sequence === 0 || isEmptyRange(deletion)) return []
+    return { range: deletion, read: () => Promise.resolve({ deletion }) }
+  })
 }

@@ -8,18 +8,26 @@ import { LRUCache } from 'lru-cache'
 import { keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { getOrInsert, maxOf } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { intersectRanges, MAX_KEY_LENGTH, type KeyBounds, type KeyRange } from '#database/model/key-range'
+import {
+  intersectRanges,
+  MAX_KEY_LENGTH,
+  rangesOverlap,
+  type KeyBounds,
+  type KeyRange,
+} from '#database/model/key-range'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { salvageLogFile } from './log-file'
 import { decodeWriteBatch, LoggedWrites } from './logged-writes'
 import { Manifest, type ListedTable } from './manifest'
-import { mergeRuns, type RunPart } from './merge-runs'
+import { mergeRuns, runOfDeletions, type MergeOptions, type Run } from './merge-runs'
 import { parseSyncedFiles, SYNCED_FILE_NAME } from './native-log-checker'
 import { EntryType, TableFile, UnreadableBytes, type DataBlock, type TableEntry } from './table-file'
 
-/** The most blocks of the indexes that stay in memory. One takes about 400 bytes. */
+/** The most blocks of the indexes that stay in memory. One takes about 500 bytes. */
 const CACHED_INDEX_BLOCKS = 40_000
+/** The number of indexes that stay in memory whatever their size, or each page of a scan would read them again. */
+const MIN_CACHED_INDEXES = 8
 /** The number of tables whose last read stays in memory. The next page of a scan begins in the same blocks. */
 const ACTIVE_TABLES = 24
 /** The fewest bytes that a read takes from a table. A block can have only 4 KiB. */
@@ -65,6 +73,12 @@ function errorOf(damage: FileDamage): SandboxError {
 
 type Table = ListedTable & { readonly name: string }
 
+interface OpenTable {
+  readonly file: TableFile
+  /** The blocks and the range deletions of the file. */
+  readonly runs: readonly Run[]
+}
+
 /** A database on disk, which is only read. Its methods throw the errors of {@link StoredFiles.read}. */
 export class StoredDatabase {
   /** The damage in the MANIFEST and in the logs. {@link verify} finds that in the tables. */
@@ -75,9 +89,10 @@ export class StoredDatabase {
   readonly #addedDamage: Array<Required<FileDamage>> = []
   /** The writes that are only in the logs, by the id of their column family. */
   readonly #loggedWrites = new Map<number, LoggedWrites>()
-  readonly #openTables = new LRUCache<Table, TableFile>({
+  readonly #openTables = new LRUCache<Table, OpenTable>({
     maxSize: CACHED_INDEX_BLOCKS,
-    sizeCalculation: ({ blocks, rangeDeletions }) => 10 + blocks.length + rangeDeletions.length,
+    sizeCalculation: ({ file: { blocks, rangeDeletions } }) =>
+      Math.min(10 + blocks.length + rangeDeletions.length, CACHED_INDEX_BLOCKS / MIN_CACHED_INDEXES),
   })
   readonly #lastBytes = new LRUCache<Table, { start: number; bytes: Uint8Array }>({ max: ACTIVE_TABLES })
   readonly #lastBlocks = new LRUCache<Table, { start: number; entries: readonly TableEntry[] }>({ max: ACTIVE_TABLES })
@@ -110,15 +125,17 @@ export class StoredDatabase {
    * pairs, which are views of blocks that later reads can share.
    * @throws SandboxError ENGINE_CORRUPTION after all pairs before a damaged block; see {@link damageOf}
    */
-  scan(family: string, { start, end }: KeyBounds, isReverse = false): AsyncGenerator<readonly KeyValue[]> {
+  scan(family: string, { start, end }: KeyBounds, options: MergeOptions = {}): AsyncGenerator<readonly KeyValue[]> {
     const familyId = this.#manifest.familyIds.get(family) ?? NaN
     const range = { start: start ?? allKeys.start, end: end ?? allKeys.end }
-    const logged = this.#loggedWrites.get(familyId)?.run ?? {}
-    const tables = this.#tables.filter((table) => table.familyId === familyId).map((table) => this.#runOf(table))
+    const logged = this.#loggedWrites.get(familyId)?.runs ?? []
+    const tables = this.#tables
+      .filter((table) => table.familyId === familyId && rangesOverlap(table.range, range))
+      .map((table) => [{ range: table.range, read: () => this.#open(table) }])
     const lost = this.#addedDamage
       .filter((damage) => damage.lost.family === family)
-      .map((damage) => ({ range: damage.lost.range, read: () => Promise.reject(errorOf(damage)) }))
-    return mergeRuns([{ range: allKeys, read: () => Promise.resolve(logged) }, ...tables, ...lost], range, isReverse)
+      .map((damage) => [{ range: damage.lost.range, read: () => Promise.reject(errorOf(damage)) }])
+    return mergeRuns([...logged, ...tables, ...lost], range, options)
   }
 
   /** Makes reads fail for keys that were lost earlier, although their files are intact now. */
@@ -149,7 +166,7 @@ export class StoredDatabase {
       found.push(damage)
     }
     for (const table of this.#tables) {
-      const file = await this.#open(table).catch(note)
+      const { file } = (await this.#open(table).catch(note)) ?? {}
       if (file === undefined) continue
       for (const block of [...file.blocks, ...file.unusedBlocks]) {
         const range = 'range' in block ? (block as DataBlock).range : undefined
@@ -160,21 +177,17 @@ export class StoredDatabase {
     return found
   }
 
-  #runOf(table: Table): RunPart {
-    const read = async () => {
-      const file = await this.#open(table)
-      // RocksDB can store a whole deletion in each of the files that it touches.
-      const deletions = file.rangeDeletions.flatMap(({ key, value, sequence }) => {
-        const range = intersectRanges({ start: key, end: value }, table.range)
-        return range === undefined ? [] : { ...range, sequence: file.isIngested ? table.maxSequence : sequence }
-      })
-      const parts = file.blocks.map((block) => ({
-        range: block.range,
-        read: async () => ({ entries: await this.#readBlock(table, file, block) }),
-      }))
-      return { parts, deletions }
-    }
-    return { range: table.range, read }
+  #runsOf(table: Table, file: TableFile): readonly Run[] {
+    // RocksDB can store a whole deletion in each of the files that it touches.
+    const deletions = file.rangeDeletions.flatMap(({ key, value, sequence }) => {
+      const range = intersectRanges({ start: key, end: value }, table.range)
+      return range === undefined ? [] : { ...range, sequence: file.isIngested ? table.maxSequence : sequence }
+    })
+    const blocks = file.blocks.map((block) => ({
+      range: block.range,
+      read: async () => ({ entries: await this.#readBlock(table, file, block) }),
+    }))
+    return [blocks, runOfDeletions(deletions)]
   }
 
   async #readBlock(table: Table, file: TableFile, block: DataBlock): Promise<readonly TableEntry[]> {
@@ -207,15 +220,18 @@ export class StoredDatabase {
     throw new UnreadableBytes(start)
   }
 
-  async #open(table: Table): Promise<TableFile> {
+  async #open(table: Table): Promise<OpenTable> {
+    const cached = this.#openTables.get(table)
+    if (cached !== undefined) return cached
     const { name, size, range } = table
     const read = (position: number, length: number) => this.#readBytes(table, position, length)
     const presentSize = this.#files.sizes.get(name) ?? 0
     const open = () =>
       presentSize < size ? Promise.reject(new UnreadableBytes(presentSize)) : TableFile.open({ size, read }, range)
-    const file = this.#openTables.get(table) ?? (await this.#reading(table, range, open()))
-    this.#openTables.set(table, file)
-    return file
+    const file = await this.#reading(table, range, open())
+    const opened = { file, runs: this.#runsOf(table, file) }
+    this.#openTables.set(table, opened)
+    return opened
   }
 
   /** Gives a failed read of a table the error that names the file and the lost keys. */
@@ -337,13 +353,14 @@ export class StoredDatabase {
         range: allKeys,
         maxSequence: 0,
       }
-      const file = await this.#open(table).catch((thrown: unknown) => {
+      const opened = await this.#open(table).catch((thrown: unknown) => {
         if (damageOf(thrown) === undefined) throw thrown
         this.#noteLogDamage(name, 0, 'writes')
       })
-      if (file === undefined) continue
-      this.#manifest.familyIds.set(file.family.name, file.family.id)
-      this.#tables.push({ ...table, familyId: file.family.id })
+      if (opened === undefined) continue
+      const { family } = opened.file
+      this.#manifest.familyIds.set(family.name, family.id)
+      this.#tables.push({ ...table, familyId: family.id })
     }
   }
 

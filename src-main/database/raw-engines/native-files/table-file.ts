@@ -6,7 +6,7 @@ import { BinaryReader } from '@bufbuild/protobuf/wire'
 import { createXXHash3, type IHasher } from 'hash-wasm'
 import { decompressLz4Raw, decompressZstd } from 'hyparquet-compressors'
 import { snappyUncompressor } from 'hysnappy'
-import { joinBytes, keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
+import { keyAfter, noBytes, pooledBytes, type KeyValue } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import type { KeyRange } from '#database/model/key-range'
 import { maskedCrc } from './log-file'
@@ -107,7 +107,7 @@ export class TableFile {
 
   /** Returns the entries of a block, by key, and then from the newest to the oldest. */
   readEntries(block: Block): Promise<readonly TableEntry[]> {
-    return this.#decode(block, (bytes) => readPairs(bytes).map(({ key, value }) => splitInternalKey(key, value)))
+    return this.#decode(block, (bytes) => readPairs(bytes, splitInternalKey))
   }
 
   /** Returns a block with the first byte of its trailer, if its checksum is right. */
@@ -271,22 +271,27 @@ function visitEntries(
     keyBytes += sharedLength
     if (sharedLength > key.length || reader.pos + ownLength + valueLength > end || keyBytes > MAX_BLOCK_BYTES)
       throw new RangeError('An entry does not fit into its block.')
-    const own = bytes.subarray(reader.pos, (reader.pos += ownLength))
-    key = sharedLength === 0 ? own : joinBytes([key.subarray(0, sharedLength), own])
+    // Keys are short, so loops copy them faster than views of their two parts would.
+    const previousKey = key
+    const ownOffset = reader.pos - sharedLength
+    key = pooledBytes(sharedLength + ownLength)
+    for (let at = 0; at < sharedLength; at += 1) key[at] = previousKey[at] as number
+    for (let at = sharedLength; at < key.length; at += 1) key[at] = bytes[ownOffset + at] as number
+    reader.pos += ownLength
     visit(key, reader, valueLength, sharedLength)
   }
 }
 
-function readPairs(bytes: Uint8Array): readonly KeyValue[] {
-  const pairs: KeyValue[] = []
+function readPairs<Pair>(bytes: Uint8Array, toPair: (key: Uint8Array, value: Uint8Array) => Pair): readonly Pair[] {
+  const pairs: Pair[] = []
   visitEntries(bytes, true, (key, reader, length) => {
-    pairs.push({ key, value: bytes.subarray(reader.pos, (reader.pos += length)) })
+    pairs.push(toPair(key, length === 0 ? noBytes : bytes.subarray(reader.pos, (reader.pos += length))))
   })
   return pairs
 }
 
 const readNamed = <Value>(bytes: Uint8Array, parse: (value: Uint8Array) => Value): Map<string, Value> =>
-  new Map(readPairs(bytes).map(({ key, value }) => [new TextDecoder().decode(key), parse(value)]))
+  new Map(readPairs(bytes, (key, value) => [new TextDecoder().decode(key), parse(value)]))
 
 /** A block, and a key that is at or after its last one. */
 type IndexEntry = Block & { readonly key: Uint8Array }
