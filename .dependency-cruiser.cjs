@@ -211,7 +211,7 @@ const entryPoints = [
   '^src-main/tools/workbench/process/engine-process\\.ts$',
   '^src-renderer/shell/main\\.ts$',
   '^src-renderer/public/frame-notice\\.js$',
-  '^src-main/app/(cli/dingo-sandbox\\.cjs|launcher/(start|built-commit|generate|prepack|prepare|website|observe-download)\\.mjs)$',
+  '^src-main/app/(cli/dingo-sandbox\\.cjs|launcher/(start|built-commit|generate|prepack|prepare|protoc-plugin|website|observe-download)\\.mjs)$',
 ]
 
 module.exports = {

@@ -7,5 +7,9 @@ plugins:
   - local: [node, node_modules/@bufbuild/protoc-gen-es/bin/protoc-gen-es]
     strategy: all
     out: src-main/database/rpc/generated
-    # The enums of the TypeScript target are not erasable syntax, so we generate JavaScript with declarations.
-    opt: [target=js+dts, import_extension=none]
+    # The enums of the TypeScript target are not erasable syntax, so it writes only the declarations.
+    opt: [target=dts, import_extension=none]
+  - local: [node, src-main/app/launcher/protoc-plugin.mjs]
+    strategy: all
+    out: src-main/database/rpc/generated
+    opt: [target=js, import_extension=none]

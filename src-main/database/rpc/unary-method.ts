@@ -30,7 +30,6 @@ export class UnaryMethod {
   /** The full name of the method, as in `CallContext`: the path without its leading slash. */
   readonly name: string
   readonly #handler: UnaryHandler<DescMethodUnary> | undefined
-  readonly #hasErrorField: boolean
   readonly #events: CauseCarrier | undefined
   readonly #cluster: ClusterIdentity | undefined
   #objectsInFlight = 0
@@ -47,8 +46,12 @@ export class UnaryMethod {
     this.name = `${method.parent.typeName}/${method.name}`
     this.path = `/${this.name}`
     this.#handler = handler
-    const errorField = method.output.field['error']
-    this.#hasErrorField = errorField?.fieldKind === 'message' && errorField.message.typeName === ErrorSchema.typeName
+  }
+
+  /** Whether the response can carry an error. The constructor does not ask, because that builds the response's descriptor. */
+  get #hasErrorField(): boolean {
+    const errorField = this.method.output.field['error']
+    return errorField?.fieldKind === 'message' && errorField.message.typeName === ErrorSchema.typeName
   }
 
   /**

@@ -1,4 +1,11 @@
-import { createRegistry, toJson, type DescField, type DescMessage, type MessageShape } from '@bufbuild/protobuf'
+import {
+  createRegistry,
+  toJson,
+  type DescField,
+  type DescMessage,
+  type MessageShape,
+  type Registry,
+} from '@bufbuild/protobuf'
 import { isReflectMessage, reflect, type ReflectMessage } from '@bufbuild/protobuf/reflect'
 import { textOfBytes } from '#base/strings/visible-text'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
@@ -14,7 +21,7 @@ import { file_dingodb_store } from '#proto/dingodb/store_pb'
 /** The maximum number of items that are shown of a repeated field. */
 const MAX_LIST_ITEMS = 64
 
-const registry = createRegistry(
+const FILES = [
   file_dingodb_common,
   file_dingodb_coordinator,
   file_dingodb_coordinator_internal,
@@ -23,7 +30,9 @@ const registry = createRegistry(
   file_dingodb_raft,
   file_dingodb_store,
   file_dingodb_store_internal,
-)
+]
+/** The registry is created at its first use, because that builds many descriptors. */
+let registry: Registry | undefined
 
 /**
  * Decodes a message for display, with enums by name, 64-bit numbers as text, bytes as by {@link textOfBytes}, and no
@@ -32,6 +41,7 @@ const registry = createRegistry(
  * @returns undefined for other types and invalid bytes
  */
 export function decodeForDisplay(typeName: string, bytes: Uint8Array): unknown {
+  registry ??= createRegistry(...FILES)
   const schema = registry.getMessage(typeName)
   if (schema === undefined) return undefined
   try {

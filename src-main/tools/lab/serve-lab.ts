@@ -1,4 +1,4 @@
-import { createRegistry, fromBinary, toBinary, type DescMethodUnary } from '@bufbuild/protobuf'
+import { createRegistry, fromBinary, toBinary, type DescMethodUnary, type Registry } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls, type PostMessage } from '#base/remote-calls'
 import { text } from '#locales/tools/text'
@@ -19,7 +19,7 @@ import type { LabCalls, LabHostCalls, LabNodeRequest } from './lab-calls'
 import { LabRun } from './lab-run'
 import { storyLines } from './story-lines'
 
-const serviceRegistry = createRegistry(
+const FILES = [
   file_dingodb_coordinator,
   file_dingodb_debug,
   file_dingodb_meta,
@@ -27,7 +27,9 @@ const serviceRegistry = createRegistry(
   file_dingodb_store,
   file_dingodb_version,
   file_sandbox_inspection,
-)
+]
+/** The registry is created at its first use, because that builds many descriptors. */
+let serviceRegistry: Registry | undefined
 
 const PROGRESS_INTERVAL_EVENTS = 1_000
 
@@ -123,6 +125,7 @@ export function serveLab(post: PostMessage, loadEngines?: () => Promise<Simulate
   }
 
   async function ask({ position, address, service, method, request, timeoutMs }: LabNodeRequest): Promise<Uint8Array> {
+    serviceRegistry ??= createRegistry(...FILES)
     const methodDescriptor = serviceRegistry.getService(service)?.method[method]
     if (methodDescriptor?.methodKind !== 'unary') {
       throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.noLabMethod', { service, method }))

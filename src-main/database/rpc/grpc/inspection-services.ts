@@ -2,7 +2,7 @@
 // descriptors would delay every start. So a port only registers their paths, and builds each service at its first call.
 
 import { createRequire } from 'node:module'
-import { fromBinary, toBinary, type DescFile, type DescService } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary, type DescFile, type DescService } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import type { MethodDefinition, Server } from '@grpc/grpc-js'
 import type * as Reflection from '@grpc/reflection'
@@ -121,6 +121,7 @@ function healthDescriptors(): Buffer[] {
 /** Adds the descriptor of a .proto file and those of its imports. */
 function collectFileDescriptors(file: DescFile, descriptorsByFile: Map<string, Buffer>): void {
   if (descriptorsByFile.has(file.proto.name)) return
-  descriptorsByFile.set(file.proto.name, asBuffer(toBinary(FileDescriptorProtoSchema, file.proto)))
+  const proto = create(FileDescriptorProtoSchema, file.proto)
+  descriptorsByFile.set(proto.name, asBuffer(toBinary(FileDescriptorProtoSchema, proto)))
   for (const dependency of file.dependencies) collectFileDescriptors(dependency, descriptorsByFile)
 }
