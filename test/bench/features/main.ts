@@ -39,7 +39,9 @@ export async function main(args: readonly string[]): Promise<number> {
       program: { type: 'string', default: '.' },
     },
   })
-  const [rows, seed, program] = [Number(values.rows), Number(values.seed), resolve(values.program)]
+  const rows = Number(values.rows)
+  const seed = Number(values.seed)
+  const program = resolve(values.program)
   if (!Number.isInteger(rows) || rows < SMALL_ROWS) return refuse(`--rows needs a whole number from ${SMALL_ROWS}.`)
   if (!Number.isInteger(seed) || seed < 0) return refuse('--seed needs a whole number from 0.')
   if (!existsSync(join(program, 'out/renderer/index.html'))) return refuse(`Run "npm run build" in ${program} first.`)

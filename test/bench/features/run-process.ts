@@ -16,16 +16,12 @@ export interface RunOptions {
   readonly until?: string
 }
 
-export interface ProcessSample extends Sample {
-  readonly output: string
-}
-
 /** Times a process from its start to its end, and checks its status and output. It runs in `directory`. */
 export async function runProcess(
   directory: string,
   [file = '', ...args]: readonly string[],
   { prints, status = 0, until }: RunOptions = {},
-): Promise<ProcessSample> {
+): Promise<Sample> {
   // With a pipe, this process would compete for the processor while it reads the output.
   const outputPath = join(directory, 'output')
   const outputFile = openSync(outputPath, 'w')
@@ -56,7 +52,7 @@ export async function runProcess(
     throw new Error(`"${args.join(' ')}" ended with status ${endedWith}:\n${errors}${output.slice(-1_000)}`)
   }
   if (prints !== undefined) check(output, prints)
-  return { ms, peakMiB, output }
+  return { ms, peakMiB }
 }
 
 /** Returns undefined if the process has ended, or on a system other than Linux. */

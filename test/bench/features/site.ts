@@ -11,7 +11,7 @@ import { peopleTable } from '#test/window/support/people-table'
 import { coreShare } from '../cluster/dingo'
 import { poll, timed, type Expected, type Sample } from './job'
 import { columns, csvOf, drawPeople, type Person } from './rows'
-import { runProcess, type ProcessSample, type RunOptions } from './run-process'
+import { runProcess, type RunOptions } from './run-process'
 
 export const tableKinds = ['raw', 'transactional'] as const
 export type TableKind = (typeof tableKinds)[number]
@@ -21,6 +21,7 @@ export interface SiteTable {
   readonly name: string
   readonly tableId: number
   readonly table: Library.Table<Person>
+  readonly api: Api
 }
 
 /** A cluster of three coordinators and three stores, in the process that also serves its screens. */
@@ -94,12 +95,12 @@ export class Site {
   }
 
   /** Runs a command that needs no running cluster. */
-  offline(args: readonly string[], options?: RunOptions): Promise<ProcessSample> {
+  offline(args: readonly string[], options?: RunOptions): Promise<Sample> {
     return runProcess(this.directory, [process.execPath, this.#commandPath, ...args], options)
   }
 
   /** Runs a command on the cluster. */
-  async command(args: readonly string[], options?: RunOptions): Promise<ProcessSample> {
+  async command(args: readonly string[], options?: RunOptions): Promise<Sample> {
     return this.offline([...args, '--coordinators', (await this.cluster()).coordinators], options)
   }
 
@@ -121,7 +122,7 @@ export class Site {
     const args = [this.#commandPath, 'mcp', '--rows', '--coordinators', coordinators, '--engine', await this.engine()]
     const client = new Client({ name: 'benchmark', version: '1' })
     const env = process.env as Record<string, string>
-    await client.connect(new StdioClientTransport({ command: process.execPath, args, env, cwd: this.directory }))
+    await client.connect(new StdioClientTransport({ command: process.execPath, args, env, stderr: 'ignore' }))
     return client
   }
 
@@ -184,9 +185,9 @@ export class Site {
   }
 
   async emptyTable(kind: TableKind, name = this.newTableName()): Promise<SiteTable> {
-    const { client } = await this.cluster()
+    const { client, api } = await this.cluster()
     const table = await client.createTable<Person>(name, { columns, transactional: kind === 'transactional' })
-    return { name, table, tableId: await this.tableIdOf(name) }
+    return { name, table, api, tableId: await this.tableIdOf(name) }
   }
 
   /** Runs `table import` with all rows. */

@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -12,6 +12,7 @@ import { RealClock, SeededRandom } from '#base/env'
 import { connectToCluster } from '#database/client/connect'
 import { startCluster } from '#test/support/cluster-process'
 import { upTo } from '#test/support/turns'
+import { peakMiBOf } from '../features/run-process'
 
 const BIN = resolve('src-main/app/cli/dingo-sandbox.cjs')
 const MIB = 1024 * 1024
@@ -31,17 +32,14 @@ async function measure(name: string, args: readonly string[], stopsAfterBytes = 
   const child = spawn(process.execPath, [BIN, ...args], { stdio: ['ignore', 'pipe', 'ignore'] })
   const hash = createHash('sha256')
   let bytes = 0
-  let peakKib = NaN
+  let peakMiB = NaN
   child.stdout.on('data', (chunk: Buffer) => {
     hash.update(chunk)
     if ((bytes += chunk.length) < stopsAfterBytes || child.killed) return
     startedMs = performance.now()
     child.kill('SIGINT')
   })
-  const timer = setInterval(() => {
-    if (process.platform !== 'linux' || child.exitCode !== null) return
-    peakKib = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1] ?? peakKib)
-  }, 20)
+  const timer = setInterval(() => (peakMiB = peakMiBOf(child.pid) ?? peakMiB), 20)
   child.on('exit', () => clearInterval(timer))
   const [status] = (await once(child, 'close')) as [number]
   const seconds = Number(((performance.now() - startedMs) / 1000).toFixed(2))
@@ -49,7 +47,7 @@ async function measure(name: string, args: readonly string[], stopsAfterBytes = 
     name,
     status,
     seconds,
-    'peak MiB': Math.round(peakKib / 1024),
+    'peak MiB': peakMiB,
     'output MiB': Math.round(bytes / MIB),
     hash: hash.digest('hex').slice(0, 8),
   }

@@ -44,7 +44,8 @@ async function finishTableJob(api: Api, starting: Promise<{ readonly jobId: stri
 const creating =
   (create: (site: Site, cluster: SiteCluster, name: string) => Promise<Sample>): Attempt =>
   async (site) => {
-    const [cluster, name] = [await site.cluster(), site.newTableName()]
+    const cluster = await site.cluster()
+    const name = site.newTableName()
     const sample = await create(site, cluster, name)
     const table = await cluster.client.table(name)
     check(await table.putIfAbsent('key', 'value'), true)
@@ -55,7 +56,8 @@ const creating =
 const dropping =
   (drop: (site: Site, cluster: SiteCluster, table: SiteTable) => Promise<Sample>): Attempt =>
   async (site) => {
-    const [cluster, table] = [await site.cluster(), await site.emptyTable('raw')]
+    const cluster = await site.cluster()
+    const table = await site.emptyTable('raw')
     const sample = await drop(site, cluster, table)
     check((await cluster.client.tables()).includes(table.name), false)
     return sample
@@ -143,7 +145,7 @@ export const clusterJobs: readonly Job[] = [
       return site.command(['lock', 'list', '--table', name], { prints: 'There are no locks.\n' })
     },
     async API(site) {
-      const [{ tableId }, { api }] = [await site.table('transactional'), await site.cluster()]
+      const { tableId, api } = await site.table('transactional')
       return timed(async () => (await api.inspection.locks.query({ tableId, limit: 1_000 })).holders.length, 0)
     },
   },

@@ -24,7 +24,8 @@ const jobsOf = (kind: TableKind): Job[] => [
     name: `folder: export, ${kind}`,
     command: (site) => readFolder(site, ['table', 'export', kind], site.csv),
     async API(site) {
-      const [paths, { tableId }, { api }] = [[await stoppedFolder(site)], await site.table(kind), await site.cluster()]
+      const paths = [await stoppedFolder(site)]
+      const { tableId, api } = await site.table(kind)
       const openAndExport = () => api.session.openFolders.mutate({ paths }).then(() => exportThroughApi(api, tableId))
       return timed(openAndExport, site.csv).finally(() => api.session.closeFolders.mutate())
     },

@@ -8,7 +8,6 @@ import { changing, putThroughApi } from './row-jobs'
 /** The first region of the raw table. */
 interface Subject extends SiteTable {
   readonly site: Site
-  readonly api: Api
   readonly regionId: number
   /** The name of a store that does not lead the region. */
   readonly follower: string
@@ -30,7 +29,7 @@ async function subjectOf(site: Site): Promise<Subject> {
     return first?.leader !== undefined && first
   })
   const follower = stores.find((store) => store !== leader) ?? ''
-  return { ...table, site, api: (await site.cluster()).api, regionId: id, follower }
+  return { ...table, site, regionId: id, follower }
 }
 
 async function finishChange(api: Api, starting: Promise<{ readonly jobId: number }>): Promise<void> {
@@ -141,6 +140,6 @@ export const regionJobs: readonly Job[] = [
     rounds: 3,
     command: afterKill((site, { name }, row) => site.command(['put', jsonOf(row), '--table', name])),
     library: afterKill((_site, { table }, row) => timed(() => table.putRow(row))),
-    API: afterKill((site, table, row) => timed(() => putThroughApi(site, table, row))),
+    API: afterKill((_site, table, row) => timed(() => putThroughApi(table, row))),
   },
 ]

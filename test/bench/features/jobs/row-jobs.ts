@@ -11,7 +11,7 @@ const emptyNode: Peer = {
 }
 
 /** Checks the table of columns and values that `get` prints. */
-export function checkPrintedRow(output: string, person: Person): void {
+function checkPrintedRow(output: string, person: Person): void {
   const cells = cellsOf(person)
   const lines = Object.keys(columns).map((name, index) => `${name} ${cells[index] ?? 'NULL'}\n`)
   check(output.replaceAll(/ +/g, ' '), `COLUMN VALUE\n${lines.join('')}`)
@@ -33,8 +33,7 @@ export const changing =
   }
 
 /** Writes a row as its editor on Data does. */
-export async function putThroughApi(site: Site, { tableId }: SiteTable, person: Person): Promise<void> {
-  const { api } = await site.cluster()
+export async function putThroughApi({ tableId, api }: SiteTable, person: Person): Promise<void> {
   const { value } = await api.keyspace.encodeRow.query({ tableId, cells: cellsOf(person) })
   await api.keyspace.put.mutate({ key: { kind: 'row', tableId, values: [person.id] }, value })
 }
@@ -69,7 +68,7 @@ export const rowJobs: readonly Job[] = [
       return timed(() => table.getRow(site.person.id), site.person)
     },
     async API(site) {
-      const [{ tableId }, { api }] = [await site.table(), await site.cluster()]
+      const { tableId, api } = await site.table()
       const key = { kind: 'row', tableId, values: [site.person.id] } as const
       return timed<unknown>(async () => (await api.keyspace.value.query({ key })).row?.cells, cellsOf(site.person))
     },
@@ -78,23 +77,29 @@ export const rowJobs: readonly Job[] = [
     name: 'put',
     command: changing('raw', (site, { name }, row) => site.command(['put', jsonOf(row), '--table', name])),
     library: changing('raw', (_site, { table }, row) => timed(() => table.putRow(row))),
-    API: changing('raw', (site, table, row) => timed(() => putThroughApi(site, table, row))),
+    API: changing('raw', (_site, table, row) => timed(() => putThroughApi(table, row))),
   },
   {
     name: 'delete',
     command: deleting((site, { name }, id) => site.command(['delete', String(id), '--table', name])),
     library: deleting((_site, { table }, id) => timed(() => table.deleteRow(id), true)),
-    API: deleting(async (site, { tableId }, id) => {
-      const { api } = await site.cluster()
-      return timed(() => api.keyspace.delete.mutate({ key: { kind: 'row', tableId, values: [id] } }))
-    }),
+    API: deleting((_site, { tableId, api }, id) =>
+      timed(() => api.keyspace.delete.mutate({ key: { kind: 'row', tableId, values: [id] } })),
+    ),
   },
   {
     name: 'transaction of a get and a put',
-    command: changing('transactional', async (site, { name }, row) => {
-      const path = await site.file('transaction.txt', () => `begin\nget ${row.id}\nput '${jsonOf(row)}'\ncommit\n`)
-      return site.command(['txn', path, '--table', name], { prints: new RegExp(`${row.name}.*committed`, 's') })
-    }),
+    // `txn` takes only keys and values, not rows.
+    inputs: ['small'],
+    async command(site) {
+      const { client } = await site.cluster()
+      const table = await site.once('pairs', () => client.createTable('pairs', { transactional: true }))
+      const path = await site.file('transaction.txt', () => 'begin\nget key\nput key new\ncommit\n')
+      await table.put('key', 'old')
+      const sample = await site.command(['txn', path, '--table', table.name], { prints: 'old\ncommitted\n' })
+      check(String(await table.get('key')), 'new')
+      return sample
+    },
     library: changing('transactional', async (site, { table }, row) => {
       const { client } = await site.cluster()
       const run = () =>

@@ -52,7 +52,9 @@ function openingJob(name: string): Job {
       const { table, tableId } = await site.table()
       const regionId = (await table.regions())[0]?.id ?? NaN
       const path = typeof address === 'string' ? address : await address({ tableId, regionId, keyHex: '' }, '')
-      const [target, content] = name === 'data' ? [`${path}/${tableId}`, `text=${site.people[0]?.name}`] : [path, ready]
+      // Data shows the table with all rows, not the example table.
+      const target = name === 'data' ? `${path}/${tableId}` : path
+      const content = name === 'data' ? `text=${site.people[0]?.name}` : ready
       return inNewPage(site, (page) =>
         timed(() => page.evaluate(goToAddress, target).then(() => untilShown(page, content))),
       )

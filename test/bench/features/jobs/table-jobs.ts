@@ -32,8 +32,8 @@ export const exportCommand =
     site.command(['table', 'export', (await site.table(kind)).name], { prints: site.csv })
 
 /** Returns the regions of a shared table in key order, as the screens know them. */
-export async function segmentsOf(site: Site, kind: TableKind = 'raw') {
-  const [{ tableId }, { api }] = [await site.table(kind), await site.cluster()]
+async function segmentsOf(site: Site, kind: TableKind = 'raw') {
+  const { tableId, api } = await site.table(kind)
   await api.inspection.refresh.query()
   const { segments } = await api.keyspace.line.query({ tableId })
   return segments
@@ -53,7 +53,7 @@ const readJobsOf = (kind: TableKind): Job[] => [
     peers: kind === 'raw' ? [{ peer: etcdPeers.export, aim: 1, of: ['command'] }] : [],
     command: exportCommand(kind),
     async API(site) {
-      const [{ tableId }, { api }] = [await site.table(kind), await site.cluster()]
+      const { tableId, api } = await site.table(kind)
       return timed(() => exportThroughApi(api, tableId), site.csv)
     },
   },
@@ -75,7 +75,8 @@ const readJobsOf = (kind: TableKind): Job[] => [
         prints: `${site.people.length}\n`,
       }),
     async API(site) {
-      const [replicas, { api }] = [await segmentsOf(site, kind), await site.cluster()]
+      const replicas = await segmentsOf(site, kind)
+      const { api } = await site.cluster()
       const count = async () =>
         [...(await api.keyspace.countRows.query({ replicas })).values()].reduce((sum, rows) => sum + rows, 0)
       return timed(count, site.people.length)
@@ -94,7 +95,8 @@ const firstPageJob: Job = {
     return timed(() => collect(table.scanRows(), PAGE_ROWS), site.people.slice(0, PAGE_ROWS))
   },
   async API(site) {
-    const [[first], { api }] = [await segmentsOf(site), await site.cluster()]
+    const [first] = await segmentsOf(site)
+    const { api } = await site.cluster()
     const { start, end } = first!
     const read = async () => {
       const page = await api.keyspace.page.query({ from: start, rangeStart: start, rangeEnd: end, limit: PAGE_ROWS })
@@ -125,8 +127,7 @@ export const importJobs: readonly Job[] = tableKinds.map((kind) => ({
   library: importing(kind, (site, { table }) =>
     timed(() => inBatches(site.people, MAX_BATCHES_IN_FLIGHT, (batch) => table.putRows(batch))),
   ),
-  API: importing(kind, async (site, { name, tableId }) => {
-    const { api } = await site.cluster()
+  API: importing(kind, (site, { name, tableId, api }) => {
     const write = async (batch: readonly Person[]) => {
       const rows = batch.map((person) => ({ line: Number(person.id), cells: cellsOf(person) }))
       check(await api.keyspace.importRows.mutate({ tableId, rows, importId: name, replaces: false, isDry: false }), [])

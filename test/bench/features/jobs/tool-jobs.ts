@@ -31,9 +31,10 @@ const jobs: readonly Job[] = [
   },
   {
     name: 'replay a run of the Lab',
-    command: (site) => site.offline(['lab', 'run', labFile(site)], { prints: /split/ }),
+    command: (site) => site.offline(['lab', 'run', labFile(site)], { prints: /No check failed/ }),
     async API(site) {
-      const [{ api }, text] = [await site.host(), await readFile(labFile(site), 'utf8')]
+      const { api } = await site.host()
+      const text = await readFile(labFile(site), 'utf8')
       return timed(async () => {
         await api.lab.open.mutate({ text })
         const { violation } = await poll('the run has ended', async () =>
@@ -63,13 +64,16 @@ const jobs: readonly Job[] = [
       return timed(() => site.library.testEngine(engine, { only: ['conformance'] }), /passed +conformance/)
     },
     MCP: (site) => site.tool('test_engine', { only: ['conformance'] }, /conformance: passed/),
+  },
+  {
+    name: 'Workbench, the first result',
     async API(site) {
       const { api } = await site.host()
       const engineId = (await api.workbench.get.query()).engines.find(({ kind }) => kind === 'example')?.engineId ?? ''
       const test = async () => {
         await api.workbench.choose.mutate({ engineId })
-        const { result } = await poll('the run has ended', async () =>
-          (await api.workbench.get.query()).runs.find(({ run, state }) => run === 'conformance' && state === 'ended'),
+        const { result } = await poll('a run has ended', async () =>
+          (await api.workbench.get.query()).runs.find(({ state }) => state === 'ended'),
         )
         return result?.findings.length
       }

@@ -58,7 +58,8 @@ export const vectorJobs: readonly Job[] = [
       return search(site, query, nearest)
     },
     async API(site) {
-      const [{ query, nearest }, { api }] = [await vectorTable(site), await site.cluster()]
+      const { query, nearest } = await vectorTable(site)
+      const { api } = await site.cluster()
       const input = { tableId: await site.tableIdOf(NAME), like: { values: query }, count: NEAREST }
       return timed(
         () => api.vectors.search.query(input),
