@@ -1,7 +1,8 @@
 // eslint-disable-next-line no-restricted-imports -- simulated nodes have no gRPC server
 import type { Socket } from 'node:net'
-import { ServerCredentials, ServerInterceptingCall, type Server, type ServerInterceptor } from '@grpc/grpc-js'
+import { ServerCredentials, type Server, type ServerInterceptingCall, type ServerInterceptor } from '@grpc/grpc-js'
 import type { Clock } from '#base/env'
+import { requestStreamOf } from './grpc-internals'
 import type { PortConnection } from './idle-connections'
 
 type Endpoints = ReturnType<ServerInterceptingCall['getConnectionInfo']>
@@ -9,6 +10,7 @@ type Endpoints = ReturnType<ServerInterceptingCall['getConnectionInfo']>
 interface GrpcConnection extends PortConnection {
   callsInFlight: number
   isUnused: boolean
+  readonly endCall: () => void
 }
 
 /** The gRPC connections of a port. It counts their calls, so that the idle ones can be closed. */
@@ -40,6 +42,9 @@ export class GrpcConnections {
       get isIdle() {
         return this.callsInFlight === 0
       },
+      endCall: () => {
+        connection.callsInFlight -= 1
+      },
       destroy: () => {
         release()
         // The injector sends GOAWAY in this turn, but would then wait for the client to close the socket.
@@ -51,25 +56,18 @@ export class GrpcConnections {
     socket.once('close', release)
   }
 
-  /** The interceptor that counts the calls of each connection. */
+  /**
+   * The interceptor that counts the calls of each connection. It watches the call's stream, because a wrapper around the
+   * call would handle each of its events.
+   */
   readonly interceptor: ServerInterceptor = (_method, call) => {
     const connection = this.#byEndpoints.get(keyOf(call.getConnectionInfo()))
-    if (connection === undefined) return call as ServerInterceptingCall
-    return new ServerInterceptingCall(call, {
-      start(next) {
-        next({
-          onReceiveMetadata(metadata, proceed) {
-            connection.isUnused = false
-            connection.callsInFlight += 1
-            proceed(metadata)
-          },
-          // The library calls this at the end of every call, also of a successful one.
-          onCancel() {
-            connection.callsInFlight -= 1
-          },
-        })
-      },
-    })
+    if (connection !== undefined) {
+      connection.isUnused = false
+      connection.callsInFlight += 1
+      requestStreamOf(call).on('close', connection.endCall)
+    }
+    return call as ServerInterceptingCall
   }
 }
 

@@ -8,15 +8,15 @@ import {
 
 type Socket = experimental.SecureConnectResult['socket']
 
-/** The part of an HTTP/2 stream that is needed to limit a request. */
+/** The part of an HTTP/2 stream that is needed to limit and count requests. */
 export interface RequestStream {
   prependListener(event: 'data', listener: (chunk: Buffer) => void): unknown
-  once(event: 'close', listener: () => void): unknown
+  on(event: 'close', listener: () => void): unknown
   close(): void
 }
 
 /**
- * Returns the HTTP/2 stream of a call, which only a server's first interceptor can do. The public interface reports a
+ * Returns the HTTP/2 stream of a call, which an interceptor can do only if no earlier one has wrapped the call. The public interface reports a
  * request once it is complete and decompressed, which is too late to limit its memory.
  */
 export const requestStreamOf = (call: ServerInterceptingCallInterface): RequestStream =>

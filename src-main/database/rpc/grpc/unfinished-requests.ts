@@ -65,7 +65,7 @@ export class UnfinishedRequests {
           })
         }
         const trackedRequest = createRequest(refuse)
-        stream.once('close', () => {
+        stream.on('close', () => {
           this.#release(trackedRequest)
         })
         request = trackedRequest
