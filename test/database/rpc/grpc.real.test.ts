@@ -77,7 +77,6 @@ describe('gRPC server and channels', () => {
 
   test('answers at most half of the calls that are ready together in one event-loop turn', async () => {
     const endOfTurn = new PauseGate()
-    endOfTurn.close()
     let arrived = 0
     let release = (): void => undefined
     const allArrived = new Promise<void>((resolve) => {
@@ -86,7 +85,10 @@ describe('gRPC server and channels', () => {
     const registry = storeRegistry({
       kvGet: async () => {
         arrived += 1
-        if (arrived === 40) release()
+        if (arrived === 40) {
+          endOfTurn.close()
+          release()
+        }
         await allArrived
         return {}
       },
