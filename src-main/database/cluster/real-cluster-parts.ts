@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os'
 import { watchCode } from '#base/env/real'
 import { lockHolder } from '#base/env/real/directory-lock'
 import { ModuleSource } from '#base/env/real/user-modules/module-source'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { GrpcChannels } from '../rpc/grpc/grpc-channels'
@@ -16,7 +17,7 @@ import { NodeThread } from './node/containers/node-thread'
 import { ProcessContainer } from './node/containers/process-container'
 import { RemoteNodeHandle } from './node/containers/remote-node-handle'
 import { WorkerContainer } from './node/containers/worker-container'
-import { createRealNode } from './node/real-node'
+import type { CreateNode } from './node/runnable-node'
 import { PortReservations } from './port-reservations'
 
 /**
@@ -29,13 +30,13 @@ export function defaultThreads(): number {
 
 /**
  * Creates the parts with which a host runs nodes in real threads and processes, connected over gRPC.
+ * @param createInlineNode is needed only if the nodes run in the host's thread
  * @throws SandboxError INVALID_ARGUMENT for an invalid number of threads.
  */
-export function realClusterParts({
-  env,
-  entries,
-  threads: threadCount = defaultThreads(),
-}: ClusterOptions): ClusterParts {
+export function realClusterParts(
+  { env, entries, threads: threadCount = defaultThreads() }: ClusterOptions,
+  createInlineNode?: CreateNode,
+): ClusterParts {
   if (!Number.isInteger(threadCount) || threadCount < 1) {
     throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.threadCount', { threadCount }), {
       details: { threads: threadCount },
@@ -56,7 +57,8 @@ export function realClusterParts({
     createHandle(kind: NodeIsolation, nodeIndex, listener) {
       switch (kind) {
         case 'inline':
-          return new InlineNodeHandle(createRealNode(env), listener)
+          assert(createInlineNode !== undefined, 'the code of nodes is loaded for a cluster with inline nodes')
+          return new InlineNodeHandle(createInlineNode, listener)
         case 'worker':
           return new RemoteNodeHandle(env.clock, new WorkerContainer(threadOf(nodeIndex)), listener)
         case 'process':
@@ -72,8 +74,11 @@ export function realClusterParts({
 }
 
 /** Opens a cluster with real disks, networks and processes. @throws as {@link ClusterHost.open} */
-export const openRealCluster = (options: ClusterOptions): Promise<ClusterHost> =>
-  ClusterHost.open(options, realClusterParts(options))
+export async function openRealCluster(options: ClusterOptions): Promise<ClusterHost> {
+  // The code of nodes is large, and threads and processes load their own copy.
+  const nodeCode = options.isolation === 'inline' ? await import('./node/real-node') : undefined
+  return ClusterHost.open(options, realClusterParts(options, nodeCode?.createRealNode(options.env)))
+}
 
 function killProcess(pid: number): void {
   try {

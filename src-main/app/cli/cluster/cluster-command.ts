@@ -12,7 +12,6 @@ import type { ClusterHost } from '#database/cluster/cluster-host'
 import { timelinePathOf } from '#database/cluster/cluster-record'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { hostEnv, secretsPath } from '#database/cluster/host-env'
-import { readNodeConfigFile, readyLine, runNode } from '#database/cluster/node/containers/node-process'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import type { NodeRole } from '#database/cluster/node/node-config'
@@ -398,6 +397,8 @@ export function nodeCommand(role: NodeRole): Command {
       const file = options.config
       if (file === undefined) throw usageError(`--config is missing.`)
       const env = hostEnv()
+      // The import is lazy, because `cluster` shares this file, and runs its nodes in other threads.
+      const { readNodeConfigFile, readyLine, runNode } = await import('#database/cluster/node/containers/node-process')
       const config = await readNodeConfigFile(env, file)
       if (config.role !== role) {
         throw new SandboxError(
