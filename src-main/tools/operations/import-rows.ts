@@ -1,4 +1,5 @@
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
+import { BytesMap } from '#base/bytes/bytes-map'
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -264,7 +265,10 @@ async function replacePairs(rows: readonly EncodedRow[], context: WriteContext):
     rows.filter(({ keys }) => keys.length > 1),
     context,
   )
-  const pairs = rows.map((row) => ({ ...row, key: existingPairs.get(row.line)?.key ?? row.key }))
+  const pairs = rows.map((row) => {
+    const key = existingPairs.get(row.line)?.key
+    return key === undefined ? row : { ...row, key }
+  })
   const unwrittenPairs = await recovery.retryOverwrite(client, rows, () => client.kv.batchPut(pairs, options))
   return new Map(unwrittenPairs.map(({ pair, error }) => [pair.line, error ?? alreadyExists()]))
 }
@@ -343,19 +347,20 @@ async function lookUpPairs(
   rows: readonly RowKeys[],
   read: (keys: readonly Uint8Array[]) => Promise<readonly KeyValue[]>,
 ): Promise<StoredPairs> {
-  const keys = rows.flatMap((row) => row.keys)
-  const pairsByKey = new Map<string, KeyValue>()
+  const keys: Uint8Array[] = []
+  for (const row of rows) pushAll(keys, row.keys)
+  const pairsByKey = new BytesMap<KeyValue>()
   const pageSize = new AdaptivePageSize(MAX_KEYS_PER_CALL)
   for (let offset = 0; offset < keys.length;) {
     await pageSize.read(keys.length - offset, async (count) => {
-      for (const pair of await read(keys.slice(offset, offset + count))) pairsByKey.set(bytesToHex(pair.key), pair)
+      for (const pair of await read(keys.slice(offset, offset + count))) pairsByKey.set(pair.key, pair)
       offset += count
     })
   }
   const existingPairs = new Map<number, KeyValue>()
   if (pairsByKey.size === 0) return existingPairs
   for (const row of rows) {
-    const pair = row.keys.map((key) => pairsByKey.get(bytesToHex(key))).find((candidate) => candidate !== undefined)
+    const pair = row.keys.map((key) => pairsByKey.get(key)).find((candidate) => candidate !== undefined)
     if (pair !== undefined) existingPairs.set(row.line, pair)
   }
   return existingPairs

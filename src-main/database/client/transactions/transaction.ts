@@ -1,5 +1,5 @@
-import { create } from '@bufbuild/protobuf'
-import { compareBytes, keyAfter, type KeyValue } from '#base/bytes/bytes'
+import { compareBytes, keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
+import { BytesMap } from '#base/bytes/bytes-map'
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
 import type { Timer } from '#base/env'
@@ -7,7 +7,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { text } from '#locales/database/text'
-import { MutationSchema, Op, StoreService, type Mutation } from '#proto/dingodb/store_pb'
+import { Op, StoreService, type Mutation } from '#proto/dingodb/store_pb'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import { checkClientRange, type ClientCore } from '../client-core'
 import type { LockResolver } from './lock-resolver'
@@ -43,8 +43,8 @@ export class Transaction {
   readonly #core: ClientCore
   readonly #resolver: LockResolver
   readonly #options: TransactionOptions
-  /** The buffered writes, by key in hex. */
-  readonly #writes = new Map<string, Mutation>()
+  /** The buffered writes, by key. */
+  readonly #writes = new BytesMap<Mutation>()
   readonly #locks: PessimisticLocks
   readonly #snapshot: TimestampReader
   /** The ranges that the transaction has read at its start timestamp. */
@@ -68,7 +68,7 @@ export class Transaction {
   /** Returns the value of a row, taking the transaction's own writes into account, or undefined if there is no such row. */
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
     this.#beginOperation()
-    const ownWrite = this.#writes.get(bytesToHex(key))
+    const ownWrite = this.#writes.get(key)
     if (ownWrite !== undefined) return ownWrite.op === Op.Delete ? undefined : ownWrite.value
     this.#readRanges.push({ start: key, end: keyAfter(key) })
     return this.#snapshot.get(key)
@@ -80,7 +80,7 @@ export class Transaction {
     const foundRows: KeyValue[] = []
     const keysToRead: Uint8Array[] = []
     for (const key of keys) {
-      const ownWrite = this.#writes.size === 0 ? undefined : this.#writes.get(bytesToHex(key))
+      const ownWrite = this.#writes.get(key)
       if (ownWrite === undefined) {
         keysToRead.push(key)
         this.#readRanges.push({ start: key, end: keyAfter(key) })
@@ -94,7 +94,8 @@ export class Transaction {
     checkClientRange(range)
     this.#beginOperation()
     this.#readRanges.push(range)
-    const ownWrites = [...this.#writes.values()]
+    const ownWrites = this.#writes
+      .values()
       .filter(({ key }) => rangeContains(range, key))
       .sort((left, right) => compareBytes(left.key, right.key))
       .values()
@@ -131,7 +132,7 @@ export class Transaction {
    * @throws SandboxError CLIENT_CONFLICT if others have rolled back the transaction, or have changed a row that it had written
    */
   async lock(key: Uint8Array): Promise<Uint8Array | undefined> {
-    const lock = await this.#acquireLock(key, this.#writes.has(bytesToHex(key)))
+    const lock = await this.#acquireLock(key, this.#writes.has(key))
     return this.#readLockedValue(lock, this.#beginOperation())
   }
 
@@ -165,7 +166,8 @@ export class Transaction {
   async commit(): Promise<bigint | undefined> {
     const deadline = this.#beginOperation()
     this.#state = 'committing'
-    const writes = new Map(this.#writes)
+    const writes = new BytesMap<Mutation>()
+    for (const write of this.#writes.values()) writes.set(write.key, write)
     let committer: TwoPhaseCommitter | undefined
     const runCommit = async (): Promise<bigint | undefined> => {
       try {
@@ -180,7 +182,7 @@ export class Transaction {
     }
     const cleanUp = async (): Promise<boolean> => {
       this.#heartbeatTimer?.cancel()
-      const others = this.#locks.requested.filter(({ key }) => committer === undefined || !writes.has(bytesToHex(key)))
+      const others = this.#locks.requested.filter(({ key }) => committer === undefined || !writes.has(key))
       const [isFinished = true, isReleased] = await Promise.all([committer?.finished, this.#releaseLocks(others)])
       return isFinished && isReleased
     }
@@ -193,22 +195,21 @@ export class Transaction {
    * Creates the committer, or returns undefined if there are no writes. A primary key that was only locked is written
    * back unchanged; otherwise the transaction could commit although others have removed its locks.
    */
-  async #prepareCommit(writes: Map<string, Mutation>, deadline: Deadline): Promise<TwoPhaseCommitter | undefined> {
+  async #prepareCommit(writes: BytesMap<Mutation>, deadline: Deadline): Promise<TwoPhaseCommitter | undefined> {
     const [firstWrite] = writes.values()
     if (firstWrite === undefined) return undefined
     if (this.#isReadingStale) await this.#readClusterTime()
     const { primary } = this.#locks
     const locked = new Map(this.#locks.held)
     const { key } = primary ?? firstWrite
-    if (primary !== undefined && !writes.has(bytesToHex(key))) {
+    if (primary !== undefined && !writes.has(key)) {
       const value = await this.#readLockedValue(primary, deadline)
-      const noOpMutation = value === undefined ? { op: Op.Delete, key } : { op: Op.Put, key, value }
-      writes.set(bytesToHex(key), create(MutationSchema, noOpMutation))
+      writes.set(key, mutationOf(value === undefined ? Op.Delete : Op.Put, key, value))
     }
     return new TwoPhaseCommitter(this.#core, this.#resolver, {
       startTs: this.startTs,
       primaryKey: key,
-      writes: [...writes.values()],
+      writes: writes.values(),
       locked,
       lockTtl: () => this.lockTtl,
       keepAlive: (primaryKey) => {
@@ -271,21 +272,21 @@ export class Transaction {
       const message = text(key.length === 0 ? 'requestErrors.emptyKey' : 'requestErrors.emptyValue')
       throw new SandboxError('INVALID_ARGUMENT', message, { advice: text('advice.oneByte') })
     }
-    const keyHex = bytesToHex(key)
     // If the transaction has read the row, the new value may depend on it, so the row must be unchanged.
     const wasRead = () => this.#readRanges.some((range) => rangeContains(range, key))
-    if (this.#options.isPessimistic === true && !this.#locks.held.has(keyHex)) await this.#acquireLock(key, wasRead())
-    const previousOp = this.#writes.get(keyHex)?.op
+    if (this.#options.isPessimistic === true && !this.#locks.held.has(bytesToHex(key)))
+      await this.#acquireLock(key, wasRead())
+    const previousOp = this.#writes.get(key)?.op
     const isInserted = previousOp === Op.PutIfAbsent
     if (op === Op.PutIfAbsent && (isInserted || previousOp === Op.Put)) throw keyExistsError(key)
     if (op === Op.Delete && isInserted) {
       if ((await this.#snapshot.get(key)) !== undefined) throw keyExistsError(key)
-      this.#writes.delete(keyHex)
+      this.#writes.delete(key)
       return
     }
     // A row that the transaction has inserted must still be new at the commit; one that it has deleted need not.
     const combinedOp = op === Op.PutIfAbsent && previousOp === Op.Delete ? Op.Put : isInserted ? Op.PutIfAbsent : op
-    this.#writes.set(keyHex, create(MutationSchema, { op: combinedOp, key, ...(value && { value }) }))
+    this.#writes.set(key, mutationOf(combinedOp, key, value))
   }
 
   #startHeartbeats(primaryKey: Uint8Array): void {
@@ -342,6 +343,13 @@ export class Transaction {
     }
   }
 }
+
+const mutationOf = (op: Op, key: Uint8Array, value: Uint8Array = noBytes): Mutation => ({
+  $typeName: 'dingodb.pb.store.Mutation',
+  op,
+  key,
+  value,
+})
 
 function* rowsOf(write: Mutation): Generator<KeyValue, void, undefined> {
   if (write.op !== Op.Delete) yield { key: write.key, value: write.value }

@@ -269,7 +269,7 @@ export class TwoPhaseCommitter {
     const tryOnePc = this.#commitsEarly && mutations.length === writes.length
     const useAsyncCommit = this.#commitsEarly && writes.length > 1 && writes.length < ASYNC_COMMIT_KEY_LIMIT
     if (tryOnePc || useAsyncCommit) this.#mayBeCommitted = true
-    const locks = mutations.map(({ key }) => locked.get(bytesToHex(key)))
+    const locks = locked.size === 0 ? [] : mutations.map(({ key }) => locked.get(bytesToHex(key)))
     return {
       mutations: [...mutations],
       primaryLock: this.#primaryKey,

@@ -1,11 +1,12 @@
 import { areSameBytes } from '#base/bytes/bytes'
+import { BytesMap } from '#base/bytes/bytes-map'
 import { assert } from '#base/errors/assert'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
+import { decodeMemcomparable } from '#database/model/keys/memcomparable'
 import type { VersionBounds } from '#database/model/replica'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { CommandRequest } from '../command/command-codec'
 import type { MvccStore } from '../mvcc/mvcc-store'
-import { toMapKey } from '../mvcc/newest-timestamp-cache'
 import {
   encodeKey,
   encodeValue,
@@ -18,26 +19,25 @@ import {
   visibleValue,
 } from '../mvcc/version-codec'
 
+/** A key that the commands read, with its newest version. */
+interface ReadKey {
+  readonly plainKey: Uint8Array
+  storedValue: Uint8Array | undefined
+  /** The stored key of the version, if it is new, or if garbage collection may remove it because it has expired. */
+  versionKey: Uint8Array | undefined
+}
+
 /** Collects the changes of several commands for one write. Later commands see the changes of earlier ones. */
 export class PendingChanges {
   readonly batch = new RawWriteBatch()
-  readonly #newestValues: Map<string, Uint8Array | undefined>
-  /** The stored keys of the newest versions that garbage collection may remove because they have expired. */
-  readonly #newestVersions = new Map<string, Uint8Array>()
-  /** The cached map key of each key array. Requests reuse their arrays, and a lookup is cheaper than encoding again. */
-  readonly #mapKeys: ReadonlyMap<Uint8Array, string>
+  readonly #readKeys: BytesMap<ReadKey>
   /** The {@link VersionBounds} field of the same name, updated with all commands so far. */
   maxEndingTs: bigint
   safePoint: bigint
   historyStartTs: bigint | undefined
 
-  private constructor(
-    newestValues: Map<string, Uint8Array | undefined>,
-    mapKeys: ReadonlyMap<Uint8Array, string>,
-    bounds: VersionBounds,
-  ) {
-    this.#mapKeys = mapKeys
-    this.#newestValues = newestValues
+  private constructor(readKeys: BytesMap<ReadKey>, bounds: VersionBounds) {
+    this.#readKeys = readKeys
     this.maxEndingTs = bounds.maxEndingTs
     this.safePoint = bounds.safePoint
     this.historyStartTs = bounds.historyStartTs
@@ -56,19 +56,16 @@ export class PendingChanges {
     bounds: VersionBounds,
   ): Promise<PendingChanges> {
     const isNewKey = store.newKeyPredicate(range, plainKeys.length)
-    const newestValues = new Map<string, Uint8Array | undefined>()
-    const mapKeys = new Map<Uint8Array, string>()
-    const keys: Uint8Array[] = []
-    for (const key of plainKeys) {
-      const mapKey = toMapKey(encodeKey(key))
-      mapKeys.set(key, mapKey)
-      if (newestValues.has(mapKey)) continue
-      newestValues.set(mapKey, undefined)
-      if (!isNewKey(key)) keys.push(key)
+    const readKeys = new BytesMap<ReadKey>()
+    const storedKeys: ReadKey[] = []
+    for (const plainKey of plainKeys) {
+      const readKey = { plainKey, storedValue: undefined, versionKey: undefined }
+      if (readKeys.setIfAbsent(plainKey, readKey) === readKey && !isNewKey(plainKey)) storedKeys.push(readKey)
     }
-    const storedValues = keys.length === 0 ? [] : await store.getManyStored(keys)
-    for (const [position, key] of keys.entries()) newestValues.set(mapKeys.get(key) as string, storedValues[position])
-    return new PendingChanges(newestValues, mapKeys, bounds)
+    const storedValues =
+      storedKeys.length === 0 ? [] : await store.getManyStored(storedKeys.map((each) => each.plainKey))
+    for (const [position, readKey] of storedKeys.entries()) readKey.storedValue = storedValues[position]
+    return new PendingChanges(readKeys, bounds)
   }
 
   /**
@@ -76,11 +73,11 @@ export class PendingChanges {
    * miss a removed value, as they would in a later batch, even if it has not expired by their own time.
    */
   async prepareRemovals({ rawEngine }: MvccStore): Promise<void> {
-    for (const [plainKey, mapKey] of this.#mapKeys) {
-      const storedValue = this.#newestValues.get(mapKey)
+    for (const readKey of this.#readKeys.values()) {
+      const { plainKey, storedValue } = readKey
       if (storedValue === undefined || !isTombstoneOrExpiring(storedValue)) continue
       for await (const { key } of rawEngine.iterate({ range: versionRange(plainKey, undefined) })) {
-        this.#newestVersions.set(mapKey, key)
+        readKey.versionKey = key
         break
       }
     }
@@ -88,43 +85,48 @@ export class PendingChanges {
 
   /** Returns the value of a key, including the changes since {@link open}. */
   valueOf(plainKey: Uint8Array, nowMs: number): Uint8Array | undefined {
-    const mapKey = this.#mapKeys.get(plainKey) ?? toMapKey(encodeKey(plainKey))
-    assert(this.#newestValues.has(mapKey), 'a command reads only keys that were prefetched')
-    const storedValue = this.#newestValues.get(mapKey)
-    return storedValue && visibleValue(storedValue, nowMs)
+    const readKey = this.#readKeys.get(plainKey)
+    assert(readKey !== undefined, 'a command reads only keys that were prefetched')
+    return readKey.storedValue && visibleValue(readKey.storedValue, nowMs)
   }
 
-  /** Adds an MVCC version whose key and value are already encoded. Passing the cached map key saves encoding it. */
-  putVersion(key: Uint8Array, value: Uint8Array, cachedMapKey?: string): void {
+  /** Adds an MVCC version whose key and value are already encoded. */
+  putVersion(key: Uint8Array, value: Uint8Array): void {
+    this.#putVersion(key, value, this.#readKeyOf(key))
+  }
+
+  #putVersion(key: Uint8Array, value: Uint8Array, readKey: ReadKey | undefined): void {
     this.batch.put(key, value)
     if (isTombstoneOrExpiring(value)) {
       const ts = versionTimestamp(key)
       if (ts > this.maxEndingTs) this.maxEndingTs = ts
     }
-    if (this.#newestValues.size === 0) return
-    const mapKey = cachedMapKey ?? toMapKey(key, key.length - TIMESTAMP_BYTES)
-    if (!this.#newestValues.has(mapKey)) return
-    this.#newestValues.set(mapKey, value)
-    this.#newestVersions.set(mapKey, key)
+    if (readKey === undefined) return
+    readKey.storedValue = value
+    readKey.versionKey = key
+  }
+
+  #readKeyOf(versionKey: Uint8Array): ReadKey | undefined {
+    if (this.#readKeys.size === 0) return undefined
+    const plainKey = decodeMemcomparable(versionKey.subarray(0, -TIMESTAMP_BYTES))
+    return plainKey && this.#readKeys.get(plainKey)
   }
 
   /** Adds a new version of a plain key, with the request's timestamp and expiry. */
   put(plainKey: Uint8Array, value: Uint8Array, { ts, expiresAtMs }: CommandRequest): void {
-    this.putVersion(encodeVersionKey(plainKey, ts), encodeValue(value, expiresAtMs), this.#mapKeys.get(plainKey))
+    this.#putVersion(encodeVersionKey(plainKey, ts), encodeValue(value, expiresAtMs), this.#readKeys.get(plainKey))
   }
 
   /** Adds a tombstone for a plain key, at the request's timestamp. */
   delete(plainKey: Uint8Array, { ts }: CommandRequest): void {
-    this.putVersion(encodeVersionKey(plainKey, ts), TOMBSTONE)
+    this.#putVersion(encodeVersionKey(plainKey, ts), TOMBSTONE, this.#readKeys.get(plainKey))
   }
 
   /** Removes a version that no read at or after the safe point needs. */
   deleteVersion(key: Uint8Array): void {
     this.batch.delete(key)
-    if (this.#newestVersions.size === 0) return
-    const mapKey = toMapKey(key, key.length - TIMESTAMP_BYTES)
-    const newestVersion = this.#newestVersions.get(mapKey)
-    if (newestVersion !== undefined && areSameBytes(newestVersion, key)) this.#newestValues.set(mapKey, undefined)
+    const readKey = this.#readKeyOf(key)
+    if (readKey?.versionKey !== undefined && areSameBytes(readKey.versionKey, key)) readKey.storedValue = undefined
   }
 
   /** Raises the safe point, up to which old versions are removed. It never goes back. */
@@ -135,11 +137,10 @@ export class PendingChanges {
   /** Deletes an encoded range. */
   deleteRange(range: KeyRange): void {
     this.batch.deleteRange(range)
-    const start = toMapKey(range.start)
-    const end = toMapKey(range.end)
-    for (const mapKey of this.#newestValues.keys())
-      if (mapKey >= start && mapKey < end) this.#newestValues.set(mapKey, undefined)
-    for (const [mapKey, version] of this.#newestVersions)
-      if (rangeContains(range, version)) this.#newestValues.set(mapKey, undefined)
+    for (const readKey of this.#readKeys.values()) {
+      const encodedKey = encodeKey(readKey.plainKey)
+      if (rangeContains(range, encodedKey) || rangeContains(range, readKey.versionKey ?? encodedKey))
+        readKey.storedValue = undefined
+    }
   }
 }

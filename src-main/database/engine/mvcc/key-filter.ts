@@ -1,4 +1,5 @@
 import { compareBytes } from '#base/bytes/bytes'
+import { fnvHash } from '#base/bytes/bytes-map'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { defaultColumnFamily } from '#database/raw-engines/column-family'
 import type { RawReader } from '#database/raw-engines/raw-engine'
@@ -66,7 +67,7 @@ export class KeyFilter {
   }
 
   #addVersion(storedKey: Uint8Array): void {
-    let hash = hashOfKey(storedKey, storedKey.length - TIMESTAMP_BYTES)
+    let hash = fnvHash(storedKey, storedKey.length - TIMESTAMP_BYTES)
     for (let hashIndex = 0; hashIndex < HASHES_PER_KEY; hashIndex += 1) {
       hash = rehash(hash)
       const byteIndex = (hash & (FILTER_BITS - 1)) >>> 3
@@ -75,20 +76,13 @@ export class KeyFilter {
   }
 
   #mayContain(encodedKey: Uint8Array): boolean {
-    let hash = hashOfKey(encodedKey, encodedKey.length)
+    let hash = fnvHash(encodedKey)
     for (let hashIndex = 0; hashIndex < HASHES_PER_KEY; hashIndex += 1) {
       hash = rehash(hash)
       if (((this.#bits[(hash & (FILTER_BITS - 1)) >>> 3] as number) & (1 << (hash & 7))) === 0) return false
     }
     return true
   }
-}
-
-/** Returns the 32-bit FNV-1a hash of the first `length` bytes. */
-function hashOfKey(bytes: Uint8Array, length: number): number {
-  let hash = 0x811c9dc5 | 0
-  for (let at = 0; at < length; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193)
-  return hash
 }
 
 /** Derives another hash, whose low bits depend on all bits. */

@@ -10,12 +10,11 @@ import {
   Op,
   TxnPrewriteRequest_PessimisticCheck as PessimisticCheck,
   WriteConflict_Reason as Reason,
-  WriteInfoSchema,
   type LockInfo,
   type Mutation,
   type TxnPrewriteRequest,
 } from '#proto/dingodb/store_pb'
-import { MAX_SHORT_VALUE_BYTES, newestCommit, type KeyState, type KeyStates } from './key-states'
+import { MAX_SHORT_VALUE_BYTES, newestCommit, writeInfoOf, type KeyState, type KeyStates } from './key-states'
 import {
   commitRecordOf,
   commitTsOf,
@@ -274,7 +273,7 @@ function commitInOnePhase(
   const isShort = value !== undefined && value.length <= MAX_SHORT_VALUE_BYTES
   if (value !== undefined && !isShort) keys.putValue(key, startTs, value)
   const op = value === undefined ? Op.Delete : Op.Put
-  keys.putRecord(key, commitTs, create(WriteInfoSchema, { startTs, op, shortValue: isShort ? value : noBytes }))
+  keys.putRecord(key, commitTs, writeInfoOf(startTs, op, isShort ? value : noBytes))
   if (state.lock !== undefined) keys.unlock(key)
 }
 

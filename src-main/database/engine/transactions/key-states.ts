@@ -1,9 +1,10 @@
-import { create } from '@bufbuild/protobuf'
+import { noBytes } from '#base/bytes/bytes'
+import { BytesMap } from '#base/bytes/bytes-map'
 import { assert } from '#base/errors/assert'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import type { RawReader } from '#database/raw-engines/raw-engine'
 import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
-import { Op, WriteInfoSchema, type LockInfo, type WriteInfo } from '#proto/dingodb/store_pb'
+import { Op, type LockInfo, type WriteInfo } from '#proto/dingodb/store_pb'
 import type { RecordKey } from '#proto/sandbox/transaction_pb'
 import { toMapKey } from '../mvcc/newest-timestamp-cache'
 import { encodeRange, encodeVersionKey } from '../mvcc/version-codec'
@@ -39,6 +40,7 @@ export interface KeyState {
 }
 
 interface StoredState extends KeyState {
+  asked: KeyToLoad
   lock: LockInfo | undefined
   records: readonly CommitRecord[]
   /** The long values that a request may need, by start_ts. */
@@ -50,14 +52,11 @@ interface StoredState extends KeyState {
  * every change is also added to a write batch.
  */
 export class KeyStates {
-  readonly #states: ReadonlyMap<string, StoredState>
-  /** The same states by the identity of their key arrays. Requests mostly reuse those, which saves converting them to strings. */
-  readonly #statesByArray = new Map<Uint8Array, StoredState>()
+  readonly #states: BytesMap<StoredState>
   readonly #batch: RawWriteBatch
 
-  private constructor(states: ReadonlyMap<string, StoredState>, batch: RawWriteBatch) {
+  private constructor(states: BytesMap<StoredState>, batch: RawWriteBatch) {
     this.#states = states
-    for (const state of states.values()) this.#statesByArray.set(state.key, state)
     this.#batch = batch
   }
 
@@ -73,34 +72,30 @@ export class KeyStates {
     batch: RawWriteBatch,
     isNewKey: (key: Uint8Array) => boolean = () => false,
   ): Promise<KeyStates> {
-    const uniqueKeys = new Map<string, KeyToLoad>()
-    for (const keyToLoad of keysToLoad) {
-      const name = toMapKey(keyToLoad.key)
-      const duplicate = uniqueKeys.get(name)
-      uniqueKeys.set(name, duplicate === undefined ? keyToLoad : mergeKeysToLoad(duplicate, keyToLoad))
+    const states = new BytesMap<StoredState>()
+    const keysToRead: StoredState[] = []
+    for (const asked of keysToLoad) {
+      const state = { key: asked.key, asked, lock: undefined, records: NO_RECORDS }
+      const known = states.setIfAbsent(asked.key, state)
+      if (known !== state) known.asked = mergeKeysToLoad(known.asked, asked)
+      else if (!isNewKey(asked.key)) keysToRead.push(state)
     }
-    const states = new Map<string, StoredState>()
-    const keysToRead: Array<{ readonly name: string; readonly asked: KeyToLoad; readonly state: StoredState }> = []
-    const statesNeedingValue: StoredState[] = []
-    for (const [name, keyToLoad] of uniqueKeys) {
-      const state = { key: keyToLoad.key, lock: undefined, records: NO_RECORDS }
-      states.set(name, state)
-      if (!isNewKey(keyToLoad.key)) keysToRead.push({ name, asked: keyToLoad, state })
-      if (keyToLoad.withValue === true) statesNeedingValue.push(state)
-    }
-    const lockKeys = keysToRead.map(({ asked }) => lockKey(asked.key))
+    const lockKeys = keysToRead.map(({ key }) => lockKey(key))
     const storedLocks = lockKeys.length === 0 ? [] : await reader.getMany(lockKeys, { columnFamily: LOCK })
     const commitQueries = new Map<string, CommitQuery>()
-    for (const [position, { name, asked, state }] of keysToRead.entries()) {
-      const { key, startTs, ownLockDecides } = asked
+    for (const [position, state] of keysToRead.entries()) {
+      const { key, startTs, ownLockDecides } = state.asked
       const lock = storedLocks[position]
       state.lock = lock && decodeLock(lock)
       if (ownLockDecides === true && state.lock?.lockTs === startTs) continue
-      commitQueries.set(name, { key, isLast: isCommitBefore(startTs) })
+      commitQueries.set(toMapKey(key), { key, isLast: isCommitBefore(startTs) })
     }
     const commits = await readCommits(reader, commitQueries)
-    for (const { name, state } of keysToRead) state.records = commits.get(name) ?? NO_RECORDS
-    await readLongValues(reader, statesNeedingValue)
+    for (const state of keysToRead) state.records = commits.get(toMapKey(state.key)) ?? NO_RECORDS
+    await readLongValues(
+      reader,
+      keysToRead.filter(({ asked }) => asked.withValue === true),
+    )
     return new KeyStates(states, batch)
   }
 
@@ -144,7 +139,7 @@ export class KeyStates {
   commit(lock: LockInfo, commitTs: bigint): void {
     const { key, lockTs: startTs, lockType: op, shortValue } = lock
     assert(op !== Op.Lock, 'only a prewritten lock is committed')
-    this.putRecord(key, commitTs, create(WriteInfoSchema, { startTs, op, shortValue }))
+    this.putRecord(key, commitTs, writeInfoOf(startTs, op, shortValue))
     this.unlock(key)
   }
 
@@ -160,7 +155,7 @@ export class KeyStates {
     // Another transaction may have committed at this timestamp, and DingoDB overwrites that commit. We keep it: a late
     // prewrite conflicts with it, too.
     if (records.some(({ commitTs }) => commitTs === startTs)) return
-    this.putRecord(key, startTs, create(WriteInfoSchema, { startTs, op: Op.Rollback }))
+    this.putRecord(key, startTs, writeInfoOf(startTs, Op.Rollback))
   }
 
   /** Writes a commit or rollback record to the column family `write`. */
@@ -190,18 +185,26 @@ export class KeyStates {
 
   /** Removes a record that no read and no request needs. */
   removeRecord({ key, commitTs, valueStartTs }: RecordKey): void {
-    const state = this.#states.get(toMapKey(key))
+    const state = this.#states.get(key)
     if (state !== undefined) state.records = state.records.filter((record) => record.commitTs !== commitTs)
     this.#batch.delete(encodeVersionKey(key, commitTs), WRITE)
     if (valueStartTs > 0n) this.#batch.delete(encodeVersionKey(key, valueStartTs), DATA)
   }
 
   #requireState(key: Uint8Array): StoredState {
-    const state = this.#statesByArray.get(key) ?? this.#states.get(toMapKey(key))
+    const state = this.#states.get(key)
     assert(state !== undefined, 'a request changes only keys that it has named')
     return state
   }
 }
+
+/** Creates a commit or rollback record. Each replica does that for each key, and `create` takes several times as long. */
+export const writeInfoOf = (startTs: bigint, op: Op, shortValue: Uint8Array = noBytes): WriteInfo => ({
+  $typeName: 'dingodb.pb.store.WriteInfo',
+  startTs,
+  op,
+  shortValue,
+})
 
 function mergeKeysToLoad(one: KeyToLoad, other: KeyToLoad): KeyToLoad {
   return {

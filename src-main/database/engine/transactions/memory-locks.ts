@@ -1,9 +1,9 @@
+import { BytesMap } from '#base/bytes/bytes-map'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { Op, type Mutation, type TxnPrewriteRequest } from '#proto/dingodb/store_pb'
-import { toMapKey } from '../mvcc/newest-timestamp-cache'
 
 /** The keys or the range of a snapshot read. */
 export interface ReadScope {
@@ -15,8 +15,8 @@ export interface ReadScope {
 
 interface MemoryLock {
   readonly prewrite: TxnPrewriteRequest
-  /** The mutations of the prewrite, by `toMapKey` of their keys. */
-  readonly mutations: ReadonlyMap<string, Mutation>
+  /** The mutations of the prewrite, by their keys. */
+  readonly mutations: BytesMap<Mutation>
   minCommitTs: bigint
 }
 
@@ -33,7 +33,8 @@ export class MemoryLocks {
    * writes are visible or have failed.
    */
   acquire(prewrite: TxnPrewriteRequest): { raise(commitTs: bigint): void; release(): void } {
-    const mutations = new Map(prewrite.mutations.map((mutation) => [toMapKey(mutation.key), mutation]))
+    const mutations = new BytesMap<Mutation>()
+    for (const mutation of prewrite.mutations) mutations.set(mutation.key, mutation)
     const lock = { prewrite, mutations, minCommitTs: prewrite.startTs + 1n }
     this.#locks.add(lock)
     return {
@@ -64,7 +65,7 @@ function blockingMutation(
 ): Mutation | undefined {
   if (startTs === undefined || startTs < minCommitTs) return undefined
   for (const key of keys) {
-    const mutation = mutations.get(toMapKey(key))
+    const mutation = mutations.get(key)
     if (mutation !== undefined) return mutation
   }
   return range && prewrite.mutations.find(({ key }) => rangeContains(range, key))

@@ -26,8 +26,8 @@ export function writeKey(target: Uint8Array, offset: number, plainKey: Uint8Arra
     position += ENCODED_GROUP_BYTES
   }
   const remainingBytes = plainKey.length - plainOffset
-  for (let byte = 0; byte < remainingBytes; byte += 1) target[position + byte] = plainKey[plainOffset + byte] as number
-  target.fill(0, position + remainingBytes, position + GROUP_BYTES)
+  for (let byte = 0; byte < GROUP_BYTES; byte += 1)
+    target[position + byte] = byte < remainingBytes ? (plainKey[plainOffset + byte] as number) : 0
   target[position + GROUP_BYTES] = FULL_GROUP_MARKER - (GROUP_BYTES - remainingBytes)
   return position + ENCODED_GROUP_BYTES
 }

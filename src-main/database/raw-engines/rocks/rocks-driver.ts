@@ -1,6 +1,7 @@
 import type RocksDB from 'rocksdb-native'
 import type { KeyEncoding } from 'rocksdb-native'
 import { bytesToHex } from '#base/bytes/hex'
+import { pushAll } from '#base/collections'
 import type { Disk } from '#base/env'
 import { assert } from '#base/errors/assert'
 import { BatchingQueue, SerialQueue } from '#base/queues'
@@ -58,9 +59,12 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly #writeSession: RocksDB
   readonly #largeValues: LargeValueIndex
   /** Combines the concurrent writes of regions, because a trip to the thread pool costs far more than a small batch. */
-  readonly #writeQueue = new BatchingQueue<readonly RawWriteOperation[]>((batches) =>
-    this.#writeCombinedBatch(batches.flat()),
-  )
+  readonly #writeQueue = new BatchingQueue<readonly RawWriteOperation[]>((batches) => {
+    // `flat` takes many times as long.
+    const operations: RawWriteOperation[] = []
+    for (const batch of batches) pushAll(operations, batch)
+    return this.#writeCombinedBatch(operations)
+  })
   /** Runs one sync at a time, because the system reports a failure only once. */
   readonly #syncQueue = new SerialQueue()
   /** Combines concurrent flushes: hundreds of regions compact their logs at once, and each flush creates new files. */
