@@ -65,7 +65,7 @@ import { deletesManyKeys, toMapKey, NewestTimestampCache } from './newest-timest
 import { firstEntry } from './newest-versions'
 import { SpaceReclaimer } from './space-reclaimer'
 import { encodeKey, encodeVersionKey, versionRange, versionTimestamp } from './version-codec'
-import { visitVersions } from './visit-versions'
+import { awaitAllReads, visitVersions } from './visit-versions'
 
 /** This many iterators per batch read keep the thread pool busy. */
 const MAX_CONCURRENT_ITERATORS = 32
@@ -184,8 +184,7 @@ export class MvccStore {
       return ts !== undefined
     })
     const cachedValues = (await this.rawEngine.getMany(cachedVersionKeys)).values()
-    const readValues = uncachedKeys.length > MAX_CONCURRENT_ITERATORS ? scanNewestValues : readNewestValues
-    const uncachedValues = (await readValues(this.rawEngine, uncachedKeys)).values()
+    const uncachedValues = (await readNewestValues(this.rawEngine, uncachedKeys)).values()
     return cacheHits.map((isHit) => (isHit ? cachedValues : uncachedValues).next().value as Uint8Array | undefined)
   }
 }
@@ -239,30 +238,33 @@ function findNewestVersion(
   return firstEntry(reader, { range: versionRange(key, ts), ...cause })
 }
 
-/** Returns the newest stored value of each key up to a timestamp, including tombstones. */
+/** Returns the newest stored value of each key up to a timestamp, including tombstones. The keys must differ. */
 export function readNewestValues(
   reader: RawReader,
   keys: readonly Uint8Array[],
   ts?: bigint,
   cause?: CallCause,
 ): Promise<ReadonlyArray<Uint8Array | undefined>> {
-  return readEachNewest(reader, keys, ts, cause)
+  return (keys.length > MAX_CONCURRENT_ITERATORS ? scanNewestValues : readEachNewest)(reader, keys, ts, cause)
 }
 
 /** Works like {@link readNewestValues} for many different keys; neighbouring keys share an iterator. */
 async function scanNewestValues(
   reader: RawReader,
   keys: readonly Uint8Array[],
+  newestTs: bigint | undefined,
+  cause: CallCause | undefined,
 ): Promise<ReadonlyArray<Uint8Array | undefined>> {
   const values = new Array<Uint8Array | undefined>(keys.length)
   const visitors = keys.map((key, position) => ({
     key,
+    newestTs,
     visit: ({ value }: KeyValue) => {
       values[position] = value
       return false
     },
   }))
-  await visitVersions(reader, defaultColumnFamily, visitors)
+  await visitVersions(reader, defaultColumnFamily, visitors, cause)
   return values
 }
 
@@ -279,11 +281,6 @@ async function readEachNewest(
       values[position] = (await findNewestVersion(reader, key, ts, cause))?.value
     }
   }
-  // All reads must end before their reader is closed.
-  const outcomes = await Promise.allSettled(
-    Array.from({ length: Math.min(MAX_CONCURRENT_ITERATORS, keys.length) }, readRemaining),
-  )
-  const rejection = outcomes.find((outcome) => outcome.status === 'rejected')
-  if (rejection !== undefined) throw rejection.reason
+  await awaitAllReads(Array.from({ length: Math.min(MAX_CONCURRENT_ITERATORS, keys.length) }, readRemaining))
   return values
 }

@@ -1,11 +1,15 @@
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
-import type { RawIterator, RawReader } from '#database/raw-engines/raw-engine'
+import type { CallCause, RawIterator, RawReader } from '#database/raw-engines/raw-engine'
 import { versionRange } from './version-codec'
 
 /** This many iterators keep the thread pool busy. */
 const MAX_CONCURRENT_ITERATORS = 8
 /** The threshold for seeking: if a page had more entries than this per wanted key, a seek beats reading the next page. */
 const MAX_ENTRIES_PER_KEY = 8
+/** A shared iterator seeks for at most one in this many keys. A seek reads a whole page, so scattered keys are read faster alone. */
+const MIN_KEYS_PER_SEEK = 16
+/** Iterators over a single key do little work for each trip to the thread pool, so more of them run at once. */
+const MAX_CONCURRENT_SINGLE_KEYS = 32
 
 /** A key whose versions {@link visitVersions} reads, with the callback that receives them. */
 export interface VersionVisitor {
@@ -26,15 +30,22 @@ export async function visitVersions(
   reader: RawReader,
   columnFamily: string,
   visitors: readonly VersionVisitor[],
+  cause?: CallCause,
 ): Promise<void> {
   const sorted = visitors.toSorted((one, other) => compareBytes(one.key, other.key))
   const partSize = Math.ceil(sorted.length / MAX_CONCURRENT_ITERATORS)
+  const scattered: VersionVisitor[] = []
   const readPart = async (part: readonly VersionVisitor[]): Promise<void> => {
     const ranges = part.map(({ key, newestTs }) => versionRange(key, newestTs))
     const range = { start: ranges[0]?.start, end: ranges.at(-1)?.end }
-    const cursor = new ForwardCursor(reader.iterate({ columnFamily, range }))
+    const cursor = new ForwardCursor(reader.iterate({ columnFamily, range, ...cause }))
     try {
-      for (const [index, { visit }] of part.entries()) {
+      for (const [index, visitor] of part.entries()) {
+        if ((cursor.seekCount - 1) * MIN_KEYS_PER_SEEK > index) {
+          scattered.push(visitor)
+          continue
+        }
+        const { visit } = visitor
         const { start, end } = ranges[index] as { readonly start: Uint8Array; readonly end: Uint8Array }
         let entry = await cursor.advanceTo(start)
         if (entry === undefined) return
@@ -46,13 +57,23 @@ export async function visitVersions(
   }
   const parts: Array<Promise<void>> = []
   for (let from = 0; from < sorted.length; from += partSize) parts.push(readPart(sorted.slice(from, from + partSize)))
-  // All reads must end before their reader is closed.
-  const failedRead = (await Promise.allSettled(parts)).find((part) => part.status === 'rejected')
+  await awaitAllReads(parts)
+  const remaining = scattered.values()
+  const readRemaining = async () => {
+    for (const visitor of remaining) await readPart([visitor])
+  }
+  await awaitAllReads(Array.from({ length: Math.min(MAX_CONCURRENT_SINGLE_KEYS, scattered.length) }, readRemaining))
+}
+
+/** Throws the first error only when all reads have ended, because their reader may be closed then. */
+export async function awaitAllReads(reads: ReadonlyArray<Promise<void>>): Promise<void> {
+  const failedRead = (await Promise.allSettled(reads)).find((read) => read.status === 'rejected')
   if (failedRead !== undefined) throw failedRead.reason
 }
 
 /** A cursor that finds keys in ascending order, and seeks only where they are far apart. */
 class ForwardCursor {
+  seekCount = 0
   readonly #iterator: RawIterator
   #page: readonly KeyValue[] = []
   #position = 0
@@ -71,7 +92,10 @@ class ForwardCursor {
         this.#keysFoundInPage += 1
         return entry
       }
-      if (this.#page.length > MAX_ENTRIES_PER_KEY * this.#keysFoundInPage) this.#iterator.seek(key)
+      if (this.#page.length > MAX_ENTRIES_PER_KEY * this.#keysFoundInPage) {
+        this.#iterator.seek(key)
+        this.seekCount += 1
+      }
       if (!(await this.#readPage())) return undefined
     }
   }

@@ -66,6 +66,20 @@ describe('batches of new keys', () => {
     expect(iterate.mock.calls.length).toBeLessThanOrEqual(8)
   })
 
+  it('share a few iterators when they are read at any timestamp', async () => {
+    const region = await openRegion('w')
+    await region.putIfAbsent(numbers(0, 100, 3))
+    await region.putIfAbsent(numbers(1, 100, 3))
+    const snapshot = region.rawEngine.snapshot()
+    vi.spyOn(region.rawEngine, 'snapshot').mockReturnValueOnce(snapshot)
+    const iterate = vi.spyOn(snapshot, 'iterate')
+    const read = (ts?: bigint) =>
+      new MvccReader(region.store, () => 0).kvBatchGet(numbers(0, 300).map(region.keyOf), ts)
+    expect(await read(11n)).toEqual(numbers(0, 300).map((number) => (number % 3 === 0 ? value : undefined)))
+    expect(iterate.mock.calls.length).toBeLessThanOrEqual(8)
+    expect(await read()).toEqual(numbers(0, 300).map((number) => (number % 3 === 2 ? undefined : value)))
+  })
+
   it('need no iterator during an import, and still find earlier and later keys', async () => {
     const region = await openRegion('w')
     await region.putIfAbsent(numbers(0, 4_000))
