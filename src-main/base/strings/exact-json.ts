@@ -59,27 +59,30 @@ export function checkValueCount(text: string): void {
  */
 export function parseExactJson(text: string): unknown {
   const parsedValue: unknown = JSON.parse(text)
-  const quotedJson = withQuotedNumbers(text)
-  return quotedJson.length === text.length ? parsedValue : withExactNumbers(parsedValue, JSON.parse(quotedJson))
+  const { quotedJson, isLossless } = withQuotedNumbers(text)
+  if (quotedJson.length === text.length) return parsedValue
+  return withExactNumbers(parsedValue, isLossless ? parsedValue : JSON.parse(quotedJson))
 }
 
 /**
  * Puts quotes around every number in valid JSON. It skips strings by hand, because a regular expression fails on
- * strings with millions of characters.
+ * strings with millions of characters. `isLossless` says that `String` gives back the text of each parsed number.
  */
-function withQuotedNumbers(text: string): string {
+function withQuotedNumbers(text: string): { readonly quotedJson: string; readonly isLossless: boolean } {
   const quoteOrNumber = /"|-?\d[\d.eE+-]*/g
   let quotedJson = ''
   let copiedLength = 0
+  let isLossless = true
   for (let match = quoteOrNumber.exec(text); match !== null; match = quoteOrNumber.exec(text)) {
     if (match[0] === '"') {
       quoteOrNumber.lastIndex = endOfString(text, match.index)
     } else {
       quotedJson += `${text.slice(copiedLength, match.index)}"${match[0]}"`
       copiedLength = quoteOrNumber.lastIndex
+      isLossless &&= String(Number(match[0])) === match[0]
     }
   }
-  return quotedJson + text.slice(copiedLength)
+  return { quotedJson: quotedJson + text.slice(copiedLength), isLossless }
 }
 
 /** Returns the offset after the string that begins at `start`. */
@@ -110,9 +113,9 @@ function isEscaped(text: string, index: number): boolean {
   return backslashes % 2 === 1
 }
 
-/** Replaces the numbers in `plain` with exact ones, in place. `quoted` is the same value with numbers as strings. */
+/** Replaces the numbers in `plain` with exact ones, in place. `quoted` is the same value, with numbers whose `String` is exact. */
 function withExactNumbers(plain: unknown, quoted: unknown): unknown {
-  if (typeof plain === 'number') return new ExactNumber(quoted as string)
+  if (typeof plain === 'number') return new ExactNumber(String(quoted))
   if (typeof plain !== 'object' || plain === null) return plain
   if (Array.isArray(plain)) return plain.map((member, index) => withExactNumbers(member, (quoted as unknown[])[index]))
   const members = plain as Record<string, unknown>

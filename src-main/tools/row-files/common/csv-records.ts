@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { mayHoldRows } from '#base/strings/csv'
 import { unmarkText } from '#base/strings/spreadsheet-text'
 import { printableLine } from '#base/strings/visible-text'
+import { isWellFormed } from '#base/strings/well-formed-text'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { ambiguityError, isComment, usedWidth } from './ambiguity'
@@ -16,25 +17,35 @@ export interface CsvRecord extends ScannedRecord {
   readonly error?: SandboxError
 }
 
+/** Works like {@link csvPages}, but yields single records, which takes an `await` for each. */
+export async function* csvRecords(...args: Parameters<typeof csvPages>): AsyncGenerator<CsvRecord, void, undefined> {
+  for await (const page of csvPages(...args)) yield* page
+}
+
 /**
- * Yields the records of a CSV file, without titles and blank lines.
+ * Yields the records of a CSV file, without titles and blank lines, in a page for each chunk of the file. A page is
+ * parsed while it is read, so read it to its end before the next one.
  * @param onNote receives a note about the lines that are skipped, and about a last line without a line break
  * @throws SandboxError INVALID_ARGUMENT if a record is too long, or can be read in two ways that the dialect leaves open
  */
-export async function* csvRecords(
+export async function* csvPages(
   file: AsyncIterable<Uint8Array>,
   dialect: Dialect,
   onNote?: (note: Text) => void,
-): AsyncGenerator<CsvRecord, void, undefined> {
+): AsyncGenerator<Iterable<CsvRecord>, void, undefined> {
   const scan = createCsvScanner(dialect)
   const markedRows = new LineTally('markedRows')
   let first: ScannedRecord | undefined
+  /** Whether the file has had bytes that are not text. Until then, no field needs to be checked for them. */
+  let hasInvalidBytes = false
   function* recordsOf(chunk: string | undefined) {
+    hasInvalidBytes ||= !isWellFormed(chunk ?? '')
     for (const record of scan(chunk)) {
       if (isBlank(record, first)) continue
       if (record.hasStrayLineBreak) throw strayLineBreakError(record, dialect)
       if (record.lineBreak === '') onNote?.(text('rowFiles.noLineBreak', { line: record.lastLine }))
-      const error = record.hasWrongQuotes ? wrongQuotesError(record) : encodingError(record.fields, dialect.encoding)
+      let error = record.hasWrongQuotes ? wrongQuotesError(record) : undefined
+      if (hasInvalidBytes) error ??= encodingError(record.fields, dialect.encoding)
       if (error === undefined) expectOneReading(record, first ?? record, dialect)
       if (!dialect.isExact && record.fields.some((field) => field !== null && unmarkText(field) !== field))
         markedRows.add(record.line)
@@ -43,8 +54,8 @@ export async function* csvRecords(
     }
   }
   if (dialect.skippedLines > 0) onNote?.(text('rowFiles.skippedLines', { count: dialect.skippedLines }))
-  for await (const chunk of decodeChunks(file, dialect.encoding)) for (const record of recordsOf(chunk)) yield record
-  yield* recordsOf(undefined)
+  for await (const chunk of decodeChunks(file, dialect.encoding)) yield recordsOf(chunk)
+  yield recordsOf(undefined)
   markedRows.report(onNote)
 }
 
@@ -82,12 +93,11 @@ function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: 
 
 /**
  * Reads a whole CSV file, so that an import writes no row of a file that raises a question further down.
- * @throws SandboxError the errors of {@link csvRecords}
+ * @throws SandboxError the errors of {@link csvPages}
  */
 export async function expectUnambiguous(file: AsyncIterable<Uint8Array>, dialect: Dialect): Promise<void> {
   if (dialect.format !== 'csv') return
-  const records = csvRecords(file, dialect)
-  while ((await records.next()).done !== true) continue
+  for await (const page of csvPages(file, dialect)) for (const record of page) void record
 }
 
 /** Counts the lines about which an import has made one assumption, to report them in a single note. */

@@ -23,6 +23,7 @@ type Syntax = Pick<Dialect, 'delimiter' | 'newline' | 'hasQuotes' | 'isSpaced' |
 const UP_TO_CLOSING_QUOTE = /[^"]*(?:""[^"]*)*/y
 /** The memory that a field takes besides its text, in characters. */
 const FIELD_OVERHEAD = 16
+const CARRIAGE_RETURN = 13
 
 const emptyRecord = (line: number) => ({
   line,
@@ -44,20 +45,37 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
   /** The text within the quotes of the current field, and the text after them or without them. */
   let quoted: string | undefined
   let plain = ''
+  /** Whether `plain` has a character that may be CR or LF. */
+  let hasControls = false
+  const delimiterCode = delimiter.charCodeAt(0)
+  const newlineCode = newline.charCodeAt(0)
+
+  /** Adds the text up to the next delimiter or line break to `plain`, and returns where it ends. */
+  function readPlain(chunk: string, start: number): number {
+    let end = start
+    for (; end < chunk.length; end += 1) {
+      const code = chunk.charCodeAt(end)
+      if (code === delimiterCode || code === newlineCode) break
+      if (code <= CARRIAGE_RETURN) hasControls = true
+    }
+    plain += chunk.slice(start, end)
+    return end
+  }
 
   function endField(): void {
     if (quoted !== undefined) record.quotedPositions.push(record.fields.length)
     if (quoted !== undefined && plain.trim() !== '') record.hasWrongQuotes = true
-    record.hasStrayLineBreak ||= /[\r\n]/.test(plain)
+    record.hasStrayLineBreak ||= hasControls && /[\r\n]/.test(plain)
     record.fields.push(quoted ?? (plain || null))
     length += FIELD_OVERHEAD
     quoted = undefined
     plain = ''
+    hasControls = false
   }
 
   function endRecord(end: string): ScannedRecord {
     // On Windows, Python's `csv` ends each line with CR CR LF, unless the file was opened with `newline=''`.
-    const returns = plain.endsWith('\r\r') ? '\r\r' : plain.endsWith('\r') ? '\r' : ''
+    const returns = !hasControls || !plain.endsWith('\r') ? '' : plain.endsWith('\r\r') ? '\r\r' : '\r'
     plain = plain.slice(0, plain.length - returns.length)
     endField()
     const hasWrongQuotes = record.hasWrongQuotes || state === 'inQuotes'
@@ -104,8 +122,7 @@ export function createCsvScanner({ delimiter, newline, hasQuotes, isSpaced, skip
         quoted = quoted === undefined ? '' : `${quoted}"`
         state = 'inQuotes'
       } else if (!(isSpaced && chunk[at] === ' ' && plain === '' && quoted === undefined)) {
-        while (at < chunk.length && chunk[at] !== delimiter && chunk[at] !== newline) at += 1
-        plain += chunk.slice(start, at)
+        at = readPlain(chunk, at)
         if (chunk[at] === delimiter) endField()
         else if (chunk[at] === newline) {
           yield endRecord(newline)

@@ -4,7 +4,7 @@ import { ExactNumber, withoutLongStrings } from '#base/strings/exact-json'
 import { text } from '#locales/tools/text'
 import { ambiguityError, usedWidth } from './ambiguity'
 import { uniqueColumnNames } from './column-names'
-import { csvRecords, valuesOf, headingsOf, type CsvRecord } from './csv-records'
+import { csvPages, csvRecords, valuesOf, headingsOf, type CsvRecord } from './csv-records'
 import { detectDialect } from './detect-dialect'
 import type { Dialect, DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
@@ -172,24 +172,25 @@ async function scanCsvWithBestDialect(
 
 async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInference> {
   const inference = new SchemaInference(dialect)
-  for await (const record of csvRecords(file.peek(), dialect)) {
-    if (record.error !== undefined) {
-      inference.skipRow(record.line, record.error)
-      if (inference.columns.length === 0) break
-      continue
-    }
-    if (inference.columns.length === 0) {
-      for (const heading of headingsOf(record, dialect)) inference.addColumn(dialect.hasHeader ? heading : null)
-      if (dialect.hasHeader) {
-        inference.headerLine = record.line
+  for await (const page of csvPages(file.peek(), dialect))
+    for (const record of page) {
+      if (record.error !== undefined) {
+        inference.skipRow(record.line, record.error)
+        if (inference.columns.length === 0) return inference
         continue
       }
+      if (inference.columns.length === 0) {
+        for (const heading of headingsOf(record, dialect)) inference.addColumn(dialect.hasHeader ? heading : null)
+        if (dialect.hasHeader) {
+          inference.headerLine = record.line
+          continue
+        }
+      }
+      while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
+      inference.rowCount += 1
+      for (const [at, field] of valuesOf(record, dialect).entries())
+        inference.addValue(at, field, record.line, field !== record.fields[at] || record.quotedPositions.includes(at))
     }
-    while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
-    inference.rowCount += 1
-    for (const [at, field] of valuesOf(record, dialect).entries())
-      inference.addValue(at, field, record.line, field !== record.fields[at] || record.quotedPositions.includes(at))
-  }
   return inference
 }
 

@@ -43,9 +43,11 @@ const patternNotation = (sqlType: string, pattern: RegExp, isValid = (_field: st
 
 /** Rewrites a date such as `31.01.2024` as `2024-01-31`. With points, the day comes first. Other texts stay as they are. */
 export const withIsoDate = (field: string): string =>
-  field.replace(/^\s*(\d\d?)\.(\d\d?)\.(\d{4})\b/, (_, day: string, month: string, year: string) =>
-    [year, month.padStart(2, '0'), day.padStart(2, '0')].join('-'),
-  )
+  !field.includes('.')
+    ? field
+    : field.replace(/^\s*(\d\d?)\.(\d\d?)\.(\d{4})\b/, (_, day: string, month: string, year: string) =>
+        [year, month.padStart(2, '0'), day.padStart(2, '0')].join('-'),
+      )
 
 /** Rewrites a number such as `2,5` as `2.5` if the file has semicolons, as spreadsheets write them where the comma is decimal. */
 export const withDecimalPoint = (field: string, { delimiter }: Pick<Dialect, 'delimiter'>): string =>

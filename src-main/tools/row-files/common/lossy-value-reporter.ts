@@ -1,7 +1,7 @@
 import { shortFloat } from '#base/strings/short-float'
 import type { Cell } from '#database/model/rows/cells'
 import { isDecimal } from '#database/model/rows/decimals'
-import type { RowFormat } from '#database/model/rows/row-columns'
+import type { RowColumn, RowFormat } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { truncateForQuote } from './truncate-for-quote'
@@ -28,7 +28,8 @@ export class LossyValueReporter {
 
   /** Checks the columns of the types FLOAT, DOUBLE and CHAR. The others refuse a value that they would change. */
   checkRow({ columns, types }: Pick<RowFormat, 'columns' | 'types'>, cells: ReadonlyArray<Cell | undefined>): void {
-    for (const [index, { name, sqlType }] of columns.entries()) {
+    for (let index = 0; index < columns.length; index += 1) {
+      const { name, sqlType } = columns[index] as RowColumn
       const kind = types[index]?.kind
       const cell = cells[index]
       if (kind === 'float' || kind === 'double') {

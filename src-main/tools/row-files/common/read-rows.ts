@@ -5,7 +5,7 @@ import type { RowFormat } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, rowNumberColumn } from './column-names'
-import { csvRecords, valuesOf, headingsOf, isShortRecord, LineTally, recordError, type CsvRecord } from './csv-records'
+import { csvPages, valuesOf, headingsOf, isShortRecord, LineTally, recordError, type CsvRecord } from './csv-records'
 import type { Dialect } from './dialect'
 import { pairFormat, type FileTable } from './file-table'
 import { errorInLine } from './file-text'
@@ -44,45 +44,42 @@ export function readRows(
   table: FileTable,
   { firstId = 1n, onNote }: ReadRowsOptions = {},
 ): AsyncGenerator<FileRow, void, undefined> {
-  const name = `${table.schema}.${table.name}`
-  const parsedRows = (dialect.format === 'csv' ? csvRows : jsonRows)(file, dialect, table, name, onNote)
-  const rows = onNote === undefined ? parsedRows : withLossReports(parsedRows, table, new LossyValueReporter(onNote))
-  const column = rowNumberColumn(table.rows)
-  return column < 0 ? rows : withRowNumbers(rows, column, firstId)
+  const lossReporter = onNote && new LossyValueReporter(onNote)
+  const numberColumn = rowNumberColumn(table.rows)
+  let rowCount = 0
+  /** Fills in a missing row number. Invalid rows count too, so that correcting one does not renumber the others. */
+  const finish = (row: FileRow): FileRow => {
+    rowCount += 1
+    if (row.cells === undefined) return row
+    lossReporter?.checkRow(table.rows, row.cells)
+    if (numberColumn < 0 || row.cells[numberColumn] !== null) return row
+    return { ...row, cells: row.cells.with(numberColumn, firstId + BigInt(rowCount - 1)) }
+  }
+  return (dialect.format === 'csv' ? csvRows : jsonRows)(file, dialect, table, finish, onNote)
 }
 
-async function* withLossReports(rows: AsyncIterable<FileRow>, table: FileTable, lossReporter: LossyValueReporter) {
-  for await (const row of rows) {
-    if (row.cells !== undefined) lossReporter.checkRow(table.rows, row.cells)
-    yield row
-  }
-}
-
-/** Fills in missing row numbers. Invalid rows count too, so that correcting one does not renumber the others. */
-async function* withRowNumbers(rows: AsyncIterable<FileRow>, column: number, firstId: bigint) {
-  let id = firstId
-  for await (const row of rows) {
-    yield row.cells !== undefined && row.cells[column] === null ? { ...row, cells: row.cells.with(column, id) } : row
-    id += 1n
-  }
-}
+const fullNameOf = ({ schema, name }: FileTable): string => `${schema}.${name}`
 
 async function* csvRows(
   file: AsyncIterable<Uint8Array>,
   dialect: Dialect,
   table: FileTable,
-  tableName: string,
+  finish: (row: FileRow) => FileRow,
   onNote: ReadRowsOptions['onNote'],
 ) {
+  const tableName = fullNameOf(table)
   let columnIndexes: readonly number[] | undefined
   const shortRows = new LineTally('shortRows')
-  for await (const record of csvRecords(file, dialect, onNote)) {
-    const isHeader = columnIndexes === undefined && dialect.hasHeader
-    columnIndexes ??= isHeader ? columnIndexesOfHeader(record, dialect, table, tableName) : defaultColumnIndexes(table)
-    if (isHeader) continue
-    if (record.error === undefined && record.fields.length < columnIndexes.length) shortRows.add(record.line)
-    yield rowOfRecord(record, dialect, columnIndexes, table)
-  }
+  for await (const page of csvPages(file, dialect, onNote))
+    for (const record of page) {
+      const isHeader = columnIndexes === undefined && dialect.hasHeader
+      columnIndexes ??= isHeader
+        ? columnIndexesOfHeader(record, dialect, table, tableName)
+        : defaultColumnIndexes(table)
+      if (isHeader) continue
+      if (record.error === undefined && record.fields.length < columnIndexes.length) shortRows.add(record.line)
+      yield finish(rowOfRecord(record, dialect, columnIndexes, table))
+    }
   shortRows.report(onNote)
 }
 
@@ -140,7 +137,8 @@ function rowOfRecord(
   if (error !== undefined) return { line, error }
   const fields = valuesOf(record, dialect)
   const cells = rows.columns.map((): Cell => null)
-  for (const [index, columnIndex] of columnIndexes.entries()) {
+  for (let index = 0; index < columnIndexes.length; index += 1) {
+    const columnIndex = columnIndexes[index] as number
     const type = rows.types[columnIndex]
     const field = standardSpelling(fields[index] ?? null, type, dialect)
     const isList = field !== null && type?.isList === true
@@ -170,9 +168,10 @@ async function* jsonRows(
   file: AsyncIterable<Uint8Array>,
   dialect: Dialect,
   table: FileTable,
-  tableName: string,
+  finish: (row: FileRow) => FileRow,
   onNote: ReadRowsOptions['onNote'],
 ) {
+  const tableName = fullNameOf(table)
   const convert = jsonConverter(dialect, table, onNote)
   for await (const { line, source, error } of jsonRecords(file, dialect, onNote)) {
     let row: FileRow
@@ -181,7 +180,7 @@ async function* jsonRows(
     } catch (thrown) {
       row = { line, error: SandboxError.from(thrown) }
     }
-    yield row
+    yield finish(row)
   }
 }
 
