@@ -126,10 +126,13 @@ function parseDay(input: string, calendar: Calendar, isPossible = (_day: number)
         .map((part) => part.padStart(2, '0'))
         .join('-')
     : input
-  const [, year, month, dayOfMonth] = /^(-?\d{4,6})-(\d\d)-(\d\d)$/.exec(text) ?? []
-  if (year === undefined) return undefined
-  const day = dateToEpochDay({ year: Number(year), month: Number(month), day: Number(dayOfMonth) }, calendar)
-  return formatDay(day, calendar) === text && isPossible(day) ? day : undefined
+  const parts = /^(?!-0000)(-?(?:[1-9]\d?)?\d{4})-(\d\d)-(\d\d)$/.exec(text)
+  if (parts === null) return undefined
+  const date = { year: Number(parts[1]), month: Number(parts[2]), day: Number(parts[3]) }
+  const day = dateToEpochDay(date, calendar)
+  // A day that does not exist, such as 30 February, comes back as another one.
+  const found = epochDayToDate(day, calendar)
+  return found.month === date.month && found.day === date.day && isPossible(day) ? day : undefined
 }
 
 const zeroPad = (value: number, length: number) => String(value).padStart(length, '0')

@@ -65,6 +65,9 @@ export const isDecimal = (text: string): boolean => DECIMAL_PATTERN.test(text) &
  * needs. Returns undefined if the number does not fit `precision` and `scale` without rounding.
  */
 export function normalizeDecimal(text: string, precision = Infinity, scale?: number): string | undefined {
+  // Most texts are canonical already.
+  const pointAt = /^-?[1-9]\d*\.\d+$/.test(text) ? text.indexOf('.') : NaN
+  if (text.length - pointAt - 1 === scale && text.length - 1 <= precision) return text
   const [, sign, integerPart = '', fraction = '', exponent = '0'] = DECIMAL_PATTERN.exec(text) ?? []
   const inputDigits = `${integerPart}${fraction}`.replace(/^0+/, '')
   let end = inputDigits.length

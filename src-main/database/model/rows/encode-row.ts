@@ -1,10 +1,9 @@
-import type { KeyValue } from '#base/bytes/bytes'
+import { pooledBytes, type KeyValue } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { encodeKey } from '../keys/memcomparable'
-import { SIGN_BIT_64 } from './byte-reader'
 import { isUnreadable, type Cell, type ScalarValue } from './cells'
 import { localTimeProblem, type LocalTimeProblem } from './date-time'
 import { encodeDecimal, normalizeDecimal } from './decimals'
@@ -218,6 +217,17 @@ const textEncoder = new TextEncoder()
 const bytesOf = (value: StoredValue): Uint8Array =>
   value instanceof Uint8Array ? value : textEncoder.encode(String(value))
 
+/** Writes a text as UTF-8, and returns its length in bytes. For a short text of ASCII, a loop is faster than a call to the encoder. */
+function encodeTextInto(target: Uint8Array, offset: number, input: string): number {
+  let at = 0
+  if (input.length <= MAX_LOOPED_LENGTH)
+    for (; at < input.length && input.charCodeAt(at) < 0x80; at += 1) target[offset + at] = input.charCodeAt(at)
+  return at === input.length ? at : textEncoder.encodeInto(input, target.subarray(offset)).written
+}
+
+const MAX_LOOPED_LENGTH = 64
+/** V8 keeps arrays up to this length on its heap. A longer one needs memory of its own, which takes longer than encoding a row. */
+const MAX_HEAP_ARRAY_BYTES = 64
 const INITIAL_BUFFER_BYTES = 4_096
 
 /** A growing buffer for encoding a row. Numbers are big-endian unless a method's name says otherwise. */
@@ -281,7 +291,7 @@ class ByteWriter {
     const width = fixedWidths[kind]
     // A text is encoded in place if it surely fits, at up to 3 bytes for each character.
     if (width === undefined && typeof value === 'string' && this.length + 4 + 3 * value.length <= this.#bytes.length) {
-      const { written } = textEncoder.encodeInto(value, this.#bytes.subarray(this.length + 4))
+      const written = encodeTextInto(this.#bytes, this.length + 4, value)
       this.uint32(written)
       this.length += written
       return
@@ -306,17 +316,16 @@ class ByteWriter {
     this.value(value, kind)
     if (kind === 'boolean') return
     const isNegativeFloat = (kind === 'float' || kind === 'double') && Number(value) < 0
-    if (fixedWidths[kind] === 4) {
-      const bits = this.#view.getUint32(offset)
-      this.#view.setUint32(offset, isNegativeFloat ? ~bits : bits ^ 0x80000000)
-    } else {
-      const bits = this.#view.getBigUint64(offset)
-      this.#view.setBigUint64(offset, isNegativeFloat ? ~bits : bits ^ SIGN_BIT_64)
-    }
+    const bytes = this.#bytes
+    if (!isNegativeFloat) bytes[offset] = (bytes[offset] as number) ^ 0x80
+    else for (let at = offset; at < this.length; at += 1) bytes[at] = ~(bytes[at] as number)
   }
 
   finish(): Uint8Array {
-    return this.#bytes.slice(0, this.length)
+    if (this.length <= MAX_HEAP_ARRAY_BYTES) return this.#bytes.slice(0, this.length)
+    const bytes = pooledBytes(this.length)
+    bytes.set(this.#bytes.subarray(0, this.length))
+    return bytes
   }
 
   /** Reserves `count` bytes, growing the buffer if needed, and returns their offset. */

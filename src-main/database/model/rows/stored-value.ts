@@ -106,6 +106,8 @@ function parseInteger(value: ScalarValue, bits: number): bigint | undefined {
   // A number beyond the safe integers may already have lost digits.
   if (typeof value === 'number' && !Number.isSafeInteger(value)) return undefined
   const input = String(value).trim()
+  // Nine digits fit into every type, and converting them through a number is faster.
+  if (/^-?\d{1,9}$/.test(input)) return BigInt(Number(input))
   const isPlain = /^-?\d{1,19}$/.test(input)
   const text = isPlain ? input : isDecimal(input) ? normalizeDecimal(input, MAX_INT64_DIGITS, 0) : undefined
   if (text === undefined) return undefined
