@@ -85,6 +85,7 @@ export class MvccStore {
   #filter: KeyFilter | undefined
   #lookupCount = 0
   #replacementsInFlight = 0
+  #closingIterators = 0
 
   constructor(rawEngine: RawEngine) {
     this.rawEngine = rawEngine
@@ -163,11 +164,31 @@ export class MvccStore {
     const lookup = ts === undefined ? this.timestampCache.beginLookup(mapKey) : undefined
     let found: KeyValue | undefined
     try {
-      found = await findNewestVersion(this.rawEngine, key, ts, cause)
+      found = await this.#seekNewestVersion(key, ts, cause)
     } finally {
       if (lookup !== undefined) this.timestampCache.endLookup(mapKey, lookup, found && versionTimestamp(found.key))
     }
     return found?.value
+  }
+
+  /**
+   * Finds the newest version of a key, and closes the iterator in the background: that is one of three trips to the raw
+   * engine's threads. A failure to close does not make the version wrong.
+   */
+  async #seekNewestVersion(key: Uint8Array, ts: bigint | undefined, cause?: CallCause): Promise<KeyValue | undefined> {
+    const iterator = this.rawEngine.iterate({ range: versionRange(key, ts), limit: 1, ...cause })
+    try {
+      return await iterator.next()
+    } finally {
+      this.#closingIterators += 1
+      const closed = iterator.close().then(this.#noteIteratorClosed, this.#noteIteratorClosed)
+      // Otherwise, iterators would pile up in an engine that closes them slowly.
+      if (this.#closingIterators > MAX_CONCURRENT_ITERATORS) await closed
+    }
+  }
+
+  readonly #noteIteratorClosed = (): void => {
+    this.#closingIterators -= 1
   }
 
   /**
@@ -228,16 +249,6 @@ class GetBatcher {
   }
 }
 
-/** Finds the newest version of a key, even if it is a tombstone. */
-function findNewestVersion(
-  reader: RawReader,
-  key: Uint8Array,
-  ts?: bigint,
-  cause?: CallCause,
-): Promise<KeyValue | undefined> {
-  return firstEntry(reader, { range: versionRange(key, ts), ...cause })
-}
-
 /** Returns the newest stored value of each key up to a timestamp, including tombstones. The keys must differ. */
 export function readNewestValues(
   reader: RawReader,
@@ -278,7 +289,7 @@ async function readEachNewest(
   const remainingKeys = keys.entries()
   const readRemaining = async () => {
     for (const [position, key] of remainingKeys) {
-      values[position] = (await findNewestVersion(reader, key, ts, cause))?.value
+      values[position] = (await firstEntry(reader, { range: versionRange(key, ts), ...cause }))?.value
     }
   }
   await awaitAllReads(Array.from({ length: Math.min(MAX_CONCURRENT_ITERATORS, keys.length) }, readRemaining))
