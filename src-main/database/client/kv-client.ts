@@ -366,7 +366,9 @@ export async function forEachRegion<Item>(
   const groups = await groupByRegion(core, items, keyOf, deadline)
   await awaitAllCalls(
     groups.map(async (group) => {
-      for (let pendingItems = group; pendingItems[0] !== undefined;) {
+      // A call looks at no more items than it can take, or a large group would take quadratic time.
+      let pendingItems = group.slice(0, maxItems)
+      for (let nextIndex = pendingItems.length; pendingItems[0] !== undefined;) {
         let remainingItems = pendingItems
         const candidates = pendingItems
         const take = (route: RegionRoute, limit = maxItems): Item[] => {
@@ -377,7 +379,9 @@ export async function forEachRegion<Item>(
           return batch
         }
         await sendBatch(take, keyOf(pendingItems[0]), deadline)
-        pendingItems = remainingItems
+        const addedItems = group.slice(nextIndex, nextIndex + maxItems - remainingItems.length)
+        nextIndex += addedItems.length
+        pendingItems = remainingItems.concat(addedItems)
       }
     }),
   )
