@@ -1,4 +1,5 @@
 import { noBytes } from '#base/bytes/bytes'
+import { memoize } from '#base/collections'
 import { ByteReader } from './byte-reader'
 import type { Cell, ScalarValue } from './cells'
 import { decodeDecimal } from './decimals'
@@ -32,6 +33,57 @@ export interface UnreadBytes {
   readonly end: number
 }
 
+/** Reads a column. It throws RangeError if the column has no known end, and returns undefined if only its content is damaged. */
+type CellReader = (reader: ByteReader) => Cell | undefined
+
+/** The way to read one column. */
+interface ColumnReader {
+  readonly index: number
+  /** It is undefined if the type is unknown. */
+  readonly read: CellReader | undefined
+  /** The cell of a row that is older than the column. */
+  readonly defaultCell: Cell
+}
+
+/** The way to read the rows of one codec version. */
+interface RowReader {
+  readonly keyColumns: readonly ColumnReader[]
+  /** The number of bytes at the end of a key that repeat the lengths of its columns. */
+  readonly keyLengthBytes: number
+  readonly valueColumns: readonly ColumnReader[]
+  /** The value columns by their index in the table. */
+  readonly valueColumnAt: ReadonlyArray<ColumnReader | undefined>
+}
+
+/** Returns the readers of a table's rows. They are prepared once, because everything but the bytes is the same for each row. */
+const rowReadersOf = memoize(
+  (format: RowFormat) => ({ 1: prepareRowReader(format, 1), 2: prepareRowReader(format, 2) }),
+  new WeakMap(),
+)
+
+function prepareRowReader(format: RowFormat, codecVersion: CodecVersion): RowReader {
+  const prepare = (indexes: readonly number[], readerOf: typeof keyCellReader) =>
+    indexes.map((index): ColumnReader => {
+      const column = format.columns[index] as RowColumn
+      const type = format.types[index]
+      return {
+        index,
+        read: type && readerOf(format, column, type, codecVersion),
+        defaultCell: defaultOf(format, column, type),
+      }
+    })
+  const valueColumns = prepare(format.valueColumns, valueCellReader)
+  const valueColumnAt: ColumnReader[] = []
+  for (const column of valueColumns) valueColumnAt[column.index] = column
+  const kinds = format.keyColumns.flatMap((index) => format.types[index]?.kind ?? [])
+  return {
+    keyColumns: prepare(format.keyColumns, keyCellReader),
+    keyLengthBytes: 4 * kinds.filter((kind) => hasLengthInKey(kind, codecVersion)).length,
+    valueColumns,
+    valueColumnAt,
+  }
+}
+
 /** Returns the codec version in a key's last byte, or undefined if the key does not end like that of a row. */
 function codecVersionOf(key: Uint8Array): CodecVersion | undefined {
   const end = key.length - KEY_SUFFIX_BYTES
@@ -57,62 +109,86 @@ export function decodeRow(
   if (codecVersion === undefined) return undefined
   const cells = new Array<Cell>(format.columns.length).fill(null)
   const unread: UnreadBytes[] = []
-  decodeKey(format, codecVersion, key, cells, unread)
-  const schemaVersion = value.length < 4 ? undefined : new ByteReader(value).uint32()
-  if (codecVersion === 1) decodeValueV1(format, value, cells, unread, isTruncated)
-  else decodeValueV2(format, value, cells, unread, isTruncated)
+  const rowReader = rowReadersOf(format)[codecVersion]
+  decodeKey(rowReader, key, cells, unread)
+  const reader = new ByteReader(value)
+  const schemaVersion = value.length < 4 ? undefined : reader.uint32()
+  reader.offset = Math.min(4, value.length)
+  if (codecVersion === 1) decodeValueV1(rowReader, reader, cells, unread, isTruncated)
+  else decodeValueV2(rowReader, value, cells, unread, isTruncated)
   return { codecVersion, schemaVersion, cells, unread }
 }
 
 function decodeKey(
-  format: RowFormat,
-  codecVersion: CodecVersion,
+  { keyColumns, keyLengthBytes }: RowReader,
   key: Uint8Array,
   cells: Cell[],
   unreadRanges: UnreadBytes[],
 ): void {
   const reader = new ByteReader(key, 0, key.length - KEY_SUFFIX_BYTES)
-  const areAllEndsKnown = readInOrder(format, format.keyColumns, reader, cells, (index, type) =>
-    readKeyCell(format, reader, codecVersion, index, type),
-  )
-  const columnsWithLength = format.keyColumns.filter((index) => {
-    const type = format.types[index]
-    return type !== undefined && hasLengthInKey(type.kind, codecVersion)
-  })
   // The lengths at the end of the key are redundant, so only their number is checked.
-  if (areAllEndsKnown && reader.end - reader.offset !== 4 * columnsWithLength.length) {
+  if (readInOrder(keyColumns, reader, cells, false) && reader.end - reader.offset !== keyLengthBytes) {
     unreadRanges.push({ of: 'key', start: reader.offset, end: reader.end })
   }
 }
 
-function readKeyCell(
+function keyCellReader(
   format: RowFormat,
-  reader: ByteReader,
-  codecVersion: CodecVersion,
-  index: number,
+  { nullable, precision = 0, scale = 0 }: RowColumn,
   { kind, isList }: ColumnType,
-): Cell | undefined {
-  if (isList) throw new RangeError('Keys have no lists.')
-  const { nullable, precision = 0, scale = 0 } = format.columns[index] as RowColumn
-  const hasNullMarker = nullable || (codecVersion === 2 && kind === 'bytes')
-  if (hasNullMarker && reader.uint8() === 0) {
-    reader.take(fixedWidths[kind] ?? 0)
+  codecVersion: CodecVersion,
+): CellReader {
+  const read: CellReader = (reader) => {
+    if (kind === 'decimal' && codecVersion === 2) {
+      const bytes = reader.keyBytes()
+      return bytes && decodeDecimal(bytes, precision, scale)
+    }
+    const storedValue = reader.keyValue(kind)
+    return storedValue === undefined ? undefined : toDisplayValue(storedValue, kind, format)
+  }
+  if (!isList)
+    return nullable || (codecVersion === 2 && kind === 'bytes') ? withNullMarker(read, fixedWidths[kind]) : read
+  return () => {
+    throw new RangeError('Keys have no lists.')
+  }
+}
+
+function valueCellReader(
+  format: RowFormat,
+  { nullable }: RowColumn,
+  { kind, isList }: ColumnType,
+  codecVersion: CodecVersion,
+): CellReader {
+  const readScalar = (reader: ByteReader): ScalarValue | undefined => {
+    const storedValue = reader.value(kind)
+    return storedValue === undefined ? undefined : toDisplayValue(storedValue, kind, format)
+  }
+  const readList: CellReader = (reader) => {
+    const count = reader.uint32()
+    // Do not allocate memory for a damaged count.
+    if (count > reader.end - reader.offset) throw new RangeError('The list is too long.')
+    const elements = Array.from({ length: count }, () => readScalar(reader))
+    return elements.includes(undefined) ? undefined : (elements as ScalarValue[])
+  }
+  const read = isList ? readList : readScalar
+  return nullable && codecVersion === 1 ? withNullMarker(read, isList ? 0 : fixedWidths[kind]) : read
+}
+
+/** Reads a byte before the value, which is 0 for NULL. A NULL still takes `width` bytes. */
+const withNullMarker =
+  (read: CellReader, width = 0): CellReader =>
+  (reader) => {
+    if (reader.uint8() !== 0) return read(reader)
+    reader.take(width)
     return null
   }
-  if (kind === 'decimal' && codecVersion === 2) {
-    const bytes = reader.keyBytes()
-    return bytes && decodeDecimal(bytes, precision, scale)
-  }
-  const storedValue = reader.keyValue(kind)
-  return storedValue === undefined ? undefined : toDisplayValue(storedValue, kind, format)
-}
 
 /** Decodes the key columns, in key order. Returns undefined if the key does not end like that of a row. */
 export function decodeRowKey(format: RowFormat, key: Uint8Array): readonly Cell[] | undefined {
   const codecVersion = codecVersionOf(key)
   if (codecVersion === undefined) return undefined
   const cells: Cell[] = []
-  decodeKey(format, codecVersion, key, cells, [])
+  decodeKey(rowReadersOf(format)[codecVersion], key, cells, [])
   return format.keyColumns.map((index) => cells[index] ?? null)
 }
 
@@ -140,10 +216,9 @@ function firstKeyCells(format: RowFormat, key: Uint8Array, codecVersion: CodecVe
   const reader = new ByteReader(key)
   const cells: Cell[] = []
   let end = 0
-  for (const index of format.keyColumns) {
-    const type = format.types[index]
-    if (type === undefined || end === key.length) break
-    const cell = tryRead(() => readKeyCell(format, reader, codecVersion, index, type))
+  for (const { read } of rowReadersOf(format)[codecVersion].keyColumns) {
+    if (read === undefined || end === key.length) break
+    const cell = tryRead(read, reader)
     if (cell === undefined) break
     cells.push(cell)
     end = reader.offset
@@ -156,47 +231,38 @@ function firstKeyCells(format: RowFormat, key: Uint8Array, codecVersion: CodecVe
  * which get their defaults.
  */
 function decodeValueV1(
-  format: RowFormat,
-  value: Uint8Array,
+  { valueColumns }: RowReader,
+  reader: ByteReader,
   cells: Cell[],
   unread: UnreadBytes[],
   isTruncated: boolean,
 ) {
-  const reader = new ByteReader(value, Math.min(4, value.length))
-  const isWhole = readInOrder(format, format.valueColumns, reader, cells, (index, type) => {
-    const column = format.columns[index] as RowColumn
-    if (reader.offset === value.length && !isTruncated) return defaultOf(format, column, type)
-    if (!column.nullable || reader.uint8() !== 0) return readValue(format, reader, type)
-    reader.take(type.isList ? 0 : (fixedWidths[type.kind] ?? 0))
-    return null
-  })
-  if (isWhole && reader.offset < value.length) unread.push({ of: 'value', start: reader.offset, end: value.length })
+  const isWhole = readInOrder(valueColumns, reader, cells, !isTruncated)
+  if (isWhole && reader.offset < reader.end) unread.push({ of: 'value', start: reader.offset, end: reader.end })
 }
 
 /**
  * Reads columns one after the other into `cells`. After a column without a known end, the others are unreadable.
- * @param read throws RangeError if the column has no known end; returns undefined if only its content is damaged
+ * @param mayEndEarly whether the columns after the end of the bytes get their defaults
  * @returns whether all columns have a known end
  */
 function readInOrder(
-  { types }: RowFormat,
-  indexes: readonly number[],
+  columns: readonly ColumnReader[],
   reader: ByteReader,
   cells: Cell[],
-  read: (index: number, type: ColumnType) => Cell | undefined,
+  mayEndEarly: boolean,
 ): boolean {
   let isPositionUnknown = false
-  for (const index of indexes) {
+  for (const { index, read, defaultCell } of columns) {
     const start = reader.offset
-    const type = types[index]
     if (isPositionUnknown) {
       cells[index] = { problem: 'after-unreadable', bytes: noBytes }
-    } else if (type === undefined) {
+    } else if (read === undefined) {
       cells[index] = { problem: 'unknown-type', bytes: reader.bytes.subarray(start, reader.end) }
       isPositionUnknown = true
     } else {
       try {
-        const cell = read(index, type)
+        const cell = mayEndEarly && start === reader.end ? defaultCell : read(reader)
         cells[index] = cell === undefined ? damagedCell(reader.bytes, start, reader.offset) : cell
       } catch (thrown) {
         if (!(thrown instanceof RangeError)) throw thrown
@@ -210,40 +276,40 @@ function readInOrder(
 
 /** Decodes a value of codec 2, which begins with a list of columns and their offsets. */
 function decodeValueV2(
-  format: RowFormat,
+  { valueColumns, valueColumnAt }: RowReader,
   value: Uint8Array,
   cells: Cell[],
   unreadRanges: UnreadBytes[],
   isTruncated: boolean,
 ) {
-  const { columns, types, valueColumns } = format
   let listedColumns: readonly ListedColumn[]
   try {
     listedColumns = readColumnList(value, isTruncated)
   } catch (thrown) {
     if (!(thrown instanceof RangeError)) throw thrown
-    for (const index of valueColumns) cells[index] = damagedCell(value, 0, 0)
+    for (const { index } of valueColumns) cells[index] = damagedCell(value, 0, 0)
     unreadRanges.push({ of: 'value', start: 0, end: value.length })
     return
   }
-  const unlistedColumns = new Set(valueColumns)
+  const unlistedColumns = [...valueColumnAt]
   for (const { index, start, end } of listedColumns) {
-    if (!unlistedColumns.delete(index)) {
+    const column = unlistedColumns[index]
+    if (column === undefined) {
       if (start < end) unreadRanges.push({ of: 'value', start, end })
       continue
     }
-    const type = types[index]
+    unlistedColumns[index] = undefined
     if (start === end) {
       cells[index] = null
-    } else if (type === undefined) {
+    } else if (column.read === undefined) {
       cells[index] = { problem: 'unknown-type', bytes: value.subarray(start, end) }
     } else {
       const reader = new ByteReader(value, start, Math.min(end, value.length))
-      cells[index] = tryRead(() => readValue(format, reader, type)) ?? damagedCell(value, start, end)
+      cells[index] = tryRead(column.read, reader) ?? damagedCell(value, start, end)
       if (reader.offset < end) unreadRanges.push({ of: 'value', start: reader.offset, end })
     }
   }
-  for (const index of unlistedColumns) cells[index] = defaultOf(format, columns[index] as RowColumn, types[index])
+  for (const column of unlistedColumns) if (column !== undefined) cells[column.index] = column.defaultCell
 }
 
 interface ListedColumn {
@@ -278,22 +344,9 @@ function readColumnList(value: Uint8Array, isTruncated: boolean): readonly Liste
   return listedColumns.reverse()
 }
 
-function readValue(format: RowFormat, reader: ByteReader, { kind, isList }: ColumnType): Cell | undefined {
-  const readScalar = (): ScalarValue | undefined => {
-    const storedValue = reader.value(kind)
-    return storedValue === undefined ? undefined : toDisplayValue(storedValue, kind, format)
-  }
-  if (!isList) return readScalar()
-  const count = reader.uint32()
-  // Do not allocate memory for a damaged count.
-  if (count > reader.end - reader.offset) throw new RangeError('The list is too long.')
-  const elements = Array.from({ length: count }, readScalar)
-  return elements.includes(undefined) ? undefined : (elements as ScalarValue[])
-}
-
-function tryRead<Result>(read: () => Result): Result | undefined {
+function tryRead(read: CellReader, reader: ByteReader): Cell | undefined {
   try {
-    return read()
+    return read(reader)
   } catch (thrown) {
     if (thrown instanceof RangeError) return undefined
     throw thrown
