@@ -1,16 +1,22 @@
 import { MEBIBYTE } from '#base/budget'
-import { compareBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
-import { shortHex } from '#base/bytes/hex'
+import type { KeyValue } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { KeyRange } from '#database/model/key-range'
-import type { RawIterator, RawReader, RawSnapshot } from '#database/raw-engines/raw-engine'
+import type { RawSnapshot } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/database/text'
 import { Op, type LockInfo, type WriteInfo } from '#proto/dingodb/store_pb'
 import { toMapKey } from '../mvcc/newest-timestamp-cache'
-import { decodeVersionKey, encodeRange, encodeVersionKey, isSameUserKey, versionTimestamp } from '../mvcc/version-codec'
+import { decodeVersionKey, encodeRange, encodeVersionKey, versionTimestamp } from '../mvcc/version-codec'
 import { isPutOrDelete, isBlockedBy, newestVisibleTs, type TransactionalRead } from './isolation'
 import { readCommits, type CommitRecord } from './read-commits'
-import { decodeLock, decodeWrite, lockKey, transactionFamilies as families } from './transaction-records'
+import { scanRows, type ScanLimits, type ScannedRows } from './scan-rows'
+import {
+  decodeLock,
+  decodeWrite,
+  lockKey,
+  missingValueError,
+  transactionFamilies as families,
+} from './transaction-records'
 
 /** The number of keys that `getMany` reads ahead. Callers stop at the first lock, or when their response is full. */
 const KEYS_PER_BATCH = 1000
@@ -24,17 +30,6 @@ export type RowOrLock =
   | { readonly lock: LockInfo }
   /** Undefined if there is no row. */
   | { readonly lock?: undefined; readonly value: Uint8Array | undefined }
-
-/** One page of a transactional scan. */
-export interface ScannedRows {
-  readonly rows: readonly KeyValue[]
-  /** The lock at which the scan stopped, if any. */
-  readonly lock: LockInfo | undefined
-  /** Whether a limit or a lock stopped the scan. As in DingoDB, it is also true if the last row filled the page. */
-  readonly hasMore: boolean
-  /** The key of the last row that was read, if that row filled the page. */
-  readonly endKey: Uint8Array | undefined
-}
 
 /** One page of a scan for locks. */
 export interface ScannedLocks {
@@ -107,33 +102,8 @@ export class TransactionReader {
   }
 
   /** Reads rows in key order until a limit, the first lock that blocks the read, or the end of the range. */
-  async scan(
-    range: KeyRange,
-    read: TransactionalRead,
-    limits: { readonly rows: number; readonly bytes: number; readonly keysOnly: boolean },
-  ): Promise<ScannedRows> {
-    const iterator = new KeyRecordsIterator(this.#snapshot, encodeRange(range))
-    const newestTs = newestVisibleTs(read)
-    const rows: KeyValue[] = []
-    let endKey: Uint8Array | undefined
-    let bytes = 0
-    try {
-      for (let found = await iterator.next(); found !== undefined; found = await iterator.next()) {
-        const { key, lock } = found
-        if (lock !== undefined && isBlockedBy(lock, read)) return { rows, lock, hasMore: true, endKey }
-        const info = found.writes.find(({ commitTs, info: each }) => commitTs <= newestTs && isPutOrDelete(each))?.info
-        if (info === undefined || info.op === Op.Delete) continue
-        // Like DingoDB, a full page still reports a lock that comes before the next row.
-        if (endKey !== undefined) break
-        const value = limits.keysOnly ? noBytes : ((await this.#valueOf(key, info)) ?? noBytes)
-        rows.push({ key, value })
-        bytes += key.length + value.length
-        if (rows.length >= limits.rows || bytes >= limits.bytes) endKey = key
-      }
-      return { rows, lock: undefined, hasMore: endKey !== undefined, endKey }
-    } finally {
-      await iterator.close()
-    }
+  scan(range: KeyRange, read: TransactionalRead, limits: ScanLimits): Promise<ScannedRows> {
+    return scanRows(this.#snapshot, range, read, limits)
   }
 
   /** Returns the locks of a range in key order, without those of transactions that began at or after `maxTs`. */
@@ -195,62 +165,6 @@ export class TransactionReader {
     if (shortValue.length > 0) return shortValue
     const value = await this.#snapshot.get(encodeVersionKey(key, startTs), { columnFamily: families.data })
     if (value !== undefined) return value
-    throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: shortHex(key) }), {
-      details: { key: shortHex(key), startTs },
-    })
-  }
-}
-
-interface KeyRecords {
-  readonly key: Uint8Array
-  readonly lock: LockInfo | undefined
-  /** The key's commit and rollback records, newest first. */
-  readonly writes: ReadonlyArray<{ readonly commitTs: bigint; readonly info: WriteInfo }>
-}
-
-/** Merges the column families `lock` and `write`, and returns the lock and records of one key at a time. */
-class KeyRecordsIterator {
-  readonly #lockIterator: RawIterator
-  readonly #writeIterator: RawIterator
-  #nextLock: KeyValue | undefined
-  #nextWrite: KeyValue | undefined
-  #isStarted = false
-
-  constructor(reader: RawReader, range: KeyRange) {
-    this.#lockIterator = reader.iterate({ columnFamily: families.lock, range })
-    this.#writeIterator = reader.iterate({ columnFamily: families.write, range })
-  }
-
-  async next(): Promise<KeyRecords | undefined> {
-    if (!this.#isStarted) {
-      this.#isStarted = true
-      this.#nextLock = await this.#lockIterator.next()
-      this.#nextWrite = await this.#writeIterator.next()
-    }
-    // Locks have the greatest timestamp, so the lock of a key comes before its commits.
-    const isLocked =
-      this.#nextLock !== undefined &&
-      (this.#nextWrite === undefined || compareBytes(this.#nextLock.key, this.#nextWrite.key) < 0)
-    const firstEntry = isLocked ? this.#nextLock : this.#nextWrite
-    if (firstEntry === undefined) return undefined
-    let lock: LockInfo | undefined
-    if (isLocked) {
-      lock = decodeLock(firstEntry.value)
-      this.#nextLock = await this.#lockIterator.next()
-    }
-    const writes = []
-    for (
-      ;
-      this.#nextWrite !== undefined && isSameUserKey(this.#nextWrite.key, firstEntry.key);
-      this.#nextWrite = await this.#writeIterator.next()
-    ) {
-      writes.push({ commitTs: versionTimestamp(this.#nextWrite.key), info: decodeWrite(this.#nextWrite.value) })
-    }
-    return { key: decodeVersionKey(firstEntry.key), lock, writes }
-  }
-
-  async close(): Promise<void> {
-    await this.#lockIterator.close()
-    await this.#writeIterator.close()
+    throw missingValueError(key, startTs)
   }
 }

@@ -92,6 +92,12 @@ function encodeFields(fields: ReadonlyArray<bigint | Uint8Array>, list: readonly
   return writer.bytes
 }
 
+/** Creates the error ENGINE_CORRUPTION for a commit whose long value is not in the column family `data`. */
+export const missingValueError = (key: Uint8Array, startTs: bigint): SandboxError =>
+  new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: shortHex(key) }), {
+    details: { key: shortHex(key), startTs },
+  })
+
 function decode<Record>(storedBytes: Uint8Array, read: () => Record): Record {
   try {
     return read()

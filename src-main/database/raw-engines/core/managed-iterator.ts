@@ -62,10 +62,9 @@ export class ManagedIterator implements RawIterator {
   async nextPage(): Promise<readonly KeyValue[]> {
     this.#assertUsable()
     const page = this.#position >= this.#page.length ? await this.#readPage() : this.#page.slice(this.#position)
-    // Only the last entry of a driver's page can be large, so it becomes a page of its own.
-    const isTooLarge = page.length > 1 && pageBytes(page) > MAX_PAGE_BYTES
-    const entries = isTooLarge ? page.slice(0, -1) : page
-    this.#page = isTooLarge ? page.slice(-1) : noEntries
+    const count = countFitting(page)
+    const entries = count < page.length ? page.slice(0, count) : page
+    this.#page = count < page.length ? page.slice(count) : noEntries
     this.#position = 0
     this.#entryCount += entries.length
     return entries
@@ -143,8 +142,9 @@ export class ManagedIterator implements RawIterator {
   }
 }
 
-function pageBytes(page: readonly KeyValue[]): number {
+/** Returns how many of the first entries fit into a page. The first one always does. */
+function countFitting(entries: readonly KeyValue[]): number {
   let bytes = 0
-  for (const { key, value } of page) bytes += key.length + value.length
-  return bytes
+  const firstExcess = entries.findIndex(({ key, value }) => (bytes += key.length + value.length) > MAX_PAGE_BYTES)
+  return firstExcess < 0 ? entries.length : Math.max(1, firstExcess)
 }

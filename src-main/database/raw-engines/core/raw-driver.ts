@@ -20,7 +20,7 @@ export interface CursorRequest<TSnapshot> {
 /** A driver's iteration over a range, one page at a time. */
 export interface RawCursor {
   /**
-   * Reads the next page, which is empty at the end. All entries but the last have at most 4 MiB in total. It is never
+   * Reads the next page, which is empty at the end. All entries but the last have at most 16 MiB in total. It is never
    * called during another call.
    */
   readPage(): Promise<readonly KeyValue[]>

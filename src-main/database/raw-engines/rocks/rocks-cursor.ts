@@ -10,8 +10,10 @@ import type { RocksSnapshot } from './rocks-snapshot'
 /** The size of the first page after the start or a seek. */
 const FIRST_PAGE_ENTRIES = 16
 const MIN_PAGE_ENTRIES = 4
-/** The maximum number of entries in a page. It keeps a page below 4 MiB, because all but the last value are below 32 KiB. */
-const MAX_PAGE_ENTRIES = 128
+/** The maximum number of entries in a page. It keeps a page below 16 MiB, because all but the last value are below 32 KiB. */
+const MAX_PAGE_ENTRIES = 512
+/** The factor by which pages grow, so that a short scan reads little more than it needs. */
+const PAGE_GROWTH = 8
 /** The size that a page aims for. Its number of entries is estimated from the previous page. */
 const TARGET_PAGE_BYTES = 256 * 1024
 
@@ -85,7 +87,8 @@ export class RocksCursor implements RawCursor {
     })
     this.#remainingEntries -= page.length
     const entriesPerTargetPage = Math.floor((TARGET_PAGE_BYTES * page.length) / bytes)
-    this.#pageEntries = Math.min(MAX_PAGE_ENTRIES, Math.max(MIN_PAGE_ENTRIES, entriesPerTargetPage))
+    const maxEntries = Math.min(MAX_PAGE_ENTRIES, PAGE_GROWTH * this.#pageEntries)
+    this.#pageEntries = Math.min(maxEntries, Math.max(MIN_PAGE_ENTRIES, entriesPerTargetPage))
     return entries
   }
 

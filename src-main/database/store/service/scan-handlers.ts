@@ -4,6 +4,7 @@ import { text } from '#locales/database/text'
 import { CoprocessorV2Schema, type RangeWithOptions } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { CoprocessorSchema, type Context } from '#proto/dingodb/store_pb'
+import { rowFields } from './counted-rows'
 import { regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
 import {
   checkRange,
@@ -53,9 +54,15 @@ export function scanHandlers(context: StoreServiceContext) {
     request: ScanBeginRequest,
     id: ScanId,
     range: KeyRange,
+    onlyCounts = false,
   ): Promise<ScanPage> {
     const { regionId, epoch } = call
-    const session = scans.open(id, { regionId, version: epoch.version, autoRelease: !request.disableAutoRelease })
+    const session = scans.open(id, {
+      regionId,
+      version: epoch.version,
+      autoRelease: !request.disableAutoRelease,
+      onlyCounts,
+    })
     try {
       const reader = await storage.newReader(call)
       await session.attach(reader.scan({ range, ...scanMomentOf(request), keysOnly: request.keyOnly }))
@@ -125,8 +132,9 @@ export function scanHandlers(context: StoreServiceContext) {
         const range = checkBeginRequest(call, request)
         checkNoCoprocessor(CoprocessorV2Schema, request.coprocessor)
         if (range === undefined) return {}
-        const { kvs } = await beginScan(call, request, scanId, range)
-        return { scanId, kvs: [...kvs], sandbox: request.sandbox ? expiriesOf(kvs) : [] }
+        const onlyCounts = request.keyOnly && request.range?.sandbox === true
+        const fields = rowFields((await beginScan(call, request, scanId, range, onlyCounts)).kvs, onlyCounts)
+        return { scanId, ...fields, sandbox: request.sandbox ? expiriesOf(fields.kvs) : [] }
       },
     }),
 
@@ -135,7 +143,8 @@ export function scanHandlers(context: StoreServiceContext) {
       async execute(request, call) {
         const session = findSessionToContinue(call, request, request.scanId)
         const { kvs, hasMore } = await fetchPage(call, session, request.scanId, request.maxFetchCnt)
-        return { kvs: [...kvs], hasMore, sandbox: request.sandbox ? expiriesOf(kvs) : [] }
+        const fields = rowFields(kvs, session.onlyCounts)
+        return { ...fields, hasMore, sandbox: request.sandbox ? expiriesOf(fields.kvs) : [] }
       },
     }),
 

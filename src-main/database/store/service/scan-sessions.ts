@@ -8,6 +8,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
+import { COUNTED_ROWS_PER_RESPONSE } from './counted-rows'
 
 /** The default limits of scans. They are DingoDB's, except for `maxSessions`. */
 const defaultLimits = {
@@ -188,6 +189,8 @@ export interface ScanSessionOptions {
   readonly version: number
   /** Whether the server may release the finished scan. */
   readonly autoRelease: boolean
+  /** Whether the client only counts the rows, so that its pages can be longer. */
+  readonly onlyCounts?: boolean
   readonly limits: { readonly maxRowsPerFetch: number; readonly maxBytesPerFetch: number }
 }
 
@@ -204,6 +207,7 @@ export class ScanSession {
   readonly regionId: number
   readonly version: number
   readonly autoRelease: boolean
+  readonly onlyCounts: boolean
   /** The time of the last use on the monotonic clock, which {@link ScanSessions} sets. */
   lastUsedMs = 0
   /** Whether the client has released the scan, so that it only occupies its id. */
@@ -219,6 +223,7 @@ export class ScanSession {
     this.regionId = options.regionId
     this.version = options.version
     this.autoRelease = options.autoRelease
+    this.onlyCounts = options.onlyCounts ?? false
     this.#limits = options.limits
   }
 
@@ -238,7 +243,7 @@ export class ScanSession {
   }
 
   /**
-   * Reads the next page of at most `maxRows` rows.
+   * Reads the next page. It has at most `maxRows` rows, unless the scan only counts.
    * @throws SandboxError DINGODB_ERROR EREQUEST_FULL during another fetch, ESCAN_NOTFOUND if the scan was released
    */
   async fetch(maxRows: number): Promise<ScanPage> {
@@ -247,6 +252,7 @@ export class ScanSession {
     }
     this.#isFetching = true
     try {
+      if (this.onlyCounts) return await this.#readPage(COUNTED_ROWS_PER_RESPONSE)
       return await this.#readPage(Math.min(maxRows, this.#limits.maxRowsPerFetch))
     } catch (thrown) {
       // Continuing could skip rows that were read but not returned.

@@ -2,12 +2,14 @@ import { noBytes } from '#base/bytes/bytes'
 import type { TransactionalRead } from '#database/engine/transactions/isolation'
 import type { ReadScope } from '#database/engine/transactions/memory-locks'
 import { lockedBy } from '#database/engine/transactions/outcomes'
-import type { ScannedRows, TransactionReader } from '#database/engine/transactions/transaction-reader'
+import type { ScannedRows } from '#database/engine/transactions/scan-rows'
+import type { TransactionReader } from '#database/engine/transactions/transaction-reader'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import { CoprocessorV2Schema } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
 import type { StreamRequestMeta } from '#proto/dingodb/stream_pb'
+import { COUNTED_ROWS_PER_RESPONSE, rowFields } from './counted-rows'
 import {
   regionHandler,
   type RegionRequestContext,
@@ -152,6 +154,7 @@ export function transactionReadHandlers(context: StoreServiceContext) {
         const range = checkAndClampRange(call, plainRangeOf(request.range))
         if (range === undefined) return {}
         const readOptions = readOptionsOf(request.context, startTs)
+        const onlyCounts = keysOnly && request.range?.sandbox === true
         const limits = { bytes: MAX_RESPONSE_BYTES, keysOnly }
         const readPage = async ({
           reader,
@@ -160,12 +163,15 @@ export function transactionReadHandlers(context: StoreServiceContext) {
           lock,
         }: StreamPosition): Promise<ScannedRows> => {
           if (lock !== undefined) return { rows: [], lock, hasMore: false, endKey: undefined }
-          return reader.scan(remainingRange, readOptions, { ...limits, rows })
+          return reader.scan(remainingRange, readOptions, {
+            ...limits,
+            rows: onlyCounts ? COUNTED_ROWS_PER_RESPONSE : rows,
+          })
         }
         const scope = { method: 'TxnScan', range, limit, ...snapshotScopeOf(readOptions) } as const
         const { page, streamMeta } = await readStream(call, request, scope, readPage)
         return {
-          kvs: [...page.rows],
+          ...rowFields(page.rows, onlyCounts),
           hasMore: page.hasMore,
           endKey: page.endKey ?? noBytes,
           ...(page.lock && { txnResult: lockedBy(page.lock) }),
