@@ -28,6 +28,7 @@ import { zhCN as vectorRequests } from '#locales/database/vector-requests/zh-cn'
 import { zhCN as vectorTables } from '#locales/database/vector-tables/zh-cn'
 import { zhCN as application } from '#locales/tools/application/zh-cn'
 import { zhCN as engines } from '#locales/tools/engines/zh-cn'
+import { zhCN as filter } from '#locales/tools/filter/zh-cn'
 import { zhCN as folders } from '#locales/tools/folders/zh-cn'
 import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
 import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
@@ -157,6 +158,7 @@ export const zhCN: Messages = {
   dataErrors,
   damageReasons,
   rowFiles,
+  filter,
   labErrors,
   traceErrors,
   addedEngines,

@@ -17,6 +17,8 @@ import { findWriteTarget } from './write-target'
 export interface FileWriter {
   /** Whether the path leads to the standard output of this process. */
   readonly isStandardOutput?: boolean | undefined
+  /** Whether it is a regular file, so that nothing sees its bytes before `finish`. */
+  readonly isRegularFile?: boolean | undefined
   write(bytes: Uint8Array): Promise<void>
   /** Syncs and closes the file, and gives it its final name. */
   finish(): Promise<void>
@@ -41,6 +43,7 @@ export async function openWriter(path: string, signal?: AbortSignal): Promise<Fi
   const writer = await withReadableError(action, openTarget(path, signal))
   return {
     isStandardOutput: writer.isStandardOutput,
+    isRegularFile: writer.isRegularFile,
     write: (bytes) => withReadableError(action, writer.write(bytes)),
     finish: () => withReadableError(action, writer.finish()),
     abandon: (partialFile) => withReadableError(action, writer.abandon(partialFile)),
@@ -123,6 +126,7 @@ async function openReplacement(path: string): Promise<FileWriter> {
   const { file, partialPath } = await createPartialFile(path)
   let isEmpty = true
   return {
+    isRegularFile: true,
     write(bytes) {
       isEmpty &&= bytes.length === 0
       // On a file handle, `writeFile` continues where the previous write ended.

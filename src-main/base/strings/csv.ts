@@ -1,32 +1,45 @@
-import { slicesOf } from './slices'
+import { SlicedText } from './slices'
 import { markText } from './spreadsheet-text'
 
 /** Formats a CSV line (RFC 4180) with its line break. As in PostgreSQL, null is empty, and an empty string is `""`. */
-export const csvLine = (fields: ReadonlyArray<string | null>, delimiter = ','): string =>
-  [...csvParts(fields, delimiter)].join('')
+export function csvLine(fields: ReadonlyArray<string | null>, delimiter = ','): string {
+  const line = new SlicedText()
+  csvLineWriter(delimiter, fields.length)(line, fields)
+  return line.takeAll()
+}
 
 /** Formats a header. A single heading gets quotes, so that an import does not take the quotes of a row for stray ones. */
 export const csvHeader = (names: readonly string[], delimiter: string): string =>
   names.length === 1 ? `"${names.join('').replaceAll('"', '""')}"\r\n` : csvLine(names, delimiter)
 
-/** Yields a {@link csvLine} in short parts. It writes bytes as `0x` and hex. */
-export function* csvParts(fields: ReadonlyArray<string | Uint8Array | null>, delimiter: string): Iterable<string> {
-  const form = { delimiter, lineBreak: '\r\n', width: fields.length }
-  // If every field has quotes, an import takes none of them for a stray one.
-  const quotesAll = fields.some((field) => typeof field === 'string' && mayHoldRows(field, form))
+/** Returns a function that appends a {@link csvLine} of `width` fields to a text. It writes bytes as `0x` and hex. */
+export function csvLineWriter(
+  delimiter: string,
+  width: number,
+): (text: SlicedText, fields: ReadonlyArray<string | number | bigint | Uint8Array | null>) => void {
+  const form = { delimiter, lineBreak: '\r\n', width }
   // In a single column, an import would take another delimiter for that of the file.
-  const needsQuotes = (field: string) =>
-    NEEDS_QUOTES.test(field) || field.includes(delimiter) || (form.width === 1 && /[;|\t]/.test(field))
-  for (const [at, field] of fields.entries()) {
-    if (at > 0) yield delimiter
-    if (field === null) continue
-    const quote = quotesAll || (typeof field === 'string' && needsQuotes(field)) ? '"' : ''
-    yield typeof field === 'string' ? quote : `${quote}0x`
-    for (const slice of slicesOf(field)) yield quote === '' ? slice : slice.replace(/"/g, '""')
-    yield quote
+  const needsQuotes = new RegExp(`${NEEDS_QUOTES.source}|[${delimiter}${width === 1 ? ';|\\t' : ''}]`)
+  const mayBeRows = (field: unknown) => typeof field === 'string' && field.includes('\n') && mayHoldRows(field, form)
+  return (text, fields) => {
+    // If every field has quotes, an import takes none of them for a stray one.
+    const quotesAll = fields.some(mayBeRows)
+    for (let at = 0; at < width; at += 1) {
+      const field = fields[at] ?? null
+      if (at > 0) text.add(delimiter)
+      if (field === null) continue
+      const isText = typeof field === 'string'
+      const isQuoted = quotesAll || (isText && needsQuotes.test(field))
+      if (isQuoted) text.add('"')
+      if (typeof field === 'object') text.add('0x')
+      text.addValue(isText || typeof field === 'object' ? field : String(field), isQuoted ? doubleQuotes : undefined)
+      if (isQuoted) text.add('"')
+    }
+    text.add(form.lineBreak)
   }
-  yield form.lineBreak
 }
+
+const doubleQuotes = (text: string): string => text.replaceAll('"', '""')
 
 /** Matches an empty field, special characters, outer whitespace that programs trim, and a formula after what a spreadsheet may take for a delimiter. */
 const NEEDS_QUOTES = /^$|^\s|\s$|["\r\n\ufeff]|[,;\t]\s?[=+\-@]/

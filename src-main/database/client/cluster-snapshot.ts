@@ -1,6 +1,7 @@
-import { compareBytes, keyAfter, smallerKey, type KeyValue } from '#base/bytes/bytes'
+import { compareBytes, keyAfter, smallerKey } from '#base/bytes/bytes'
 import { getOrInsert, minBigInt } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { isEmptyRange, rangesOverlap, type KeyRange } from '../model/key-range'
@@ -17,6 +18,7 @@ import { KvClient } from './kv-client'
 import { ReadPoints, type ReadPoint } from './read-points'
 import { expectNoDroppedRegion, listRegions, type ListedRegion } from './regions/dropped-regions'
 import type { ScanOptions } from './regions/region-scan'
+import type { ScannedPair } from './scanned-pairs'
 import type { TransactionalScanOptions } from './transactional-reads'
 import {
   TransactionalSnapshot,
@@ -122,27 +124,30 @@ export class ClusterSnapshot {
     return this.#transactions.doubtfulRows
   }
 
-  /** Yields the rows that transactions have written, in key order. */
-  scanRows(range: KeyRange, options: TransactionalScanOptions): AsyncGenerator<KeyValue, void, undefined> {
+  /** Yields pages of the rows that transactions have written, in key order. */
+  scanRows(range: KeyRange, options: TransactionalScanOptions): Pages<ScannedPair> {
     return this.#readParts(range, options, (part, { limit }) => this.#transactions.scan(part, { ...options, limit }))
   }
 
-  /** Yields the pairs that were written without transactions, in key order. */
-  scanRaw(range: KeyRange, options: TransactionalScanOptions): AsyncGenerator<KeyValue, void, undefined> {
-    const read = (part: KeyRange, at: ReadAt) => new KvClient(this.#core).scan(part, { ...options, ...at })
+  /** Yields pages of the pairs that were written without transactions, in key order. */
+  scanRaw(range: KeyRange, options: TransactionalScanOptions): Pages<ScannedPair> {
+    const read = (part: KeyRange, at: ReadAt) => new KvClient(this.#core).scanPages(part, { ...options, ...at })
     return this.#readParts(range, options, read, ({ key }) => keyAfter(key))
   }
 
   /** Yields the vectors of a table partition by partition, in id order within each. */
   async *scanVectors(table: VectorTable, options: VectorListOptions): AsyncGenerator<VectorRow, void, undefined> {
+    const core = this.#core
     let limit = options.limit ?? Infinity
     for (const partition of table.partitions) {
       const part = { ...table, partitions: [partition] }
-      const read = (range: KeyRange, at: ReadAt) =>
-        scanVectors(this.#core, part, { ...options, ...vectorIdRangeOf(range), ...at })
+      const read = async function* (range: KeyRange, at: ReadAt) {
+        for await (const row of scanVectors(core, part, { ...options, ...vectorIdRangeOf(range), ...at })) yield [row]
+      }
       const keyAfterRow = ({ id }: VectorRow) => vectorKeyIn(partition, id + 1n)
       for (const range of vectorRangesOf(part, options)) {
-        for await (const row of this.#readParts(range, { ...options, limit, required: [range] }, read, keyAfterRow)) {
+        const pages = this.#readParts(range, { ...options, limit, required: [range] }, read, keyAfterRow)
+        for await (const row of itemsOf(pages)) {
           limit -= 1
           yield row
         }
@@ -157,25 +162,30 @@ export class ClusterSnapshot {
     for (const partition of table.partitions) {
       const part = { ...table, partitions: [partition] }
       const read = async function* (range: KeyRange, at: ReadAt) {
-        yield await countVectors(core, part, { ...options, ...vectorIdRangeOf(range), ...at })
+        yield [await countVectors(core, part, { ...options, ...vectorIdRangeOf(range), ...at })]
       }
       for (const range of vectorRangesOf(part, options))
-        for await (const count of this.#readParts(range, { ...options, required: [range] }, read, () => range.end))
+        for await (const [count = 0] of this.#readParts(
+          range,
+          { ...options, required: [range] },
+          read,
+          () => range.end,
+        ))
           sum += count
     }
     return sum
   }
 
   /**
-   * Reads a range part by part, each at its read point.
+   * Reads a range part by part, each at its read point. `read` must yield no empty page.
    * @param keyAfterItem returns the key at which a read continues. Transactions need none, because they have one timestamp.
    */
   async *#readParts<Item>(
     range: KeyRange,
     options: TransactionalScanOptions,
-    read: (part: KeyRange, at: ReadAt) => AsyncIterable<Item>,
+    read: (part: KeyRange, at: ReadAt) => AsyncIterable<readonly Item[]>,
     keyAfterItem?: (item: Item) => Uint8Array,
-  ): AsyncGenerator<Item, void, undefined> {
+  ): Pages<Item> {
     let { limit = Infinity } = options
     if (limit <= 0) return
     const reached = { start: range.start, end: range.start }
@@ -187,10 +197,13 @@ export class ClusterSnapshot {
       for (let lastItem: Item | undefined; ;) {
         const start = (lastItem === undefined ? undefined : keyAfterItem?.(lastItem)) ?? part.range.start
         try {
-          for await (const item of read({ ...part.range, start }, { timestamp, atMs: part.atMs, limit })) {
-            if (tally !== undefined) tally.rows += 1
-            yield (lastItem = item)
-            if (--limit <= 0) return
+          for await (const items of read({ ...part.range, start }, { timestamp, atMs: part.atMs, limit })) {
+            const page = items.length > limit ? items.slice(0, limit) : items
+            if (tally !== undefined) tally.rows += page.length
+            lastItem = page.at(-1)
+            yield page
+            limit -= page.length
+            if (limit <= 0) return
           }
           break
         } catch (thrown) {

@@ -3,6 +3,7 @@ import { Budget } from '#base/budget'
 import { compareBytes, keyAfter, noBytes, smallerKey, type KeyValue } from '#base/bytes/bytes'
 import { getOrInsert, groupBy } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
 import { DebugService, DumpRegionResponse_ValueFlag } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -16,6 +17,7 @@ import { checkClientRange, type ClientCore } from './client-core'
 import { outcomeUnknown } from './regions/region-caller'
 import type { RegionRoute } from './regions/region-route'
 import { scanRegions, type ScanOptions } from './regions/region-scan'
+import { countRows, type ScannedPair } from './scanned-pairs'
 
 /** A version of a key as it is stored. */
 export interface KeyVersion {
@@ -316,15 +318,20 @@ export class KvClient {
 
   /** Yields the pairs of a range in key order. Continues when regions move or split. */
   scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<ExpiringPair, void, undefined> {
+    return itemsOf(this.scanPages(range, options))
+  }
+
+  /** Works like {@link scan}, but yields pages. */
+  scanPages(range: KeyRange, options: ScanOptions = {}): Pages<ScannedPair> {
     checkClientRange(range)
     return scanRegions(this.#core, range, options)
   }
 
-  /** Counts the keys of a range by reading them all. */
+  /** Counts the keys of a range. The stores read them all. */
   async count(range: KeyRange, options: KvReadOptions = {}): Promise<number> {
     let count = 0
-    const pairs = this.scan(range, { ...options, keysOnly: true })
-    while ((await pairs.next()).done !== true) count++
+    for await (const page of this.scanPages(range, { ...options, keysOnly: true, onlyCounts: true }))
+      count += countRows(page)
     return count
   }
 }

@@ -3,6 +3,7 @@ import type { GenMessage } from '@bufbuild/protobuf/codegenv2'
 import { Budget } from '#base/budget'
 import { compareBytes, keyAfter, smallerKey, type KeyValue } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
 import { DocumentService } from '#proto/dingodb/document_pb'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -26,15 +27,15 @@ import { checkClientRange, type ClientCore, type CoverageOptions } from './clien
 import { forEachRegion, type BatchSender } from './kv-client'
 import type { RegionRoute } from './regions/region-route'
 import { ScanProgress } from './scan-progress'
+import { asksToCount, pairsOf, type PairOptions, type ScannedPair } from './scanned-pairs'
 
 /** Options for a scan of transactional data. `timeoutMs` applies to each page. */
-export interface TransactionalScanOptions extends OperationOptions, CoverageOptions {
-  /** Whether to leave the values empty. */
-  readonly keysOnly?: boolean | undefined
-  /** The number of rows per call, from 1 to 2,048. The default is 200; it shrinks if a response would be too large. */
+export interface TransactionalScanOptions extends OperationOptions, CoverageOptions, PairOptions {
+  /**
+   * The number of rows per call, from 1 to 2,048. By default it is 200 at first, and then up to 1,000 if the rows are
+   * small. It shrinks if a response would be too large.
+   */
   readonly pageSize?: number | undefined
-  /** The maximum number of rows to return. The default is no limit. */
-  readonly limit?: number | undefined
 }
 
 /** The entries of a key in the three column families of a transactional region. */
@@ -47,8 +48,12 @@ export interface StoredTransactions {
 }
 
 const MAX_TS = 2n ** 63n - 1n
-/** The default number of rows in one page of a transactional scan. */
-export const DEFAULT_SCAN_ROWS = 200
+/** The default number of rows in the first page of a scan. Stores end a page only at 60 MiB, however large its rows are. */
+const FIRST_PAGE_ROWS = 200
+/** The number of rows up to which pages grow by default. */
+export const MAX_PAGE_ROWS = 1_000
+/** The size up to which pages grow. */
+const TARGET_PAGE_BYTES = 1024 * 1024
 /** The maximum number of keys in one batch get, which is the limit of DingoDB 0.8. */
 const MAX_KEYS_PER_GET = 1_024
 /** The number of times in a row that a scan tolerates a region disappearing between the lookup and the call. */
@@ -81,25 +86,30 @@ export class TransactionalReads {
    * `ClusterSnapshot` for a consistent view.
    */
   scan(range: KeyRange, options: TransactionalScanOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
+    return itemsOf(this.scanPages(range, options))
+  }
+
+  /** Works like {@link scan}, but yields pages. */
+  scanPages(range: KeyRange, options: TransactionalScanOptions = {}): Pages<ScannedPair> {
     return this.#readPages(range, options, {
       methodOf: (service) => service.txnScan,
       request: (context, subrange, limit) => ({
         context: { ...context, isolationLevel: newestCommittedFields.isolationLevel },
-        range: { range: wireRangeOf(subrange), withStart: true, withEnd: false },
+        range: { range: wireRangeOf(subrange), withStart: true, withEnd: false, sandbox: asksToCount(options) },
         startTs: newestCommittedFields.startTs,
         limit,
         keyOnly: options.keysOnly ?? false,
         ...closeStream,
       }),
-      itemsOf: ({ kvs, txnResult }) => {
-        checkUnlocked(txnResult)
-        return kvs
+      itemsIn: (response) => {
+        checkUnlocked(response.txnResult)
+        return pairsOf(response)
       },
     })
   }
 
   /**
-   * Yields the rows that are visible at a timestamp, in key order. If a lock hides a row, it yields the lock instead.
+   * Yields pages of the rows that are visible at a timestamp, in key order. If a lock hides a row, the lock ends its page.
    * @param ignoredLocks the start timestamps of transactions whose locks the stores ignore
    */
   scanAt(
@@ -107,18 +117,21 @@ export class TransactionalReads {
     timestamp: bigint,
     ignoredLocks: ReadonlySet<bigint>,
     options: TransactionalScanOptions,
-  ): AsyncGenerator<KeyValue | LockInfo, void, undefined> {
+  ): Pages<ScannedPair | LockInfo> {
     return this.#readPages(range, options, {
       methodOf: (service) => service.txnScan,
       request: (context, subrange, limit) => ({
         context: { ...context, isolationLevel: IsolationLevel.SnapshotIsolation, resolvedLocks: [...ignoredLocks] },
-        range: { range: wireRangeOf(subrange), withStart: true, withEnd: false },
+        range: { range: wireRangeOf(subrange), withStart: true, withEnd: false, sandbox: asksToCount(options) },
         startTs: timestamp,
         limit,
         keyOnly: options.keysOnly ?? false,
         ...closeStream,
       }),
-      itemsOf: ({ kvs, txnResult }) => (txnResult?.locked === undefined ? kvs : [...kvs, txnResult.locked]),
+      itemsIn: (response) => {
+        const lock = response.txnResult?.locked
+        return lock === undefined ? pairsOf(response) : [...pairsOf(response), lock]
+      },
     })
   }
 
@@ -167,13 +180,14 @@ export class TransactionalReads {
     range: KeyRange,
     options: Omit<TransactionalScanOptions, 'keysOnly'> = {},
   ): AsyncGenerator<LockInfo, void, undefined> {
-    return this.#readPages(range, options, {
+    const pages = this.#readPages(range, options, {
       methodOf: (service) => service.txnScanLock,
       request: (context, { start, end }, limit) => {
         return { context, maxTs: MAX_TS, startKey: start, endKey: end, limit, ...closeStream }
       },
-      itemsOf: ({ locks }) => locks,
+      itemsIn: ({ locks }) => locks,
     })
+    return itemsOf(pages)
   }
 
   /** Returns the lock of a key, or undefined if it has none. */
@@ -223,18 +237,19 @@ export class TransactionalReads {
     return Math.max(Number(startTimestamp?.physical ?? 0n), Number(systemTime))
   }
 
-  /** Reads a range region by region, and each region in pages. */
-  async *#readPages<Request extends Message, Response extends PageResponse, Item extends { readonly key: Uint8Array }>(
+  /** Reads a range region by region, and each region in pages. It yields no empty page. */
+  async *#readPages<Request extends Message, Response extends PageResponse, Item extends KeyValue | LockInfo>(
     range: KeyRange,
-    { limit = Infinity, pageSize = DEFAULT_SCAN_ROWS, ...options }: TransactionalScanOptions,
-    { methodOf, request, itemsOf }: PagedMethod<Request, Response, Item>,
-  ): AsyncGenerator<Item, void, undefined> {
+    { limit = Infinity, pageSize, ...options }: TransactionalScanOptions,
+    { methodOf, request, itemsIn }: PagedMethod<Request, Response, Item>,
+  ): Pages<Item> {
     checkClientRange(range)
     let { start } = range
     let remainingItems = limit
     let lostRegions = 0
     const progress = new ScanProgress()
-    const adaptivePageSize = new AdaptivePageSize(pageSize)
+    const adaptivePageSize = new AdaptivePageSize(pageSize ?? MAX_PAGE_ROWS)
+    let wantedRows = pageSize ?? FIRST_PAGE_ROWS
     while (remainingItems > 0 && rangeContains(range, start)) {
       const deadline = this.#core.deadline(options)
       const required = progress.requiredRanges(options.required)
@@ -243,7 +258,7 @@ export class TransactionalReads {
       start = firstKey
       let { end } = range
       try {
-        const { response, ...store } = await adaptivePageSize.read(remainingItems, (rowCount) =>
+        const { response, ...store } = await adaptivePageSize.read(Math.min(wantedRows, remainingItems), (rowCount) =>
           this.#core.throttledCaller.call(
             {
               method: methodOf(StoreService.method),
@@ -258,7 +273,7 @@ export class TransactionalReads {
             deadline,
           ),
         )
-        const items = itemsOf(response)
+        const items = itemsIn(response)
         // A lock ends the page, but not the region.
         const lock = response.txnResult?.locked
         const hasMore = lock !== undefined || response.hasMore || response.streamMeta?.hasMore === true
@@ -270,7 +285,8 @@ export class TransactionalReads {
           lastKey: lock?.key ?? response.endKey,
         })
         // A store can ignore the limit.
-        yield* items.slice(0, remainingItems)
+        if (items.length > 0) yield items.length > remainingItems ? items.slice(0, remainingItems) : items
+        wantedRows = pageSize ?? nextPageRows(items)
         remainingItems -= items.length
         lostRegions = 0
       } catch (thrown) {
@@ -279,6 +295,12 @@ export class TransactionalReads {
       }
     }
   }
+}
+
+/** Returns the number of rows to ask for after a page with these items. */
+function nextPageRows(items: ReadonlyArray<KeyValue | LockInfo>): number {
+  const bytes = items.reduce((sum, item) => sum + ('value' in item ? item.key.length + item.value.length : Infinity), 1)
+  return Math.max(FIRST_PAGE_ROWS, Math.floor((items.length * TARGET_PAGE_BYTES) / bytes))
 }
 
 /** Returns the keys that a batch get left unread. A store reads the keys in order, and silently stops at 60 MiB. */
@@ -301,7 +323,7 @@ interface PagedMethod<Request extends Message, Response extends PageResponse, It
     subrange: KeyRange,
     limit: number,
   ) => MessageInitShape<GenMessage<Request>>
-  readonly itemsOf: (response: Response) => readonly Item[]
+  readonly itemsIn: (response: Response) => readonly Item[]
 }
 
 /** Returns the methods of the service that a region's nodes offer. Index and document nodes have their own services. */

@@ -1,6 +1,7 @@
 import { keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
@@ -14,7 +15,8 @@ import type { OperationOptions } from './calls/deadline'
 import { retryBackOffMs } from './calls/retry-policy'
 import type { ClientCore } from './client-core'
 import { InspectionClient } from './inspection-client'
-import { DEFAULT_SCAN_ROWS, TransactionalReads, type TransactionalScanOptions } from './transactional-reads'
+import { asksToCount, type ScannedPair } from './scanned-pairs'
+import { MAX_PAGE_ROWS, TransactionalReads, type TransactionalScanOptions } from './transactional-reads'
 import { changesRow, readLockedValue, readLockOutcome } from './transactions/lock-outcome'
 import { physicalMs } from './transactions/transaction-calls'
 
@@ -108,26 +110,40 @@ export class TransactionalSnapshot {
     return this.#doubtfulRows
   }
 
-  /** Yields the rows that transactions have written, in key order. */
-  async *scan(range: KeyRange, options: TransactionalScanOptions): AsyncGenerator<KeyValue, void, undefined> {
+  /** Yields pages of the rows that transactions have written, in key order. They may exceed `limit`. */
+  async *scan(range: KeyRange, options: TransactionalScanOptions): Pages<ScannedPair> {
     this.#hasScanned = true
-    const { limit = Infinity, pageSize = DEFAULT_SCAN_ROWS, ...callOptions } = options
+    const { limit = Infinity, pageSize, onlyCounts, ...callOptions } = options
     const { timestamp } = await this.initializeOnce(callOptions)
-    if (timestamp === NEWEST) return yield* this.#reads.scan(range, options)
-    const scanOptions = { ...callOptions, pageSize: Math.min(pageSize, limit) }
+    if (timestamp === NEWEST) return yield* this.#reads.scanPages(range, options)
+    // A lock is an item, too, but may hide no row. So the limit only shortens the pages.
+    const scanOptions = {
+      ...callOptions,
+      pageSize: limit < (pageSize ?? MAX_PAGE_ROWS) ? limit : pageSize,
+      onlyCounts: asksToCount({ onlyCounts, limit }) && !this.#isCollecting,
+    }
     let returnedKeys = this.#isCollecting ? this.#trackReturnedKeys(range.start) : undefined
-    for await (const item of this.#reads.scanAt(range, timestamp, this.#excludedTransactions, scanOptions)) {
-      const { key } = item
-      const value = 'lockTs' in item ? await this.#readLockedRow(item, callOptions) : item.value
-      if (returnedKeys !== undefined) {
-        if (returnedKeys.keys.size === KEYS_PER_COMPARISON) {
-          await this.#checkForCollectedRows(returnedKeys, callOptions)
-          returnedKeys = this.#trackReturnedKeys(returnedKeys.end)
-        }
-        if (value !== undefined || this.#isCommittedLock(item)) returnedKeys.keys.add(bytesToHex(key))
+    const track = async (items: ReadonlyArray<KeyValue | LockInfo>, areReturned: boolean) => {
+      if (returnedKeys === undefined) return
+      if (returnedKeys.keys.size >= KEYS_PER_COMPARISON) {
+        await this.#checkForCollectedRows(returnedKeys, callOptions)
+        returnedKeys = this.#trackReturnedKeys(returnedKeys.end)
+      }
+      for (const { key } of items) {
+        if (areReturned) returnedKeys.keys.add(bytesToHex(key))
         returnedKeys.end = keyAfter(key)
       }
-      if (value !== undefined) yield { key, value: options.keysOnly === true ? noBytes : value }
+    }
+    for await (const items of this.#reads.scanAt(range, timestamp, this.#excludedTransactions, scanOptions)) {
+      const lastItem = items.at(-1)
+      const lock = lastItem !== undefined && 'lockTs' in lastItem ? lastItem : undefined
+      const rows = (lock === undefined ? items : items.slice(0, -1)) as readonly ScannedPair[]
+      await track(rows, true)
+      if (rows.length > 0) yield rows
+      if (lock === undefined) continue
+      const value = await this.#readLockedRow(lock, callOptions)
+      await track([lock], value !== undefined || this.#committedTransactions.has(lock.lockTs))
+      if (value !== undefined) yield [{ key: lock.key, value: options.keysOnly === true ? noBytes : value }]
     }
     if (returnedKeys === undefined) return
     returnedKeys.end = range.end
@@ -228,10 +244,6 @@ export class TransactionalSnapshot {
     }
   }
 
-  #isCommittedLock(item: KeyValue | LockInfo): boolean {
-    return 'lockTs' in item && this.#committedTransactions.has(item.lockTs)
-  }
-
   /** Returns the value that a locked row has in the snapshot, or undefined if it has none. */
   async #readLockedRow(firstLock: LockInfo, options: OperationOptions): Promise<Uint8Array | undefined> {
     const { clock, random } = this.#core
@@ -252,7 +264,9 @@ export class TransactionalSnapshot {
       const pauseMs = excluded.has(lock.lockTs) && attempts === 1 ? 0 : retryBackOffMs(attempts, random)
       if (pauseMs >= deadline.remainingMs) throw incompleteReadError('undecidedRow', lock.key)
       if (pauseMs > 0) await clock.sleep(pauseMs, options.signal)
-      const found = await this.#reads.scanAt(rowRange, timestamp, excluded, { ...options, required: [rowRange] }).next()
+      const found = await itemsOf(
+        this.#reads.scanAt(rowRange, timestamp, excluded, { ...options, required: [rowRange] }),
+      ).next()
       if (found.done === true) return undefined
       if (!('lockTs' in found.value)) return found.value.value
       lock = found.value
@@ -288,13 +302,14 @@ export class TransactionalSnapshot {
    * a newer one (DoGcCoreTxn in txn_engine_helper.cc, D13). Such a row looks like one that was inserted after the snapshot.
    */
   async #checkForCollectedRows(returnedKeys: ReturnedKeys, options: OperationOptions): Promise<void> {
-    this.#uncheckedRanges.delete(returnedKeys)
     const scanOptions = { ...options, keysOnly: true, pageSize: KEYS_PER_COMPARISON, onIndexRegion: () => undefined }
     for await (const { key } of this.#reads.scan(returnedKeys, scanOptions)) {
       if (returnedKeys.keys.has(bytesToHex(key))) continue
       if (this.#purpose === 'copy') throw incompleteReadError('mayBeCollected', key)
       this.#doubtfulRows += 1
     }
+    // A read that was cancelled meanwhile leaves the range to `verify`.
+    this.#uncheckedRanges.delete(returnedKeys)
   }
 }
 

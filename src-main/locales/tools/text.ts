@@ -2,6 +2,7 @@ import { typedParameters } from '../database/parameters'
 import { databaseTexts } from '../database/text'
 import { loadTexts, type IdsIn } from '../text'
 import { en as application } from './application/en'
+import { en as filter } from './filter/en'
 import { en as folders } from './folders/en'
 import { en as labErrors } from './lab-errors/en'
 import { en as labRequests } from './lab-requests/en'
@@ -24,6 +25,7 @@ export const toolsTexts = {
   ...databaseTexts,
   sessionErrors,
   rowFiles,
+  filter,
   folders,
   labErrors,
   overview,

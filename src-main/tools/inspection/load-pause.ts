@@ -37,3 +37,21 @@ export async function withLoadPause<Result>(
     stopListening()
   }
 }
+
+/** Yields the items of a read, each after the pause of {@link withLoadPause}. @throws the errors of the read; CANCELLED */
+export async function* withPauses<Item>(
+  client: Pick<ClusterClient, 'clock' | 'onCall'>,
+  items: AsyncGenerator<Item, void, undefined>,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Item, void, undefined> {
+  try {
+    for (;;) {
+      const { result, pauseMs } = await withLoadPause(client, () => items.next())
+      if (result.done === true) return
+      if (pauseMs > 0) await client.clock.sleep(pauseMs, signal)
+      yield result.value
+    }
+  } finally {
+    await items.return()
+  }
+}

@@ -23,7 +23,8 @@ import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/tra
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
 import type { Client, Table, Transaction, Bytes, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
 import { readOptions, readBytes } from './read-options'
-import { cellOf, keysOf, keysOfRow, rowOfPair, scanRows, type Write, writeOfPair, writeOfRow } from './table-arguments'
+import { cellOf, keysOf, keysOfRow, rowOfPair, type Write, writeOfPair, writeOfRow } from './table-arguments'
+import type { TableScan } from './table-scan'
 
 /** The cluster as a client of the library reaches it. Tracing opens connections of its own with these parts. */
 export interface LibraryConnection extends Pick<RemoteSteppingOptions, 'coordinators' | 'addressMap'> {
@@ -147,14 +148,17 @@ function transactionOf(parts: TableParts, transaction: ClientTransaction): Trans
   }
   const find = (row: PossibleKeys) => findKeyInTransaction(reader, transaction, row)
   const put = async (write: Write) => transaction.put(await find(write), write.value)
-  async function* scan(table: unknown, options?: ScanOptions) {
-    yield* open(table).scanWith(options, (range, required) => transaction.scan(range, required))
-  }
+  const readPages = (scan: TableScan) =>
+    scan.readWith(async function* (range, required) {
+      for await (const pair of transaction.scan(range, required)) yield [pair]
+    })
   return {
     get: async (table, key) => ownBytes(await transaction.get(await find(keysOf(open(table).definition, key)))),
     put: async (table, key, value) => put(writeOfPair(open(table).definition, key, value)),
     delete: async (table, key) => transaction.delete(await find(keysOf(open(table).definition, key))),
-    scan,
+    async *scan(table: unknown, options?: ScanOptions) {
+      yield* open(table).scan(options, readPages)
+    },
     async getRow<Columns>(table: Table<Columns>, rowKey: RowKey) {
       const { definition } = open(table)
       const key = await find(keysOfRow(definition, rowKey))
@@ -164,7 +168,7 @@ function transactionOf(parts: TableParts, transaction: ClientTransaction): Trans
     putRow: async (table, row) => put(writeOfRow(open(table).definition, row as TypedRow)),
     deleteRow: async (table, key) => transaction.delete(await find(keysOfRow(open(table).definition, key))),
     async *scanRows<Columns>(table: Table<Columns>, options?: RowScanOptions) {
-      yield* scanRows(open(table).definition, options, (range) => scan(table, range)) as AsyncIterable<Columns>
+      yield* open(table).scanRows(options, readPages) as AsyncIterable<Columns>
     },
   }
 }

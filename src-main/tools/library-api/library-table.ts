@@ -3,11 +3,8 @@ import { type KeyValue, areSameBytes, largerKey, noBytes, compareBytes } from '#
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { ClusterSnapshot } from '#database/client/cluster-snapshot'
-import { expectNoDocuments } from '#database/client/document-indexes'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { integer } from '#database/cluster/validation'
-import type { KeyRange } from '#database/model/key-range'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
@@ -15,18 +12,11 @@ import { storeIdsOf } from '#database/model/region'
 import { isVisibleColumn } from '#database/model/rows/row-columns'
 import type { TraceView } from '#database/tracing/tracing-views'
 import type { Text } from '#locales/text'
-import { english, text } from '#locales/tools/text'
+import { text } from '#locales/tools/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { checkListedRows } from '#tools/inspection/comparison/check-read'
-import { scanPairs } from '#tools/inspection/keys/scan-pairs'
-import { type PossibleKeys, storeKeysOf, typedBoundary } from '#tools/inspection/keys/typed-key'
+import { type PossibleKeys, storeKeysOf } from '#tools/inspection/keys/typed-key'
 import { lacksKeys } from '#tools/inspection/regions/region-map'
-import {
-  type CatalogueTable,
-  type Catalogue,
-  expectDefinition,
-  rangesOfTables,
-} from '#tools/inspection/tables/catalogue'
+import { type CatalogueTable, type Catalogue } from '#tools/inspection/tables/catalogue'
 import { readTableRegions } from '#tools/inspection/tables/tables'
 import { splitKeyOf, planSplit, planMove, type JobOutcome } from '#tools/operations/change-region'
 import { planDrop } from '#tools/operations/change-table'
@@ -49,7 +39,7 @@ import type {
   Trace,
   TypedRow,
 } from './library-types'
-import { readOptions, readBytes, readNode, scanOptions } from './read-options'
+import { readOptions, readBytes, readNode } from './read-options'
 import {
   boundaryOf,
   isRowKey,
@@ -57,11 +47,12 @@ import {
   keysOfRow,
   listOf,
   rowOfPair,
-  scanRows,
+  pairScanOptions,
   type Write,
   writeOfPair,
   writeOfRow,
 } from './table-arguments'
+import { TableScan } from './table-scan'
 
 /** The state that all tables of one client share. */
 export interface TableParts {
@@ -71,6 +62,9 @@ export interface TableParts {
   /** Runs a request with tracing. @throws the error of the request */
   readonly trace: (request: TracedRowRequest) => Promise<TraceView>
 }
+
+/** Reads the pages of a scan, from a snapshot or in a transaction. */
+type ScanReader = (scan: TableScan) => AsyncIterable<readonly KeyValue[]>
 
 /** Copies bytes into a Buffer, whose `toString` gives the text. The original would keep a whole response in memory. */
 export const ownBytes = (bytes: Uint8Array | undefined): Uint8Array | undefined => bytes && Buffer.from(bytes)
@@ -103,7 +97,7 @@ export class LibraryTable implements Table {
         'INVALID_ARGUMENT',
         'A transaction needs a table that the same client has found or created.',
       )
-    return { definition: table.#definition, scanWith: table.#scanWith.bind(table) }
+    return { definition: table.#definition, scan: table.#scanPairs.bind(table), scanRows: table.#scanRows.bind(table) }
   }
 
   /** The table as it was found. @throws SandboxError CLIENT_NOT_FOUND if this client has dropped it */
@@ -217,40 +211,18 @@ export class LibraryTable implements Table {
 
   scan(options?: ScanOptions): Scan {
     const notes: string[] = []
-    return Object.assign(this.#scanSnapshot(options, notes), { notes })
+    return Object.assign(
+      this.#scanPairs(options, (scan) => scan.readSnapshot(this.#catalogue, notes)),
+      { notes },
+    )
   }
 
   scanRows(options?: RowScanOptions): Scan<TypedRow> {
     const notes: string[] = []
-    const rows = scanRows(this.#found, options, (range) => this.#scanSnapshot(range, notes))
-    return Object.assign(rows, { notes })
-  }
-
-  async *#scanSnapshot(options: ScanOptions | undefined, notes: string[]): AsyncIterableIterator<Row> {
-    const client = this.#reader.client
-    const ranges = this.#rangesToScan(options)
-    const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required: ranges })
-    const verify = async () => {
-      await snapshot.verify()
-      const check = await checkListedRows(client, snapshot, { skipsComparison: options?.compareReplicas === false })
-      if (check?.outcome === 'incomplete')
-        throw new SandboxError('CLIENT_INCOMPLETE_READ', check.notes, {
-          advice: ['If rows were deleted in the last five minutes, scan again later, or with compareReplicas: false.'],
-        })
-      for (const note of check?.notes ?? []) notes.push(english(note))
-    }
-    let hasFailed = false
-    try {
-      yield* this.#scanWith(options, (range, required) =>
-        scanPairs(client, this.#catalogue, range, { snapshot, required }),
-      )
-    } catch (thrown) {
-      hasFailed = true
-      throw thrown
-    } finally {
-      // A caller that leaves its loop early relies on the rows so far.
-      if (!hasFailed) await this.#whileExisting(verify())
-    }
+    return Object.assign(
+      this.#scanRows(options, (scan) => scan.readSnapshot(this.#catalogue, notes)),
+      { notes },
+    )
   }
 
   async regions(): Promise<readonly Region[]> {
@@ -338,33 +310,36 @@ export class LibraryTable implements Table {
     this.#parts.droppedIds.add(this.#found.tableId)
   }
 
-  /** Yields the rows that `read` finds in the ranges of the store which the options select. */
-  async *#scanWith(
-    options: ScanOptions | undefined,
-    read: (range: KeyRange, required: readonly KeyRange[]) => AsyncIterable<KeyValue>,
-  ): AsyncIterableIterator<Row> {
-    const ranges = this.#rangesToScan(options)
-    const table = this.#definition
-    const keys = this.#reader.client.tables.keys(table)
+  #scanPairs(options: ScanOptions | undefined, read: ScanReader): AsyncIterableIterator<Row> {
+    return this.#scan(
+      () => options,
+      read,
+      ({ key, value }) => ({ key: Buffer.from(key), value: Buffer.from(value) }),
+    )
+  }
+
+  #scanRows(options: RowScanOptions | undefined, read: ScanReader): AsyncIterableIterator<TypedRow> {
+    const table = this.#found
+    return this.#scan(
+      () => pairScanOptions(table, options),
+      read,
+      (pair) => rowOfPair(table, pair),
+    )
+  }
+
+  /** Yields the pairs of a scan, converted and without their partition. Wrong options fail at the first row. */
+  async *#scan<Item>(
+    optionsOf: () => ScanOptions | undefined,
+    read: ScanReader,
+    convert: (pair: KeyValue) => Item,
+  ): AsyncIterableIterator<Item> {
+    const scan = new TableScan(this.#reader, this.#definition, optionsOf())
     try {
-      for (const range of ranges) {
-        for await (const { key, value } of read(range, rangesOfTables([table])))
-          yield { key: Buffer.from(keys.decode(key) ?? key), value: Buffer.from(value) }
-      }
+      for await (const page of read(scan))
+        for (const { key, value } of page) yield convert({ key: key.subarray(PARTITION_PREFIX_LENGTH), value })
     } catch (thrown) {
       await this.#explainMissingRegion(thrown)
     }
-  }
-
-  #rangesToScan(options: ScanOptions = {}): readonly KeyRange[] {
-    readOptions(options, 'scan', scanOptions)
-    const [start, end] = [options.start, options.end].map((key) =>
-      typeof key === 'string' ? typedBoundary(this.#definition, key) : key === undefined ? undefined : readBytes(key),
-    )
-    const table = this.#definition
-    expectDefinition(this.#reader.client, table)
-    expectNoDocuments(table)
-    return this.#reader.client.tables.keys(table).ranges(start ?? noBytes, end)
   }
 
   /** The cluster with the tables that are known already, so that reading a row needs no coordinator. */

@@ -206,6 +206,14 @@ export interface ScanOptions {
   readonly start?: Bytes | undefined
   /** The key before which the scan ends. */
   readonly end?: Bytes | undefined
+  /**
+   * The conditions that rows must meet, such as `city = Ulm and age >= 30`. The operators are `=`, `!=`, `<`, `<=`, `>`, `>=`,
+   * `contains`, `is null` and `is not null`. A table without columns has `key` and `value`. Put a text of unknown origin in
+   * double quotes, and double those in it.
+   */
+  readonly where?: string | undefined
+  /** True lets `where` read more than a million rows of a remote cluster. Otherwise it fails there with CLIENT_INCOMPLETE_READ. */
+  readonly readAll?: boolean | undefined
   /** False accepts the rows of DingoDB even if they are short of its count. The default is true. */
   readonly compareReplicas?: boolean | undefined
 }

@@ -32,7 +32,13 @@ export function readOptions<Shape extends Record<string, z.ZodMiniType>>(
 export const timeoutSchema = integer(1, 2 ** 31 - 1)
 
 /** The options of `scan` and `scanRows`. Their table decides which boundaries are valid. */
-export const scanOptions = { start: z.unknown(), end: z.unknown(), compareReplicas: z.boolean() }
+export const scanOptions = {
+  start: z.unknown(),
+  end: z.unknown(),
+  where: z.string(),
+  readAll: z.boolean(),
+  compareReplicas: z.boolean(),
+}
 
 /** Returns the id of a node. @throws SandboxError INVALID_ARGUMENT */
 export function readNode(node: NodeName): number {

@@ -1,16 +1,17 @@
+import { memoize } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { codecForNewRows } from '#database/client/table-description'
 import type { Cell } from '#database/model/rows/cells'
 import { decodeRow } from '#database/model/rows/decode-row'
 import { encodeKeyPrefix } from '#database/model/rows/encode-row'
-import { isVisibleColumn, type RowFormat } from '#database/model/rows/row-columns'
+import { findColumnIndex, isVisibleColumn, type RowFormat } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { type PossibleKeys, typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { fullName } from '#tools/operations/find-table'
 import { expectPairFits } from '#tools/operations/rows'
-import { duplicateNameError, findColumnIndex } from '#tools/row-files/common/row-json'
+import { duplicateNameError } from '#tools/row-files/common/row-json'
 import { withZone } from '#tools/row-files/common/write-rows'
 import { pairOfRow } from '#tools/row-files/row-files'
 import type { Bytes, Row, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
@@ -62,32 +63,34 @@ export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
   }
 }
 
-export function rowOfPair(table: CatalogueTable, { key, value }: Row): TypedRow {
+/** Returns the function that decodes a table's pairs, whose keys have no partition. */
+const rowDecoderOf = memoize((table: CatalogueTable): ((pair: Row) => TypedRow) => {
   const format = formatOf(table)
-  const cells = decodeRow(format, key, value)?.cells
-  if (cells === undefined)
-    throw invalid(`The table ${fullName(table)} has a key that belongs to no row. Read it with scan().`)
-  return Object.fromEntries(
-    format.columns.flatMap((column, index) =>
-      isVisibleColumn(column)
-        ? [[column.name, withZone(cells[index] ?? null, format.types[index]?.kind, format.timeZone)]]
-        : [],
-    ),
+  const columns = format.columns.flatMap((column, index) =>
+    isVisibleColumn(column) ? { name: column.name, index, kind: format.types[index]?.kind } : [],
   )
-}
+  // A copy of this object has all columns as its own properties, even one named `__proto__`.
+  const emptyRow = Object.fromEntries(columns.map(({ name }): [string, Cell] => [name, null]))
+  return ({ key, value }) => {
+    const cells = decodeRow(format, key, value)?.cells
+    if (cells === undefined)
+      throw invalid(`The table ${fullName(table)} has a key that belongs to no row. Read it with scan().`)
+    const row = { ...emptyRow }
+    for (const { name, index, kind } of columns) row[name] = withZone(cells[index] ?? null, kind, format.timeZone)
+    return row
+  }
+}, new WeakMap())
 
-/** Decodes the pairs of a scan, whose bounds are values of the first key columns. */
-export async function* scanRows(
-  table: CatalogueTable,
-  options: RowScanOptions = {},
-  scan: (range: ScanOptions) => AsyncIterable<Row>,
-): AsyncIterableIterator<TypedRow> {
+export const rowOfPair = (table: CatalogueTable, pair: Row): TypedRow => rowDecoderOf(table)(pair)
+
+/** Converts the options of `scanRows`, whose bounds are values of the first key columns. */
+export function pairScanOptions(table: CatalogueTable, options: RowScanOptions = {}): ScanOptions {
   readOptions(options, 'scanRows', scanOptions)
   formatOf(table)
   const [start, end] = [options.start, options.end].map((key) =>
     key === undefined ? undefined : boundaryOf(table, key),
   )
-  for await (const pair of scan({ ...options, start, end })) yield rowOfPair(table, pair)
+  return { ...options, start, end }
 }
 
 /** Returns the first possible key of the rows whose first key columns have these values. */

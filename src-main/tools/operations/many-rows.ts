@@ -2,6 +2,7 @@
 
 import { keyAfter, type KeyValue } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import { pushAll } from '#base/collections'
 import { Semaphore } from '#base/queues'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
@@ -61,8 +62,8 @@ async function readPairs(
   const snapshot = client.open(ClusterSnapshot, 'copy', { ranges: required, required })
   const pairs: KeyValue[] = []
   const read = async (start: Uint8Array) => {
-    for await (const pair of snapshot.scanRows({ start, end: keyAfter(start) }, { required, limit: 1 }))
-      pairs.push(pair)
+    for await (const page of snapshot.scanRows({ start, end: keyAfter(start) }, { required, limit: 1 }))
+      pushAll(pairs, page)
   }
   const reads = new Semaphore(MAX_CONCURRENT_READS)
   await Promise.all(keys.map((key) => reads.run(() => read(key))))

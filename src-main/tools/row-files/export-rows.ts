@@ -3,20 +3,18 @@ import { missingRegionError } from '#database/client/client-core'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { ClusterSnapshot, type SnapshotState } from '#database/client/cluster-snapshot'
 import { rangeContains } from '#database/model/key-range'
-import { isUnreadable } from '#database/model/rows/cells'
 import { checkRead, type ReadCheck, type ReadCheckOptions } from '../inspection/comparison/check-read'
-import { scanPairs } from '../inspection/keys/scan-pairs'
+import { parseConditions } from '../inspection/filter/common/conditions'
+import { TableFilter } from '../inspection/filter/table-filter'
+import { scanPages, type PairScanOptions } from '../inspection/keys/scan-pairs'
 import { expectDefinition, rangesOfTables, type Catalogue, type CatalogueTable } from '../inspection/tables/catalogue'
 import type { ExtraColumn } from './common/extra-columns'
 import type { RowFileFormat } from './common/file-table'
-import { hasHeaderLine, missingExtraColumns, createRowWriter } from './common/write-rows'
-import { canRowsExpire, fileTableOf, rowOfPair } from './row-files'
+import { canRowsExpire } from './row-files'
+import { TableText } from './table-text'
 
-const PART_CHARACTERS = 1024 * 1024
-/** The maximum number of pairs skipped in one part of an export, so that no request runs without bound. */
-const MAX_SKIPPED_PAIRS = 100_000
-/** The number of pairs in each read. */
-const PAGE_SIZE = 1_000
+/** The size of the pairs after which a part ends, so that no request runs without bound. */
+const PART_BYTES = 1024 * 1024
 
 /** The place at which an export continues, and the snapshot of its first part. */
 export interface ExportPosition extends SnapshotState {
@@ -24,6 +22,10 @@ export interface ExportPosition extends SnapshotState {
 }
 
 export interface ExportOptions extends ReadCheckOptions {
+  /** The conditions that the rows must meet. By default, all rows are exported. */
+  readonly where?: string | undefined
+  /** The pace of the scan. By default, it reads ahead. */
+  readonly pace?: PairScanOptions['pace']
   /** Whether CSV has the texts unchanged, and not marked for spreadsheets. */
   readonly isExact?: boolean | undefined
 }
@@ -37,6 +39,8 @@ export interface RowFilePart {
   readonly skipped: number
   /** The number of rows with values that cannot be decoded, which are written as bytes. */
   readonly damaged: number
+  /** The number of rows that were left out, because a condition is about a value that cannot be decoded. */
+  readonly undecided: number
   /** Whether rows of the table can have a time to live. */
   readonly canExpire: boolean
   /** The `extras` with which the export must restart, because a row needs a column that the header lacks. */
@@ -50,7 +54,7 @@ export interface RowFilePart {
 /**
  * Exports about 1 MiB of a table's rows, or the rest of a partition.
  * @param from the `next` of the previous part, or undefined for the beginning of the file
- * @throws the errors of `ClusterSnapshot` and {@link checkRead}
+ * @throws the errors of `TableFilter`, `ClusterSnapshot` and {@link checkRead}
  */
 export async function exportRows(
   client: ClusterClient,
@@ -59,13 +63,20 @@ export async function exportRows(
   format: RowFileFormat,
   from: ExportPosition | undefined,
   extras: readonly ExtraColumn[] = [],
-  { isExact, ...checkOptions }: ExportOptions = {},
+  { isExact, where, pace = 'ahead', ...checkOptions }: ExportOptions = {},
 ): Promise<RowFilePart> {
-  const fileTable = fileTableOf(table)
-  const writer = createRowWriter(format, fileTable, extras, isExact)
-  const canExpire = canRowsExpire(client, table)
-  const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0, canExpire }
-  const partitions = client.tables.keys(table).ranges(noBytes, undefined)
+  const file = new TableText(table, { format, extras, isExact })
+  const filter = where === undefined ? undefined : new TableFilter(table, parseConditions(where))
+  const partitions = filter?.ranges(client) ?? client.tables.keys(table).ranges(noBytes, undefined)
+  const part = () => ({
+    text: (from === undefined ? file.head : '') + file.text.takeAll(),
+    rows: file.rows,
+    skipped: file.skipped,
+    damaged: file.damaged,
+    undecided: filter?.undecidedRows ?? 0,
+    canExpire: canRowsExpire(client, table),
+  })
+  if (partitions.length === 0) return { ...part(), next: undefined }
   const partitionIndex = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from.key))
   const partition = partitions[partitionIndex]
   if (partition === undefined) throw missingRegionError(from?.key ?? noBytes)
@@ -77,20 +88,21 @@ export async function exportRows(
     await snapshot.verify()
     const check =
       key === undefined ? await checkRead(client, snapshot, partitions, { ...checkOptions, names }) : undefined
-    return { ...part, check, next: key && { key, ...snapshot.state } }
+    return { ...part(), check, next: key && { key, ...snapshot.state } }
   }
-  for await (const pair of scanPairs(client, names, remainingRange, { snapshot, required, pageSize: PAGE_SIZE })) {
-    if (part.text.length >= PART_CHARACTERS || part.skipped >= MAX_SKIPPED_PAIRS) return endPartBefore(pair.key)
-    const cells = rowOfPair(table, pair)
-    if (cells === undefined) {
-      part.skipped += 1
-      continue
-    }
-    const missingExtras = hasHeaderLine(format) ? missingExtraColumns(fileTable, cells, extras) : []
-    if (missingExtras.length > 0) return { ...part, restartWith: [...extras, ...missingExtras], next: undefined }
-    part.text += writer.row(cells)
-    part.rows += 1
-    if (cells.some(isUnreadable)) part.damaged += 1
+  let bytes = 0
+  let nextKey: Uint8Array | undefined
+  for await (const page of scanPages(client, names, remainingRange, { snapshot, required, pace })) {
+    const excess = page.findIndex(({ key, value }) => {
+      const isExcess = bytes >= PART_BYTES
+      bytes += key.length + value.length
+      return isExcess
+    })
+    const pairs = excess < 0 ? page : page.slice(0, excess)
+    const restartWith = file.add(filter?.select(pairs) ?? pairs)
+    if (restartWith !== undefined) return { ...part(), restartWith, next: undefined }
+    nextKey = page[excess]?.key
+    if (nextKey !== undefined) break
   }
-  return endPartBefore(partitions[partitionIndex + 1]?.start)
+  return endPartBefore(nextKey ?? partitions[partitionIndex + 1]?.start)
 }

@@ -4,9 +4,9 @@ import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '#database/client/table
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { Cell } from '#database/model/rows/cells'
+import { decodeRow } from '#database/model/rows/decode-row'
 import { encodeRowValue, toStoredCell } from '#database/model/rows/encode-row'
 import { equivalentRowKeys } from '#database/model/rows/possible-keys'
-import { rowView } from '../inspection/keys/row-view'
 import type { CatalogueTable } from '../inspection/tables/catalogue'
 import { expiryOfCells, withExpiry } from './common/extra-columns'
 import { cellsOfPair, pairFormat, pairOfCells, type FileTable } from './common/file-table'
@@ -19,10 +19,9 @@ export function rowOfPair(
   table: CatalogueTable,
   { key, value, expiresAtMs }: ExpiringPair,
 ): readonly Cell[] | undefined {
+  const userKey = key.subarray(PARTITION_PREFIX_LENGTH)
   const cells =
-    table.rows === undefined
-      ? cellsOfPair({ key: key.subarray(PARTITION_PREFIX_LENGTH), value })
-      : rowView(table, key, value)?.cells
+    table.rows === undefined ? cellsOfPair({ key: userKey, value }) : decodeRow(table.rows, userKey, value)?.cells
   return cells && withExpiry(cells, expiresAtMs)
 }
 

@@ -28,6 +28,8 @@ await Promise.all([
   import('#tools/inspection/saved-cluster/open-saved-cluster'),
   import('#tools/inspection/cluster-reader'),
   import('#app/cli/rows/key-versions'),
+  import('#app/cli/rows/vector-rows'),
+  import('#app/cli/row-files/vector-files'),
   import('#tools/inspection/nodes/explain-outage'),
   import('#app/session/connections/cluster-route'),
   import('#app/session/connections/fall-back-to-stores'),
@@ -142,9 +144,11 @@ export class CommandLine {
         const parts: Uint8Array[] = []
         return Promise.resolve({
           isStandardOutput: path === '/dev/stdout',
+          isRegularFile: path !== '/dev/stdout',
           write: (part) => Promise.resolve(void parts.push(part)),
           finish: () => Promise.resolve(void this.files.set(path, new Uint8Array(Buffer.concat(parts)))),
-          abandon: () => {
+          abandon: (partialFile) => {
+            if (partialFile === 'remove') return Promise.resolve(undefined)
             this.files.set(`${path}.partial`, Buffer.concat(parts))
             return Promise.resolve(`${path}.partial`)
           },

@@ -1,5 +1,6 @@
 import { assert, describe, expect, it } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
+import { itemsOf } from '#base/pages'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { readClusterRecord } from '#database/cluster/cluster-record'
 import { nodeConfigs } from '#database/cluster/node-configs'
@@ -130,7 +131,9 @@ describe('coordinators that are all restored', () => {
     await cluster.startExcept()
     expect((await cluster.doctor()).text).toMatch(/table export NAME --folder/)
     const range = { start: keyOf('a'), end: keyOf('y') }
-    const rows = cluster.client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, { required: [range] })
+    const rows = itemsOf(
+      cluster.client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, { required: [range] }),
+    )
     await expect(cluster.run(rows.next())).rejects.toThrow('The coordinators are older than the stores')
   })
 })

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Disk } from '#base/env'
+import { itemsOf } from '#base/pages'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { TestCluster } from '#test/support/test-cluster'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
@@ -47,7 +48,9 @@ test('keys fail at once with the cause, if restored coordinators have missed a s
     await expect(client.kv.get(keyOf('a'))).rejects.toThrow(/older than the stores.*table export T --folder/)
     await expect(client.kv.put(keyOf('z'), bytes('1'))).rejects.toThrow('older than the stores')
     const range = { start: keyOf('a'), end: keyOf('z') }
-    const rows = client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, { required: [range] })
+    const rows = itemsOf(
+      client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, { required: [range] }),
+    )
     await expect(rows.next()).rejects.toThrow('older than the stores')
     await expect(client.kv.scan(range, {}).next()).rejects.toThrow('older than the stores')
     expect(client.clock.monotonicMs() - beganMs).toBeLessThan(2_000)

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Disk } from '#base/env'
+import { itemsOf } from '#base/pages'
 // Nodes whose folders are replaced by older copies, in the simulation. restored-folders.real.test.ts has the cases that
 // need one real disk for all nodes.
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
@@ -185,7 +186,7 @@ test(
     await restore('before')
     const keys = []
     const range = { start: keyOf('a'), end: keyOf('b') }
-    for await (const { key } of client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, {}))
+    for await (const { key } of itemsOf(client.open(ClusterSnapshot, 'copy', { ranges: [range] }).scanRaw(range, {})))
       keys.push(key)
     expect(keys).toHaveLength(1)
   }),

@@ -2,12 +2,16 @@ import { z } from 'zod'
 import { createTable, dropTable } from '#app/session/start-table-job'
 import { MAX_REGIONS } from '#base/budget'
 import { resolveEngineAlias, MAX_PARTITIONS, type TableDescription } from '#database/model/rows/table-description'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { MAX_FILTER_LENGTH, parseConditions } from '#tools/inspection/filter/common/conditions'
+import { TableFilter } from '#tools/inspection/filter/table-filter'
 import { countRegionRows } from '#tools/inspection/keys/count-rows'
 import { buildKeyLine } from '#tools/inspection/keys/key-line'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { possibleKeysOf, resolveKeyInput } from '#tools/inspection/keys/keyspace'
 import { readPairs } from '#tools/inspection/keys/pair-page'
 import { rowTextOf } from '#tools/inspection/keys/row-text'
+import { rowTable } from '#tools/inspection/keys/row-view'
 import { readKeyExpiry } from '#tools/inspection/keys/scan-pairs'
 import { assertTableWritable, findTableById } from '#tools/inspection/tables/catalogue'
 import { previewTable, readDropPreview, readTableDetail, tableTree } from '#tools/inspection/tables/tables'
@@ -96,6 +100,19 @@ const exportPosition = z.strictObject({
   regions: z.array(z.strictObject({ id, range })).max(MAX_REGIONS).readonly().optional(),
 })
 
+const where = z.string().max(2 * MAX_FILTER_LENGTH)
+const pageRequest = z.strictObject({
+  from: keyBytes,
+  rangeStart: keyBytes,
+  rangeEnd: keyBytes,
+  limit: z.int().min(1).max(1000),
+  rowsBefore: z.int().min(0).optional(),
+})
+
+/** Returns the pace at which a filter reads. It spares a running cluster that another program has started. */
+const paceOfFilter = ({ capabilities }: ClusterReader) =>
+  capabilities.live && !capabilities.hosted ? 'gentle' : 'ahead'
+
 /** The procedures that browse, edit, import and export keys and rows. */
 export const keyspaceRouter = router({
   /** Returns at most 500 regions, of all tables or of one. */
@@ -124,16 +141,29 @@ export const keyspaceRouter = router({
     .input(z.strictObject({ tableIds: z.array(id).max(1000).optional(), text: typedBytes }))
     .query(({ ctx, input }) => findEnteredKeys(ctx.reader, input.tableIds, input.text)),
   page: clusterProcedure
-    .input(
-      z.strictObject({
-        from: keyBytes,
-        rangeStart: keyBytes,
-        rangeEnd: keyBytes,
-        limit: z.int().min(1).max(1000),
-        rowsBefore: z.int().min(0).optional(),
-      }),
-    )
+    .input(pageRequest)
     .query(async ({ ctx: { cluster }, input }) => readPairs(cluster.writer, await cluster.catalogue(), input)),
+  /** Checks a filter, and returns the stored ranges in which rows can match. */
+  filterRanges: clusterProcedure
+    .input(z.strictObject({ tableId: id, where }))
+    .query(async ({ ctx: { cluster }, input }) =>
+      new TableFilter(await findTableById(cluster, input.tableId), parseConditions(input.where)).ranges(cluster.writer),
+    ),
+  /** Works like `page`, but returns only the rows that match, and how many were read. `rowsBefore` counts all rows. */
+  filteredPage: clusterProcedure
+    .input(pageRequest.extend({ tableId: id, where }))
+    .query(async ({ ctx: { cluster, reader }, input }) => {
+      const table = await findTableById(cluster, input.tableId)
+      const filter = new TableFilter(table, parseConditions(input.where))
+      const page = await readPairs(cluster.writer, await cluster.catalogue(), {
+        ...input,
+        filter,
+        pace: paceOfFilter(reader),
+      })
+      // The list needs its headings before the first match.
+      const tables = [rowTable(table)].filter((each) => each !== undefined)
+      return { ...page, tables, rowsRead: filter.rowsRead, undecidedRows: filter.undecidedRows }
+    }),
   value: clusterProcedure
     .input(z.strictObject({ key: keyInput }))
     .query(({ ctx, input }) => readWholeValue(ctx.cluster, input.key)),
@@ -159,13 +189,19 @@ export const keyspaceRouter = router({
         format: z.enum(rowFileFormats),
         extras: z.array(z.enum(extraColumns)).max(extraColumns.length).readonly().optional(),
         isExact: z.boolean().optional(),
+        where: where.optional(),
         from: exportPosition.optional(),
         skipsComparison: z.boolean().optional(),
       }),
     )
-    .query(async ({ ctx: { cluster }, input: { tableId, format, from, extras, ...options }, signal }) => {
+    .query(async ({ ctx: { cluster, reader }, input: { tableId, format, from, extras, ...options }, signal }) => {
+      const pace = options.where === undefined ? 'ahead' : paceOfFilter(reader)
       const table = await findTableById(cluster, tableId)
-      return exportRows(cluster.writer, await cluster.catalogue(), table, format, from, extras, { ...options, signal })
+      return exportRows(cluster.writer, await cluster.catalogue(), table, format, from, extras, {
+        ...options,
+        pace,
+        signal,
+      })
     }),
   /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
   importRows: clusterProcedure

@@ -132,8 +132,8 @@ async function sampleKeys(
   const keys: Uint8Array[] = []
   const readKeys = (start: Uint8Array, limit: number) => {
     const readOptions = { limit, keysOnly: true, signal, onRegion: () => undefined }
-    return readByRegion(reader.client, catalogue, [{ start, end: range.end }], readOptions, ({ key }) => {
-      keys.push(key)
+    return readByRegion(reader.client, catalogue, [{ start, end: range.end }], readOptions, (page) => {
+      for (const { key } of page) keys.push(key)
       return Promise.resolve()
     })
   }

@@ -31,7 +31,7 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
   exitStatusHelp: '0 the assistant has disconnected, 2 wrong usage.',
   options: {
     ...omitOptions(clusterOptions, 'json'),
-    rows: { help: 'also return keys and values; text in them can mislead an assistant' },
+    rows: { help: 'also return keys and values, and find rows by their values; text in them can mislead an assistant' },
     engine: { placeholder: 'FILE', help: `the raw engine that it may test; also "${EXECUTABLE_PREFIX}COMMAND"` },
     ...setOption,
     ...allowOption,

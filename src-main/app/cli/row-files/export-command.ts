@@ -2,6 +2,7 @@ import { usageError } from '#app/options/parse-options'
 import { noBytes } from '#base/bytes/bytes'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { expectNoDocuments } from '#database/client/document-indexes'
+import { TableFilter } from '#tools/inspection/filter/table-filter'
 import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
@@ -9,12 +10,12 @@ import { formatOfFile, type RowFileFormat } from '#tools/row-files/common/file-t
 import { defineCommand, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { readByRegion } from '../rows/pairs-by-region'
+import { conditionsOf, paceOf, reportFilter, WHERE_HELP } from '../rows/where-option'
 import { findVectorTableToRead } from '../tables/read-vector-table'
 import { refuseSqlFile } from './dialect-options'
 import { exportPath, exportFile } from './export-file'
 import { exportOptions, type ExportOptions } from './file-options'
 import { createTableSource, type TableScan } from './table-source'
-import { exportVectors } from './vector-files'
 
 /** The `table export` command, which writes all rows of a table as CSV or JSON lines. */
 export const exportCommand = defineCommand({
@@ -24,6 +25,7 @@ In CSV, NULL is an empty field, and the empty text is "". A text that a spreadsh
 gets an apostrophe in front, which "table import" removes.
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.
+${WHERE_HELP}
 In DingoDB, the export fails if the counts of a region's replicas differ. If they cannot be compared, as during writes,
 FILE is saved, and the exit status is 6.
 From --folder, it saves the rows that can be read, and always exits with 6: FOLDER_MAY_BE_OLD, or FOLDER_ROWS_MISSING with the
@@ -61,23 +63,27 @@ async function exportTable(
   options: ExportOptions,
   context: CommandContext,
 ): Promise<number> {
+  const conditions = conditionsOf(options)
   const vectorTable = await findVectorTableToRead(reader, name, 'needed', options, context)
-  if (vectorTable !== undefined) return exportVectors(reader, vectorTable, options, context)
+  if (vectorTable !== undefined)
+    return (await import('./vector-files')).exportVectors(reader, vectorTable, options, context)
   const table = await findTable(reader, name, options.schema)
   expectNoDocuments(table)
   const client = reader.client
   const names = await reader.catalogue()
-  const ranges = client.tables.keys(table).ranges(noBytes, undefined)
+  const filter = conditions && new TableFilter(table, conditions)
+  const ranges = filter?.ranges(client) ?? client.tables.keys(table).ranges(noBytes, undefined)
   const required = rangesOfTables([table])
   const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required })
   expectDefinition(client, table)
-  const readOptions = { snapshot, required, signal: context.signal, onRegion: () => undefined }
-  const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
+  const pace = await paceOf(filter, client, options, context)
+  const readOptions = { snapshot, required, filter, pace, signal: context.signal, onRegion: () => undefined }
+  const scan: TableScan = { filter, read: (onPage) => readByRegion(client, names, ranges, readOptions, onPage) }
   const source = await createTableSource(client, table, form, scan, context.signal)
   const status = await exportFile(reader, { ...source, ranges, snapshot }, options, context)
   for (const loss of source.losses()) context.output.note(loss)
   if (!options.has('format') && !options.json) noteFormat(exportPath(options) ?? '', context)
-  return status
+  return reportFilter(filter, status, context.output)
 }
 
 /** Says which format a file has if its name suggests another. */

@@ -5,8 +5,9 @@ import type { KeyRange } from '#database/model/key-range'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import { readTableRegions, sizeOfRegions } from '#tools/inspection/tables/tables'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
-import { printResult, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
+import { printResult, type CommandContext } from '../command'
 import { checkCommandRead, readCheckJson, reportReadCheck } from '../rows/read-check'
+import { ExportTarget } from './export-target'
 import type { ExportOptions } from './file-options'
 import { showProgressBar } from './progress-bar'
 
@@ -18,8 +19,12 @@ export interface ExportSource {
   readonly ranges: readonly KeyRange[]
   /** The snapshot that `read` uses and verifies. */
   readonly snapshot: ClusterSnapshot
-  /** Passes the text of each row in parts to `addRow`, and any text before the first one to `addHead`. */
-  read(addRow: (parts: Iterable<string>) => Promise<void>, addHead: (head: string) => void): Promise<void>
+  /** Whether `read` may restart its target. */
+  readonly mayRestart: boolean
+  /** Returns the number of rows that were written so far, and the number that were read to find them. */
+  counts(): { readonly rows: number; readonly done: number }
+  /** Writes all rows. */
+  read(target: ExportTarget): Promise<void>
 }
 
 /** The delay before the first estimate of the row count. Long exports repeat it, because the stores' counts lag. */
@@ -38,14 +43,7 @@ export async function exportFile(
   context: CommandContext,
 ): Promise<number> {
   const path = exportPath(options)
-  const file = path === undefined ? undefined : await context.openWriter(path)
-  let rowCount = 0
-  let bufferedText = ''
-  const flush = async () => {
-    const bytes = new TextEncoder().encode(bufferedText)
-    bufferedText = ''
-    await (file ?? context.output).write(bytes)
-  }
+  const target = await ExportTarget.open(context, path, source.mayRestart)
   let total: number | undefined
   const updateEstimate = () => {
     timer = context.clock.setTimer(ESTIMATE_INTERVAL_MS, updateEstimate)
@@ -56,33 +54,16 @@ export async function exportFile(
     )
   }
   let timer = context.clock.setTimer(FIRST_ESTIMATE_DELAY_MS, updateEstimate)
-  const removeBar = showProgressBar(context, options, () => ({ rows: rowCount, done: rowCount, total }))
+  const removeBar = showProgressBar(context, options, () => ({ ...source.counts(), total }))
   let check: ReadCheck | undefined
   const { signal } = context
   try {
-    await source.read(
-      async (parts) => {
-        rowCount += 1
-        let rowLength = 0
-        for (const part of parts) {
-          bufferedText += part
-          rowLength += part.length
-          // Only a long row is written in parts, so that an interrupted export ends with a whole row.
-          if (rowLength < OUTPUT_BUFFER_CHARACTERS) continue
-          await flush()
-          rowLength = 0
-        }
-        if (bufferedText.length >= OUTPUT_BUFFER_CHARACTERS) await flush()
-      },
-      (head) => (bufferedText = head),
-    )
-    await flush()
+    await source.read(target)
+    await target.flush()
     check = await checkCommandRead(reader, source.snapshot, source.ranges, options, signal)
-    await file?.finish()
+    await target.finish()
   } catch (thrown) {
-    // A failure of this flush is ignored, so that the original error is reported.
-    if (file !== undefined || !signal.aborted) await flush().catch(() => undefined)
-    const partialPath = await file?.abandon()
+    const partialPath = await target.abandon()
     if (partialPath !== undefined) context.output.note(`The rows so far are in ${partialPath}.`)
     throw thrown
   } finally {
@@ -90,6 +71,7 @@ export async function exportFile(
     removeBar()
   }
   if (path === undefined) return reportReadCheck(check, context.output)
+  const { rows: rowCount } = source.counts()
   const json = { table: source.name, rows: rowCount, file: path, ...readCheckJson(check) }
   await printResult(context, options, json, () => `Saved ${pluralize(rowCount, 'row')} to ${printableLine(path)}.`)
   return reportReadCheck(check, context.output)

@@ -5,6 +5,7 @@ import type { Options } from '#app/options/parse-options'
 import { rowFileFormats } from '#tools/row-files/common/file-table'
 import { clusterOptions, schemaOption, writingOptions } from '../options'
 import { noCompareOption } from '../rows/read-check'
+import { whereOptions } from '../rows/where-option'
 import { newTableOptions } from '../tables/new-table'
 import { scalarsOption } from '../tables/read-vector-table'
 import { dialectOptions, NO_SQL } from './dialect-options'
@@ -62,6 +63,7 @@ export const exportOptions = {
     help: 'default: from the file extension, such as .jsonl, or else csv',
   },
   exact: { help: 'write the texts of CSV unchanged; import such a file with --exact, too' },
+  ...whereOptions,
   ...scalarsOption,
   ...noCompareOption,
   ...clusterOptions,

@@ -15,8 +15,10 @@ import { parseVectorId } from '#tools/row-files/common/parse-vectors'
 import { readVectors, type FileVector } from '#tools/row-files/common/read-vectors'
 import { batchBySize } from '#tools/row-files/common/row-batches'
 import { vectorRowJson } from '#tools/row-files/common/vector-json'
-import type { CommandContext } from '../command'
+import { OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
+import { scanMatchingVectors } from '../rows/vector-rows'
 import { exportPath, exportFile } from './export-file'
+import type { ExportTarget } from './export-target'
 import type { ExportOptions, ImportOptions } from './file-options'
 
 /** The leader indexes a batch before it answers, and must index all batches in flight within the timeout. */
@@ -56,13 +58,27 @@ export async function exportVectors(
   const { signal } = context
   const ranges = table.partitions.map(({ range }) => range)
   const snapshot = reader.client.open(ClusterSnapshot, 'copy', { ranges, required: ranges })
-  const read = async (addRow: (parts: Iterable<string>) => Promise<void>) => {
-    for await (const row of snapshot.scanVectors(table, { signal })) await addRow([vectorRowJson(row), '\n'])
+  let rows = 0
+  const read = async (target: ExportTarget) => {
+    let lines = ''
+    try {
+      for await (const row of scanMatchingVectors(reader.client, snapshot, table, { signal }, options, context)) {
+        rows += 1
+        lines += `${vectorRowJson(row)}\n`
+        if (lines.length < OUTPUT_BUFFER_CHARACTERS) continue
+        const written = target.write([lines])
+        lines = ''
+        await written
+      }
+    } finally {
+      await target.write([lines])
+    }
     await snapshot.verify({ signal })
   }
+  const counts = () => ({ rows, done: rows })
   return exportFile(
     reader,
-    { tableId: table.indexId, name: shortName(table), ranges, snapshot, read },
+    { tableId: table.indexId, name: shortName(table), ranges, snapshot, mayRestart: false, counts, read },
     options,
     context,
   )

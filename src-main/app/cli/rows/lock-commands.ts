@@ -18,9 +18,10 @@ import { regionNotFound } from '#tools/operations/change-region'
 import { endTransaction, planEndTransaction } from '#tools/operations/end-transaction'
 import { findTableToChange, findTable } from '#tools/operations/find-table'
 import { bytesJson } from '#tools/row-files/common/cell-json'
-import { defineCommand, exitStatus, printResult, type CommandContext } from '../command'
+import { defineCommand, exitStatus, printResult } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions, writingOptions } from '../options'
+import { askForConfirmation } from '../output/ask-for-confirmation'
 import { textTable } from '../output/format'
 import { noteOmittedRegions } from '../regions/read-regions'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes } from './byte-arguments'
@@ -135,12 +136,6 @@ async function planForLockedKey(reader: ClusterReader, keys: readonly Uint8Array
     }
   }
   throw notFoundError
-}
-
-async function askForConfirmation(context: CommandContext): Promise<boolean> {
-  context.output.note('Continue? Type "yes":')
-  for await (const line of context.readLines()) return /^y(?:es)?$/i.test(line.trim())
-  return false
 }
 
 export const lockCommands = { list: listCommand, resolve: resolveCommand }

@@ -3,21 +3,23 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
-import type { ExpiringPair } from '#database/model/expiring-pair'
+import { countRows, type ScannedPair } from '#database/client/scanned-pairs'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
-import { scanPairs } from '#tools/inspection/keys/scan-pairs'
+import type { TableFilter } from '#tools/inspection/filter/table-filter'
+import { scanPages, type PairScanOptions } from '#tools/inspection/keys/scan-pairs'
 import { LeaderCircuitBreaker, type RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import { splitByRegion } from '#tools/inspection/regions/split-by-region'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 
-interface ReadingOptions {
+interface ReadingOptions extends Pick<PairScanOptions, 'keysOnly' | 'onlyCounts' | 'pace'> {
   /** The snapshot to read from. By default, the newest pairs are read. */
   readonly snapshot?: ClusterSnapshot
   /** The ranges that must have regions. By default, these are the ranges that have one when the read begins. */
   readonly required?: readonly KeyRange[]
-  /** The maximum number of pairs to read. Default: no limit. */
+  /** The filter that selects the pairs. A page can then be empty. */
+  readonly filter?: TableFilter | undefined
+  /** The maximum number of pairs to return. Default: no limit. */
   readonly limit?: number
-  readonly keysOnly?: boolean
   readonly signal: AbortSignal
   onRegion(regionId: number): Promise<void> | void
   /** Receives each region of index nodes or document nodes. Without this callback, such a region fails the read. */
@@ -25,8 +27,9 @@ interface ReadingOptions {
 }
 
 /**
- * Reads the pairs of the ranges region by region. If one does not answer, the others are still read.
+ * Reads pages of the pairs in the ranges, region by region. If one does not answer, the others are still read.
  *
+ * @param onPage ends the read if it returns false
  * @returns the regions that could not be read; see {@link incompleteResultError}
  * @throws the errors of `ClusterSnapshot`
  */
@@ -34,27 +37,28 @@ export async function readByRegion(
   client: ClusterClient,
   catalogue: Catalogue,
   ranges: readonly KeyRange[],
-  { limit = Infinity, required = [], onRegion, ...options }: ReadingOptions,
-  onPair: (pair: ExpiringPair) => Promise<void>,
+  { limit = Infinity, required = [], filter, onRegion, ...options }: ReadingOptions,
+  onPage: (page: readonly ScannedPair[]) => Promise<unknown>,
 ): Promise<readonly RegionFailure[]> {
   const { signal, snapshot } = options
   const circuitBreaker = new LeaderCircuitBreaker()
   const failures: RegionFailure[] = []
   const budget = new Budget('regions')
   let pairCount = 0
+  let isStopped = false
   const readRange = async (range: KeyRange, requiredRanges: readonly KeyRange[]) => {
-    for await (const pair of scanPairs(client, catalogue, range, {
-      ...options,
-      limit: limit - pairCount,
-      required: requiredRanges,
-    })) {
-      pairCount += 1
-      await onPair(pair)
+    const remainingPairs = limit - pairCount
+    const scanOptions = { ...options, required: requiredRanges, limit: filter ? Infinity : remainingPairs }
+    const pages = scanPages(client, catalogue, range, scanOptions)
+    for await (const page of filter?.selectPages(pages, remainingPairs) ?? pages) {
+      pairCount += countRows(page)
+      isStopped = (await onPage(page)) === false
+      if (isStopped) return
     }
   }
   let missingRegionError: SandboxError | undefined
   for (const { regionId, leader, range } of await splitByRegion(client, ranges, { signal, budget })) {
-    if (pairCount >= limit) break
+    if (pairCount >= limit || isStopped) break
     if (regionId === undefined) {
       if (missingRegionError !== undefined || !required.some((other) => intersectRanges(other, range))) continue
       try {

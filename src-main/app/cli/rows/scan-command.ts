@@ -7,11 +7,12 @@ import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
+import { countRows, type ScannedPair } from '#database/client/scanned-pairs'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
+import { TableFilter } from '#tools/inspection/filter/table-filter'
 import { typedBoundary, typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
-import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import { rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
 import { bytesJson } from '#tools/row-files/common/cell-json'
@@ -39,7 +40,7 @@ import {
 } from './byte-arguments'
 import { incompleteResultError, readByRegion } from './pairs-by-region'
 import { checkCommandList, checkCommandRead, noCompareOption, printCount, reportReadCheck } from './read-check'
-import { listVectors } from './vector-rows'
+import { conditionsOf, filterProgress, paceOf, reportFilter, WHERE_HELP, whereOptions } from './where-option'
 
 /** A key that sorts after every stored key, because stores accept none of this length. */
 const endOfKeys = new Uint8Array(64 * 1024).fill(0xff)
@@ -52,6 +53,7 @@ const scanOptions = {
     range: [1, MAX_INTEGER],
     help: 'all keys of this region; replaces --table, START and END',
   },
+  ...whereOptions,
   ...hexOption,
   limit: { placeholder: 'N', range: [0, MAX_INTEGER], help: 'print at most this many pairs' },
   keys: { help: 'print keys without values' },
@@ -70,6 +72,7 @@ values above 120 bytes are shortened, and a backslash begins an escape:
 Rows of a table with columns are printed with their values, separated by tabs. START and END are then values of the first
 key column: "scan 100 200 --table SHOP.ORDERS --limit 20". --prefix is its value, or the beginning of a text.
 In a vector table, START and END are ids.
+${WHERE_HELP}
 The rows are those of one moment. In DingoDB, that holds only for tables with transactions.
 In DingoDB, --count fails if the counts of a region's replicas differ, and has exit status 6 if they cannot be compared.
 A list of rows compares them for each whole region that has returned fewer rows than its store has reported.`,
@@ -81,12 +84,14 @@ A list of rows compares them for each whole region that has returned fewer rows 
     options.refuseTogether('region', ['table', 'schema', 'prefix'])
     const regionId = options.region
     if (regionId !== undefined) options.expectPositionals()
-    options.refuseTogether('scalars', ['keys', 'count'])
+    const conditions = conditionsOf(options)
+    if (conditions === undefined) options.refuseTogether('scalars', ['keys', 'count'])
     const limit = options.limit ?? Infinity
     return withTable(context, options, 'reads', async (client, { cluster }) => {
-      const scalarUse = options.keys || options.count ? 'unused' : 'printed'
+      const scalarUse = conditions ? 'needed' : options.keys || options.count ? 'unused' : 'printed'
       const vectorTable = await findVectorTableToRead(cluster, options.table, scalarUse, options, context)
-      if (vectorTable !== undefined) return listVectors(limit, cluster, vectorTable, options, context)
+      if (vectorTable !== undefined)
+        return (await import('./vector-rows')).listVectors(limit, cluster, vectorTable, options, context)
       const catalogue = await cluster.catalogue()
       const region = regionId === undefined ? undefined : (await client.regions.get(regionId, { signal })).entry
       const codec = region
@@ -96,73 +101,85 @@ A list of rows compares them for each whole region that has returned fewer rows 
       const table = options.hex ? undefined : codec.table
       noteUnknownColumns(table, output)
       const keysOnly = options.keys || options.count
+      if (conditions !== undefined && codec.table === undefined)
+        throw usageError('--where needs the columns of a table.', 'Add --table NAME.')
+      const filter = conditions && codec.table && new TableFilter(codec.table, conditions)
       let count = 0
-      let lines = ''
       let hasHeadings = options.json
-      const printPair = async ({ key, value: storedValue, expiresAtMs }: ExpiringPair): Promise<void> => {
-        count++
-        if (options.count) {
-          if (count % 1_000 === 0) output.progress(pluralize(count, 'pair'))
-          return
-        }
+      const lineOf = ({ key, value: storedValue, expiresAtMs }: ExpiringPair): string => {
         const value = keysOnly ? undefined : storedValue
         const row = table && decodeNamedCells(table, key, value)
-        if (row !== undefined && !hasHeadings) {
-          lines += `${row.map(([name]) => printableLine(name)).join('\t')}\n`
-          hasHeadings = true
-        }
         const expiry = expiryJson(table?.rows, keysOnly ? undefined : expiresAtMs)
-        lines += row === undefined ? pairLine(codec.decode(key), value, expiry, options) : rowLine(row, expiry, options)
-        if (lines.length >= OUTPUT_BUFFER_CHARACTERS) await flush()
+        if (row === undefined) return pairLine(codec.decode(key), value, expiry, options)
+        const headings = hasHeadings ? '' : `${row.map(([name]) => printableLine(name)).join('\t')}\n`
+        hasHeadings = true
+        return headings + rowLine(row, expiry, options)
       }
-      const flush = async (): Promise<void> => {
-        const text = lines
-        lines = ''
-        if (text !== '') await output.write(text)
+      const printPage = async (page: readonly ScannedPair[]): Promise<void> => {
+        count += countRows(page)
+        if (!options.count) await printLines(page, lineOf, output)
+        if (filter !== undefined) output.progress(filterProgress(filter, count))
+        else if (options.count) output.progress(pluralize(count, 'pair'))
       }
-      let failures: readonly RegionFailure[]
+      const onRegion = (regionId: number) => {
+        if (filter === undefined || filter.rowsRead === 0) output.progress(`Reading region ${regionId}`)
+      }
+      const onIndexRegion = ({ id, type }: RegionRoute) => {
+        const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
+        output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
+      }
+      const givenRanges = region ? [region.range] : scanRanges(options, codec, output)
+      const ranges = filter?.ranges(client, givenRanges) ?? givenRanges
+      const required =
+        codec.table === undefined
+          ? [...rangesOfTables(catalogue.tables), ...(await mappedRanges(client, signal))]
+          : rangesOfTables([codec.table])
+      const snapshot = client.open(ClusterSnapshot, 'list', { ranges, required })
+      const readOptions = {
+        snapshot,
+        required,
+        filter,
+        limit,
+        keysOnly: keysOnly && filter?.needsValues !== true,
+        onlyCounts: options.count && filter === undefined,
+        pace: await paceOf(filter, client, options, context),
+        signal,
+        onRegion,
+        onIndexRegion,
+      }
+      const failures = await readByRegion(client, catalogue, ranges, readOptions, printPage)
       let check: ReadCheck | undefined
-      try {
-        const onRegion = async (regionId: number) => {
-          // Print the rows so far, because a store that does not answer takes ten seconds.
-          await flush()
-          output.progress(`Reading region ${regionId}`)
-        }
-        const onIndexRegion = ({ id, type }: RegionRoute) => {
-          const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
-          output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
-        }
-        const ranges = region ? [region.range] : scanRanges(options, codec, output)
-        const required =
-          codec.table === undefined
-            ? [...rangesOfTables(catalogue.tables), ...(await mappedRanges(client, signal))]
-            : rangesOfTables([codec.table])
-        const snapshot = client.open(ClusterSnapshot, 'list', { ranges, required })
-        const readOptions = { snapshot, required, limit, keysOnly, signal, onRegion, onIndexRegion }
-        failures = await readByRegion(client, catalogue, ranges, readOptions, printPair)
-        // Missing rows cannot change a count that has reached its limit.
-        if (failures.length === 0) {
-          await flush()
-          check = await (options.count && count < limit
-            ? checkCommandRead(cluster, snapshot, ranges, options, signal, required)
-            : checkCommandList(cluster, snapshot, options, signal))
-        }
-        if (snapshot.doubtfulRows > 0) {
-          const rows = pluralize(snapshot.doubtfulRows, 'row')
-          output.note(
-            `Left out ${rows} written during the scan. DingoDB's garbage collection may have removed earlier versions.`,
-          )
-        }
-      } finally {
-        // Print the rows that were read before an error, too.
-        await flush()
+      // Missing rows cannot change a count that has reached its limit.
+      if (failures.length === 0) {
+        check = await (options.count && count < limit
+          ? checkCommandRead(cluster, snapshot, ranges, options, signal, required)
+          : checkCommandList(cluster, snapshot, options, signal))
+      }
+      if (snapshot.doubtfulRows > 0) {
+        const rows = pluralize(snapshot.doubtfulRows, 'row')
+        output.note(
+          `Left out ${rows} written during the scan. DingoDB's garbage collection may have removed earlier versions.`,
+        )
       }
       const status = options.count ? await printCount(count, check, options, output) : reportReadCheck(check, output)
       if (failures.length > 0) throw incompleteResultError(failures)
-      return status
+      if (filter !== undefined && count === 0 && limit > 0 && !options.count && !options.json)
+        output.note(`No row matches among the ${pluralize(filter.rowsRead, 'row')} read.`)
+      return reportFilter(filter, status, output)
     })
   },
 })
+
+/** Prints the lines of a page. A few are written at a time, because one write for each is slow, and all could be very long. */
+async function printLines<Row>(page: readonly Row[], lineOf: (row: Row) => string, output: Output): Promise<void> {
+  let lines = ''
+  for (const [position, row] of page.entries()) {
+    lines += lineOf(row)
+    if (lines.length < OUTPUT_BUFFER_CHARACTERS && position < page.length - 1) continue
+    await output.write(lines)
+    lines = ''
+  }
+}
 
 /**
  * Returns the ranges of all normal regions in the region map. A new leader of DingoDB's coordinators has its whole map

@@ -1,6 +1,7 @@
 import { usageError } from '#app/options/parse-options'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { jsonText } from '#base/strings/exact-json'
+import { formatCount } from '#base/strings/number-format'
 import { shortFloat } from '#base/strings/short-float'
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient, VectorTable } from '#database/client/cluster-client'
@@ -10,6 +11,8 @@ import { declaredScalarType, isExactIndex } from '#database/model/vector-index'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { ignoreCallFailure } from '#tools/inspection/coverage'
+import { parseConditions, type Condition } from '#tools/inspection/filter/common/conditions'
+import { VectorFilter } from '#tools/inspection/filter/vector-filter'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 import { findTable, shortName } from '#tools/operations/find-table'
 import { parseScalarText, inferScalarType } from '#tools/row-files/common/parse-scalars'
@@ -24,15 +27,17 @@ import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-tabl
 /** The `search` command, which finds the nearest neighbours of a vector. */
 export const searchCommand = defineCommand({
   details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
-1 minus the dot product. This program's stores compare all vectors. An index of DingoDB may miss some, unless you set --exact.`,
+1 minus the dot product. This program's stores compare all vectors. An index of DingoDB may miss some, unless you set --exact.
+--where has the operators of "scan". The stores check =, where a string that looks like a number needs double quotes. The other
+operators select among the ${formatCount(MAX_NEAREST - 1, 'en')} nearest vectors. In NAME=VALUE, without spaces around =, all that follows is the value, even "and".`,
   options: {
     like: { placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
     vector: { placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
     limit: { placeholder: 'N', range: [1, MAX_NEAREST - 1], help: 'how many vectors to find (default: 10)' },
     where: {
-      placeholder: 'NAME=VALUE',
+      placeholder: 'CONDITION',
       repeatable: true,
-      help: 'only vectors with this scalar value; put a string that looks like a number in double quotes',
+      help: 'only vectors whose scalar value meets this condition, such as colour=red or "price < 10"',
     },
     exact: { help: 'make DingoDB compare all vectors instead of using its index' },
     ...schemaOption,
@@ -48,6 +53,8 @@ export const searchCommand = defineCommand({
     const likeId = likeOption === undefined ? undefined : parseVectorId(likeOption)
     const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput('vector')) : (list ?? '')
     const limit = options.limit ?? 10
+    const conditions = options.where.flatMap((filter) => parseConditions(filter, { hasPlainEquality: true }))
+    const otherConditions = conditions.filter(({ operator }) => operator !== '=')
     return withClient(context, options, 'reads', async (client, { reader }) => {
       const table = await findVectorTableToRead(
         reader,
@@ -65,17 +72,23 @@ export const searchCommand = defineCommand({
       }
       const row = likeId === undefined ? undefined : await getVectorOrThrow(client, table, likeId, signal)
       const values = row?.values ?? parseVectorValues(table.index, vectorText)
-      const neighbours = await client.vectors.search(table, values, {
+      const where = equalities(table, conditions)
+      const count = otherConditions.length === 0 ? limit : MAX_NEAREST - 1
+      const candidates = await client.vectors.search(table, values, {
         signal,
         isRequested: true,
         withoutValues: true,
-        count: limit,
+        count,
         except: likeId,
         isExact: options.exact,
-        where: readFilter(table, options.where),
+        where,
       })
+      const filter = new VectorFilter(table, otherConditions)
+      const neighbours = filter.select(candidates).slice(0, limit)
+      const mayLackMatches = neighbours.length < limit && candidates.length === count
+      if (neighbours.length === 0 && !mayLackMatches) filter.checkConditions()
       const usesIndex = !options.exact && !isSandboxVersion(await client.inspection.versionTag({ signal }))
-      if (neighbours.length === 0 && usesIndex) await expectFilledIndexes(reader, table)
+      if (candidates.length === 0 && usesIndex) await expectFilledIndexes(reader, table)
       const isApproximate = usesIndex && !isExactIndex(table.index)
       const rows = neighbours.map(
         ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
@@ -86,11 +99,15 @@ export const searchCommand = defineCommand({
             `{"id":"${id}","distance":${jsonText(shortFloat(distance))},"scalars":${scalarCellsJson(scalars)}}`,
         )
         await output.write(`{"results":[${results.join()}],"approximate":${isApproximate}}\n`)
-      } else if (rows.length === 0) output.note(describeEmptyResult(readFilter(table, options.where)))
+      } else if (rows.length === 0) output.note(describeEmptyResult(candidates.length === 0 ? where : {}))
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows, context.terminalColumns())}\n`)
       if (isApproximate && !options.json)
         output.note('The answer is approximate: the index may miss some of the nearest vectors.')
-      return exitStatus.ok
+      if (!mayLackMatches) return exitStatus.ok
+      output.note(
+        `The result is incomplete: only the ${formatCount(count, 'en')} nearest vectors were checked against --where.`,
+      )
+      return exitStatus.incomplete
     })
   },
 })
@@ -127,16 +144,14 @@ async function expectFilledIndexes(reader: ClusterReader, table: VectorTable): P
   )
 }
 
-function readFilter({ index }: VectorTable, conditions: readonly string[]): ScalarCells {
-  const cells = conditions.map((given) => {
-    const [, key, valueText = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? []
-    if (key === undefined) throw usageError(`--where "${given}" has no value.`, 'Give NAME=VALUE, such as colour=red.')
-    return [
-      key,
-      /^"(.*)"$/s.exec(valueText)?.[1] ??
-        parseScalarText(key, valueText, declaredScalarType(index, key) ?? inferScalarType(valueText)),
-    ] as const
-  })
+/** Returns the conditions that the stores check. They compare types, too. */
+function equalities({ index }: VectorTable, conditions: readonly Condition[]): ScalarCells {
+  const cells = conditions
+    .filter(({ operator }) => operator === '=')
+    .map(({ column, value, isQuoted }) => {
+      const type = isQuoted ? 'STRING' : (declaredScalarType(index, column) ?? inferScalarType(value))
+      return [column, parseScalarText(column, value, type)] as const
+    })
   const filter = Object.fromEntries(cells)
   if (Object.keys(filter).length < cells.length) throw usageError('--where names a scalar value twice.')
   return filter
@@ -146,5 +161,5 @@ function readFilter({ index }: VectorTable, conditions: readonly string[]): Scal
 function describeEmptyResult(filter: ScalarCells): string {
   if (Object.keys(filter).length === 0) return 'No vector was found.'
   const values = printableLine(scalarCellsJson(filter))
-  return `No vector was found with ${values}. Check the names with "scan". Types must match, too: 2 is a whole number, 2.0 is not, and '"2"' is a text.`
+  return `No vector was found with ${values}. Check the names with "scan". Types must match, too: 2 is a whole number, 2.0 is not, and '"2"' is a text. For several conditions, repeat --where.`
 }

@@ -1,14 +1,17 @@
 // The parts of `put`, `get`, `delete` and `scan` that handle vector tables.
 
 import { usageError, type NameIn, type Options, type ParsedOptions } from '#app/options/parse-options'
+import { itemsOf } from '#base/pages'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
-import type { VectorTable } from '#database/client/cluster-client'
+import type { ClusterClient, VectorTable } from '#database/client/cluster-client'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
-import { vectorRangesOf } from '#database/client/vectors/vector-reads'
+import { vectorRangesOf, type VectorListOptions } from '#database/client/vectors/vector-reads'
 import { invalidVectorsText } from '#database/model/index-summary'
 import type { VectorRow } from '#database/model/vector-row'
 import { english, text } from '#locales/app/text'
+import { VectorFilter } from '#tools/inspection/filter/vector-filter'
+import { withPauses } from '#tools/inspection/load-pause'
 import { shortName } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { putVector, deleteVector } from '#tools/operations/rows'
@@ -18,6 +21,7 @@ import { parseVectorRow, scalarCellsJson, vectorRowJson, vectorValuesJson } from
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type CommandContext } from '../command'
 import type { KeyOptions } from './byte-arguments'
 import { checkCommandList, checkCommandRead, printCount, reportReadCheck } from './read-check'
+import { conditionsOf, filterProgress, paceOf, type whereOptions } from './where-option'
 
 type VectorCommandArguments<Own = unknown> = readonly [
   cluster: OperatedCluster,
@@ -93,13 +97,16 @@ export async function removeVector(...[cluster, table, options, { output, signal
   return exitStatus.ok
 }
 
-type ListOptions = Record<'count' | 'keys' | 'no-compare', unknown> & { prefix: { placeholder: 'KEY' } }
+type ListOptions = Record<'count' | 'keys' | 'no-compare', unknown> & {
+  prefix: { placeholder: 'KEY' }
+} & typeof whereOptions
 
 /** Prints or counts the vectors whose ids are between the arguments START and END. */
 export async function listVectors(
   limit: number,
-  ...[cluster, table, options, { output, signal }]: VectorCommandArguments<ListOptions>
+  ...[cluster, table, options, context]: VectorCommandArguments<ListOptions>
 ) {
+  const { output, signal } = context
   refuseForVectors(options, 'hex', 'prefix')
   const client = cluster.client
   if (options.positionals.length > 2) options.expectPositionals('START', 'END')
@@ -108,18 +115,22 @@ export async function listVectors(
   )
   const ranges = vectorRangesOf(table, { start, end })
   const snapshot = client.open(ClusterSnapshot, 'list', { ranges, required: ranges })
+  const isFiltered = options.where.length > 0
+  const scanOptions = { start, end, limit, signal, idsOnly: options.keys && !isFiltered }
+  const readRows = () => scanMatchingVectors(client, snapshot, table, scanOptions, options, context)
   if (options.count) {
-    const count = Math.min(limit, await snapshot.countVectors(table, { start, end, signal, isRequested: true }))
+    let count = 0
+    if (isFiltered) for (const rows = readRows(); (await rows.next()).done !== true;) count += 1
+    else count = Math.min(limit, await snapshot.countVectors(table, { start, end, signal, isRequested: true }))
     await snapshot.verify({ signal })
     const check = await checkCommandRead(cluster, snapshot, count < limit ? ranges : [], options, signal)
     return printCount(count, check, options, output)
   }
   let outputBuffer = options.json ? '' : options.keys ? 'id\n' : 'id\tvector\tscalars\n'
   try {
-    const scanOptions = { start, end, limit, signal, idsOnly: options.keys }
-    for await (const row of snapshot.scanVectors(table, scanOptions)) {
+    for await (const row of readRows()) {
       outputBuffer += vectorLine(row, options)
-      if (outputBuffer.length < OUTPUT_BUFFER_CHARACTERS) continue
+      if (outputBuffer.length < OUTPUT_BUFFER_CHARACTERS && !isFiltered) continue
       const chunk = outputBuffer
       outputBuffer = ''
       await output.write(chunk)
@@ -130,6 +141,34 @@ export async function listVectors(
   }
   await snapshot.verify({ signal })
   return reportReadCheck(await checkCommandList(cluster, snapshot, options, signal), output)
+}
+
+/** Yields the vectors of a snapshot that meet the conditions of `--where`, or all without it. */
+export async function* scanMatchingVectors(
+  client: ClusterClient,
+  snapshot: ClusterSnapshot,
+  table: VectorTable,
+  { limit = Infinity, ...scanOptions }: VectorListOptions,
+  options: Parameters<typeof paceOf>[2],
+  context: CommandContext,
+): AsyncGenerator<VectorRow, void, undefined> {
+  const conditions = conditionsOf(options)
+  if (conditions === undefined) return yield* snapshot.scanVectors(table, { ...scanOptions, limit })
+  const filter = new VectorFilter(table, conditions)
+  const rows = snapshot.scanVectors(table, scanOptions)
+  const isGentle = (await paceOf(filter, client, options, context)) === 'gentle'
+  let count = 0
+  async function* pages() {
+    for await (const row of isGentle ? withPauses(client, rows, context.signal) : rows) {
+      if (filter.rowsRead % 1_000 === 0) context.output.progress(filterProgress(filter, count))
+      yield [row]
+    }
+  }
+  for await (const row of itemsOf(filter.selectPages(pages(), limit))) {
+    count += 1
+    yield row
+  }
+  if (count === 0) filter.checkConditions()
 }
 
 const badDimensionJson = ({ hasBadDimension }: VectorRow): string =>

@@ -1,7 +1,7 @@
 import { keyAfter, smallerKey } from '#base/bytes/bytes'
 import { markCovered } from '#base/coverage-points'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { ExpiringPair } from '#database/model/expiring-pair'
+import type { Pages } from '#base/pages'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -10,20 +10,17 @@ import type { Deadline, OperationOptions } from '../calls/deadline'
 import { retryActionFor } from '../calls/retry-policy'
 import type { ClientCore, CoverageOptions } from '../client-core'
 import { ScanProgress } from '../scan-progress'
+import { asksToCount, pairsOf, type PairOptions, type ScannedPair } from '../scanned-pairs'
 import { checkResponse } from './region-caller'
 import { requestContextOf, type RegionRoute } from './region-route'
 
 const MAX_INTERRUPTIONS_WITHOUT_PROGRESS = 5
 
 /**
- * Yields the pairs of a range in key order, region by region. If a region's cursor is lost, for example after an
+ * Yields the pairs of a range in key order, in pages that are not empty, region by region. If a region's cursor is lost, for example after an
  * election, a split or a restart, the scan resumes after the last pair.
  */
-export async function* scanRegions(
-  core: ClientCore,
-  range: KeyRange,
-  options: ScanOptions,
-): AsyncGenerator<ExpiringPair, void, undefined> {
+export async function* scanRegions(core: ClientCore, range: KeyRange, options: ScanOptions): Pages<ScannedPair> {
   let { start } = range
   let remainingPairs = options.limit ?? Infinity
   let interruptions = 0
@@ -50,12 +47,13 @@ export async function* scanRegions(
         // With version 1, the first page of every region is empty.
         if (page === cursor.firstPage && page.length === 0) continue
         progress.advance({ address, route, range: { start, end }, items: page, hasMore: true })
-        for (const pair of page) {
-          yield pair
-          interruptions = 0
-          start = keyAfter(pair.key)
-          if (--remainingPairs <= 0) return
-        }
+        const lastPair = page.at(-1)
+        if (lastPair === undefined) continue
+        yield page.length > remainingPairs ? page.slice(0, remainingPairs) : page
+        interruptions = 0
+        start = keyAfter(lastPair.key)
+        remainingPairs -= page.length
+        if (remainingPairs <= 0) return
       }
       start = progress.advance({ address, route, range: { start, end }, items: [], hasMore: false })
       if (!rangeContains(range, start)) return
@@ -86,13 +84,9 @@ async function releaseQuietly(cursor: RegionCursor): Promise<void> {
 }
 
 /** Options for a scan. `timeoutMs` applies to each step, not to the whole scan. */
-export interface ScanOptions extends OperationOptions, CoverageOptions {
-  /** Whether to leave the values empty. */
-  readonly keysOnly?: boolean | undefined
+export interface ScanOptions extends OperationOptions, CoverageOptions, PairOptions {
   /** The number of pairs per call, from 1 to 1,000. The default is 1,000. */
   readonly pageSize?: number | undefined
-  /** The maximum number of pairs to return. The default is no limit. */
-  readonly limit?: number | undefined
   /** The TSO timestamp to read at. By default the newest versions are read. To read one moment, use `ClusterSnapshot`. */
   readonly timestamp?: bigint | undefined
   /** The wall time in ms at which our stores judge expiry. The default is now. */
@@ -104,9 +98,9 @@ export interface RegionCursor {
   readonly address: string
   readonly route: RegionRoute
   readonly endKey: Uint8Array
-  readonly firstPage: readonly ExpiringPair[] | undefined
+  readonly firstPage: readonly ScannedPair[] | undefined
   /** Returns the next page, or undefined at the end of the scan. */
-  nextPage(deadline: Deadline): Promise<readonly ExpiringPair[] | undefined>
+  nextPage(deadline: Deadline): Promise<readonly ScannedPair[] | undefined>
   release(): Promise<void>
 }
 
@@ -150,7 +144,7 @@ async function openCursorV2(
         // Each attempt takes a new id, because one whose response was lost may have left its scan open.
         scanId: (scanId = newScanId(core)),
         context: { ...context, sandbox: BigInt(options.atMs ?? 0) },
-        range: clampRangeToRegion(range, currentRoute),
+        range: { ...clampRangeToRegion(range, currentRoute), sandbox: asksToCount(options) },
         maxFetchCnt,
         keyOnly: options.keysOnly ?? false,
         disableAutoRelease: false,
@@ -183,17 +177,6 @@ async function openCursorV2(
       checkResponse(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions))
     },
   }
-}
-
-function pairsOf({
-  kvs,
-  sandbox,
-}: {
-  kvs: readonly ExpiringPair[]
-  sandbox: readonly bigint[]
-}): readonly ExpiringPair[] {
-  if (sandbox.length === 0) return kvs
-  return kvs.map((pair, at) => ((sandbox[at] ?? 0n) > 0n ? { ...pair, expiresAtMs: Number(sandbox[at]) } : pair))
 }
 
 async function openCursorV1(

@@ -23,6 +23,13 @@ export interface RowColumn {
 /** Whether users see the column. In a table without a primary key, they need the hidden one to identify a row. */
 export const isVisibleColumn = ({ isHidden, keyPosition }: RowColumn): boolean => !isHidden || keyPosition !== undefined
 
+/** Returns the index of a column, or -1. As in SQL, names are case-insensitive. */
+export function findColumnIndex(columns: readonly RowColumn[], name: string): number {
+  // Other clients can create columns whose names differ only in their case.
+  const exactIndex = columns.findIndex((column) => column.name === name)
+  return exactIndex >= 0 ? exactIndex : columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase())
+}
+
 /** The storage type of a value. `time` counts ms of the day, `date` and `timestamp` ms since 1970. */
 export type ValueKind =
   | 'boolean'

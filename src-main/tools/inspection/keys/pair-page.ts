@@ -6,13 +6,16 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import { readVerifiedPage } from '#database/client/verified-page'
+import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { checkListedRows } from '../comparison/check-read'
+import { REMOTE_ROWS_PER_REQUEST } from '../filter/common/conditions'
+import type { TableFilter } from '../filter/table-filter'
 import { rangesOfTables, type Catalogue } from '../tables/catalogue'
 import { keyViewOf, type KeyView } from './key-view'
 import { rowTable, rowView, type RowTable, type RowView } from './row-view'
-import { scanPairs, WHOLE_KEY_SPACE } from './scan-pairs'
+import { scanPages, scanPairs, type PairScanOptions, WHOLE_KEY_SPACE } from './scan-pairs'
 
 /** A key-value pair as a list shows it, with a preview of its value. */
 export interface PairView {
@@ -40,6 +43,9 @@ export interface PairPageRequest {
   readonly limit: number
   /** The number of pairs from `rangeStart` to `from`, if earlier pages have had them all and they are in one region. */
   readonly rowsBefore?: number | undefined
+  /** The filter that selects the pairs. The page then also ends after a number of other pairs, and may be empty. */
+  readonly filter?: TableFilter | undefined
+  readonly pace?: PairScanOptions['pace']
 }
 
 export const VALUE_PREVIEW_BYTES = 4096
@@ -49,12 +55,14 @@ const MAX_CELL_LENGTH = 1024
 const MAX_PAGE_BYTES = 1024 * 1024
 /** The limit for reading one page, which counts whole values rather than their previews. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
+/** The number of pairs that a filter reads for one page, so that matches appear and Stop works within a moment. */
+const MAX_FILTERED_PAIRS = { ahead: 25_000, gentle: REMOTE_ROWS_PER_REQUEST }
 const LOCKS_TIMEOUT_MS = 3_000
 /** Skips index regions silently: the screen already says that vectors and documents are not listed. */
 const onIndexRegion = () => undefined
 
 /**
- * Reads a page of pairs from one snapshot, so that it never shows half a transaction. The page ends at the limit, at 1
+ * Reads a page of pairs from one snapshot, so that it never shows half a transaction. The page ends at the limit, after 1
  * MiB, or before unreadable pairs, for which the next page throws.
  * @returns the pairs, their tables with columns, the start of the next page if there is one, and what is not guaranteed
  * @throws the errors of a scan, and of {@link checkListedRows}
@@ -84,7 +92,7 @@ async function readUnverifiedPage(
   client: ClusterClient,
   snapshot: ClusterSnapshot,
   catalogue: Catalogue,
-  { from, rangeStart, rangeEnd, limit }: PairPageRequest,
+  { from, rangeStart, rangeEnd, limit, filter, pace }: PairPageRequest,
 ): Promise<{
   readonly pairs: readonly PairView[]
   readonly tables: readonly RowTable[]
@@ -112,48 +120,66 @@ async function readUnverifiedPage(
     }
   }
   if (isEmptyRange(range)) return finishPage(undefined)
+  const scanLimit = filter === undefined ? limit : MAX_FILTERED_PAIRS[pace ?? 'ahead']
+  filter?.reset()
+  let readCount = 0
   let pageBytes = 0
   let readBytes = 0
   // A budget is needed because each pair keeps its whole RPC response in memory.
   const budget = new Budget('rows')
   try {
-    for await (const { key, value, expiresAtMs } of scanPairs(client, catalogue, range, {
-      limit,
-      pageSize: limit,
+    const required = rangesOfTables(catalogue.tables)
+    const options = {
+      limit: scanLimit,
+      pageSize: filter ? undefined : limit,
+      pace,
       budget,
       snapshot,
-      required: rangesOfTables(catalogue.tables),
+      required,
       onIndexRegion,
-    })) {
-      const preview = value.length > VALUE_PREVIEW_BYTES ? value.subarray(0, VALUE_PREVIEW_BYTES) : value
-      const keyView = keyViewOf(key, catalogue)
-      const table = keyView.tableId === undefined ? undefined : catalogue.table(keyView.tableId)
-      const row = rowView(table, key, value, MAX_CELL_LENGTH)
-      pageBytes += key.length + preview.length
-      if (row !== undefined) pageBytes += Math.min(value.length, MAX_CELL_LENGTH * row.cells.length)
-      readBytes += key.length + value.length
-      if (pairs.length > 0 && (pageBytes > MAX_PAGE_BYTES || readBytes > MAX_READ_BYTES)) return finishPage(key)
-      pairs.push({
-        key: keyView,
-        value: preview,
-        valueBytes: value.length,
-        row,
-        ...((preview !== value || (row?.shortened.length ?? 0) > 0) && { checksum: crc32c(value) }),
-        ...(expiresAtMs !== undefined && { expiresAtMs }),
-      })
-      if (row !== undefined && table !== undefined && !rowTables.has(table.tableId))
-        rowTables.set(table.tableId, rowTable(table))
-      lastKey = key
+    }
+    for await (const page of scanPages(client, catalogue, range, options)) {
+      for (const pair of page) {
+        const { key, value } = pair
+        readBytes += key.length + value.length
+        if (readCount > 0 && (pairs.length === limit || pageBytes > MAX_PAGE_BYTES || readBytes > MAX_READ_BYTES))
+          return await finishPage(key)
+        readCount += 1
+        lastKey = key
+        if (filter?.matches(pair) === false) continue
+        const { view, table } = pairViewOf(pair, catalogue)
+        const { value: preview, row } = view
+        pageBytes += key.length + preview.length + Math.min(value.length, MAX_CELL_LENGTH * (row?.cells.length ?? 0))
+        pairs.push(view)
+        if (row !== undefined && table !== undefined && !rowTables.has(table.tableId))
+          rowTables.set(table.tableId, rowTable(table))
+      }
     }
   } catch (thrown) {
     // Return the pairs read so far. The request for the next page reports the error.
-    if (pairs.length === 0) throw thrown
+    if (readCount === 0) throw thrown
     return finishPage(keyAfter(lastKey))
   }
-  const isLastPage = pairs.length < limit
+  const isLastPage = readCount < scanLimit
   return finishPage(
     isLastPage ? undefined : firstKeyIn(client, snapshot, catalogue, { start: keyAfter(lastKey), end: range.end }),
   )
+}
+
+function pairViewOf({ key, value, expiresAtMs }: ExpiringPair, catalogue: Catalogue) {
+  const preview = value.length > VALUE_PREVIEW_BYTES ? value.subarray(0, VALUE_PREVIEW_BYTES) : value
+  const keyView = keyViewOf(key, catalogue)
+  const table = keyView.tableId === undefined ? undefined : catalogue.table(keyView.tableId)
+  const row = rowView(table, key, value, MAX_CELL_LENGTH)
+  const view: PairView = {
+    key: keyView,
+    value: preview,
+    valueBytes: value.length,
+    row,
+    ...((preview !== value || (row?.shortened.length ?? 0) > 0) && { checksum: crc32c(value) }),
+    ...(expiresAtMs !== undefined && { expiresAtMs }),
+  }
+  return { view, table }
 }
 
 /** Returns the locked keys of a range in hex. This is cheap, because stores read locks without the rows. */

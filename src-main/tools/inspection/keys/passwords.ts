@@ -1,4 +1,4 @@
-import { noBytes, type KeyValue } from '#base/bytes/bytes'
+import { areSameBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { JSON_STRING } from '#base/strings/json-string'
 import { isTransactionalKey, partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { decodeRow } from '#database/model/rows/decode-row'
@@ -47,6 +47,15 @@ export function redactPasswords(pair: KeyValue, tables: TableNames): KeyValue {
     default:
       return pair
   }
+}
+
+/** Applies {@link redactPasswords} to pairs in key order. It looks up their table only once if they are of one partition. */
+export function redactPage<Pair extends KeyValue>(pairs: readonly Pair[], tables: TableNames): readonly Pair[] {
+  const first = pairs[0]?.key ?? noBytes
+  const last = pairs.at(-1)?.key ?? noBytes
+  const isOnePartition = areSameBytes(first.subarray(0, USER_KEY_OFFSET), last.subarray(0, USER_KEY_OFFSET))
+  if (isOnePartition && !mayHavePasswords(first, tables.tableOfPartition(partitionIdOf(first) ?? 0))) return pairs
+  return pairs.map((pair) => ({ ...pair, value: redactPasswords(pair, tables).value }))
 }
 
 function redactHash(key: Uint8Array, value: Uint8Array, table: NamedTable | undefined): Uint8Array {

@@ -1,10 +1,13 @@
 import type { Budget } from '#base/budget'
 import { keyAfter, largerKey, noBytes, smallerKey, type KeyValue } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { itemsOf, type Pages } from '#base/pages'
 import type { CoverageOptions } from '#database/client/client-core'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
+import { readAhead } from '#database/client/read-ahead'
 import { TRANSIENT_ERROR_CODES } from '#database/client/regions/region-creations'
+import type { PairOptions, ScannedPair } from '#database/client/scanned-pairs'
 import { changesRow, readLockedValue, readLockOutcome } from '#database/client/transactions/lock-outcome'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isEmptyRange, type KeyBounds, type KeyRange } from '#database/model/key-range'
@@ -12,15 +15,20 @@ import { isTransactionalKey, partitionIdOf } from '#database/model/keys/store-ke
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
+import { withPauses } from '../load-pause'
 import type { TableNames } from './key-view'
-import { redactPasswords } from './passwords'
+import { redactPage, redactPasswords } from './passwords'
 
-interface PairScanOptions extends CoverageOptions {
+/** The options of {@link scanPages}. */
+export interface PairScanOptions extends CoverageOptions, PairOptions {
   /** The snapshot to read from. Without one, each page has the newest rows and may show half a transaction. */
   readonly snapshot?: ClusterSnapshot | undefined
-  readonly limit?: number
-  readonly pageSize?: number
-  readonly keysOnly?: boolean
+  /**
+   * When the next page is requested: `ahead` while the caller works on the one before, or `gentle` after a pause that
+   * spares the cluster. By default, it is requested when the caller needs it.
+   */
+  readonly pace?: 'ahead' | 'gentle' | undefined
+  readonly pageSize?: number | undefined
   readonly timeoutMs?: number
   readonly budget?: Budget
   readonly signal?: AbortSignal | undefined
@@ -49,38 +57,44 @@ const NAMESPACE_RANGES: ReadonlyArray<{ readonly range: KeyBounds; readonly isTr
 export const WHOLE_KEY_SPACE = namespaceRange('r', 'y')
 
 /**
- * Yields a range's raw and transactional pairs in key order, with passwords hidden.
+ * Yields pages of a range's raw and transactional pairs in key order, with passwords hidden.
  * @throws the errors of a scan
  */
-export async function* scanPairs(
+export async function* scanPages(
   client: ClusterClient,
   tables: TableNames,
   range: KeyRange,
-  options: PairScanOptions,
-): AsyncGenerator<ExpiringPair, void, undefined> {
-  for await (const pair of scanAllNamespaces(client, range, options)) yield redactPasswords(pair, tables)
+  { pace, ...options }: PairScanOptions,
+): Pages<ScannedPair> {
+  const read = (signal: AbortSignal | undefined) => scanAllNamespaces(client, range, { ...options, signal })
+  const { signal } = options
+  const pages = pace === 'ahead' ? readAhead(client.clock, signal, read) : read(signal)
+  for await (const page of pace === 'gentle' ? withPauses(client, pages, signal) : pages) yield redactPage(page, tables)
 }
+
+/** Works like {@link scanPages}, but yields the pairs one by one. */
+export const scanPairs = (...args: Parameters<typeof scanPages>): AsyncGenerator<ExpiringPair, void, undefined> =>
+  itemsOf(scanPages(...args))
 
 async function* scanAllNamespaces(
   client: ClusterClient,
   range: KeyRange,
   options: PairScanOptions,
-): AsyncGenerator<ExpiringPair, void, undefined> {
-  const { snapshot } = options
-  let remainingCount = options.limit ?? Infinity
+): Pages<ScannedPair> {
+  let { limit = Infinity } = options
   for (const { range: namespaceBounds, isTransactional } of NAMESPACE_RANGES) {
     const overlap = {
       start: largerKey(range.start, namespaceBounds.start ?? noBytes),
       end: namespaceBounds.end === undefined ? range.end : smallerKey(range.end, namespaceBounds.end),
     }
-    if (remainingCount <= 0 || isEmptyRange(overlap)) continue
-    const source = isTransactional
-      ? scanTransactionalRange(client, overlap, options)
-      : (snapshot?.scanRaw(overlap, options) ?? client.kv.scan(overlap, options))
-    for await (const pair of source) {
-      yield pair
-      remainingCount -= 1
-      if (remainingCount <= 0) return
+    if (limit <= 0 || isEmptyRange(overlap)) continue
+    const remaining = { ...options, limit }
+    const pages = isTransactional
+      ? scanTransactionalRange(client, overlap, remaining)
+      : (options.snapshot?.scanRaw(overlap, remaining) ?? client.kv.scanPages(overlap, remaining))
+    for await (const page of pages) {
+      yield page
+      limit -= page.length
     }
   }
 }
@@ -90,18 +104,18 @@ async function* scanTransactionalRange(
   client: ClusterClient,
   range: KeyRange,
   options: PairScanOptions,
-): AsyncGenerator<ExpiringPair, void, undefined> {
+): Pages<ScannedPair> {
   let hasRows = false
   try {
-    for await (const pair of options.snapshot?.scanRows(range, options) ??
-      client.transactionalReads.scan(range, options)) {
+    for await (const page of options.snapshot?.scanRows(range, options) ??
+      client.transactionalReads.scanPages(range, options)) {
       hasRows = true
-      yield pair
+      yield page
     }
   } catch (thrown) {
     // Fall back only before the first row, because a second scan would yield the rows again.
     if (hasRows || errnoOf(thrown) !== Errno.ENOT_SUPPORT) throw thrown
-    yield* client.kv.scan(range, options)
+    yield* client.kv.scanPages(range, options)
   }
 }
 
@@ -121,7 +135,7 @@ export async function readValue(
     return committedValue.length === 0 ? undefined : redactPasswords({ key, value: committedValue }, tables).value
   const range = { start: key, end: keyAfter(key) }
   const required = tables.tableOfPartition(partitionIdOf(key) ?? 0) && [range]
-  for await (const pair of scanTransactionalRange(client, range, { ...options, required, limit: 1 })) {
+  for await (const pair of itemsOf(scanTransactionalRange(client, range, { ...options, required, limit: 1 }))) {
     return redactPasswords(pair, tables).value
   }
   return undefined

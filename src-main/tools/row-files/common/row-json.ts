@@ -4,7 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { checkValueCount, ExactNumber, parseExactJson, withoutLongStrings } from '#base/strings/exact-json'
 import { decodeText } from '#base/strings/visible-text'
 import type { Cell, ScalarValue } from '#database/model/rows/cells'
-import type { RowFormat, ValueKind } from '#database/model/rows/row-columns'
+import { findColumnIndex, type RowFormat, type ValueKind } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { rowJsonAdvice } from './cell-json'
@@ -130,13 +130,6 @@ export function findCellIndex(format: RowFormat, name: string): number {
   if (cellIndex >= 0) return cellIndex
   const extra = extraColumns.find((candidate) => extraColumnName(format, candidate) === name)
   return extra === undefined || (extra === 'hex' && format !== pairFormat) ? -1 : extraColumnIndex(format, extra)
-}
-
-/** Returns the index of a column, or -1. As in SQL, names are case-insensitive. */
-export function findColumnIndex(columns: RowFormat['columns'], name: string): number {
-  // Other clients can create columns whose names differ only in their case.
-  const exactIndex = columns.findIndex((column) => column.name === name)
-  return exactIndex >= 0 ? exactIndex : columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase())
 }
 
 /** Parses an object, with an `ExactNumber` for each number. Returns undefined if the text is something else. */

@@ -1,5 +1,5 @@
-import { csvHeader, csvParts } from '#base/strings/csv'
-import { slicesOf } from '#base/strings/slices'
+import { csvHeader, csvLineWriter } from '#base/strings/csv'
+import { SlicedText } from '#base/strings/slices'
 import { markText } from '#base/strings/spreadsheet-text'
 import { decodeText } from '#base/strings/visible-text'
 import { cellText, type Cell, type RowValue } from '#database/model/rows/cells'
@@ -17,8 +17,8 @@ export interface RowWriter {
   readonly head: string
   /** Formats a row from its cells, as `decodeRow` returns them, followed by the expiry. */
   row(cells: readonly Cell[]): string
-  /** Yields the same text in short parts, which takes less memory for long values. */
-  parts(cells: readonly Cell[]): Iterable<string>
+  /** Appends the same to a text, which takes less time for many rows, and less memory for long values. */
+  add(text: SlicedText, cells: readonly Cell[]): void
 }
 
 /** Returns whether the first line of a format names all columns, so that the extra ones must be known before the first row. */
@@ -34,7 +34,9 @@ export const missingExtraColumns = (
 function extraField({ rows }: FileTable, cells: readonly Cell[], extra: ExtraColumn): string | null {
   if (extra === 'expires_at') return (cells[extraColumnIndex(rows, extra)] as string | undefined) ?? null
   if (rows !== pairFormat) return null
-  return ['key', 'value'].filter((_, index) => cells[index] instanceof Uint8Array).join(' ') || null
+  const isValueHex = cells[1] instanceof Uint8Array
+  if (cells[0] instanceof Uint8Array) return isValueHex ? 'key value' : 'key'
+  return isValueHex ? 'value' : null
 }
 
 /**
@@ -50,7 +52,12 @@ export function createRowWriter(
   const orderedExtras = extraColumns.filter((extra) => extras.includes(extra))
   const writer =
     format === 'json' ? jsonWriter(table) : csvWriter(table, orderedExtras, format === 'tsv' ? '\t' : ',', isExact)
-  return { ...writer, row: (cells) => [...writer.parts(cells)].join('') }
+  const row = (cells: readonly Cell[]) => {
+    const text = new SlicedText()
+    writer.add(text, cells)
+    return text.takeAll()
+  }
+  return { ...writer, row }
 }
 
 interface WrittenColumn extends RowColumn {
@@ -70,6 +77,16 @@ function csvWriter(
 ): Omit<RowWriter, 'row'> {
   const columns = columnsOf(table)
   const { timeZone } = table.rows
+  const addLine = csvLineWriter(delimiter, columns.length + extras.length)
+  const fieldOf = (given: Cell, kind: ValueKind | undefined) => {
+    const cell = withZone(given, kind, timeZone)
+    if (cell === null || cell instanceof Uint8Array) return cell
+    // Whole numbers need neither a mark nor quotes.
+    if (typeof cell === 'bigint' || (typeof cell === 'number' && kind === 'int')) return cell
+    const field = isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
+    const markedField = isExact ? field : markText(field)
+    return markedField !== field && kind !== 'text' && isDecimal(field) ? field : markedField
+  }
   return {
     head: csvHeader(
       [
@@ -78,52 +95,51 @@ function csvWriter(
       ],
       delimiter,
     ),
-    parts: (cells) =>
-      csvParts(
-        [
-          ...columns.map(({ index, kind }) => {
-            const cell = withZone(cells[index] ?? null, kind, timeZone)
-            if (cell === null || cell instanceof Uint8Array) return cell
-            const field = isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
-            return isExact || (kind !== 'text' && isDecimal(field)) ? field : markText(field)
-          }),
-          ...extras.map((extra) => extraField(table, cells, extra)),
-        ],
-        delimiter,
-      ),
-  }
-}
-
-function jsonWriter(table: FileTable): Omit<RowWriter, 'row'> {
-  const columns = columnsOf(table)
-  return {
-    head: '',
-    *parts(cells) {
-      yield '{'
-      for (const [at, { name, index, kind }] of columns.entries()) {
-        yield `${at === 0 ? '' : ','}${JSON.stringify(name)}:`
-        yield* jsonParts(withZone(cells[index] ?? null, kind, table.rows.timeZone))
-      }
-      const expiry = extraField(table, cells, 'expires_at')
-      yield expiry === null ? '}\n' : `,"${extraColumnName(table.rows, 'expires_at')}":"${expiry}"}\n`
+    add(text, cells) {
+      const fields = columns.map(({ index, kind }) => fieldOf(cells[index] ?? null, kind))
+      for (const extra of extras) fields.push(extraField(table, cells, extra))
+      addLine(text, fields)
     },
   }
 }
 
-/** Yields the text of {@link cellJson} in short parts. */
-function* jsonParts(cell: Cell): Iterable<string> {
+function jsonWriter(table: FileTable): Omit<RowWriter, 'row'> {
+  const members = columnsOf(table).map(({ name, index, kind }, at) => ({
+    start: `${at === 0 ? '' : ','}${JSON.stringify(name)}:`,
+    index,
+    kind,
+  }))
+  const expiryName = extraColumnName(table.rows, 'expires_at')
+  return {
+    head: '',
+    add(text, cells) {
+      text.add('{')
+      for (const { start, index, kind } of members) {
+        text.add(start)
+        addJson(text, withZone(cells[index] ?? null, kind, table.rows.timeZone))
+      }
+      const expiry = extraField(table, cells, 'expires_at')
+      text.add(expiry === null ? '}\n' : `,"${expiryName}":"${expiry}"}\n`)
+    },
+  }
+}
+
+const escapeForJson = (slice: string): string => JSON.stringify(slice).slice(1, -1)
+
+/** Appends the text of {@link cellJson}. */
+function addJson(text: SlicedText, cell: Cell): void {
   if (typeof cell === 'string') {
-    yield '"'
-    for (const slice of slicesOf(cell)) yield JSON.stringify(slice).slice(1, -1)
-    yield '"'
+    text.add('"')
+    text.addValue(cell, escapeForJson)
+    text.add('"')
   } else if (cell instanceof Uint8Array) {
     const decodedText = decodeText(cell)
-    yield '{"hex":"'
-    yield* slicesOf(cell)
-    yield decodedText === undefined ? '"' : '","text":'
-    if (decodedText !== undefined) yield* jsonParts(decodedText)
-    yield '}'
-  } else yield JSON.stringify(cellJson(cell))
+    text.add('{"hex":"')
+    text.addValue(cell)
+    text.add(decodedText === undefined ? '"' : '","text":')
+    if (decodedText !== undefined) addJson(text, decodedText)
+    text.add('}')
+  } else text.add(JSON.stringify(cellJson(cell)))
 }
 
 const isList = (cell: Cell): cell is Extract<RowValue, readonly unknown[]> => Array.isArray(cell)

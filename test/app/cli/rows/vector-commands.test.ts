@@ -44,6 +44,25 @@ describe('commands for vector tables', () => {
     expect(await run('get 7 --table points')).toEqual({ status: 3, stdout: '', stderr: 'There is no vector 7.' })
   })
 
+  it('filter by scalar values and by id', async () => {
+    expect(await printed('scan --table points --keys --where tag=b --where id<10')).toBe('id\n2\n')
+    expect(await printed('scan --table points --count --where tag!=b')).toBe('2\n')
+    expect(await printed('table export points --where id>=13')).toMatch(/^\{"id":"13"[^\n]*\n$/)
+    expect(await json('search points --vector [10,0] --where tag<b --limit 1')).toMatchObject({
+      results: [{ id: '4' }],
+    })
+    for (const command of ['scan --table points', 'search points --vector [10,0]']) {
+      expect(await run(`${command} --where tga>b`)).toMatchObject({
+        status: 2,
+        stderr: expect.stringContaining('no column tga') as string,
+      })
+      expect(await run(`${command} --where id>b`)).toMatchObject({
+        status: 2,
+        stderr: expect.stringContaining('with "b"') as string,
+      })
+    }
+  })
+
   it('say that put has rounded a number', async () => {
     expect((await run('put {"id":8,"vector":[16777217,0]} --table points')).stderr).toContain('becomes 16777216')
     await printed('delete 8 --table points')

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { selectableColumnTypes, columnTypeProblem } from '#database/model/rows/column-types'
 import { encodeRow } from '#database/model/rows/encode-row'
+import { findColumnIndex } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
-import { findColumnIndex } from '#tools/row-files/common/row-json'
 
 const formatOf = (...columns: ReadonlyArray<readonly [name: string, sqlType: string]>) =>
   describedRowFormat({ name: 't', columns: columns.map(([name, sqlType]) => ({ name, sqlType })) })

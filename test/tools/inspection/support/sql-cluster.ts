@@ -1,6 +1,7 @@
 import { create } from '@bufbuild/protobuf'
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
 import { SimulatedClock } from '#base/env/simulated'
+import { itemsOf } from '#base/pages'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { TransactionalReads } from '#database/client/transactional-reads'
 import { rangeContains } from '#database/model/key-range'
@@ -8,7 +9,6 @@ import { RegionSchema } from '#proto/dingodb/common_pb'
 import { SchemaSchema } from '#proto/dingodb/meta_pb'
 import { bytesOf, defaultDirectory, readLines } from '#test/sql-layer/recorded-tables'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
-import type { TransactionalScans } from '#tools/inspection/keys/scan-pairs'
 
 export const recordedCatalogue = readLines(defaultDirectory, 'catalog.tsv').map(([key, value]) => ({
   key: bytesOf(key),
@@ -25,14 +25,15 @@ const regionNames = {
 /** A cluster whose coordinators have only the schema DINGO, and whose stores return the recorded pairs. */
 export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: { readonly timeZone: string | undefined }) {
   const world = { pairs, scanned: 0, answers: true, timeZone: 'Asia/Shanghai' as string | undefined }
-  const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'lockOf'> = {
+  const transactionalReads: Pick<TransactionalReads, 'lockOf' | 'scan' | 'scanPages'> = {
     lockOf: () => Promise.resolve(undefined),
-    async *scan(range) {
+    scan: (range) => itemsOf(transactionalReads.scanPages(range)),
+    async *scanPages(range) {
       await Promise.resolve()
       if (!world.answers) throw new Error('no answer')
       const found = world.pairs.filter(({ key }) => rangeContains(range, key))
       world.scanned += found.length
-      yield* found.sort((left, right) => compareBytes(left.key, right.key))
+      if (found.length > 0) yield found.sort((left, right) => compareBytes(left.key, right.key))
     },
   }
   const regions = Object.entries(regionNames).map(([id, [name, tableId, indexId, partId]]) =>
@@ -46,7 +47,7 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: { rea
     // It serves as a snapshot, and as the variables of the SQL layer.
     open: () => ({
       timeZone: () => (world.answers ? Promise.resolve(world.timeZone) : Promise.reject(new Error('no answer'))),
-      scanRows: transactionalReads.scan.bind(transactionalReads),
+      scanRows: transactionalReads.scanPages.bind(transactionalReads),
       verify: () => Promise.resolve(),
       regionReads: [],
       caveats: [],

@@ -2,6 +2,7 @@ import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { hexToBytes } from '#base/bytes/hex'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { itemsOf } from '#base/pages'
 import { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { KvClient } from '#database/client/kv-client'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
@@ -234,7 +235,7 @@ export class KeyValueWorkload {
       let scannedUpTo = range.start
       let remainingRows = limit ?? Infinity
       try {
-        for await (const { key, value } of snapshot.scanRaw(range, { pageSize: page, limit, timeoutMs })) {
+        for await (const { key, value } of itemsOf(snapshot.scanRaw(range, { pageSize: page, limit, timeoutMs }))) {
           firstRowAt ??= this.history.nextPosition()
           const keyName = table.decode(key) ?? ''
           if (!rangeContains({ start: scannedUpTo, end: range.end }, key)) reportMisplaced(keyName)

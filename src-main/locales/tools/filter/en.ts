@@ -1,0 +1,25 @@
+export const en = {
+  notACondition: 'The filter has no operator in "{words}".',
+  noValue: 'The condition on {column} has no value.',
+  openQuote: 'The value of the condition on {column} has no closing quote.',
+  afterCondition: 'The filter has "{words}" after the condition on {column}.',
+  noOr: 'A filter cannot join conditions with "or".',
+  tooLong: 'A filter can have at most {most} characters.',
+  comparesNull: 'The condition on {column} compares with NULL.',
+  wrongValue: 'The column {column} cannot be compared with "{value}".',
+  listOperator: 'The column {column} has lists, which cannot be compared with {operator}.',
+  unknownType: 'The values of the column {column} cannot be compared, because the type {type} is unknown.',
+  tooManyRows: 'The result is incomplete: the filter would read more than a million rows of a remote cluster.',
+  undecided:
+    '{count} row was left out, because a condition is about a value that cannot be decoded. It may match. | {count} rows were left out, because a condition is about values that cannot be decoded. They may match.',
+  advice: {
+    syntax:
+      'Write a column, an operator and a value, such as city = Ulm, and join conditions with "and". The operators are =, !=, <, <=, >, >=, contains, is null and is not null.',
+    quotes:
+      'Put a text in double quotes if it is empty or looks like a part of the filter, and write each double quote in it twice.',
+    isNull: 'Use "is null" or "is not null". For the text NULL, put it in double quotes.',
+    narrow: 'A condition on the key narrows the range.',
+    columns: 'Its columns are {names}.',
+    lists: 'Use "contains" with one element, "is null" or "is not null".',
+  },
+} as const

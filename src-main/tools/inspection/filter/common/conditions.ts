@@ -1,0 +1,110 @@
+// The text of a filter, such as `city = Ulm and age >= 30`, in commands, the library, MCP and the address of Data.
+// A value needs no quotes, so that it is easy to type in a shell. It then ends where "and" begins another condition.
+
+import { SandboxError } from '#base/errors/sandbox-error'
+import type { Text } from '#locales/text'
+import { text } from '#locales/tools/text'
+
+/** The operators of conditions, as {@link formatConditions} writes them. */
+export const operators = ['=', '!=', '<', '<=', '>', '>=', 'contains', 'is null', 'is not null'] as const
+
+export type Operator = (typeof operators)[number]
+
+/** A condition on one column. Its value is a text, because only the column's type says what it means. */
+export interface Condition {
+  readonly column: string
+  readonly operator: Operator
+  /** It is empty if the operator takes no value. */
+  readonly value: string
+  /** Whether the value had quotes. Where a column has no type, that makes it a text. */
+  readonly isQuoted?: boolean
+}
+
+/** The maximum number of characters in a filter. */
+export const MAX_FILTER_LENGTH = 4_096
+
+/** The number of rows that a filter reads from a remote cluster before it asks the user. */
+export const MAX_UNASKED_ROWS = 1_000_000
+
+/** The number of rows that Data filters with one request to a remote cluster. */
+export const REMOTE_ROWS_PER_REQUEST = 2_000
+
+/** Whether an operator compares with a value. */
+export const takesValue = (operator: Operator): boolean => !operator.startsWith('is ')
+
+const OPERATOR = String.raw`<=|>=|<>|!=|==|[=<>]|\scontains(?![^\s"'])|\sis\s+(?:not\s+)?null(?!\S)`
+/** Matches the name of a column, in quotes or plain, and an operator. */
+const HEAD = new RegExp(String.raw`^(?:"((?:[^"]|"")*)"\s*?|((?:(?!\s(?:and|or)\s)[^=<>])+?))(${OPERATOR})`, 'i')
+const QUOTED_VALUE = /^"((?:[^"]|"")*)"(?!")|^'((?:[^']|'')*)'(?!')/
+const SYNONYMS: Readonly<Record<string, Operator>> = { '==': '=', '<>': '!=' }
+
+/** Matches `NAME=VALUE`, where the name has no operator and no space before `=`. */
+const PLAIN_EQUALITY = /^(?!")([^=<>]*[^=<>!\s])=(?:"(.*)"|(.*))$/s
+
+/**
+ * Parses one or more conditions that are joined by "and".
+ * @param hasPlainEquality whether everything after the `=` of `NAME=VALUE` is the value, as in `search`
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseConditions(filter: string, { hasPlainEquality = false } = {}): readonly Condition[] {
+  const [, name, quotedValue, plainValue = ''] = (hasPlainEquality && PLAIN_EQUALITY.exec(filter)) || []
+  if (name !== undefined && !/\s(?:contains|is)\s/i.test(name))
+    return [{ column: name, operator: '=', value: quotedValue ?? plainValue, isQuoted: quotedValue !== undefined }]
+  if (filter.length > MAX_FILTER_LENGTH) throw invalidFilter(text('filter.tooLong', { most: MAX_FILTER_LENGTH }))
+  const conditions: Condition[] = []
+  for (let rest = filter.trim(); ;) {
+    const [head, quotedName, plainName = '', spelling = ''] = HEAD.exec(rest) ?? []
+    if (head === undefined)
+      throw invalidFilter(text('filter.notACondition', { words: rest }), text('filter.advice.syntax'))
+    const column = quotedName?.replaceAll('""', '"') ?? plainName.trim()
+    const operator = SYNONYMS[spelling] ?? (spelling.trim().toLowerCase().replace(/\s+/g, ' ') as Operator)
+    rest = rest.slice(head.length)
+    const { length, ...value } = takesValue(operator) ? readValue(column, rest) : { value: '', length: 0 }
+    conditions.push({ column, operator, ...value })
+    rest = rest.slice(length).trim()
+    if (rest === '') return conditions
+    if (/^or\s/i.test(rest)) throw invalidFilter(text('filter.noOr'), text('filter.advice.quotes'))
+    if (!/^and\s/i.test(rest))
+      throw invalidFilter(text('filter.afterCondition', { column, words: rest }), text('filter.advice.syntax'))
+    rest = rest.slice('and'.length).trim()
+  }
+}
+
+/** Reads the value at the start of a text, and returns it with the number of characters that it takes. */
+function readValue(
+  column: string,
+  source: string,
+): Pick<Condition, 'value' | 'isQuoted'> & { readonly length: number } {
+  const start = source.trimStart()
+  if (/^["']/.test(start)) {
+    const [quoted, inDouble, inSingle = ''] = QUOTED_VALUE.exec(start) ?? []
+    if (quoted === undefined) throw invalidFilter(text('filter.openQuote', { column }), text('filter.advice.quotes'))
+    const value = inDouble?.replaceAll('""', '"') ?? inSingle.replaceAll("''", "'")
+    return { value, isQuoted: true, length: source.length - start.length + quoted.length }
+  }
+  const joiner = [...source.matchAll(/\s(?:and|or)(?!\S)/gi)].find(({ 0: word, index }) => {
+    const following = source.slice(index + word.length).trimStart()
+    // Alone, the word is a value, such as the state OR.
+    return following === '' ? source.slice(0, index).trim() !== '' : HEAD.test(following)
+  })
+  const length = joiner?.index ?? source.length
+  const value = source.slice(0, length).trim()
+  if (value === '') throw invalidFilter(text('filter.noValue', { column }), text('filter.advice.quotes'))
+  if (/^null$/i.test(value)) throw invalidFilter(text('filter.comparesNull', { column }), text('filter.advice.isNull'))
+  return { value, length }
+}
+
+/** Reverses {@link parseConditions}. */
+export const formatConditions = (conditions: readonly Condition[]): string =>
+  conditions
+    .map(
+      ({ column, operator, value }) => `${quote(column)} ${operator}${takesValue(operator) ? ` ${quote(value)}` : ''}`,
+    )
+    .join(' and ')
+
+const quote = (word: string): string =>
+  /^(?!(?:and|or|null|is|contains)$)[\p{L}\p{N}_.:-]+$/iu.test(word) ? word : `"${word.replaceAll('"', '""')}"`
+
+/** Creates the error INVALID_ARGUMENT for a filter. `details.field` tells it from the errors of a scan. */
+export const invalidFilter = (message: Text, advice?: Text): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', message, { advice, details: { field: 'where' } })
