@@ -36,6 +36,12 @@ export function rangesInRegions(segments: readonly KeySegment[], ranges: readonl
   })
 }
 
+/** Returns the keys that are in both lists of ranges. */
+export const commonRanges = (ranges: readonly KeyBounds[], others: readonly KeyBounds[]): KeyBounds[] =>
+  ranges.flatMap((range) =>
+    others.filter((other) => rangesOverlap(range, other)).map((other) => intersect(range, other)),
+  )
+
 /** Returns the lowest start of the ranges, or undefined if one has an open start. */
 export const lowestStart = (ranges: readonly KeyBounds[]): Uint8Array | undefined =>
   [...ranges].sort(compareStart)[0]?.start

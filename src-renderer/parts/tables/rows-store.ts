@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { Budget, MEBIBYTE } from '#base/budget'
-import { compareBytes, noBytes } from '#base/bytes/bytes'
+import { compareBytes, keyAfter, noBytes } from '#base/bytes/bytes'
 import { lowerBound } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, type KeyBounds } from '#database/model/key-range'
@@ -10,7 +10,7 @@ import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
-import type { PairView } from '#tools/inspection/keys/pair-page'
+import type { PairPageRequest, PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import { useKeyLineStore } from './key-line-store'
 
@@ -41,6 +41,16 @@ export interface RegionRows extends RegionRange {
   readonly error: SerializedSandboxError | undefined
   /** What DingoDB does not guarantee for the last page of these rows. */
   readonly check?: ReadCheck | undefined
+  /** The number of rows that a filter has read here, including those that do not match. */
+  readonly rowsRead?: number
+  /** The number of rows that a filter has left out, because a tested value cannot be decoded. */
+  readonly undecidedRows?: number
+}
+
+/** The conditions that the listed rows meet. */
+export interface ListFilter {
+  readonly tableId: number
+  readonly where: string
 }
 
 /** The store of the list of rows, grouped by region and read page by page. It skips regions whose leader does not respond. */
@@ -61,6 +71,9 @@ export const useRowsStore = defineStore('rows', () => {
   /** The exact numbers of rows by region id, for regions whose rows are not all listed. Estimates are shown only without this map. */
   const counts = shallowRef<ReadonlyMap<number, number>>()
 
+  /** The filter of the list, if it has one. Each read is then a single request, so that matches appear at once. */
+  const filter = shallowRef<ListFilter>()
+
   /** Whether the region has a leader that responds. */
   function canRead(regionId: number): boolean {
     const leaderStoreId = keyLine.segmentsById.get(regionId)?.leaderStoreId
@@ -73,21 +86,65 @@ export const useRowsStore = defineStore('rows', () => {
    * @param ranges ranges in key order, which must not overlap
    */
   async function open(ranges: readonly RegionRange[]): Promise<void> {
+    if (filter.value !== undefined) clear()
     const listedRowCount = regions.value.reduce((sum, { rows }) => sum + rows.length, 0)
     const createUnreadRegions = () =>
       ranges.map((region): RegionRows => {
         const old = canRead(region.regionId) ? undefined : regions.value.find((each) => isSameRange(each, region))
-        return old ?? { ...region, rows: [], next: region.range.start ?? noBytes, error: undefined }
+        return old ?? unread(region)
       })
     scan = (signal) => scanRegions(createUnreadRegions(), 0, Math.max(ROWS_PER_PAGE, listedRowCount), signal)
     await list.load()
     revision.value += 1
   }
 
+  /**
+   * Empties the list for a filter, and reads nothing yet.
+   * @param keepsMatches whether unchanged regions keep what the same filter has found in them
+   */
+  function openFiltered(ranges: readonly RegionRange[], newFilter: ListFilter, keepsMatches: boolean): void {
+    const isSameFilter = filter.value?.tableId === newFilter.tableId && filter.value.where === newFilter.where
+    const keptRegions = keepsMatches && isSameFilter ? regions.value : []
+    if (!isSameFilter) filter.value = newFilter
+    list.data.value = ranges.map((region) => keptRegions.find((each) => isSameRange(each, region)) ?? unread(region))
+    counts.value = undefined
+    revision.value += 1
+  }
+
   /** Reads the next page, beginning in the region with this index. */
   function readMore(startIndex: number): Promise<void> {
-    scan = (signal) => scanRegions(regions.value, startIndex, ROWS_PER_PAGE, signal)
+    const listFilter = filter.value
+    scan = (signal) =>
+      listFilter
+        ? filterRegion(regions.value, startIndex, listFilter)
+        : scanRegions(regions.value, startIndex, ROWS_PER_PAGE, signal)
     return list.load()
+  }
+
+  /** Filters the next rows of one region, and returns the extended list. */
+  async function filterRegion(
+    regionList: readonly RegionRows[],
+    at: number,
+    listFilter: ListFilter,
+  ): Promise<readonly RegionRows[]> {
+    const region = regionList[at]
+    if (region?.next === undefined) return regionList
+    const { range, rowsRead = 0, undecidedRows = 0 } = region
+    try {
+      checkSize(regionList)
+      const request = { ...pageRequest(region.next, range), limit: MAX_ROWS_PER_REQUEST, rowsBefore: rowsRead }
+      const page = await client.keyspace.filteredPage.query({ ...listFilter, ...request })
+      addTables(page.tables)
+      const extendedList = regionList.with(at, {
+        ...region,
+        rowsRead: rowsRead + page.rowsRead,
+        undecidedRows: undecidedRows + page.undecidedRows,
+      })
+      addPage(extendedList, at, at, page)
+      return extendedList
+    } catch (thrown) {
+      return regionList.with(at, { ...region, error: toApiError(thrown) })
+    }
   }
 
   /** Reads up to `maxRows` more rows, and returns the extended list. */
@@ -115,9 +172,7 @@ export const useRowsStore = defineStore('rows', () => {
       try {
         checkSize(regionList)
         const page = await client.keyspace.page.query({
-          from: firstRegion.next,
-          rangeStart: firstRegion.range.start ?? noBytes,
-          rangeEnd: regionList[lastIndex]?.range.end ?? noBytes,
+          ...pageRequest(firstRegion.next, { start: firstRegion.range.start, end: regionList[lastIndex]?.range.end }),
           limit: Math.min(remainingRows, MAX_ROWS_PER_REQUEST),
           rowsBefore: firstRegion.rows.length,
         })
@@ -155,9 +210,26 @@ export const useRowsStore = defineStore('rows', () => {
     }
   }
 
-  /** Inserts a written row, unless it is outside the part that was read. */
+  /** Inserts a written row, unless it is outside the part that was read, or does not match the filter. */
   function upsertRow(row: PairView): void {
+    const listFilter = filter.value
+    if (listFilter === undefined || find(row.key.bytes) !== undefined) insertRow(row)
+    if (listFilter !== undefined) void filterAgain(row.key.bytes, listFilter)
+  }
+
+  function insertRow(row: PairView): void {
     editRowsAt(row.key.bytes, (rows, index, exists) => rows.toSpliced(index, exists ? 1 : 0, row))
+  }
+
+  /** Adds or removes one row, as the filter decides for its present values. */
+  async function filterAgain(key: Uint8Array, listFilter: ListFilter): Promise<void> {
+    const request = { ...listFilter, ...pageRequest(key, { start: key, end: keyAfter(key) }), limit: 1 }
+    // The open row shows the error of its own read.
+    const page = await client.keyspace.filteredPage.query(request).catch(() => undefined)
+    const [match] = page?.pairs ?? []
+    if (page === undefined || filter.value !== listFilter || (match === undefined) === (find(key) === undefined)) return
+    if (match === undefined) remove(key)
+    else insertRow(match)
   }
 
   function remove(key: Uint8Array): void {
@@ -196,6 +268,7 @@ export const useRowsStore = defineStore('rows', () => {
 
   function clear(): void {
     list.data.value = undefined
+    filter.value = undefined
     counts.value = undefined
   }
 
@@ -203,6 +276,7 @@ export const useRowsStore = defineStore('rows', () => {
     () => session.generation,
     () => {
       counts.value = undefined
+      filter.value = undefined
       tables.value = new Map()
     },
     { flush: 'sync' },
@@ -213,7 +287,9 @@ export const useRowsStore = defineStore('rows', () => {
     regions,
     tables,
     isLoading: list.isLoading,
+    filter,
     open,
+    openFiltered,
     readMore,
     canRead,
     find,
@@ -236,6 +312,22 @@ function checkSize(regions: readonly RegionRows[]): void {
       budget.take(key.bytes.length + (row === undefined ? value.length : Math.min(valueBytes, MEBIBYTE)))
     }
 }
+
+const unread = (region: RegionRange): RegionRows => ({
+  ...region,
+  rows: [],
+  next: region.range.start ?? noBytes,
+  error: undefined,
+})
+
+const pageRequest = (
+  from: Uint8Array,
+  { start, end }: KeyBounds,
+): Pick<PairPageRequest, 'from' | 'rangeStart' | 'rangeEnd'> => ({
+  from,
+  rangeStart: start ?? noBytes,
+  rangeEnd: end ?? noBytes,
+})
 
 const isSameKey = (one: Uint8Array, other: Uint8Array) => compareBytes(one, other) === 0
 

@@ -64,7 +64,7 @@ const row = useRowStore()
 const isInView = useInView()
 const isNarrow = useMediaQuery('(max-width: 1099px)')
 const dataRoute = useDataRoute()
-const { table, key, keyHex, regionId, openTable, updateQuery } = dataRoute
+const { table, key, keyHex, regionId, where, openTable, updateQuery } = dataRoute
 
 const tableId = computed(() => (typeof table.value === 'number' ? table.value : undefined))
 const regions = useRegions(() => tableId.value)
@@ -76,6 +76,7 @@ const listedTable = computed(() => (table.value === 'new' ? undefined : table.va
 const list = useRowList(
   () => (hasVectors.value || hasDocuments.value ? undefined : listedTable.value),
   () => regions.segments.value,
+  () => where.value,
 )
 const rowsView = useTemplateRef<InstanceType<typeof RowsView>>('rowsView')
 const transfers = useTemplateRef<InstanceType<typeof RowTransfers>>('transfers')
@@ -215,13 +216,15 @@ function readOpenRow(): void {
   if (key.value !== undefined && !hasVectors.value) void row.show(key.value)
 }
 
-function reload(): void {
-  void (vectorViews.value ?? lockList.value ?? list).read()
+function reloadWith(readList: () => Promise<void>): void {
+  void ((vectorViews.value ?? lockList.value)?.read() ?? readList())
   readOpenRow()
 }
-onShownAgain(reload)
+const reload = () => reloadWith(list.read)
+const refresh = () => reloadWith(list.refresh)
+onShownAgain(refresh)
 // Reload on returning to the rows, because they stay in memory, and go stale, while another view is open.
-watch(view, (shownView) => shownView === 'rows' && !hasVectors.value && reload(), { flush: 'post' })
+watch(view, (shownView) => shownView === 'rows' && !hasVectors.value && refresh(), { flush: 'post' })
 
 const newTable = () => void openTable('new')
 const tableFromFile = () => transfers.value?.tableFromFile()
@@ -324,6 +327,7 @@ provideDataCommands({
           :node
           :table="rowTable"
           :list
+          :where
           :selection
           :selected-region-id="regionOfKey"
           :whole-keys="table === 'all'"
@@ -334,7 +338,8 @@ provideDataCommands({
           @select="selectRows"
           @open="isDrawerOpen = true"
           @add="add"
-          @save-all="transfers?.saveAll($event)"
+          @where="updateQuery({ where: $event || undefined, key: undefined }, 'push')"
+          @save-all="(saved, conditions) => transfers?.saveAll(saved, conditions)"
           @import-rows="transfers?.importRows($event)"
         />
       </div>

@@ -12,7 +12,9 @@ export type DataView = 'rows' | 'search' | 'structure' | 'locks'
 /** The query parameters of the vector views. See vectors/vector-address.ts. */
 type VectorParameter = 'id' | 'like' | 'vector' | 'count' | 'add'
 
-type Query = Readonly<Partial<Record<'key' | 'view' | 'region' | 'job' | VectorParameter, string | undefined>>>
+type Query = Readonly<
+  Partial<Record<'key' | 'view' | 'region' | 'job' | 'where' | VectorParameter, string | undefined>>
+>
 
 /** Returns the Data screen's selection, which is kept in the URL (`/data/60001?key=7200…`), and functions that change it. */
 export function useDataRoute() {
@@ -34,6 +36,11 @@ export function useDataRoute() {
   /** The region to which the list scrolls. */
   const regionId = computed(() => parseIdParam(route.query['region']))
 
+  /** The conditions that the listed rows must meet, or an empty text. */
+  const where = computed(() =>
+    typeof table.value === 'number' && typeof route.query['where'] === 'string' ? route.query['where'] : '',
+  )
+
   /** Navigates only while this screen is in view, because a write may finish after the user has left for another one. */
   async function navigate(method: 'push' | 'replace', to: RouteLocationRaw): Promise<void> {
     if (isInView.value) await router[method](to)
@@ -47,5 +54,5 @@ export function useDataRoute() {
   const updateQuery = (query: Query, method: 'push' | 'replace' = 'replace') =>
     navigate(method, { path: route.path, query: { ...route.query, ...query } })
 
-  return { table, view, key, keyHex, regionId, openTable, updateQuery }
+  return { table, view, key, keyHex, regionId, where, openTable, updateQuery }
 }

@@ -49,6 +49,7 @@ export function useRegionMessages(regions: () => TableRegions) {
     const role = roleOfStore(overview.storesById.get(segmentOf(region)?.storeIds[0] ?? 0) ?? {})
     if (role === 'index') return t('data.vectorsNotListed')
     if (role === 'document') return t('data.documentsNotListed')
+    if (rowsStore.filter !== undefined && region.next !== undefined) return ''
     const exact = region.next === undefined ? region.rows.length : rowsStore.counts?.get(region.regionId)
     const count = exact ?? (rowsStore.counts ? undefined : segmentOf(region)?.keyCount)
     if (count === undefined) return ''

@@ -1,10 +1,16 @@
 <script setup lang="ts">
+import { Funnel } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
+import IconButton from '#renderer/ui/IconButton.vue'
 import type { PlacedColumn } from './use-column-layout'
 
 /** The header of the list of rows. Dragging the edge of a column resizes it, and a double click there fits it again. */
-defineProps<{ columns: readonly PlacedColumn[] }>()
-defineEmits<{ fit: [column: PlacedColumn] }>()
+defineProps<{
+  columns: readonly PlacedColumn[]
+  /** The ids of the columns that offer a filter. */
+  filterColumns: readonly string[]
+}>()
+defineEmits<{ fit: [column: PlacedColumn]; filter: [column: string] }>()
 
 const { t } = useI18n()
 </script>
@@ -24,6 +30,16 @@ const { t } = useI18n()
       >
         <div class="name one-line" :class="column.isKey ? 'bold' : 'medium'">{{ column.name }}</div>
         <div v-if="column.type" class="type one-line quiet">{{ column.type }}</div>
+        <!-- The keyboard reaches the filter through its button above the list, so the grid stays one stop of Tab. -->
+        <IconButton
+          v-if="filterColumns.includes(column.id)"
+          class="funnel"
+          tabindex="-1"
+          :label="t('data.where.byColumn', { column: column.name })"
+          :icon="Funnel"
+          :size="12"
+          @click="$emit('filter', column.id)"
+        />
         <span
           class="edge"
           aria-hidden="true"
@@ -64,6 +80,23 @@ const { t } = useI18n()
 
 .type {
   font-size: max(11px, var(--text-least));
+}
+
+.funnel {
+  position: absolute;
+  top: 2px;
+  right: 7px;
+  background: var(--color-surface);
+  opacity: 0;
+}
+
+.number .funnel {
+  right: auto;
+  left: 7px;
+}
+
+.cell:hover .funnel {
+  opacity: 1;
 }
 
 .edge {

@@ -10,7 +10,7 @@ import TableFromFile from './TableFromFile.vue'
 const emit = defineEmits<{ written: [tableId: number]; created: [tableId: number]; importClosed: [] }>()
 
 const imports = shallowReactive(new Map<number, { detail: TableDetail; approved?: ApprovedFile }>())
-const exports = shallowReactive(new Map<number, TableNode>())
+const exports = shallowReactive(new Map<number, { table: TableNode; where: string | undefined }>())
 const isPlanning = ref(false)
 let lastId = 0
 
@@ -30,7 +30,7 @@ async function closeImport(id: number): Promise<void> {
 defineExpose({
   importRows: (detail: TableDetail) => void imports.set(++lastId, { detail }),
   tableFromFile: () => void (isPlanning.value = true),
-  saveAll: (table: TableNode) => void exports.set(++lastId, table),
+  saveAll: (table: TableNode, where?: string) => void exports.set(++lastId, { table, where }),
 })
 </script>
 
@@ -46,7 +46,7 @@ defineExpose({
         @close="closeImport(id)"
       />
       <TableFromFile v-if="isPlanning" @created="fillNewTable" @close="isPlanning = false" />
-      <SaveTable v-for="[id, table] in exports" :key="id" :table @close="exports.delete(id)" />
+      <SaveTable v-for="[id, { table, where }] in exports" :key="id" :table :where @close="exports.delete(id)" />
     </div>
   </Teleport>
 </template>

@@ -27,8 +27,8 @@ import TransferDialog from './TransferDialog.vue'
 import { useExpiryNote } from './use-expiry-note'
 import { useRowMeter } from './use-row-meter'
 
-/** The dialog that exports all rows of a table to a file. */
-const { table } = defineProps<{ table: TableNode }>()
+/** The dialog that exports all rows of a table to a file, or those that meet the conditions of `where`. */
+const { table, where } = defineProps<{ table: TableNode; where?: string | undefined }>()
 const emit = defineEmits<{ close: [] }>()
 
 const { t, locale } = useI18n()
@@ -45,7 +45,10 @@ const rowCount = ref<number>()
 const partQuery = useCustomQuery(['keyspace.exportRows'], exportPart, { isManual: true })
 const { error } = partQuery
 const isRunning = computed(() => rowCount.value !== undefined && error.value === undefined)
-const estimatedRowCount = computed(() => keyLineStore.line?.keyCounts.get(table.tableId))
+const estimatedRowCount = computed(() => (where ? undefined : keyLineStore.line?.keyCounts.get(table.tableId)))
+const title = computed(() =>
+  t(where ? 'data.files.saveMatchesTitle' : 'data.files.saveAllTitle', { table: table.name }),
+)
 const progress = useRowMeter(
   () => isRunning.value,
   () => ({ rows: rowCount.value ?? 0, done: rowCount.value ?? 0, total: estimatedRowCount.value }),
@@ -64,6 +67,7 @@ let fileParts: Blob[] = []
 let next: ExportPosition | undefined
 let skipped = 0
 let damaged = 0
+let undecided = 0
 let exportedBytes = 0
 let canExpire = false
 let extras: readonly ExtraColumn[] | undefined
@@ -78,6 +82,7 @@ function reset(): void {
   next = undefined
   skipped = 0
   damaged = 0
+  undecided = 0
   exportedBytes = 0
   extras = undefined
 }
@@ -89,6 +94,7 @@ function exportPart(_none: undefined, signal: AbortSignal) {
     tableId: table.tableId,
     format: format.value,
     isExact: isExact.value,
+    where,
     from: next,
     extras,
     skipsComparison: !comparesReplicas.value,
@@ -119,6 +125,7 @@ async function save(): Promise<void> {
     rowCount.value += part.rows
     skipped += part.skipped
     damaged += part.damaged
+    undecided += part.undecided
     ;({ next, canExpire, check } = part)
   } while (next !== undefined && exportedBytes < MAX_EXPORT_BYTES && rowCount.value + skipped < MAX_EXPORT_PAIRS)
   const start = format.value === 'json' || isExact.value ? '' : BYTE_ORDER_MARK
@@ -131,13 +138,14 @@ async function save(): Promise<void> {
     ...(next === undefined ? [] : [text('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
     ...(skipped > 0 ? [t('data.files.skipped', { count: formatCount(skipped, locale.value) }, skipped)] : []),
     ...(damaged > 0 ? [t('data.files.damaged', { count: formatCount(damaged, locale.value) }, damaged)] : []),
+    ...(undecided > 0 ? [text('filter.undecided', { count: undecided })] : []),
     ...expiryNote(canExpire),
   ]
   if (problems.length > 0) {
     notice.value = {
       kind: 'reason',
       isProblem: true,
-      title: t('data.files.saveAllTitle', { table: table.name }),
+      title: title.value,
       text: problems,
     }
   }
@@ -151,12 +159,7 @@ function cancel(): void {
 </script>
 
 <template>
-  <TransferDialog
-    :title="t('data.files.saveAllTitle', { table: table.name })"
-    :is-running
-    @cancel="cancel"
-    @close="cancel"
-  >
+  <TransferDialog :title :is-running @cancel="cancel" @close="cancel">
     <template v-if="!isRunning" #form>
       <div><SegmentedControl v-model="format" :label="t('data.files.formatLabel')" :options="formatOptions" /></div>
       <CheckField

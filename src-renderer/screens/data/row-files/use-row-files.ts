@@ -24,6 +24,9 @@ interface RowFileSource {
   canWrite(): boolean
   /** Opens the dialog to save all rows. */
   saveAll(): void
+  /** Whether the list has a filter whose matches can be saved. */
+  canSaveMatches(): boolean
+  saveMatches(): void
   /** Opens the dialog to import rows. */
   importRows(): void
 }
@@ -32,7 +35,16 @@ interface RowFileSource {
  * Registers the commands that copy, export and import rows.
  * @returns a menu with all of them, and one with those for the selected rows
  */
-export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRows }: RowFileSource) {
+export function useRowFiles({
+  table,
+  columns,
+  rows,
+  canWrite,
+  saveAll,
+  canSaveMatches,
+  saveMatches,
+  importRows,
+}: RowFileSource) {
   const { t } = useI18n()
   const serializeRows = useRowSerializer()
   const copyLoaded = useCopyLoaded()
@@ -66,6 +78,12 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     group: 'file',
     run: saveAll,
   }
+  const saveMatchesCommand: PageCommand = {
+    id: 'data.saveMatches',
+    title: () => t('data.files.saveMatches'),
+    group: 'file',
+    run: saveMatches,
+  }
   const importCommand: PageCommand = {
     id: 'data.import',
     title: () => t('data.files.import'),
@@ -73,6 +91,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     run: importRows,
   }
   provideCommands([...copyCommands, saveAllCommand], () => table() !== undefined)
+  provideCommands([saveMatchesCommand], canSaveMatches)
   provideCommands([importCommand], () => table() !== undefined && canWrite())
 
   const itemsOf = (commands: readonly PageCommand[]): readonly MenuItem[] =>
@@ -92,7 +111,11 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
   const selectionMenu = computed(() => (rows().length === 0 ? [selectFirstItem()] : itemsOf(copyCommands)))
   const fileMenu = computed(() => [
     ...selectionMenu.value,
-    ...itemsOf(canWrite() ? [saveAllCommand, importCommand] : [saveAllCommand]),
+    ...itemsOf([
+      saveAllCommand,
+      ...(canSaveMatches() ? [saveMatchesCommand] : []),
+      ...(canWrite() ? [importCommand] : []),
+    ]),
   ])
   return { fileMenu, selectionMenu }
 }

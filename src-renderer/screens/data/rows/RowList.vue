@@ -3,7 +3,7 @@ import { clamp, useElementSize, useMediaQuery } from '@vueuse/core'
 import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
-import { useRowsStore } from '#renderer/parts/tables/rows-store'
+import { useRowsStore, type RegionRows } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { belongsToInputMethod } from '#renderer/services/commands/key-binding'
@@ -44,10 +44,12 @@ const { regions, table, tableName, selection, edit, fill, pending, isFiltered, w
   fill: CellFill
   pending: PendingCells
   isFiltered: boolean
+  /** The columns whose headings offer a filter. */
+  filterColumns: readonly string[]
   /** Whether keys are shown in full, with their table. */
   wholeKeys: boolean
 }>()
-const emit = defineEmits<{ select: [rows: MarkedRows]; open: [] }>()
+const emit = defineEmits<{ select: [rows: MarkedRows]; open: []; filter: [column: string] }>()
 
 const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
 const RESIZE_STEPS_PX: Readonly<Record<string, number>> = { ArrowRight: 24, ArrowLeft: -24 }
@@ -57,7 +59,10 @@ const gridId = useId()
 const rowsStore = useRowsStore()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const catcher = useTemplateRef<InstanceType<typeof KeyCatcher>>('catcher')
-const lines = computed(() => toListLines(rowsStore.regions, isFiltered))
+/** Whether a region needs its line although it has no listed row. A filter by value reads on by itself, and has a status. */
+const hasGap = ({ regionId, next, error }: RegionRows) =>
+  next !== undefined && (rowsStore.filter === undefined || error !== undefined || !rowsStore.canRead(regionId))
+const lines = computed(() => toListLines(rowsStore.regions, (region) => isFiltered && !hasGap(region)))
 const marked = computed(() => selection.marked.value)
 const headingsPx = computed(() => (table === undefined ? 28 : 44))
 /** The width of the list without its scroll bar. */
@@ -112,6 +117,7 @@ const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMess
 
 /** Only visible regions count. Those above the view are not read, because their rows would push it down. */
 const firstUnreadRegionIndex = computed(() => {
+  if (rowsStore.filter !== undefined) return undefined
   for (const { line, start } of drawnLines.value) {
     const isReadable = line.region.error === undefined && rowsStore.canRead(line.region.regionId)
     if (line.kind === 'rest' && isReadable && start + HEIGHTS_PX.rest > offsetPx.value) return line.place
@@ -371,6 +377,8 @@ defineExpose({
       <ColumnHeadings
         :columns="drawnColumns"
         :style="{ height: `${headingsPx}px`, minWidth: `${totalWidthPx}px` }"
+        :filter-columns
+        @filter="emit('filter', $event)"
         @fit="resize($event, undefined)"
       />
       <div

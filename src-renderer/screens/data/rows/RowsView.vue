@@ -1,13 +1,13 @@
 <script setup lang="ts">
-import { Ellipsis, ListFilter, Plus } from '@lucide/vue'
+import { Ellipsis, Funnel, ListFilter, Plus } from '@lucide/vue'
 import { computed, nextTick, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { columnTypeOf } from '#database/model/rows/row-columns'
+import { columnTypeOf, isVisibleColumn } from '#database/model/rows/row-columns'
 import { isSqlKey } from '#renderer/parts/tables/key-ranges'
 import RangeBar from '#renderer/parts/tables/RangeBar.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
-import { findCommand } from '#renderer/services/commands/command-registry'
+import { findCommand, provideCommands } from '#renderer/services/commands/command-registry'
 import { formatBinding } from '#renderer/services/commands/key-binding'
 import { onMac } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
@@ -26,6 +26,8 @@ import UnsavedCells from '../grid/UnsavedCells.vue'
 import { useCellEdit } from '../grid/use-cell-edit'
 import { useCellFill } from '../grid/use-cell-fill'
 import { useRowFiles } from '../row-files/use-row-files'
+import FilterConditions from './FilterConditions.vue'
+import FilterStatus from './FilterStatus.vue'
 import type { MarkedRows } from './marked-rows'
 import type { RowChanges } from './row-changes'
 import RowList from './RowList.vue'
@@ -33,30 +35,34 @@ import type { RowListFilter } from './use-row-list'
 import type { RowSelection } from './use-row-selection'
 
 /** The rows view of a table: the bar of its regions, a filter, and the list of rows. */
-const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, changes } = defineProps<{
-  list: RowListFilter
-  regions: TableRegions
-  /** The open table, or undefined for the list of all keys. */
-  node?: TableNode | undefined
-  /** The table's column definitions, or undefined for a key-value table. */
-  table?: RowTable | undefined
-  selection: RowSelection
-  selectedRegionId: number | undefined
-  /** Whether keys are shown in full with their table, and the filter takes hex. */
-  wholeKeys: boolean
-  /** Whether all rows are read, and there are none. */
-  isEmpty: boolean
-  /** The reason why the rows cannot be changed, if there is one. */
-  whyReadOnly: string | undefined
-  /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
-  isFormOpen: boolean
-  changes: RowChanges
-}>()
+const { list, where, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, changes } =
+  defineProps<{
+    list: RowListFilter
+    /** The conditions of the filter by value, or an empty text. */
+    where: string
+    regions: TableRegions
+    /** The open table, or undefined for the list of all keys. */
+    node?: TableNode | undefined
+    /** The table's column definitions, or undefined for a key-value table. */
+    table?: RowTable | undefined
+    selection: RowSelection
+    selectedRegionId: number | undefined
+    /** Whether keys are shown in full with their table, and the filter takes hex. */
+    wholeKeys: boolean
+    /** Whether all rows are read, and there are none. */
+    isEmpty: boolean
+    /** The reason why the rows cannot be changed, if there is one. */
+    whyReadOnly: string | undefined
+    /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
+    isFormOpen: boolean
+    changes: RowChanges
+  }>()
 const emit = defineEmits<{
   select: [rows: MarkedRows]
   open: []
   add: []
-  saveAll: [table: TableNode]
+  where: [where: string]
+  saveAll: [table: TableNode, where?: string]
   importRows: [detail: TableDetail]
 }>()
 
@@ -79,7 +85,22 @@ watch(selection.marked, edit.close)
 /** An open editor keeps the list, even if another client has deleted its last row. */
 const showsEmptyState = computed(() => isEmpty && edit.cell.value === undefined)
 const prefix = computed({ get: () => list.prefix.value, set: (newPrefix) => list.filter(newPrefix) })
-const isFiltered = computed(() => list.listedPrefix.value !== '')
+const isFiltered = computed(() => list.listedPrefix.value !== '' || where !== '')
+const conditions = useTemplateRef<InstanceType<typeof FilterConditions>>('conditions')
+/** The columns that the filter by value offers. A table without columns has its keys and values. */
+const filterColumns = computed(() => {
+  const columns = regions.detail.value?.columns
+  if (node === undefined || columns === undefined || node.rowFormat === 'documents') return []
+  return node.rowFormat === 'columns' ? columns.filter(isVisibleColumn).map(({ name }) => name) : ['key', 'value']
+})
+const addCondition = (column = filterColumns.value[node?.rowFormat === 'columns' ? 0 : 1]) =>
+  void conditions.value?.add(column)
+provideCommands(
+  [{ id: 'data.where', title: () => t('data.where.title'), group: 'view', run: () => addCondition() }],
+  () => filterColumns.value.length > 0,
+)
+/** Applies conditions. The same ones are read again. */
+const applyWhere = (newWhere: string) => (newWhere === where ? void list.read() : emit('where', newWhere))
 const isInMemory = computed(() => node?.engine === 'memory')
 const emptyText = computed(() => {
   if (isInMemory.value) return t('data.noRowsInMemoryText')
@@ -115,6 +136,8 @@ const { fileMenu, selectionMenu } = useRowFiles({
   rows: () => selection.rows.value,
   canWrite: () => canWrite.value && regions.detail.value !== undefined,
   saveAll: () => fileTable.value && emit('saveAll', fileTable.value),
+  canSaveMatches: () => rowsStore.filter !== undefined && list.listedPrefix.value === '' && list.scan.mayReadAll.value,
+  saveMatches: () => fileTable.value && emit('saveAll', fileTable.value, where),
   importRows,
 })
 
@@ -183,6 +206,9 @@ defineExpose({
           @keydown.down.prevent="rowList?.focus()"
         />
       </label>
+      <ActionButton v-if="filterColumns.length > 0" @click="addCondition()"
+        ><Funnel :size="15" aria-hidden="true" />{{ t('data.where.title') }}</ActionButton
+      >
       <DropdownMenu
         v-if="fileTable"
         class="files"
@@ -196,9 +222,25 @@ defineExpose({
       >
     </div>
     <p v-if="filterError" class="problem alarm" role="alert">{{ filterError }}</p>
+    <FilterConditions
+      ref="conditions"
+      :key="tableName"
+      :where
+      :columns="filterColumns"
+      :error="list.whereError.value"
+      @apply="applyWhere"
+    >
+      <FilterStatus
+        v-if="rowsStore.filter"
+        :scan="list.scan"
+        :lacks-regions="
+          regions.regionCount.value !== regions.segments.value.length || regions.detail.value?.lacksRegions === true
+        "
+      />
+    </FilterConditions>
     <p v-if="table?.isSortedAsText" class="order quiet">{{ t('data.sortedAsText', { column: keyColumn?.name }) }}</p>
     <EmptyState
-      v-if="showsEmptyState"
+      v-if="showsEmptyState && where === ''"
       :title="t(keyColumn ? 'data.noRowMatches' : 'data.noMatch', { prefix: list.listedPrefix.value })"
       :text="noMatchText"
     >
@@ -219,11 +261,16 @@ defineExpose({
           :is-filtered
           :whole-keys
           @select="emit('select', $event)"
+          :filter-columns
           @open="emit('open')"
+          @filter="addCondition"
         />
       </div>
     </ContextMenu>
-    <LoadingNote v-else-if="!list.error.value" :text="t('data.loading')" />
+    <LoadingNote
+      v-else-if="!list.error.value && !list.whereError.value && !rowsStore.filter"
+      :text="t('data.loading')"
+    />
   </template>
   <UnsavedCells :pending="changes.pending" :table-id="node?.tableId" @decided="rowList?.focus()" />
   <ConfirmDialog

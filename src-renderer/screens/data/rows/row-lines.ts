@@ -8,12 +8,12 @@ export type ListLine =
   | { readonly kind: 'row'; readonly id: string; readonly region: RegionRows; readonly row: PairView }
   | { readonly kind: 'rest'; readonly id: string; readonly region: RegionRows; readonly place: number }
 
-/** Flattens regions and their rows into the lines of the list. With a filter, regions without a match are left out. */
-export function toListLines(regions: readonly RegionRows[], isFiltered: boolean): ListLine[] {
+/** Flattens regions and their rows into the lines of the list. A region without rows is left out if it `canBeHidden`. */
+export function toListLines(regions: readonly RegionRows[], canBeHidden: (region: RegionRows) => boolean): ListLine[] {
   const lines: ListLine[] = []
   for (const [place, region] of regions.entries()) {
     const isRead = region.next === undefined
-    if (isFiltered && isRead && region.rows.length === 0) continue
+    if (region.rows.length === 0 && canBeHidden(region)) continue
     const id = `${region.regionId}-${place}`
     lines.push({ kind: 'region', id, region })
     for (const row of region.rows) lines.push({ kind: 'row', id: bytesToHex(row.key.bytes), region, row })

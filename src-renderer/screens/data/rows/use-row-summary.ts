@@ -24,7 +24,7 @@ export function useRowSummary(
   const { t, locale } = useI18n()
   const line = useKeyLineStore()
   const rows = useRowsStore()
-  const isFiltered = computed(() => list.listedPrefix.value !== '')
+  const isFiltered = computed(() => list.listedPrefix.value !== '' || rows.filter !== undefined)
   const client = useApiClient()
   const session = useSessionStore()
 
@@ -69,6 +69,8 @@ export function useRowSummary(
     const inRegions = t('data.regionCount', { count: formatCount(regionCount, locale.value) }, regionCount)
     if (isPartialList.value)
       return t('data.part', { regions: inRegions, count: formatCount(regions.segments.value.length, locale.value) })
+    // The filter by value has its own status.
+    if (rows.filter !== undefined) return inRegions
     if (rowCount.value === undefined) return isFiltered.value ? '' : inRegions
     const { count, isExact } = rowCount.value
     const rowCountText = t(isExact ? 'data.rows' : 'data.aboutRows', { count: formatCount(count, locale.value) }, count)

@@ -1,0 +1,45 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ActionButton from '#renderer/ui/ActionButton.vue'
+import { formatCount } from '#renderer/ui/format'
+import type { FilterScan } from './use-filter-scan'
+
+/** Says how far the filter has got, and why its matches may not be all. */
+const { scan, lacksRegions } = defineProps<{
+  scan: FilterScan
+  /** Whether the list has only some regions of the table. */
+  lacksRegions: boolean
+}>()
+
+const { t, locale } = useI18n()
+const counted = (id: 'data.where.matches' | 'data.rows' | 'data.where.unread' | 'filter.undecided', count: number) =>
+  t(id, { count: formatCount(count, locale.value) }, count)
+const gaps = computed(() => [
+  ...(scan.unreadRegions.value > 0 ? [counted('data.where.unread', scan.unreadRegions.value)] : []),
+  ...(scan.undecidedRows.value > 0 ? [counted('filter.undecided', scan.undecidedRows.value)] : []),
+  ...(lacksRegions ? [t('data.where.someRegions')] : []),
+])
+const state = computed(() => {
+  if (scan.hasMore.value) return scan.pause.value ?? 'running'
+  return gaps.value.length > 0 ? 'incomplete' : 'done'
+})
+const sentence = computed(() =>
+  t(`data.where.state.${state.value}`, {
+    matches: counted('data.where.matches', scan.matches.value),
+    rows: counted('data.rows', scan.rowsRead.value),
+  }),
+)
+</script>
+
+<template>
+  <div class="filter-status row gap-2 at-end">
+    <!-- A screen reader would read each number of a running scan. -->
+    <p role="status" :aria-busy="state === 'running'" class="numbers" :class="{ quiet: state === 'done' }">
+      {{ sentence }} <span v-if="gaps.length > 0" class="alarm">{{ gaps.join(' ') }}</span>
+    </p>
+    <ActionButton v-if="scan.hasMore.value" class="rigid" @click="state === 'running' ? scan.stop() : scan.resume()">{{
+      t(state === 'running' ? 'data.where.stop' : 'data.where.resume')
+    }}</ActionButton>
+  </div>
+</template>
