@@ -2,7 +2,6 @@
 import type { Page } from 'playwright-core'
 import { screens } from '#test/window/support/all-screens'
 import { launchChromiumForScript } from '#test/window/support/chromium'
-import { peopleTable } from '#test/window/support/people-table'
 import { goToAddress } from '../../../window/support/page-scripts.js'
 import { timeSteps } from '../../window/steps'
 import { poll, timed, type Job, type Sample } from '../job'
@@ -70,7 +69,7 @@ export const screenJobs: readonly Job[] = [
     async screen(site) {
       await site.table()
       const { api } = await site.cluster()
-      const { tableId } = await peopleTable(api)
+      const tableId = await site.tableIdOf('people')
       const step = async (page: Page) => ({ ms: (await timeSteps(page, api, tableId)).medianMs })
       return site.once('steps', () => inNewPage(site, step).finally(() => api.tracing.continueAll.mutate()))
     },

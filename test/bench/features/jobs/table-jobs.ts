@@ -74,6 +74,11 @@ const readJobsOf = (kind: TableKind): Job[] => [
       site.command(['scan', '--count', '--table', (await site.table(kind)).name], {
         prints: `${site.people.length}\n`,
       }),
+  },
+  {
+    name: `count on Data, ${kind}`,
+    // For a large table, Data shows an estimate: a store may leave out a region that it cannot count within 3 s.
+    inputs: ['small'],
     async API(site) {
       const replicas = await segmentsOf(site, kind)
       const { api } = await site.cluster()
