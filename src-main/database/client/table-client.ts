@@ -1,3 +1,4 @@
+import { memoize } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -187,14 +188,7 @@ export class TableClient {
 
   /** Returns the converter between the table's user keys and store keys. */
   keys(table: DefinedTable): TableKeys {
-    const partitions = table.definition.tablePartition?.partitions ?? []
-    const prefixes = partitions.flatMap(({ range }) =>
-      range === undefined ? [] : [range.startKey.subarray(0, PARTITION_PREFIX_LENGTH)],
-    )
-    if (prefixes.length === 0) {
-      throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.withoutPartitions', { table: table.name }))
-    }
-    return new TableKeys(table.name, prefixes, layoutOf(table.definition))
+    return tableKeysOf(table)
   }
 
   async #fetchRegions(table: DefinedTable, deadline: Deadline): Promise<RangeDistribution[]> {
@@ -249,3 +243,15 @@ function tableNotFoundError(name: string, schema: string): SandboxError {
     details: { table: name, schema },
   })
 }
+
+/** Builds the converter once for each table, because `putRows` and `getRows` ask for it with each row. */
+const tableKeysOf = memoize((table: DefinedTable): TableKeys => {
+  const partitions = table.definition.tablePartition?.partitions ?? []
+  const prefixes = partitions.flatMap(({ range }) =>
+    range === undefined ? [] : [range.startKey.subarray(0, PARTITION_PREFIX_LENGTH)],
+  )
+  if (prefixes.length === 0) {
+    throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.withoutPartitions', { table: table.name }))
+  }
+  return new TableKeys(table.name, prefixes, layoutOf(table.definition))
+}, new WeakMap())

@@ -1,6 +1,7 @@
 // Reads and writes several rows of one table, and single rows under a condition.
 
 import { keyAfter, type KeyValue } from '#base/bytes/bytes'
+import { BytesMap } from '#base/bytes/bytes-map'
 import { bytesToHex } from '#base/bytes/hex'
 import { pushAll } from '#base/collections'
 import { Semaphore } from '#base/queues'
@@ -77,7 +78,9 @@ async function readPairs(
  * @throws the errors of `KvClient.batchPut` and `Transaction.commit`, or that of a pair that a store has refused
  */
 export async function writePairs(client: ClusterClient, given: readonly KeyValue[], ttlMs?: number): Promise<void> {
-  const pairs = [...new Map(given.map((pair) => [bytesToHex(pair.key), pair])).values()]
+  const pairsByKey = new BytesMap<KeyValue>()
+  for (const pair of given) pairsByKey.set(pair.key, pair)
+  const pairs = pairsByKey.values()
   if (pairs.some(({ key }) => isTransactionalKey(key))) {
     if (ttlMs !== undefined) throw cannotExpireError()
     return client.transactions.run(async (transaction) => {
@@ -85,7 +88,7 @@ export async function writePairs(client: ClusterClient, given: readonly KeyValue
     })
   }
   const expiresAtMs = ttlMs === undefined ? undefined : Math.round(client.clock.wallTimeMs()) + ttlMs
-  const [refused] = await client.kv.batchPut(pairs.map((pair) => ({ ...pair, expiresAtMs })))
+  const [refused] = await client.kv.batchPut(pairs.map(({ key, value }) => ({ key, value, expiresAtMs })))
   if (refused?.error !== undefined) throw refused.error
 }
 
