@@ -16,11 +16,13 @@ export async function collect<Item>(items: AsyncIterable<Item>, limit = Infinity
 }
 
 /** Reads a table in parts, as the dialog on Data does. */
-export async function exportThroughApi(api: Api, tableId: number): Promise<string> {
-  let part = await api.keyspace.exportRows.query({ tableId, format: 'csv' })
+export async function exportThroughApi(api: Api, tableId: number, where?: string): Promise<string> {
+  // Older builds refuse the field `where`, even without a value.
+  const input = { tableId, format: 'csv', ...(where !== undefined && { where }) } as const
+  let part = await api.keyspace.exportRows.query(input)
   let { text } = part
   while (part.next !== undefined) {
-    part = await api.keyspace.exportRows.query({ tableId, format: 'csv', from: part.next })
+    part = await api.keyspace.exportRows.query({ ...input, from: part.next })
     text += part.text
   }
   return text
@@ -32,7 +34,7 @@ export const exportCommand =
     site.command(['table', 'export', (await site.table(kind)).name], { prints: site.csv })
 
 /** Returns the regions of a shared table in key order, as the screens know them. */
-async function segmentsOf(site: Site, kind: TableKind = 'raw') {
+export async function segmentsOf(site: Site, kind: TableKind = 'raw') {
   const { tableId, api } = await site.table(kind)
   await api.inspection.refresh.query()
   const { segments } = await api.keyspace.line.query({ tableId })
