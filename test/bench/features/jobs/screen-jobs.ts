@@ -70,8 +70,11 @@ export const screenJobs: readonly Job[] = [
       await site.table()
       const { api } = await site.cluster()
       const tableId = await site.tableIdOf('people')
-      const step = async (page: Page) => ({ ms: (await timeSteps(page, api, tableId)).medianMs })
-      return site.once('steps', () => inNewPage(site, step).finally(() => api.tracing.continueAll.mutate()))
+      const step = async (page: Page) => {
+        const { count, medianMs } = await timeSteps(page, api, tableId).finally(() => api.tracing.continueAll.mutate())
+        return count > 0 && { ms: medianMs }
+      }
+      return site.once('steps', () => inNewPage(site, (page) => poll('a put has had a step', () => step(page))))
     },
   },
 ]
