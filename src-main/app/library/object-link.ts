@@ -16,6 +16,7 @@ type Wire =
   | { readonly kind: 'plain'; readonly value: unknown }
   | { readonly kind: 'list'; readonly items: readonly Wire[] }
   | { readonly kind: 'data'; readonly fields: Fields }
+  | { readonly kind: 'rows'; readonly names: readonly string[]; readonly cells: readonly unknown[] }
   | { readonly kind: 'object'; readonly id: number; readonly fields: Fields; readonly methods: Methods }
   | { readonly kind: 'error'; readonly id: number; readonly error: SerializedSandboxError }
   | { readonly kind: 'function' | 'returned'; readonly id: number }
@@ -142,7 +143,10 @@ export class ObjectLink {
     // A view would be sent with all of its buffer.
     if (isUint8Array(value)) return { kind: 'plain', value: new Uint8Array(value) }
     if (value instanceof Opaque) return { kind: 'object', id: this.#keep(value.value), fields: [], methods: [] }
-    if (Symbol.iterator in value) return { kind: 'list', items: Array.from(value as Iterable<unknown>, this.#encode) }
+    if (Symbol.iterator in value) {
+      const items = Array.from(value as Iterable<unknown>)
+      return asRows(items) ?? { kind: 'list', items: items.map(this.#encode) }
+    }
     // jsdom has a URL class of its own.
     if (Object.prototype.toString.call(value) === '[object URL]') return { kind: 'plain', value: (value as URL).href }
     const returned = this.#returned(value)
@@ -160,11 +164,13 @@ export class ObjectLink {
   readonly #decode = (wire: Wire): unknown => {
     switch (wire.kind) {
       case 'plain':
-        return isUint8Array(wire.value) ? Buffer.from(wire.value.buffer) : wire.value
+        return inOwnRealm(wire.value)
       case 'list':
         return Array.from(wire.items, this.#decode)
       case 'data':
         return Object.fromEntries(wire.fields.map(([name, field]) => [name, this.#decode(field)]))
+      case 'rows':
+        return rowsOf(wire.names, wire.cells)
       case 'returned':
         return this.#originals.get(wire.id)
       case 'function':
@@ -198,6 +204,45 @@ export class ObjectLink {
     const call = (args: unknown[], site: Error) => this.#call(this.#remoteIds.get(object) ?? ROOT_ID, name, args, site)
     return this.#end.wrapMethod?.(name, call) ?? ((...args) => call(args, new Error()))
   }
+}
+
+const inOwnRealm = (value: unknown): unknown => (isUint8Array(value) ? Buffer.from(value.buffer) : value)
+
+/**
+ * Encodes a list as one list of cells, if its items are plain objects with the same names and simple values. Describing
+ * each row by itself would take longer than reading it from the cluster.
+ */
+function asRows(items: readonly unknown[]): Wire | undefined {
+  const cells: unknown[] = []
+  let names: readonly string[] = []
+  for (const item of items) {
+    const prototype: unknown = typeof item === 'object' && item !== null ? Object.getPrototypeOf(item) : null
+    // The test's realm has an `Object.prototype` of its own.
+    if (prototype === null || Object.getPrototypeOf(prototype) !== null || Symbol.iterator in (item as object))
+      return undefined
+    const ownNames = Object.keys(item as object)
+    if (cells.length === 0) names = ownNames
+    if (names.length === 0 || ownNames.length !== names.length) return undefined
+    for (const [position, name] of ownNames.entries()) {
+      const cell = (item as Record<string, unknown>)[name]
+      const isSimple = typeof cell === 'object' ? cell === null || isUint8Array(cell) : typeof cell !== 'function'
+      if (!isSimple || name !== names[position]) return undefined
+      cells.push(typeof cell === 'object' && cell !== null ? new Uint8Array(cell as Uint8Array) : cell)
+    }
+  }
+  return { kind: 'rows', names, cells }
+}
+
+function rowsOf(names: readonly string[], cells: readonly unknown[]): object[] {
+  // A copy of this object has all names as its own properties, even `__proto__`.
+  const emptyRow = Object.fromEntries(names.map((name): [string, unknown] => [name, undefined]))
+  const rows: object[] = []
+  for (let position = 0; position < cells.length;) {
+    const row = { ...emptyRow }
+    for (const name of names) row[name] = inOwnRealm(cells[position++])
+    rows.push(row)
+  }
+  return rows
 }
 
 /** Gives an error the stack of an earlier call, which names the line of the user. */
