@@ -102,10 +102,15 @@ export function decodeText(bytes: Uint8Array): string | undefined {
   } catch {
     return undefined
   }
-  if (text.includes('\0')) return undefined
+  return looksBinary(text) ? undefined : text
+}
+
+/** Whether a text has a NUL, or is over a quarter control characters. */
+export function looksBinary(text: string): boolean {
+  if (text.includes('\0')) return true
   let controlCount = 0
   while (CONTROL_CHARACTER.test(text)) controlCount += 1
-  return controlCount * 4 > text.length ? undefined : text
+  return controlCount * 4 > text.length
 }
 
 /** Formats bytes unambiguously on one line: text with {@link visibleText}, and anything else as `\x` and hex. */

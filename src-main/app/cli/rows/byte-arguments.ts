@@ -3,7 +3,7 @@ import { usageError, type Options } from '#app/options/parse-options'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
-import { truncateUtf8, textOfBytes } from '#base/strings/visible-text'
+import { looksBinary, truncateUtf8, textOfBytes, visibleText } from '#base/strings/visible-text'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import type { ClusterClient, TableKeys } from '#database/client/cluster-client'
 import { expectNoDocuments } from '#database/client/document-indexes'
@@ -145,8 +145,14 @@ export function explainMissingRegion(thrown: unknown, options: ReachOptions): un
   )
 }
 
+const PREVIEW_BYTES = 120
+
+/** Works like {@link previewBytes} for a text, without encoding a short one. */
+export const previewText = (text: string): string =>
+  Buffer.byteLength(text) > PREVIEW_BYTES || looksBinary(text) ? previewBytes(Buffer.from(text)) : visibleText(text)
+
 /** Formats bytes as text on one line, truncated to `maxBytes`. */
-export function previewBytes(bytes: Uint8Array, maxBytes = 120): string {
+export function previewBytes(bytes: Uint8Array, maxBytes = PREVIEW_BYTES): string {
   const text = textOfBytes(truncateUtf8(bytes, maxBytes))
   return bytes.length <= maxBytes ? text : `${text}… (${pluralize(bytes.length, 'byte')})`
 }

@@ -17,7 +17,7 @@ import { rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { findTable } from '#tools/operations/find-table'
 import { bytesJson } from '#tools/row-files/common/cell-json'
 import { expiryJson } from '#tools/row-files/common/extra-columns'
-import { defineCommand, jsonLine, OUTPUT_BUFFER_CHARACTERS, type Output } from '../command'
+import { defineCommand, OUTPUT_BUFFER_CHARACTERS, type Output } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions } from '../options'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
@@ -252,7 +252,7 @@ function pairLine(
   options: Options<typeof scanOptions>,
 ): string {
   if (options.json) {
-    return jsonLine({ key: bytesJson(key), ...(value === undefined ? {} : { value: bytesJson(value) }), ...expiry })
+    return `${JSON.stringify({ key: bytesJson(key), value: value && bytesJson(value), ...expiry })}\n`
   }
   const formatBytes = options.hex ? bytesToHex : (bytes: Uint8Array) => previewBytes(bytes)
   return value === undefined ? `${formatBytes(key)}\n` : `${formatBytes(key)}\t${formatBytes(value)}\n`
@@ -260,5 +260,5 @@ function pairLine(
 
 const rowLine = (row: NamedCells, expiry: object, options: Options<typeof scanOptions>): string =>
   options.json
-    ? jsonLine({ row: { ...rowJson(row), ...expiry } })
+    ? `${JSON.stringify({ row: Object.assign(rowJson(row), expiry) })}\n`
     : `${row.map(([, cell]) => shortCell(cell)).join('\t')}\n`

@@ -1,15 +1,15 @@
+import { memoize } from '#base/collections'
 import { printableLine } from '#base/strings/visible-text'
 import type { DefinedTable } from '#database/client/cluster-client'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { cellText, type Cell } from '#database/model/rows/cells'
-import { decodeRowKey } from '#database/model/rows/decode-row'
+import { decodeRow, decodeRowKey } from '#database/model/rows/decode-row'
 import { isVisibleColumn, isSortedAsText, type RowFormat } from '#database/model/rows/row-columns'
-import { rowView } from '#tools/inspection/keys/row-view'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { fullName } from '#tools/operations/find-table'
 import { cellJson } from '#tools/row-files/common/cell-json'
 import type { Output } from '../command'
-import { previewBytes } from '../rows/byte-arguments'
+import { previewText } from '../rows/byte-arguments'
 
 /** The cells of a row that users see, with the names of their columns. */
 export type NamedCells = ReadonlyArray<readonly [column: string, cell: Cell]>
@@ -40,16 +40,16 @@ export function decodeNamedCells(
     const cells = decodeRowKey(rows, key.subarray(PARTITION_PREFIX_LENGTH))
     return cells && rows.keyColumns.map((index, place) => [rows.columns[index]?.name ?? '', cells[place] ?? null])
   }
-  const cells = rowView(table, key, value)?.cells
-  return (
-    cells &&
-    rows.columns.flatMap((column, columnIndex) =>
-      isVisibleColumn(column) ? [[column.name, cells[columnIndex] ?? null] as const] : [],
-    )
-  )
+  const cells = decodeRow(rows, key.subarray(PARTITION_PREFIX_LENGTH), value)?.cells
+  return cells && visibleColumnsOf(rows).map(({ name, index }) => [name, cells[index] ?? null])
 }
 
+const visibleColumnsOf = memoize(
+  ({ columns }: RowFormat) => columns.map((column, index) => ({ ...column, index })).filter(isVisibleColumn),
+  new WeakMap(),
+)
+
 /** Formats a cell as a short text on one line. */
-export const shortCell = (cell: Cell): string => previewBytes(new TextEncoder().encode(cellText(cell)))
+export const shortCell = (cell: Cell): string => previewText(cellText(cell))
 
 export const rowJson = (row: NamedCells) => Object.fromEntries(row.map(([name, cell]) => [name, cellJson(cell)]))

@@ -20,8 +20,9 @@ export function formatSqlDate(ms: number): string | undefined {
 export function formatSqlTime(ms: number): string {
   const rest = Math.abs(ms)
   const fraction = rest % 1000 === 0 ? '' : `.${zeroPad(rest % 1000, 3)}`.replace(/0+$/, '')
-  const parts = [rest / 3_600_000, (rest / 60_000) % 60, (rest / 1000) % 60].map((part) => zeroPad(Math.floor(part), 2))
-  return `${ms < 0 ? '-' : ''}${parts.join(':')}${fraction}`
+  const minutes = Math.floor(rest / 60_000)
+  const seconds = Math.floor(rest / 1000) % 60
+  return `${ms < 0 ? '-' : ''}${twoDigits(Math.floor(minutes / 60))}:${twoDigits(minutes % 60)}:${twoDigits(seconds)}${fraction}`
 }
 
 /**
@@ -39,7 +40,9 @@ export function formatSqlTimestamp(utcMs: number, timeZone: TimeZone): string | 
 
 /** Adds the zone's offset to a timestamp that has none, so that it means the same everywhere: `2024-08-15 12:34:56+08:00`. */
 export function withOffset(text: string, timeZone: TimeZone): string {
-  const utcMs = OFFSET_PATTERN.test(text) ? undefined : parseSqlTimestamp(text, timeZone)
+  if (OFFSET_PATTERN.test(text)) return text
+  if (timeZone.fixedOffsetMs !== undefined) return text + formatOffset(timeZone.fixedOffsetMs)
+  const utcMs = parseSqlTimestamp(text, timeZone)
   return utcMs === undefined ? text : text + formatOffset(timeZone.offsetAt(utcMs))
 }
 
@@ -137,7 +140,10 @@ function parseDay(input: string, calendar: Calendar, isPossible = (_day: number)
 
 const zeroPad = (value: number, length: number) => String(value).padStart(length, '0')
 
+const TWO_DIGITS = Array.from({ length: 60 }, (_, value) => zeroPad(value, 2))
+const twoDigits = (value: number): string => TWO_DIGITS[value] ?? String(value)
+
 function formatDay(daysSince1970: number, calendar: Calendar): string {
   const { year, month, day } = epochDayToDate(daysSince1970, calendar)
-  return `${year < 0 ? '-' : ''}${zeroPad(Math.abs(year), 4)}-${zeroPad(month, 2)}-${zeroPad(day, 2)}`
+  return `${year < 0 ? '-' : ''}${zeroPad(Math.abs(year), 4)}-${twoDigits(month)}-${twoDigits(day)}`
 }

@@ -43,6 +43,11 @@ export class TimeZone {
     })
   }
 
+  /** The offset in ms of a zone that has only one, such as UTC. */
+  get fixedOffsetMs(): number | undefined {
+    return this.#format === undefined ? this.#standardOffsetMs : undefined
+  }
+
   /** Returns the zone's offset from UTC in ms, positive east of Greenwich. */
   offsetAt(utcMs: number): number {
     const format = this.#format
@@ -62,8 +67,11 @@ export class TimeZone {
    * earlier time first.
    */
   offsetsOfLocal(localMs: number): readonly number[] {
-    const nearbyOffsets = new Set([this.offsetAt(localMs - DAY_MS), this.offsetAt(localMs + DAY_MS)])
-    return [...nearbyOffsets].filter((offset) => this.offsetAt(localMs - offset) === offset)
+    const before = this.offsetAt(localMs - DAY_MS)
+    const after = this.offsetAt(localMs + DAY_MS)
+    return (before === after ? [before] : [before, after]).filter(
+      (offset) => this.offsetAt(localMs - offset) === offset,
+    )
   }
 
   /** Returns the zone's offset without daylight saving time. */
