@@ -3,10 +3,11 @@
 // alongside, with a second iterator. If the limit ends the walk early, the result says where, and a
 // short walk backwards from the end of the range looks for the greatest key.
 
-import { compareBytes, type KeyValue } from '#base/bytes/bytes'
+import type { KeyValue } from '#base/bytes/bytes'
 import type { KeyRange } from '#database/model/key-range'
-import type { RawIterator, RawReader } from '#database/raw-engines/raw-engine'
+import type { RawReader } from '#database/raw-engines/raw-engine'
 import type { RangeMeasure } from '../engine-reader'
+import { AscendingReader } from './ascending-reader'
 import { firstEntry, NewestVersions, valueBytes } from './newest-versions'
 import { decodeVersionKey, encodeRange, keyAfterVersions, versionKeyAt } from './version-codec'
 import { versionLayoutOf } from './version-layout'
@@ -31,11 +32,7 @@ export async function measureRange(
   const { columnFamily, isVisible, longValues } = versionLayoutOf(range)
   const iterator = reader.iterate({ range: encodedRange, columnFamily, skipLargeValues: true })
   const versions = new NewestVersions(iterator)
-  const longValueReader =
-    longValues &&
-    new AscendingReader(
-      reader.iterate({ range: encodedRange, columnFamily: longValues.columnFamily, skipLargeValues: true }),
-    )
+  const longValueReader = longValues && new AscendingReader(reader, longValues.columnFamily, encodedRange.end)
   const totals: Totals = { keyCount: 0, currentBytes: 0 }
   let readBytes = 0
   let smallest: Uint8Array | undefined
@@ -85,30 +82,6 @@ export async function measureRange(
 function addBytes(totals: Totals, entry: KeyValue): void {
   totals.currentBytes += entry.key.length + valueBytes(entry)
   if (entry.value.length === 0) totals.hasUnreadValues = true
-}
-
-/** Reads keys in ascending order. Seeks only if other keys are in between, because a seek is slow. */
-class AscendingReader {
-  readonly #iterator: RawIterator
-  #entry: KeyValue | undefined
-
-  constructor(iterator: RawIterator) {
-    this.#iterator = iterator
-  }
-
-  async get(key: Uint8Array): Promise<KeyValue | undefined> {
-    const isBefore = (entry: KeyValue | undefined) => entry !== undefined && compareBytes(entry.key, key) < 0
-    if (this.#entry === undefined || isBefore(this.#entry)) this.#entry = await this.#iterator.next()
-    if (isBefore(this.#entry)) {
-      this.#iterator.seek(key)
-      this.#entry = await this.#iterator.next()
-    }
-    return this.#entry !== undefined && compareBytes(this.#entry.key, key) === 0 ? this.#entry : undefined
-  }
-
-  close(): Promise<void> {
-    return this.#iterator.close()
-  }
 }
 
 /** Returns the stored key of the last visible row, or undefined if there is none or too many deleted keys follow it. */

@@ -4,8 +4,9 @@
 
 import { compareBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { KeyRange } from '#database/model/key-range'
-import type { RawIterator, RawReader } from '#database/raw-engines/raw-engine'
+import type { RawReader } from '#database/raw-engines/raw-engine'
 import { Op, type LockInfo } from '#proto/dingodb/store_pb'
+import { AscendingReader } from '../mvcc/ascending-reader'
 import { decodeVersionKey, encodeRange, isSameUserKey, versionKeyAt, versionTimestamp } from '../mvcc/version-codec'
 import { isBlockedBy, isPutOrDelete, newestVisibleTs, type TransactionalRead } from './isolation'
 import { decodeLock, decodeWrite, missingValueError, transactionFamilies as families } from './transaction-records'
@@ -40,7 +41,7 @@ export async function scanRows(
 ): Promise<ScannedRows> {
   const { start, end } = encodeRange(range)
   const writes = snapshot.iterate({ columnFamily: families.write, range: { start, end } })
-  const longValues = new LongValues(snapshot, end)
+  const longValues = new AscendingReader(snapshot, families.data, end)
   const newestTs = newestVisibleTs(read)
   const rows: KeyValue[] = []
   let bytes = 0
@@ -65,7 +66,8 @@ export async function scanRows(
         if (endKey !== undefined) return { rows, lock: undefined, hasMore: true, endKey }
         const key = decodeVersionKey(storedKey)
         let value: Uint8Array | undefined = limits.keysOnly ? noBytes : info.shortValue
-        if (!limits.keysOnly && value.length === 0) value = await longValues.get(versionKeyAt(storedKey, info.startTs))
+        if (!limits.keysOnly && value.length === 0)
+          value = await readLongValue(snapshot, longValues, versionKeyAt(storedKey, info.startTs))
         if (value === undefined) throw missingValueError(key, info.startTs)
         rows.push({ key, value })
         bytes += key.length + value.length
@@ -91,40 +93,12 @@ async function findBlockingLock(
   return undefined
 }
 
-/** The number of other values after which the rest are skipped with a seek, which costs about as much. */
-const VALUES_BEFORE_SEEK = 32
-
-/** Reads values of the column family `data` in key order. An iterator reads many at once, and limits their bytes. */
-class LongValues {
-  readonly #snapshot: RawReader
-  readonly #end: Uint8Array
-  #iterator: RawIterator | undefined
-
-  constructor(snapshot: RawReader, end: Uint8Array) {
-    this.#snapshot = snapshot
-    this.#end = end
-  }
-
-  /** Returns the value of a stored key, which must be greater than the one before. */
-  async get(storedKey: Uint8Array): Promise<Uint8Array | undefined> {
-    const range = { start: storedKey, end: this.#end }
-    const iterator = (this.#iterator ??= this.#snapshot.iterate({
-      columnFamily: families.data,
-      range,
-      skipLargeValues: true,
-    }))
-    for (let skipped = 0; ; skipped += 1) {
-      if (skipped === VALUES_BEFORE_SEEK) iterator.seek(storedKey)
-      const entry = await iterator.next()
-      const order = entry === undefined ? 1 : compareBytes(entry.key, storedKey)
-      if (order < 0) continue
-      if (order > 0) return undefined
-      // A large value was skipped, because it might have been an old version.
-      return entry?.value.length ? entry.value : this.#snapshot.get(storedKey, { columnFamily: families.data })
-    }
-  }
-
-  async close(): Promise<void> {
-    await this.#iterator?.close()
-  }
+/** Returns a value of the column family `data`. The iterator has skipped a large one, which might have been an old version. */
+async function readLongValue(
+  snapshot: RawReader,
+  values: AscendingReader,
+  storedKey: Uint8Array,
+): Promise<Uint8Array | undefined> {
+  const value = (await values.get(storedKey))?.value
+  return value?.length === 0 ? snapshot.get(storedKey, { columnFamily: families.data }) : value
 }
