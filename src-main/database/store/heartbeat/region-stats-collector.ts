@@ -76,7 +76,7 @@ export class RegionStatsCollector {
   }
 
   async #measureGrownRegions(regionIds: readonly number[]): Promise<void> {
-    const { meta, storage, report, onWarning } = this.#context
+    const { env, meta, storage, report, onWarning } = this.#context
     for (const regionId of regionIds) {
       const region = meta.find(regionId)
       if (this.#isStopped || region === undefined || !isMeasurable(region, meta)) continue
@@ -87,8 +87,10 @@ export class RegionStatsCollector {
         const isNearlyUnchanged =
           lastStats?.epochVersion === region.epoch.version && sizeBytes < REMEASURE_GROWTH_FACTOR * lastStats.sizeBytes
         if (isNearlyUnchanged) continue
+        const startedAtMs = env.clock.monotonicMs()
         await this.#measureRegion(region)
         report(regionId)
+        await this.#pauseAfter(startedAtMs)
       } catch (thrown) {
         if (!this.#isStopped && isMeasurable(region, meta)) onWarning(SandboxError.from(thrown))
       }
@@ -113,9 +115,14 @@ export class RegionStatsCollector {
         const isGone = this.#isStopped || !isMeasurable(region, meta)
         if (!isGone) onWarning(SandboxError.from(thrown))
       }
-      const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (clock.monotonicMs() - startedAtMs))
-      if (pauseMs >= 1) await clock.sleep(pauseMs)
+      await this.#pauseAfter(startedAtMs)
     }
+  }
+
+  async #pauseAfter(startedAtMs: number): Promise<void> {
+    const { clock } = this.#context.env
+    const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (clock.monotonicMs() - startedAtMs))
+    if (pauseMs >= 1) await clock.sleep(pauseMs)
   }
 
   #regionsStalestFirst(): readonly Replica[] {
