@@ -4,11 +4,13 @@ import type { SessionView } from '#app/session/session-view'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
 import { remoteSession } from '#test/renderer/support/remote-session'
+import { savedFiles } from '#test/renderer/support/saved-files'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import { parseConditions } from '#tools/inspection/filter/common/conditions'
 import type { PairPageRequest, PairView } from '#tools/inspection/keys/pair-page'
@@ -114,6 +116,23 @@ it('calls the result incomplete if a region cannot be read', async () => {
   })
   await open('/data/1?where=value=Ulm')
   expect(status()).toBe('Incomplete: 1 match, 2 rows read. 1 region could not be read.')
+})
+
+it('saves the matching rows, or all rows, whichever was chosen', async () => {
+  const saved = savedFiles()
+  api.answers.set('keyspace.exportRows', ({ where = 'all' }: { where?: string }) => {
+    return { text: where, rows: 1, skipped: 0, damaged: 0 }
+  })
+  await open('/data/1?where=value=Ulm')
+  const save = async (command: string) => {
+    await runCommand(command)
+    await flushPromises()
+    const buttons = [...document.querySelectorAll<HTMLElement>('.dialog button')]
+    buttons.find((each) => each.textContent.trim() === 'Save')!.click()
+    await flushPromises()
+    return saved.get('t1.csv')?.text()
+  }
+  expect([await save('data.saveMatches'), await save('data.saveAll')]).toEqual(['\ufeffvalue=Ulm', '\ufeffall'])
 })
 
 it('lists an opened or changed row only if it matches', async () => {
