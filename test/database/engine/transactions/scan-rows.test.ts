@@ -9,6 +9,16 @@ import { bytes, text, TransactionalKeys } from './support/transactional-keys'
 const readAt = (startTs: bigint) => ({ startTs, isolation: 'snapshot', resolvedLocks: new Set<bigint>() }) as const
 const nameOf = (number: number) => `k${String(number).padStart(4, '0')}`
 
+/** Returns a reader whose iterators have pages of one entry, so that a lock can lie between any two pages. */
+const withShortPages = (reader: RawReader) =>
+  ({
+    get: reader.get.bind(reader),
+    iterate(options: IterateOptions) {
+      const iterator = reader.iterate(options)
+      return Object.assign(iterator, { nextPage: async () => [await iterator.next()].filter((entry) => !!entry) })
+    },
+  }) as unknown as RawReader
+
 it('returns what a get of each key returns, whatever the pages, versions, locks and lengths of values', async () => {
   const anyTransaction = fc.record({
     first: fc.nat(79),
@@ -21,8 +31,9 @@ it('returns what a get of each key returns, whatever the pages, versions, locks 
     fc.uniqueArray(fc.nat(79), { maxLength: 3 }),
     fc.bigInt(5n, 80n),
     fc.integer({ min: 1, max: 60 }),
+    fc.boolean(),
   )
-  const property = fc.asyncProperty(anyCase, async ([transactions, lockedKeys, startTs, rows]) => {
+  const property = fc.asyncProperty(anyCase, async ([transactions, lockedKeys, startTs, rows, hasShortPages]) => {
     const keys = await TransactionalKeys.open()
     const names = Array.from({ length: 80 }, (_, number) => nameOf(number))
     for (const [at, { first, count, valueLength, outcome }] of transactions.entries()) {
@@ -36,9 +47,10 @@ it('returns what a get of each key returns, whatever the pages, versions, locks 
     }
     for (const number of lockedKeys) await keys.prewrite(70n, { [nameOf(number)]: 'locked' })
     const expected = await Promise.all(names.map(async (name) => [name, await keys.get(name, startTs)]))
+    const reader = hasShortPages ? withShortPages(keys.rawEngine) : keys.rawEngine
     const found: unknown[] = []
     for (let start: Uint8Array | undefined = bytes('k'); start !== undefined;) {
-      const page = await scanRows(keys.rawEngine, { start, end: bytes('l') }, readAt(startTs), {
+      const page = await scanRows(reader, { start, end: bytes('l') }, readAt(startTs), {
         rows,
         bytes: 100_000,
         keysOnly: false,
@@ -50,7 +62,7 @@ it('returns what a get of each key returns, whatever the pages, versions, locks 
     }
     expect(found).toEqual(expected.filter(([, value]) => value !== undefined))
   })
-  await fc.assert(property, { seed: 1, numRuns: 40 })
+  await fc.assert(property, { seed: 1, numRuns: 80 })
 })
 
 it('looks for locks only near its page, because the rest of the region has the tombstones of all earlier locks', async () => {
