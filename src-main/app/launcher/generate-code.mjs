@@ -11,7 +11,13 @@ import { withLock } from './lock.mjs'
 export async function generateCode() {
   const stampPath = join(projectDir, GENERATED_FOLDER, '.fingerprint')
   // The lock file names the version of the generator.
-  const readFingerprint = () => fingerprint(['proto', 'package-lock.json', 'src-main/app/launcher/protoc-plugin.mjs'])
+  const readFingerprint = () =>
+    fingerprint([
+      'proto',
+      'package-lock.json',
+      'src-main/app/launcher/protoc-plugin.mjs',
+      'src-main/database/rpc/descriptor-columns.json',
+    ])
   const isFresh = () => existsSync(stampPath) && readFileSync(stampPath, 'utf8') === readFingerprint()
   if (isFresh()) return
   mkdirSync(join(projectDir, 'out'), { recursive: true })

@@ -1,7 +1,7 @@
 // The plugin with which buf generates the JavaScript for proto/. It has the same exports as protoc-gen-es, which writes
 // their type declarations. But each message, enum and service gets its own descriptor, so that
 // database/rpc/lazy-descriptors.ts can build only those that a program uses.
-import { tsEnum } from '@bufbuild/protobuf/codegenv2'
+import { createRequire } from 'node:module'
 import { nestedTypes, protoCamelCase } from '@bufbuild/protobuf/reflect'
 import { createEcmaScriptPlugin, runNodeJs } from '@bufbuild/protoplugin'
 
@@ -9,14 +9,29 @@ import { createEcmaScriptPlugin, runNodeJs } from '@bufbuild/protoplugin'
 /** @import { GeneratedFile, Printable, Schema } from '@bufbuild/protoplugin' */
 /** @typedef {DescMessage | DescEnum | DescService} Declaration */
 
+/** @type {Readonly<Record<string, readonly string[]>>} */
+const columns = createRequire(import.meta.url)('../../database/rpc/descriptor-columns.json')
+
 /**
  * Returns a string literal with the JSON of a declaration. JSON is parsed much faster than the library's binary form.
+ * To keep it short, the items of lists are rows with the columns of descriptor-columns.json, and used types are numbers.
  * @param {Declaration} declaration
  */
-function jsonLiteral({ proto }) {
-  const json = JSON.stringify(proto, function (key, value) {
-    const isUsualName = key === 'jsonName' && value === protoCamelCase(this.name)
-    return key === '$typeName' || isUsualName || (Array.isArray(value) && value.length === 0) ? undefined : value
+function jsonLiteral(declaration) {
+  const usedNames = typesUsedBy(declaration).map(({ typeName }) => `.${typeName}`)
+  /** @type {(item: Record<string, unknown>, names: readonly string[]) => unknown[]} */
+  const rowOf = (item, names) => {
+    const row = names.map((name) => {
+      const value = Object.hasOwn(item, name) ? item[name] : null
+      if (name === 'jsonName' && value === protoCamelCase(String(item['name']))) return null
+      return typeof value === 'string' && usedNames.includes(value) ? usedNames.indexOf(value) : value
+    })
+    return row.slice(0, row.findLastIndex((value) => value !== null) + 1)
+  }
+  const json = JSON.stringify({ ...declaration.proto, name: undefined }, (key, value) => {
+    if (key === '$typeName' || (Array.isArray(value) && value.length === 0)) return undefined
+    const names = columns[key]
+    return names ? value.map((/** @type {Record<string, unknown>} */ item) => rowOf(item, names)) : value
   })
   return `'${json.replaceAll(/['\\]/g, '\\$&')}'`
 }
@@ -42,11 +57,13 @@ function typesUsedBy(declaration) {
  */
 function generateFile(file, code) {
   if (file.proto.syntax !== 'proto3') throw new Error(`${file.proto.name} must have the syntax proto3.`)
-  /** @type {(desc: DescFile | Declaration, builder: string, ...args: Printable[]) => void} */
-  const exportDescriptor = (desc, builder, ...args) => {
+  /** @type {(name: string, builder: string, ...args: Printable[]) => void} */
+  const exportCall = (name, builder, ...args) => {
     const call = [code.import(builder, './../lazy-descriptors'), '(', args.map((arg) => [arg, ', ']), ')']
-    code.print(code.export('const', code.importSchema(desc).name), ' = /*@__PURE__*/ ', call)
+    code.print(code.export('const', name), ' = /*@__PURE__*/ ', call)
   }
+  /** @type {(desc: DescFile | Declaration, builder: string, ...args: Printable[]) => void} */
+  const exportDescriptor = (desc, builder, ...args) => exportCall(code.importSchema(desc).name, builder, ...args)
   /** @type {(descs: ReadonlyArray<DescFile | Declaration>) => Printable} */
   const lazyList = (descs) => ['() => ', code.array(descs.map((desc) => code.importSchema(desc)))]
 
@@ -62,10 +79,12 @@ function generateFile(file, code) {
       const args = [typeName, jsonLiteral(desc), lazyList(typesUsedBy(desc))]
       if (desc.kind === 'service') exportDescriptor(desc, 'lazyService', ...args, code.importSchema(file))
       else if (desc.kind === 'enum') exportDescriptor(desc, 'lazyEnum', ...args.slice(0, 2))
-      else exportDescriptor(desc, 'lazyMessage', ...args, [...nestedTypes(desc)].length > 0)
+      else exportDescriptor(desc, 'lazyMessage', ...args, ...([...nestedTypes(desc)].length > 0 ? [true] : []))
     }
-    if (desc.kind === 'enum')
-      code.print(code.export('const', code.importShape(desc).name), ' = ', JSON.stringify(tsEnum(desc)))
+    if (desc.kind === 'enum') {
+      const numbers = JSON.stringify(Object.fromEntries(desc.values.map((value) => [value.localName, value.number])))
+      exportCall(code.importShape(desc).name, 'enumObject', numbers)
+    }
   }
 }
 

@@ -17,6 +17,7 @@ import {
 } from '@bufbuild/protobuf'
 import { protoCamelCase } from '@bufbuild/protobuf/reflect'
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt'
+import columns from './descriptor-columns.json'
 
 type Descriptor = DescFile | DescMessage | DescEnum | DescService
 type Descriptors = () => readonly Descriptor[]
@@ -54,6 +55,25 @@ function buildFile(typeName: string, content: Partial<FileDescriptorProto>, used
   return createFileRegistry(proto, () => imported).getFile(typeName)
 }
 
+const columnsByList = new Map(Object.entries(columns))
+const TYPE_COLUMNS = new Set(['typeName', 'inputType', 'outputType'])
+
+/** Parses the JSON of a declaration. Its lists have rows instead of objects, and indexes instead of the names of `usedTypes`. */
+function parseDeclaration<Proto>(typeName: string, json: string, usedTypes: readonly Descriptor[] = []): Proto {
+  const entryOf = (name: string, value: unknown) => {
+    const isIndex = TYPE_COLUMNS.has(name) && typeof value === 'number'
+    return [name, isIndex ? `.${(usedTypes[value] as DescMessage).typeName}` : value] as const
+  }
+  const proto = JSON.parse(json, (key, value: unknown) => {
+    const names = columnsByList.get(key)
+    if (names === undefined) return value
+    return (value as unknown[][]).map((row) =>
+      Object.fromEntries(row.flatMap((cell, at) => (cell === null ? [] : [entryOf(names[at] ?? '', cell)]))),
+    )
+  }) as Proto
+  return { ...proto, name: typeName.slice(typeName.lastIndexOf('.') + 1) }
+}
+
 /** Restores what the generator omits to keep the code short: empty lists, and the usual names of fields in JSON. */
 const restoreMessage = ({ field = [], nestedType = [], ...rest }: Partial<DescriptorProto>): DescriptorProto =>
   ({
@@ -69,9 +89,9 @@ const restoreMessage = ({ field = [], nestedType = [], ...rest }: Partial<Descri
 const NO_NESTED_TYPES = { nestedMessages: [], nestedEnums: [], nestedExtensions: [] }
 
 /** Returns the descriptor of a top-level message. `json` is its DescriptorProto. */
-export const lazyMessage = (typeName: string, json: string, usedTypes: Descriptors, hasNestedTypes: boolean) =>
+export const lazyMessage = (typeName: string, json: string, usedTypes: Descriptors, hasNestedTypes = false) =>
   lazily<DescMessage>({ kind: 'message', typeName, ...(!hasNestedTypes && NO_NESTED_TYPES) }, () => {
-    const messageType = [restoreMessage(JSON.parse(json) as DescriptorProto)]
+    const messageType = [restoreMessage(parseDeclaration<DescriptorProto>(typeName, json, usedTypes()))]
     return buildFile(typeName, { messageType }, usedTypes())?.messages[0]
   })
 
@@ -79,8 +99,14 @@ export const lazyMessage = (typeName: string, json: string, usedTypes: Descripto
 export const lazyEnum = (typeName: string, json: string) =>
   lazily<DescEnum>(
     { kind: 'enum', typeName },
-    () => buildFile(typeName, { enumType: [JSON.parse(json) as DescEnum['proto']] })?.enums[0],
+    () => buildFile(typeName, { enumType: [parseDeclaration<DescEnum['proto']>(typeName, json)] })?.enums[0],
   )
+
+/** Returns the object of a TypeScript enum, which also maps each number to its name. */
+export const enumObject = (numbers: Readonly<Record<string, number>>): Record<string, string | number> => ({
+  ...numbers,
+  ...Object.fromEntries(Object.entries(numbers).map(([name, number]) => [number, name])),
+})
 
 /** Returns the descriptor of a message or enum that is declared inside a message. */
 export const lazyNestedType = (typeName: string, parent: DescMessage) =>
@@ -91,8 +117,8 @@ export const lazyNestedType = (typeName: string, parent: DescMessage) =>
 /** Returns the descriptor of a service in `file`. `json` is its ServiceDescriptorProto. */
 export function lazyService(typeName: string, json: string, usedTypes: Descriptors, file: DescFile): DescService {
   const parent = lazily<DescService>({ kind: 'service', typeName, file }, () => {
-    const service = buildFile(typeName, { service: [JSON.parse(json) as DescService['proto']] }, usedTypes())
-      ?.services[0]
+    const proto = parseDeclaration<DescService['proto']>(typeName, json, usedTypes())
+    const service = buildFile(typeName, { service: [proto] }, usedTypes())?.services[0]
     for (const method of service?.methods ?? []) Object.assign(method, { parent })
     return service
   })

@@ -62,9 +62,8 @@ describe('the generated descriptors', () => {
   })
 
   it('do not build a message together with another one that refers to it', () => {
-    const inner = lazyMessage('test.Inner', 'not JSON', () => [], false)
-    const field = { name: 'inner', number: 1, label: 1, type: 11, typeName: '.test.Inner' }
-    const outer = lazyMessage('test.Outer', JSON.stringify({ name: 'Outer', field: [field] }), () => [inner], false)
+    const inner = lazyMessage('test.Inner', 'not JSON', () => [])
+    const outer = lazyMessage('test.Outer', '{"field":[["inner",1,1,11,0]]}', () => [inner])
     expect(outer.fields[0]?.message?.typeName).toBe('test.Inner')
     expect(() => inner.fields).toThrow(SyntaxError)
   })
