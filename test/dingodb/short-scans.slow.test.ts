@@ -6,7 +6,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
-import { keyspaceCalls } from '#test/support/screen-calls'
+import { keyspaceCalls, openCluster, procedures } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { CommandLine } from '../app/cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
@@ -121,6 +121,17 @@ describe('a list of rows from DingoDB', () => {
     const listing = pages(limit)
     expect((await listing.next()).value?.pairs).toHaveLength(1)
     await expect(listing.next()).rejects.toMatchObject({ details: { reason: 'replicasDiffer' } })
+  })
+
+  it('fails a filter on Data that ends at a damaged block, although it has read rows after its last match', async () => {
+    const { clock, damage, reader, region, run } = await setUp()
+    await run('put x1 9 --table T')
+    region.reportedRows = 4
+    damage()
+    const { tableId, range } = region
+    const request = { tableId, where: 'value <= 5', from: noBytes, rangeStart: range.start, rangeEnd: range.end }
+    const page = procedures(openCluster(reader)).keyspace.filteredPage({ ...request, limit: 10, rowsBefore: 0 })
+    await expect(clock.finish(page)).rejects.toMatchObject({ details: { reason: 'replicasDiffer' } })
   })
 
   it('asks no replica if the pages add up to the reported number, or cover only a part of a region', async () => {

@@ -77,6 +77,8 @@ export async function readPairs(client: ClusterClient, catalogue: Catalogue, req
   try {
     return { ...page, check: await checkListedRows(client, snapshot, { earlier }) }
   } catch (thrown) {
+    // A filter has counted the rows after its last match, and with these counted twice, the next page would seem whole.
+    if (request.filter !== undefined) throw thrown
     // Show the rows up to the damage. The request for the next page reports the error.
     const { regionIds } = SandboxError.from(thrown).details
     const damaged = snapshot.regionReads.find(({ id }) => Array.isArray(regionIds) && regionIds.includes(id))
