@@ -100,13 +100,16 @@ export const useRowsStore = defineStore('rows', () => {
 
   /**
    * Empties the list for a filter, and reads nothing yet.
-   * @param keepsMatches whether unchanged regions keep what the same filter has found in them
+   * @param keepsMatches whether unchanged regions keep what the same filter has found in them. Those that have failed are read on
    */
   function openFiltered(ranges: readonly RegionRange[], newFilter: ListFilter, keepsMatches: boolean): void {
     const isSameFilter = filter.value?.tableId === newFilter.tableId && filter.value.where === newFilter.where
     const keptRegions = keepsMatches && isSameFilter ? regions.value : []
     if (!isSameFilter) filter.value = newFilter
-    list.data.value = ranges.map((region) => keptRegions.find((each) => isSameRange(each, region)) ?? unread(region))
+    list.data.value = ranges.map((region) => ({
+      ...(keptRegions.find((each) => isSameRange(each, region)) ?? unread(region)),
+      error: undefined,
+    }))
     counts.value = undefined
     revision.value += 1
   }

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { translateText } from '#renderer/services/messages/translate-text'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useFolderDamage } from './use-folder-damage'
 import { useVectorRowsStore } from './vectors/vector-rows-store'
 
 /** Says what the list of the open table may lack: rows that are damaged in folders, and what DingoDB does not guarantee. */
@@ -14,14 +14,7 @@ const { tableId, hasVectors } = defineProps<{
 }>()
 
 const { t } = useI18n()
-const overview = useOverviewStore()
-const warning = computed(() => {
-  const problems = overview.overview?.folders ? overview.overview.verdict.problems : []
-  const impacts = problems.flatMap((problem) => problem.impacts)
-  if (impacts.some(({ state }) => state === 'unknown')) return t('problem.files-damaged.anyRow')
-  const tableIds = impacts.flatMap((impact) => impact.tableIds ?? [])
-  return tableIds.some((id) => id === (tableId ?? id)) ? t('openFolders.lacksRows') : undefined
-})
+const warning = useFolderDamage(() => tableId)
 const rows = useRowsStore()
 const vectorRows = useVectorRowsStore()
 const checks = computed(() => (hasVectors ? [vectorRows] : rows.regions).flatMap(({ check }) => check ?? []))
@@ -33,7 +26,7 @@ const isDoubtful = computed(() => checks.value.some(({ outcome }) => outcome ===
 
 <template>
   <p v-if="warning" class="alarm" role="alert">
-    {{ warning }} <RouterLink class="accent" to="/overview">{{ t('openFolders.showMissing') }}</RouterLink>
+    {{ t(warning) }} <RouterLink class="accent" to="/overview">{{ t('openFolders.showMissing') }}</RouterLink>
   </p>
   <p v-for="note in notes" :key="note" :class="isDoubtful ? 'alarm' : 'quiet'">{{ note }}</p>
 </template>

@@ -1,8 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatCount } from '#renderer/ui/format'
+import { useFolderDamage } from '../use-folder-damage'
 import type { FilterScan } from './use-filter-scan'
 
 /** Says how far the filter has got, and why its matches may not be all. */
@@ -20,9 +22,15 @@ const gaps = computed(() => [
   ...(scan.undecidedRows.value > 0 ? [counted('filter.undecided', scan.undecidedRows.value)] : []),
   ...(lacksRegions ? [t('data.where.someRegions')] : []),
 ])
+const rowsStore = useRowsStore()
+const folderDamage = useFolderDamage(() => rowsStore.filter?.tableId)
+/** Whether the source may have lost rows. MissingRows says why. */
+const lacksRows = computed(
+  () => folderDamage.value !== undefined || rowsStore.regions.some(({ check }) => check?.outcome === 'incomplete'),
+)
 const state = computed(() => {
   if (scan.hasMore.value) return scan.pause.value ?? 'running'
-  return gaps.value.length > 0 ? 'incomplete' : 'done'
+  return gaps.value.length > 0 || lacksRows.value ? 'incomplete' : 'done'
 })
 const sentence = computed(() =>
   t(`data.where.state.${state.value}`, {

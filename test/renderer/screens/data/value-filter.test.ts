@@ -108,7 +108,7 @@ it('asks before it reads more than a million rows of a remote cluster', async ()
   expect(status()).toMatch(/^Done: 2 matches/)
 })
 
-it('calls the result incomplete if a region cannot be read', async () => {
+it('calls the result incomplete if a region cannot be read, and reads it on later', async () => {
   const answer = api.answers.get('keyspace.filteredPage')!
   api.answers.set('keyspace.filteredPage', (request: PairPageRequest) => {
     if (Buffer.compare(request.from, keyBytes(101, '')) < 0) return answer(request as never)
@@ -116,6 +116,19 @@ it('calls the result incomplete if a region cannot be read', async () => {
   })
   await open('/data/1?where=value=Ulm')
   expect(status()).toBe('Incomplete: 1 match, 2 rows read. 1 region could not be read.')
+  api.answers.set('keyspace.filteredPage', answer)
+  const rowsStore = useRowsStore(api.pinia)
+  rowsStore.openFiltered(rowsStore.regions, rowsStore.filter!, true)
+  await flushPromises()
+  expect(status()).toBe('Done: 2 matches, 3 rows read.')
+})
+
+it('calls the result incomplete if a store has returned fewer rows than it has reported', async () => {
+  const answer = api.answers.get('keyspace.filteredPage')!
+  const check = { outcome: 'incomplete', notes: [] }
+  api.answers.set('keyspace.filteredPage', (request: never) => ({ ...(answer(request) as object), check }))
+  await open('/data/1?where=value=Ulm', remoteSession())
+  expect(status()).toBe('Incomplete: 2 matches, 3 rows read.')
 })
 
 it('saves the matching rows, or all rows, whichever was chosen', async () => {
