@@ -1,5 +1,6 @@
 import type { FileWriter } from '#app/files/file-writer'
 import { Spool } from '#app/files/spool'
+import { assert } from '#base/errors/assert'
 import type { CommandContext } from '../command'
 
 /** The file or pipe that gets an export. Methods throw SandboxError DISK_*. */
@@ -34,7 +35,11 @@ export class ExportTarget {
 
   /** Discards what was written. It needs `mayRestart`. */
   async restart(): Promise<void> {
-    if (this.#spool !== undefined || this.#path === undefined) return this.#spool?.clear()
+    if (this.#spool !== undefined) return this.#spool.clear()
+    assert(
+      this.#path !== undefined && this.#file?.isRegularFile === true,
+      'an export to a pipe restarts only from its spool',
+    )
     const file = this.#file
     this.#file = undefined
     await file?.abandon('remove')
