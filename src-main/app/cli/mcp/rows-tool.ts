@@ -27,7 +27,7 @@ export const filterRowsTool = ({ options }: McpSettings) =>
     title: 'Which rows have this value?',
     description:
       'Counts the rows of a table that meet conditions, and returns the first ones as JSON. It reads the whole table, unless a ' +
-      'condition on the key narrows the range.',
+      'condition on the key narrows the range. A large table of a remote cluster needs one to end within the time limit.',
     input: {
       table: z.string().max(256).describe('NAME or SCHEMA.NAME, as overview lists it'),
       where: z

@@ -103,6 +103,8 @@ A list of rows compares them for each whole region that has returned fewer rows 
       const keysOnly = options.keys || options.count
       if (conditions !== undefined && codec.table === undefined)
         throw usageError('--where needs the columns of a table.', 'Add --table NAME.')
+      if (conditions !== undefined && options.hex && codec.table?.rows === undefined)
+        throw usageError('--where compares the keys and values of this table as texts.', 'Leave out --hex, or --where.')
       const filter = conditions && codec.table && new TableFilter(codec.table, conditions)
       let count = 0
       let hasHeadings = options.json

@@ -2,6 +2,7 @@ export const en = {
   notACondition: 'The filter has no operator in "{words}".',
   noValue: 'The condition on {column} has no value.',
   openQuote: 'The value of the condition on {column} has no closing quote.',
+  needsQuotes: 'The value {value} of the condition on {column} looks like a part of the filter.',
   afterCondition: 'The filter has "{words}" after the condition on {column}.',
   noOr: 'A filter cannot join conditions with "or".',
   tooLong: 'A filter can have at most {most} characters.',
@@ -14,7 +15,7 @@ export const en = {
     '{count} row was left out, because a condition is about a value that cannot be decoded. It may match. | {count} rows were left out, because a condition is about values that cannot be decoded. They may match.',
   advice: {
     syntax:
-      'Write a column, an operator and a value, such as city = Ulm, and join conditions with "and". The operators are =, !=, <, <=, >, >=, contains, is null and is not null.',
+      'Write a column, an operator and a value, such as city = Ulm, and join conditions with "and". The operators are =, !=, <, <=, >, >=, contains, is null and is not null. Put a text in double quotes if it has an operator, "and" or "or".',
     quotes:
       'Put a text in double quotes if it is empty or looks like a part of the filter, and write each double quote in it twice.',
     isNull: 'Use "is null" or "is not null". For the text NULL, put it in double quotes.',

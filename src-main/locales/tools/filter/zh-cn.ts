@@ -5,6 +5,7 @@ export const zhCN: Texts<typeof en> = {
   notACondition: '筛选条件“{words}”中没有运算符。',
   noValue: '{column} 的条件缺少值。',
   openQuote: '{column} 的条件中，值缺少结束引号。',
+  needsQuotes: '{column} 的条件中，值 {value} 看起来像筛选条件的一部分。',
   afterCondition: '{column} 的条件后面多了“{words}”。',
   noOr: '筛选条件不能用“or”连接。',
   tooLong: '筛选条件最多只能有 {most} 个字符。',
@@ -16,7 +17,7 @@ export const zhCN: Texts<typeof en> = {
   undecided: '有 {count} 行未列出，因为条件涉及的值无法解码。这些行可能也符合条件。',
   advice: {
     syntax:
-      '请依次写出列、运算符和值，例如 city = Ulm，多个条件用“and”连接。运算符有 =、!=、<、<=、>、>=、contains、is null 和 is not null。',
+      '请依次写出列、运算符和值，例如 city = Ulm，多个条件用“and”连接。运算符有 =、!=、<、<=、>、>=、contains、is null 和 is not null。文本中含有运算符、“and”或“or”时，请加上英文双引号。',
     quotes: '如果文本为空，或看起来像筛选条件的一部分，请给它加上双引号，其中的每个双引号要写两次。',
     isNull: '请使用“is null”或“is not null”。如果要找文本 NULL，请给它加上双引号。',
     narrow: '添加针对 key 的条件可以缩小范围。',

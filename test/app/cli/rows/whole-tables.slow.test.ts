@@ -113,6 +113,11 @@ it.each([
   expect(calls).toEqual([])
 })
 
+it('refuses --hex with a filter of texts, whose value could mean either', async () => {
+  await run('table create BYTES')
+  expect(await run('scan --table BYTES --hex', 'key = cafe')).toMatchObject({ status: 2, stdout: '' })
+})
+
 it('says that a row may match if the tested value is damaged', async () => {
   await run('table create damaged --column id:INTEGER --column city:VARCHAR')
   const table = await cluster.run(library().table('damaged'))

@@ -9,8 +9,8 @@ it.each([
   ['city=Ulm', ['city|=|Ulm']],
   [' age >= 30 AND city<>New York ', ['age|>=|30', 'city|!=|New York']],
   ['first name contains da and born IS NOT NULL', ['first name|contains|da', 'born|is not null|']],
-  ['country = Trinidad and Tobago and age is null', ['country|=|Trinidad and Tobago', 'age|is null|']],
-  ['url == http://a/?b=c', ['url|=|http://a/?b=c']],
+  ['country = "Trinidad and Tobago" and age is null', ['country|=|Trinidad and Tobago', 'age|is null|']],
+  ['url == "http://a/?b=c"', ['url|=|http://a/?b=c']],
   ['state = OR', ['state|=|OR']],
   ["name = O'Brien and note = 'it''s'", ["name|=|O'Brien", "note|=|it's"]],
   ['"a=b" = "c and d = ""e""" and f = ""', ['a=b|=|c and d = "e"', 'f|=|']],
@@ -22,6 +22,13 @@ it.each([
 it.each([
   ['', 'no operator'],
   ['city like Ulm', 'no operator in "city like Ulm"'],
+  ['city = Ulm and age between 1 and 50', 'no operator in "age between 1 and 50"'],
+  ['city != Ulm and age 40', 'no operator in "age 40"'],
+  ['city = Ulm or Bonn', 'with "or"'],
+  ...['Ulm && age', 'Ulm, age = 30', 'Ulm age is null', '> Ulm', 'Ulm;', '“Ulm”'].map((value) => [
+    `city =${value}`,
+    `value ${value} of the condition on city`,
+  ]),
   ['city =', 'city has no value'],
   ['city = Ulm or city = Bonn', 'with "or"'],
   ['city = Ulm and', '"and" after the condition on city'],
@@ -40,7 +47,7 @@ it('keeps all that follows NAME= as the value in a search', () => {
   expect(['a=1 and b=2', "a='x'", 'a= x', 'a=', 'a=null', 'a==x', 'a b="c""d"'].flatMap(inSearch)).toEqual([
     ...['a|=|1 and b=2', "a|=|'x'", 'a|=| x', 'a|=|', 'a|=|null', 'a|=|=x', 'a b|=|c""d'],
   ])
-  expect(['a>=1 and b=2', 'a != 1', 'a contains b=c'].flatMap(inSearch)).toEqual([
+  expect(['a>=1 and b=2', 'a != 1', 'a contains "b=c"'].flatMap(inSearch)).toEqual([
     ...['a|>=|1', 'b|=|2', 'a|!=|1', 'a|contains|b=c'],
   ])
 })

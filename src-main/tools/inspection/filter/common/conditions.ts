@@ -1,5 +1,6 @@
 // The text of a filter, such as `city = Ulm and age >= 30`, in commands, the library, MCP and the address of Data.
-// A value needs no quotes, so that it is easy to type in a shell. It then ends where "and" begins another condition.
+// A value needs no quotes, so that it is easy to type in a shell. It then ends at "and", and is refused if it might be
+// a mistyped condition, because a filter that finds nothing would look like an answer.
 
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { Text } from '#locales/text'
@@ -36,6 +37,8 @@ const OPERATOR = String.raw`<=|>=|<>|!=|==|[=<>]|\scontains(?![^\s"'])|\sis\s+(?
 /** Matches the name of a column, in quotes or plain, and an operator. */
 const HEAD = new RegExp(String.raw`^(?:"((?:[^"]|"")*)"\s*?|((?:(?!\s(?:and|or)\s)[^=<>])+?))(${OPERATOR})`, 'i')
 const QUOTED_VALUE = /^"((?:[^"]|"")*)"(?!")|^'((?:[^']|'')*)'(?!')/
+/** Matches operators, the joiners of other languages, and the quotes of word processors. */
+const NEEDS_QUOTES = /[=<>]|&&|\|\||;$|^[`“”„‘’「]|\s(?:contains|is\s+(?:not\s+)?null)(?!\S)/i
 const SYNONYMS: Readonly<Record<string, Operator>> = { '==': '=', '<>': '!=' }
 
 /** Matches `NAME=VALUE`, where the name has no operator and no space before `=`. */
@@ -82,14 +85,12 @@ function readValue(
     const value = inDouble?.replaceAll('""', '"') ?? inSingle.replaceAll("''", "'")
     return { value, isQuoted: true, length: source.length - start.length + quoted.length }
   }
-  const joiner = [...source.matchAll(/\s(?:and|or)(?!\S)/gi)].find(({ 0: word, index }) => {
-    const following = source.slice(index + word.length).trimStart()
-    // Alone, the word is a value, such as the state OR.
-    return following === '' ? source.slice(0, index).trim() !== '' : HEAD.test(following)
-  })
-  const length = joiner?.index ?? source.length
+  // At the start, the word is a value, such as the state OR.
+  const length = /(?<=\S)\s+(?:and|or)(?!\S)/i.exec(source)?.index ?? source.length
   const value = source.slice(0, length).trim()
   if (value === '') throw invalidFilter(text('filter.noValue', { column }), text('filter.advice.quotes'))
+  if (NEEDS_QUOTES.test(value))
+    throw invalidFilter(text('filter.needsQuotes', { column, value }), text('filter.advice.syntax'))
   if (/^null$/i.test(value)) throw invalidFilter(text('filter.comparesNull', { column }), text('filter.advice.isNull'))
   return { value, length }
 }
