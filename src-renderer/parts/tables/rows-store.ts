@@ -213,26 +213,26 @@ export const useRowsStore = defineStore('rows', () => {
     }
   }
 
-  /** Inserts a written row, unless it is outside the part that was read, or does not match the filter. */
+  /**
+   * Inserts a written row, unless it is outside the part that was read, or does not match the filter. A listed row stays
+   * although it no longer matches, because the user may still be editing it.
+   */
   function upsertRow(row: PairView): void {
     const listFilter = filter.value
     if (listFilter === undefined || find(row.key.bytes) !== undefined) insertRow(row)
-    if (listFilter !== undefined) void filterAgain(row.key.bytes, listFilter)
+    else void insertIfMatching(row.key.bytes, listFilter)
   }
 
   function insertRow(row: PairView): void {
     editRowsAt(row.key.bytes, (rows, index, exists) => rows.toSpliced(index, exists ? 1 : 0, row))
   }
 
-  /** Adds or removes one row, as the filter decides for its present values. */
-  async function filterAgain(key: Uint8Array, listFilter: ListFilter): Promise<void> {
+  async function insertIfMatching(key: Uint8Array, listFilter: ListFilter): Promise<void> {
     const request = { ...listFilter, ...pageRequest(key, { start: key, end: keyAfter(key) }), limit: 1 }
     // The open row shows the error of its own read.
     const page = await client.keyspace.filteredPage.query(request).catch(() => undefined)
     const [match] = page?.pairs ?? []
-    if (page === undefined || filter.value !== listFilter || (match === undefined) === (find(key) === undefined)) return
-    if (match === undefined) remove(key)
-    else insertRow(match)
+    if (match !== undefined && filter.value === listFilter && find(key) === undefined) insertRow(match)
   }
 
   function remove(key: Uint8Array): void {
