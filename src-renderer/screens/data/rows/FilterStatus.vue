@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatCount } from '#renderer/ui/format'
 import { useFolderDamage } from '../use-folder-damage'
@@ -17,10 +18,12 @@ const { scan, lacksRegions } = defineProps<{
 const { t, locale } = useI18n()
 const counted = (id: 'data.where.matches' | 'data.rows' | 'data.where.unread' | 'filter.undecided', count: number) =>
   t(id, { count: formatCount(count, locale.value) }, count)
+const overview = useOverviewStore()
 const gaps = computed(() => [
   ...(scan.unreadRegions.value > 0 ? [counted('data.where.unread', scan.unreadRegions.value)] : []),
   ...(scan.undecidedRows.value > 0 ? [counted('filter.undecided', scan.undecidedRows.value)] : []),
   ...(lacksRegions ? [t('data.where.someRegions')] : []),
+  ...(overview.overview?.folders?.every(({ role }) => role === 'store') ? [t('folders.otherPartitions')] : []),
 ])
 const rowsStore = useRowsStore()
 const folderDamage = useFolderDamage(() => rowsStore.filter?.tableId)

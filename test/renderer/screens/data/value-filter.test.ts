@@ -5,6 +5,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
@@ -131,6 +132,15 @@ it('calls the result incomplete if a store has returned fewer rows than it has r
   expect(status()).toBe('Incomplete: 2 matches, 3 rows read.')
 })
 
+it("calls the result incomplete for a store's folder, whose table may have partitions elsewhere", async () => {
+  await open('/data/1?where=value=Ulm', remoteSession({ folders: ['s'] }))
+  const overview = useOverviewStore(api.pinia)
+  const folders = [{ path: 's', role: 'store', nodeId: 1 }]
+  overview.receive({ stores: [], tiles: [], concerns: {}, verdict: { problems: [] }, folders } as never)
+  await flushPromises()
+  expect(status()).toMatch(/^Incomplete: 2 matches, 3 rows read. Other stores may have further partitions/)
+})
+
 it('saves the matching rows, or all rows, whichever was chosen', async () => {
   const saved = savedFiles()
   api.answers.set('keyspace.exportRows', ({ where = 'all' }: { where?: string }) => {
@@ -151,6 +161,14 @@ it('saves the matching rows, or all rows, whichever was chosen', async () => {
 it('lists an opened or changed row only if it matches', async () => {
   await open('/data/1?where=value=Ulm')
   useRowsStore(api.pinia).upsertRow(pairs[1]!)
+  await flushPromises()
+  expect(keys()).toEqual(['ada', 'eve'])
+})
+
+it('keeps a row that no longer matches after an edit, so that the next edit does not go to a hidden row', async () => {
+  await open('/data/1?where=value=Ulm')
+  api.answers.set('keyspace.filteredPage', () => ({ pairs: [], tables: [], rowsRead: 1, undecidedRows: 0 }))
+  useRowsStore(api.pinia).upsertRow(pair(100, 'ada', 'Bonn'))
   await flushPromises()
   expect(keys()).toEqual(['ada', 'eve'])
 })
