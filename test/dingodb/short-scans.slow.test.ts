@@ -162,6 +162,13 @@ describe('a list of rows from DingoDB', () => {
     expect((await pages(10).next()).value?.check?.doubtfulRegionIds).toEqual([70_002])
   })
 
+  it("has the matches of every region's sample in a saved cluster, and is incomplete", async () => {
+    const { run } = await setUp()
+    await run('snapshot save s --keys 1')
+    const { status, stdout } = await run('scan --table T --keys --where value>0 --saved s')
+    expect([status, stdout]).toEqual([1, 'a\nx\n'])
+  })
+
   it('does not fail for a damaged follower', async () => {
     const { run, damage, followerId } = await setUp('x')
     damage(followerId)

@@ -92,7 +92,7 @@ export const en = {
   neverSaved: 'They are never saved.',
   onlyFirstSaved: 'Only the first ones were saved.',
   storeWasSilent: 'Their store did not answer when the cluster was saved, or the replicas could not be compared.',
-  notAskedFor: 'Rows are only saved if you ask for them, and accounts never.',
+  notAskedFor: 'Only the first rows of each region are saved, and only if you ask for them. Accounts never are.',
   savedOrHidden: 'Keys cannot be saved and hidden at the same time. Choose one.',
   engineReplaced: 'The raw engine {engine} does not load, so this new cluster uses {other}.',
   /** The advice for error codes. The page also shows it for errors that have none of their own. */

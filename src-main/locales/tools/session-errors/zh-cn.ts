@@ -90,7 +90,7 @@ export const zhCN: Texts<typeof en> = {
   neverSaved: '它们从不保存。',
   onlyFirstSaved: '只保存了开头的部分。',
   storeWasSilent: '保存集群时，它们所在的 Store 没有应答，或无法比较各副本。',
-  notAskedFor: '只有在你选择时才保存行，帐户则从不保存。',
+  notAskedFor: '只有在你选择时才保存行，且只保存每个 Region 的前几行；帐户则从不保存。',
   savedOrHidden: '不能同时保存和隐藏 key。请选择其一。',
   engineReplaced: '底层引擎 {engine} 无法加载，因此这个新集群使用 {other}。',
   adviceFor: {
