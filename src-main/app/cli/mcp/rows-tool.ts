@@ -4,7 +4,7 @@ import type { ExpiringPair } from '#database/model/expiring-pair'
 import { english, text } from '#locales/app/text'
 import { foldersOf } from '#tools/inspection/cluster-source'
 import { checkListedRows, checkRead } from '#tools/inspection/comparison/check-read'
-import { MAX_FILTER_LENGTH, parseConditions } from '#tools/inspection/filter/common/conditions'
+import { formatConditions, MAX_FILTER_LENGTH, parseConditions } from '#tools/inspection/filter/common/conditions'
 import { stoppedFilterError } from '#tools/inspection/filter/row-filter'
 import { TableFilter } from '#tools/inspection/filter/table-filter'
 import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
@@ -49,7 +49,8 @@ export const filterRowsTool = ({ options }: McpSettings) =>
         const { signal, output } = context
         const table = await findTable(reader, name, undefined)
         expectDefinition(client, table)
-        const filter = new TableFilter(table, parseConditions(where))
+        const conditions = parseConditions(where)
+        const filter = new TableFilter(table, conditions)
         const pace = (await isRemote(client, options, signal)) ? 'gentle' : 'ahead'
         if (pace === 'gentle' && !readAll)
           filter.confirm = () =>
@@ -75,8 +76,14 @@ export const filterRowsTool = ({ options }: McpSettings) =>
         const { undecidedRows: count } = filter
         const notes = [...(check?.notes ?? []), ...(count > 0 ? [text('filter.undecided', { count })] : [])]
         const shown = rows.length < matches ? ` Only ${rows.length} shown.` : ''
+        const asRead = matches === 0 ? [`The filter was read as: ${formatConditions(conditions)}`] : []
         return {
-          lines: [...notes.map((note) => english(note)), `${filterProgress(filter, matches)}.${shown}`, ...rows],
+          lines: [
+            ...notes.map((note) => english(note)),
+            `${filterProgress(filter, matches)}.${shown}`,
+            ...rows,
+            ...asRead,
+          ],
           next: [],
         }
       }),

@@ -11,6 +11,7 @@ import { countRows, type ScannedPair } from '#database/client/scanned-pairs'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
 import type { ReadCheck } from '#tools/inspection/comparison/check-read'
+import { formatConditions } from '#tools/inspection/filter/common/conditions'
 import { TableFilter } from '#tools/inspection/filter/table-filter'
 import { typedBoundary, typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import { rangesOfTables } from '#tools/inspection/tables/catalogue'
@@ -165,8 +166,11 @@ A list of rows compares them for each whole region that has returned fewer rows 
       }
       const status = options.count ? await printCount(count, check, options, output) : reportReadCheck(check, output)
       if (failures.length > 0) throw incompleteResultError(failures)
-      if (filter !== undefined && count === 0 && limit > 0 && !options.count && !options.json)
-        output.note(`No row matches among the ${pluralize(filter.rowsRead, 'row')} read.`)
+      // The note shows how the filter was understood.
+      if (conditions && filter && count === 0 && limit > 0 && !options.json)
+        output.note(
+          `No row matches ${formatConditions(conditions)} among the ${pluralize(filter.rowsRead, 'row')} read.`,
+        )
       return reportFilter(filter, status, output)
     })
   },

@@ -86,7 +86,8 @@ operators select among the ${formatCount(MAX_NEAREST - 1, 'en')} nearest vectors
       const filter = new VectorFilter(table, otherConditions)
       const neighbours = filter.select(candidates).slice(0, limit)
       const mayLackMatches = neighbours.length < limit && candidates.length === count
-      if (neighbours.length === 0 && !mayLackMatches) filter.checkConditions()
+      if (neighbours.length === 0)
+        filter.checkConditions(mayLackMatches ? (error) => output.note(error.message) : undefined)
       const usesIndex = !options.exact && !isSandboxVersion(await client.inspection.versionTag({ signal }))
       if (candidates.length === 0 && usesIndex) await expectFilledIndexes(reader, table)
       const isApproximate = usesIndex && !isExactIndex(table.index)

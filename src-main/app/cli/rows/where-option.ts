@@ -24,7 +24,8 @@ export const whereOptions = {
 
 /** The part of a command's help that explains {@link whereOptions}. */
 export const WHERE_HELP = `The operators of --where are =, !=, <, <=, >, >=, contains, is null and is not null. Texts must match in case, too. A table without
-columns has the columns key and value. A condition on the key narrows the range; otherwise all rows are read.`
+columns has the columns key and value. A condition on the key narrows the range; otherwise all rows are read. In a shell, put
+the whole condition in quotes.`
 
 type WhereOptions = ReachOptions & Options<typeof whereOptions>
 

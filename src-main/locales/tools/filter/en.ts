@@ -18,6 +18,8 @@ export const en = {
       'Write a column, an operator and a value, such as city = Ulm, and join conditions with "and". The operators are =, !=, <, <=, >, >=, contains, is null and is not null. Put a text in double quotes if it has an operator, "and" or "or".',
     quotes:
       'Put a text in double quotes if it is empty or looks like a part of the filter, and write each double quote in it twice.',
+    or: 'Run one filter for each part. If "or" belongs to a text, put that text in double quotes.',
+    noNot: 'A filter has no parentheses and no "not", except in "is not null".',
     isNull: 'Use "is null" or "is not null". For the text NULL, put it in double quotes.',
     narrow: 'A condition on the key narrows the range.',
     columns: 'Its columns are {names}.',

@@ -19,6 +19,8 @@ export const zhCN: Texts<typeof en> = {
     syntax:
       '请依次写出列、运算符和值，例如 city = Ulm，多个条件用“and”连接。运算符有 =、!=、<、<=、>、>=、contains、is null 和 is not null。文本中含有运算符、“and”或“or”时，请加上英文双引号。',
     quotes: '如果文本为空，或看起来像筛选条件的一部分，请给它加上双引号，其中的每个双引号要写两次。',
+    or: '请对每个部分分别筛选。如果“or”是文本的一部分，请给该文本加上英文双引号。',
+    noNot: '筛选条件不支持括号；除“is not null”外也不支持“not”。',
     isNull: '请使用“is null”或“is not null”。如果要找文本 NULL，请给它加上双引号。',
     narrow: '添加针对 key 的条件可以缩小范围。',
     columns: '它的列有 {names}。',

@@ -75,6 +75,8 @@ function noColumnError({ schema, name, rows = pairFormat }: CatalogueTable, colu
   const listed = names.length > MAX_NAMED_COLUMNS ? [...names.slice(0, MAX_NAMED_COLUMNS), '…'] : names
   return invalidFilter(
     text('tableErrors.noColumn', { table: `${schema}.${name}`, column }),
-    text('filter.advice.columns', { names: listed.join(', ') }),
+    /^\(|^not\s|\snot$/i.test(column)
+      ? text('filter.advice.noNot')
+      : text('filter.advice.columns', { names: listed.join(', ') }),
   )
 }

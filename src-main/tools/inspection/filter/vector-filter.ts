@@ -37,15 +37,16 @@ export class VectorFilter extends RowFilter<VectorRow> {
 
   /**
    * Checks the conditions against the vectors that were read, because only these show which names and types there are.
+   * @param warn receives the error instead, if other vectors may yet suit the conditions
    * @throws SandboxError INVALID_ARGUMENT if no vector had a name, or if a value suits none of the types of its name
    */
-  checkConditions(): void {
-    const { schema, name } = this.#table
+  checkConditions(warn?: (error: SandboxError) => void): void {
+    const table = `${this.#table.schema}.${this.#table.name}`
     for (const { condition, tests } of this.rowsRead > 0 ? this.#conditions : []) {
-      const [first] = tests.values()
-      if (first === undefined)
-        throw invalidFilter(text('tableErrors.noColumn', { table: `${schema}.${name}`, column: condition.column }))
-      if ([...tests.values()].every((test) => test instanceof SandboxError)) throw first as SandboxError
+      if (![...tests.values()].every((test) => test instanceof SandboxError)) continue
+      const [error = invalidFilter(text('tableErrors.noColumn', { table, column: condition.column }))] = tests.values()
+      if (warn === undefined) throw error as SandboxError
+      warn(error as SandboxError)
     }
   }
 

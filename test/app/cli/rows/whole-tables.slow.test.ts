@@ -104,6 +104,10 @@ describe.each(['r', 'x'])('a table in the namespace %s', (table) => {
 
 it.each([
   ['town = Ulm', 'DINGO.r has no column town. Its columns are id, city.'],
+  [
+    'city not contains U',
+    'DINGO.r has no column city not. A filter has no parentheses and no "not", except in "is not null".',
+  ],
   ['id > many', 'The column id cannot be compared with "many". Enter a number.'],
 ])('names what is wrong with the filter %s, and reads nothing', async (where, message) => {
   for (const command of ['scan --table r', 'table export r'])

@@ -38,7 +38,7 @@ const OPERATOR = String.raw`<=|>=|<>|!=|==|[=<>]|\scontains(?![^\s"'])|\sis\s+(?
 const HEAD = new RegExp(String.raw`^(?:"((?:[^"]|"")*)"\s*?|((?:(?!\s(?:and|or)\s)[^=<>])+?))(${OPERATOR})`, 'i')
 const QUOTED_VALUE = /^"((?:[^"]|"")*)"(?!")|^'((?:[^']|'')*)'(?!')/
 /** Matches operators, the joiners of other languages, and the quotes of word processors. */
-const NEEDS_QUOTES = /[=<>]|&&|\|\||;$|^[`“”„‘’「]|\s(?:contains|is\s+(?:not\s+)?null)(?!\S)/i
+const NEEDS_QUOTES = /[=<>]|&&|\|\||;$|^[~`“”„‘’「]|\s(?:contains|is\s+(?:not\s+)?null)(?!\S)/i
 const SYNONYMS: Readonly<Record<string, Operator>> = { '==': '=', '<>': '!=' }
 
 /** Matches `NAME=VALUE`, where the name has no operator and no space before `=`. */
@@ -66,7 +66,7 @@ export function parseConditions(filter: string, { hasPlainEquality = false } = {
     conditions.push({ column, operator, ...value })
     rest = rest.slice(length).trim()
     if (rest === '') return conditions
-    if (/^or\s/i.test(rest)) throw invalidFilter(text('filter.noOr'), text('filter.advice.quotes'))
+    if (/^or\s/i.test(rest)) throw invalidFilter(text('filter.noOr'), text('filter.advice.or'))
     if (!/^and\s/i.test(rest))
       throw invalidFilter(text('filter.afterCondition', { column, words: rest }), text('filter.advice.syntax'))
     rest = rest.slice('and'.length).trim()
