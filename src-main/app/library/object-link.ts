@@ -145,7 +145,9 @@ export class ObjectLink {
     if (value instanceof Opaque) return { kind: 'object', id: this.#keep(value.value), fields: [], methods: [] }
     if (Symbol.iterator in value) {
       const items = Array.from(value as Iterable<unknown>)
-      return asRows(items) ?? { kind: 'list', items: items.map(this.#encode) }
+      // A stand-in looks like a row, because its methods need not be enumerable.
+      const rows = items.some((item) => this.#remoteIds.has(item as object)) ? undefined : asRows(items)
+      return rows ?? { kind: 'list', items: items.map(this.#encode) }
     }
     // jsdom has a URL class of its own.
     if (Object.prototype.toString.call(value) === '[object URL]') return { kind: 'plain', value: (value as URL).href }
