@@ -1,7 +1,7 @@
 // The option `--where` of the commands that read a whole table.
 
 import type { OptionTable } from '#app/options/option-table'
-import type { Options } from '#app/options/parse-options'
+import { usageError, type Options } from '#app/options/parse-options'
 import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { english, text } from '#locales/app/text'
@@ -30,8 +30,11 @@ the whole condition in quotes.`
 type WhereOptions = ReachOptions & Options<typeof whereOptions>
 
 /** Returns the conditions of all `--where`, or undefined without one. @throws SandboxError INVALID_ARGUMENT */
-export const conditionsOf = (options: Options<typeof whereOptions>): readonly Condition[] | undefined =>
-  options.where.length === 0 ? undefined : options.where.flatMap((filter) => parseConditions(filter))
+export function conditionsOf({ where, yes }: Options<typeof whereOptions>): readonly Condition[] | undefined {
+  if (where.length > 0) return where.flatMap((filter) => parseConditions(filter))
+  if (yes) throw usageError('--yes needs --where.')
+  return undefined
+}
 
 /** Whether the cluster that the options name must be spared. Through SSH, even 127.0.0.1 is another machine. */
 export const isRemote = async (client: ClusterClient, options: ReachOptions, signal: AbortSignal): Promise<boolean> =>
