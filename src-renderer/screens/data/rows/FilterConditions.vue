@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { Plus, X } from '@lucide/vue'
-import { nextTick, ref, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
@@ -58,6 +58,8 @@ async function add(column = columns[0] ?? ''): Promise<void> {
   ;[...(root.value?.querySelectorAll('input') ?? [])].at(-1)?.focus()
 }
 
+/** Whether the user has changed the conditions, so that the list no longer belongs to them. */
+const isEdited = computed(() => formatConditions(drafts.value) !== formatConditions(draftsOf(where)))
 const apply = () => emit('apply', formatConditions(drafts.value))
 
 function remove(position: number): void {
@@ -108,7 +110,9 @@ defineExpose({ add })
       {{ errorMessageOf(t, error) }}
     </p>
     <div class="row gap-2 wrap">
-      <ActionButton v-if="drafts.length > 0" @click="apply">{{ t('data.where.apply') }}</ActionButton>
+      <ActionButton v-if="drafts.length > 0" :primary="isEdited" @click="apply">{{
+        t('data.where.apply')
+      }}</ActionButton>
       <ActionButton quiet @click="add()"><Plus :size="15" aria-hidden="true" />{{ t('data.where.add') }}</ActionButton>
       <ActionButton quiet @click="clear">{{ t('data.where.clear') }}</ActionButton>
       <slot />
