@@ -221,9 +221,14 @@ describe('doctor without coordinators', () => {
 
 it('continues a shell with the stores when the coordinators die, and returns to them', async () => {
   const { cluster, line, run, killCoordinators, coordinator } = await open()
-  line.standardInput = new TextEncoder().encode('scan --table SHOP.ORDERS --limit 1 --json\n'.repeat(3))
-  const steps = [killCoordinators, () => Promise.all(cluster.coordinators.map((node) => cluster.start(node)))]
-  line.onWrite = async () => void (await steps.shift()?.())
+  line.inputLines = (async function* () {
+    const scan = 'scan --table SHOP.ORDERS --limit 1 --json'
+    yield scan
+    await killCoordinators()
+    yield scan
+    await Promise.all(cluster.coordinators.map((node) => cluster.start(node)))
+    yield scan
+  })()
   const { status, stdout, stderr } = await run('shell', coordinator)
   expect([status, stdout.match(/"row":/g)?.length, stderr.match(/stores alone/g)?.length]).toEqual([0, 3, 1])
 })
