@@ -28,7 +28,6 @@ export class TableFilter extends RowFilter<KeyValue> {
     super()
     const format = table.rows ?? pairFormat
     this.#table = table
-    this.#storedFormat = table.rows && { ...table.rows, hasStoredValues: true }
     this.#conditions = conditions.map((condition) => {
       const index = findColumnIndex(format.columns, condition.column)
       const column = format.columns[index]
@@ -36,7 +35,12 @@ export class TableFilter extends RowFilter<KeyValue> {
       const test = cellTestOf(condition, { sqlType: column.sqlType, type: format.types[index], format })
       return { ...condition, index, test }
     })
-    this.needsValues = this.#conditions.some(({ index }) => format.valueColumns.includes(index))
+    const isTested = (column: number) => this.#conditions.some(({ index }) => index === column)
+    // Columns are stored one after the other, so decoding can end with the last one that is tested.
+    const untilLastTested = (columns: readonly number[]) => columns.slice(0, columns.findLastIndex(isTested) + 1)
+    const [keyColumns, valueColumns] = [untilLastTested(format.keyColumns), untilLastTested(format.valueColumns)]
+    this.#storedFormat = table.rows && { ...table.rows, keyColumns, valueColumns, hasStoredValues: true }
+    this.needsValues = valueColumns.length > 0
   }
 
   /** Returns the parts of ranges in which rows can match. By default, these are the table's partitions. */
