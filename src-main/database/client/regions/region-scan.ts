@@ -174,7 +174,10 @@ async function openCursorV2(
       // DingoDB keeps the iterator for 300 s unless it is released, even after the last pair (scan/scan.cc).
       if (isReleased) return
       isReleased = true
-      checkResponse(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions))
+      const response = channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions)
+      // Only our stores get `atMs`. They have freed the iterator of a finished scan, so the next region need not wait.
+      if (!isOpen && options.atMs !== undefined) response.catch(() => undefined)
+      else checkResponse(await response)
     },
   }
 }
