@@ -95,6 +95,7 @@ export const filterJobs: readonly Job[] = [
   {
     name: 'filter 5 times the rows, to the end',
     inputs: ['huge'],
+    rounds: 3,
     peers: [{ peer: exportPeer, aim: 1, of: ['command', 'library', 'API', 'MCP'] }],
     command: (site) => scanCommand(site, rare),
     library: (site) => scanRows(site, rare),
