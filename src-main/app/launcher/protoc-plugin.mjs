@@ -9,6 +9,8 @@ import { createEcmaScriptPlugin, runNodeJs } from '@bufbuild/protoplugin'
 /** @import { GeneratedFile, Printable, Schema } from '@bufbuild/protoplugin' */
 /** @typedef {DescMessage | DescEnum | DescService} Declaration */
 
+const OPTIONAL_LABEL = 1
+
 /** @type {Readonly<Record<string, readonly string[]>>} */
 const columns = createRequire(import.meta.url)('../../database/rpc/descriptor-columns.json')
 
@@ -23,6 +25,7 @@ function jsonLiteral(declaration) {
   const rowOf = (item, names) => {
     const row = names.map((name) => {
       const value = Object.hasOwn(item, name) ? item[name] : null
+      if (name === 'label' && value === OPTIONAL_LABEL) return null
       if (name === 'jsonName' && value === protoCamelCase(String(item['name']))) return null
       return typeof value === 'string' && usedNames.includes(value) ? usedNames.indexOf(value) : value
     })
@@ -79,7 +82,8 @@ function generateFile(file, code) {
       const args = [typeName, jsonLiteral(desc), lazyList(typesUsedBy(desc))]
       if (desc.kind === 'service') exportDescriptor(desc, 'lazyService', ...args, code.importSchema(file))
       else if (desc.kind === 'enum') exportDescriptor(desc, 'lazyEnum', ...args.slice(0, 2))
-      else exportDescriptor(desc, 'lazyMessage', ...args, ...([...nestedTypes(desc)].length > 0 ? [true] : []))
+      else if ([...nestedTypes(desc)].length > 0) exportDescriptor(desc, 'lazyMessage', ...args, true)
+      else exportDescriptor(desc, 'lazyMessage', ...args.slice(0, typesUsedBy(desc).length > 0 ? 3 : 2))
     }
     if (desc.kind === 'enum') {
       const numbers = JSON.stringify(Object.fromEntries(desc.values.map((value) => [value.localName, value.number])))

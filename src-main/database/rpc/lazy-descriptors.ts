@@ -74,14 +74,16 @@ function parseDeclaration<Proto>(typeName: string, json: string, usedTypes: read
   return { ...proto, name: typeName.slice(typeName.lastIndexOf('.') + 1) }
 }
 
-/** Restores what the generator omits to keep the code short: empty lists, and the usual names of fields in JSON. */
+const OPTIONAL_LABEL = 1
+
+/** Restores what the generator omits to keep the code short: empty lists, and the usual labels and JSON names of fields. */
 const restoreMessage = ({ field = [], nestedType = [], ...rest }: Partial<DescriptorProto>): DescriptorProto =>
   ({
     enumType: [],
     extension: [],
     oneofDecl: [],
     ...rest,
-    field: field.map((each) => Object.assign(each, { jsonName: each.jsonName || protoCamelCase(each.name) })),
+    field: field.map((each) => Object.assign({ label: OPTIONAL_LABEL, jsonName: protoCamelCase(each.name) }, each)),
     nestedType: nestedType.map(restoreMessage),
   }) as DescriptorProto
 
@@ -89,7 +91,12 @@ const restoreMessage = ({ field = [], nestedType = [], ...rest }: Partial<Descri
 const NO_NESTED_TYPES = { nestedMessages: [], nestedEnums: [], nestedExtensions: [] }
 
 /** Returns the descriptor of a top-level message. `json` is its DescriptorProto. */
-export const lazyMessage = (typeName: string, json: string, usedTypes: Descriptors, hasNestedTypes = false) =>
+export const lazyMessage = (
+  typeName: string,
+  json: string,
+  usedTypes: Descriptors = () => [],
+  hasNestedTypes = false,
+) =>
   lazily<DescMessage>({ kind: 'message', typeName, ...(!hasNestedTypes && NO_NESTED_TYPES) }, () => {
     const messageType = [restoreMessage(parseDeclaration<DescriptorProto>(typeName, json, usedTypes()))]
     return buildFile(typeName, { messageType }, usedTypes())?.messages[0]

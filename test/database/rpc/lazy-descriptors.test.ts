@@ -63,7 +63,7 @@ describe('the generated descriptors', () => {
 
   it('do not build a message together with another one that refers to it', () => {
     const inner = lazyMessage('test.Inner', 'not JSON', () => [])
-    const outer = lazyMessage('test.Outer', '{"field":[["inner",1,1,11,0]]}', () => [inner])
+    const outer = lazyMessage('test.Outer', '{"field":[["inner",1,11,0]]}', () => [inner])
     expect(outer.fields[0]?.message?.typeName).toBe('test.Inner')
     expect(() => inner.fields).toThrow(SyntaxError)
   })
