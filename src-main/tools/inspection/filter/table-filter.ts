@@ -38,7 +38,8 @@ export class TableFilter extends RowFilter<KeyValue> {
     const isTested = (column: number) => this.#conditions.some(({ index }) => index === column)
     // Columns are stored one after the other, so decoding can end with the last one that is tested.
     const untilLastTested = (columns: readonly number[]) => columns.slice(0, columns.findLastIndex(isTested) + 1)
-    const [keyColumns, valueColumns] = [untilLastTested(format.keyColumns), untilLastTested(format.valueColumns)]
+    const keyColumns = untilLastTested(format.keyColumns)
+    const valueColumns = untilLastTested(format.valueColumns)
     this.#storedFormat = table.rows && { ...table.rows, keyColumns, valueColumns, hasStoredValues: true }
     this.needsValues = valueColumns.length > 0
   }
