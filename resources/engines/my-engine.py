@@ -25,6 +25,7 @@ class Engine:
         "parallelCalls": "yes",
         "verifiesReads": "yes",
         "reportsDamagedLog": "yes",
+        "describeFiles": "yes",
         "vary.logBytes": "4096,16777216",  # The tests try each of these values.
     }
 
@@ -70,6 +71,15 @@ class Engine:
 
     def close(self):
         self.flush()
+
+    def describe_files(self):
+        """Optional: the screen Stores draws these parts."""
+        with self.lock:
+            size = sum(map(len, self.keys)) + sum(map(len, self.values.values()))
+            return [
+                protocol.Part(protocol.MEMTABLE, size, entries=len(self.keys)),
+                protocol.Part(protocol.LOG, self.log.size, name="log"),
+            ]
 
     def apply(self, changes):
         for key, value in changes.items():

@@ -89,24 +89,41 @@ const readsOf = (state: () => State): Pick<dingo.StorageEngine, 'get' | 'scan'> 
   },
 })
 
+/** Optional: the screen Stores draws these parts. Each column family has its pairs in memory, and a range in the file. */
+function describe(state: State, saved: State, fileBytes: number): dingo.EnginePart[] {
+  const parts: dingo.EnginePart[] = []
+  for (const [columnFamily, pairs] of state) {
+    const bytes = pairs.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
+    parts.push({ kind: 'memtable', columnFamily, bytes, entries: pairs.length })
+    const inFile = saved.get(columnFamily) ?? []
+    if (inFile.length === 0) continue
+    const range = { smallestKey: inFile[0]!.key, largestKey: inFile.at(-1)!.key }
+    parts.push({ kind: 'table', columnFamily, name: 'pairs', level: 0, bytes: fileBytes, ...range })
+  }
+  return parts
+}
+
 export default {
   name: 'my-engine',
 
   async open({ directory, columnFamilies, disk }): Promise<dingo.StorageEngine> {
     const path = `${directory}/pairs`
     let state: State = new Map()
+    let saved = { state, bytes: 0 } // the contents of the file
     if ((await disk.status(path)) !== undefined) {
       const file = await disk.readFile(path)
-      const saved = file.subarray(4)
-      if (compare(checksum(saved), file.subarray(0, 4)) !== 0) throw new Error(`The file ${path} is damaged.`)
-      state = deserialize(saved)
+      const pairs = file.subarray(4)
+      if (compare(checksum(pairs), file.subarray(0, 4)) !== 0) throw new Error(`The file ${path} is damaged.`)
+      state = deserialize(pairs)
+      saved = { state, bytes: file.length }
     }
     for (const name of columnFamilies) if (!state.has(name)) state.set(name, [])
 
     // Replaces the file at once and durably: a crash leaves the old or the new one.
-    const save = (changed: State) => {
+    const save = async (changed: State) => {
       const pairs = serialize(changed)
-      return disk.replaceFile(path, concat([checksum(pairs), pairs]))
+      await disk.replaceFile(path, concat([checksum(pairs), pairs]))
+      saved = { state: changed, bytes: 4 + pairs.length }
     }
 
     const apply = async (batch: Batch, sync: boolean) => {
@@ -144,6 +161,7 @@ export default {
         const current = state
         return { ...readsOf(() => current), close: () => undefined }
       },
+      describeFiles: () => describe(state, saved.state, saved.bytes),
       close: () => save(state),
     }
   },

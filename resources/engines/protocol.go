@@ -34,6 +34,7 @@ type Reader interface {
 //	Snapshot() (Snapshot, error)    // declare the capability "snapshots"
 //	Compact() error                 // declare the capability "compact"
 //	Properties() map[string]string  // for display
+//	DescribeFiles() ([]Part, error) // declare the capability "describeFiles"
 type Engine interface {
 	Reader
 	// Write applies all operations in their order, or none. With sync, this and all earlier writes survive a power loss.
@@ -95,6 +96,24 @@ type Range struct {
 	Family     string
 	Start, End []byte
 	Reverse    bool
+}
+
+// The kinds of a Part.
+const (
+	MemtablePart = 1
+	LogPart      = 2
+	TablePart    = 3
+)
+
+// Part is a memtable, log or table, which Stores draws. List memtables, and the tables of level 0, newest first.
+type Part struct {
+	Kind                    byte
+	Name                    string // Of a log or table.
+	Family                  string // Empty if all column families share the part. Then a table has prefixed keys.
+	Level                   int    // Only the tables of level 0 may overlap.
+	Bytes                   uint64
+	Entries, CapacityBytes  uint64 // Of a memtable, or 0 if unknown.
+	SmallestKey, LargestKey []byte
 }
 
 // Prefixed puts the column family before a key, for engines that have no column families.
@@ -222,6 +241,12 @@ func (server *protocolServer) answer(method byte, request *requestFields) ([]byt
 		return nil, nil
 	case 12:
 		return appendNumber(nil, int(server.overlaps.Load())), nil
+	case 13:
+		if engine, has := server.engine.(interface{ DescribeFiles() ([]Part, error) }); has {
+			parts, err := engine.DescribeFiles()
+			return encodeParts(parts), err
+		}
+		return nil, errors.New(`the engine declares "describeFiles", but has no method DescribeFiles() ([]Part, error)`)
 	}
 	return nil, fmt.Errorf("protocol.go does not know method %d", method)
 }
@@ -365,6 +390,19 @@ func appendNumber(to []byte, number int) []byte {
 
 func appendField(to, field []byte) []byte {
 	return append(appendNumber(to, len(field)), field...)
+}
+
+func encodeParts(parts []Part) []byte {
+	list := appendNumber(nil, len(parts))
+	for _, part := range parts {
+		list = appendField(appendField(append(list, part.Kind), []byte(part.Name)), []byte(part.Family))
+		list = appendNumber(list, part.Level)
+		for _, number := range []uint64{part.Bytes, part.Entries, part.CapacityBytes} {
+			list = binary.LittleEndian.AppendUint64(list, number)
+		}
+		list = appendField(appendField(list, part.SmallestKey), part.LargestKey)
+	}
+	return list
 }
 
 func encodeTexts(texts map[string]string) []byte {

@@ -63,6 +63,17 @@ struct Range {
   bool reverse;
 };
 
+// A memtable, log or table, which Stores draws. List memtables, and the tables of level 0, newest first.
+struct Part {
+  enum Kind { kMemtable = 1, kLog = 2, kTable = 3 } kind;
+  uint64_t bytes = 0;
+  std::string name{};                        // Of a log or table.
+  std::string family{};                      // Empty if all column families share the part. Then a table has prefixed keys.
+  uint32_t level = 0;                        // Only the tables of level 0 may overlap.
+  uint64_t entries = 0, capacity_bytes = 0;  // Of a memtable, or 0 if unknown.
+  Bytes smallest_key{}, largest_key{};
+};
+
 // Takes a key and its value, and returns whether the scan should continue.
 using Visit = std::function<bool(std::string_view key, std::string_view value)>;
 
@@ -90,6 +101,8 @@ struct Engine : Reader {
   virtual void Compact() { throw std::logic_error("the engine declares \"compact\", but has no Compact"); }
   // Optional: returns names and values for display.
   virtual Texts Properties() { return {}; }
+  // Optional, with the capability "describeFiles".
+  virtual std::vector<Part> DescribeFiles() { throw std::logic_error("the engine declares \"describeFiles\", but has no DescribeFiles"); }
 };
 
 // Puts the column family before a key, for engines that have no column families.
@@ -130,6 +143,16 @@ inline Bytes Field(std::string_view bytes) { return Number(bytes.size()).append(
 inline Bytes List(const Texts& texts) {
   Bytes list = Number(texts.size());
   for (const auto& [name, text] : texts) list += Field(name) + Field(text);
+  return list;
+}
+
+inline Bytes List(const std::vector<Part>& parts) {
+  Bytes list = Number(parts.size());
+  for (const Part& part : parts) {
+    list += char(part.kind) + Field(part.name) + Field(part.family) + Number(part.level);
+    for (uint64_t number : {part.bytes, part.entries, part.capacity_bytes}) list += Number(number) + Number(number >> 32);
+    list += Field(part.smallest_key) + Field(part.largest_key);
+  }
   return list;
 }
 
@@ -305,6 +328,8 @@ struct Server {
         return {};
       case 12:
         return Number(overlaps);
+      case 13:
+        return List(engine->DescribeFiles());
     }
     throw std::runtime_error("protocol.hpp does not know method " + std::to_string(method));
   }

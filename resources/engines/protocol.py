@@ -18,6 +18,7 @@ These methods are optional:
         def snapshot(self): ...    # With the capability "snapshots". Returns an object with get, scan and release.
         def compact(self): ...     # With the capability "compact".
         def properties(self): ...  # Returns a dict, for display.
+        def describe_files(self): ...  # With the capability "describeFiles". Returns a list of Part.
 
 With the capability "parallelCalls": "yes", several threads call the engine at once. Each snapshot still gets one call at a time.
 
@@ -34,6 +35,10 @@ from typing import Dict, List, NamedTuple
 PUT = 1  # Sets key to value.
 DELETE = 2  # Deletes key.
 DELETE_RANGE = 3  # Deletes [key, end). It needs the capability "nativeDeleteRange".
+
+MEMTABLE = 1
+LOG = 2
+TABLE = 3
 
 
 class Damaged(Exception):
@@ -65,6 +70,20 @@ class Range(NamedTuple):
     start: bytes
     end: bytes
     reverse: bool
+
+
+class Part(NamedTuple):
+    """A MEMTABLE, LOG or TABLE, which Stores draws. List memtables, and the tables of level 0, newest first."""
+
+    kind: int
+    size: int  # In bytes.
+    name: str = ""  # Of a log or table.
+    family: str = ""  # Empty if all column families share the part. Then a table has prefixed keys.
+    level: int = 0  # Only the tables of level 0 may overlap.
+    entries: int = 0  # Of a memtable, or 0 if unknown.
+    capacity: int = 0  # The size at which a memtable is flushed, or 0 if unknown.
+    smallest_key: bytes = b""
+    largest_key: bytes = b""
 
 
 def prefixed(family, key):
@@ -139,6 +158,7 @@ class _Server:
             10: self.compact,
             11: self.start_threads,
             12: lambda _request: _number(self.overlaps),
+            13: self.describe_files,
         }
 
     def work(self):
@@ -245,6 +265,18 @@ class _Server:
 
     def compact(self, _request):
         self.engine.compact()
+
+    def describe_files(self, _request):
+        parts = list(self.engine.describe_files())
+        return _number(len(parts)) + b"".join(
+            bytes([part.kind])
+            + _text(part.name)
+            + _text(part.family)
+            + struct.pack("<IQQQ", part.level, part.size, part.entries, part.capacity)
+            + _field(part.smallest_key)
+            + _field(part.largest_key)
+            for part in parts
+        )
 
 
 class _Fields(io.BytesIO):

@@ -51,6 +51,10 @@ pub trait Engine: Reader + Sized {
     fn compact(&mut self) -> Result<()> {
         Err("the engine declares \"compact\", but does not implement compact".into())
     }
+    /// Optional, with the capability `describeFiles`. List memtables, and the tables of level 0, newest first.
+    fn describe_files(&mut self) -> Result<Vec<Part>> {
+        Err("the engine declares \"describeFiles\", but does not implement describe_files".into())
+    }
     /// Optional: returns names and values for display.
     fn properties(&mut self) -> Vec<(String, String)> {
         Vec::new()
@@ -71,6 +75,9 @@ pub trait ParallelEngine: Send + Sync + Sized + 'static {
     }
     fn compact(&self) -> Result<()> {
         Err("the engine declares \"compact\", but does not implement compact".into())
+    }
+    fn describe_files(&self) -> Result<Vec<Part>> {
+        Err("the engine declares \"describeFiles\", but does not implement describe_files".into())
     }
     fn properties(&self) -> Vec<(String, String)> {
         Vec::new()
@@ -95,6 +102,15 @@ impl Options {
             None => Ok(fallback),
         }
     }
+}
+
+/// A memtable, log or table, which Stores draws. `family` is empty if all column families share the part. Then a table has prefixed keys.
+pub enum Part {
+    /// `entries` and `capacity_bytes` are 0 if they are unknown.
+    Memtable { family: String, bytes: u64, entries: u64, capacity_bytes: u64 },
+    Log { name: String, bytes: u64 },
+    /// Only the tables of level 0 may overlap.
+    Table { family: String, name: String, level: usize, bytes: u64, smallest_key: Vec<u8>, largest_key: Vec<u8> },
 }
 
 /// One change of a batch.
@@ -295,6 +311,7 @@ impl<E: Engine> Server<E> {
             9 => return Ok(texts(&engine.properties())),
             10 => engine.compact()?,
             11 => return Err("parallel calls need ParallelEngine and serve_parallel".into()),
+            13 => return Ok(parts(&engine.describe_files()?)),
             _ => return Err(format!("protocol.rs does not know method {method}").into()),
         }
         Ok(Vec::new())
@@ -366,6 +383,7 @@ impl<E: ParallelEngine> ParallelServer<E> {
                 }
             }
             12 => return Ok(number(self.overlaps.load(SeqCst))),
+            13 => return Ok(parts(&engine.describe_files()?)),
             _ => return Err(format!("protocol.rs does not know method {method}").into()),
         }
         Ok(Vec::new())
@@ -471,6 +489,24 @@ fn number(value: usize) -> Vec<u8> {
 
 fn field(bytes: &[u8]) -> Vec<u8> {
     [&number(bytes.len()), bytes].concat()
+}
+
+fn parts(parts: &[Part]) -> Vec<u8> {
+    let encode = |kind: u8, name: &str, family: &str, level: usize, numbers: [u64; 3], smallest: &[u8], largest: &[u8]| {
+        let numbers = numbers.map(u64::to_le_bytes).concat();
+        [vec![kind], field(name.as_bytes()), field(family.as_bytes()), number(level), numbers, field(smallest), field(largest)].concat()
+    };
+    let mut list = number(parts.len());
+    for part in parts {
+        list.extend(match part {
+            Part::Memtable { family, bytes, entries, capacity_bytes } => encode(1, "", family, 0, [*bytes, *entries, *capacity_bytes], &[], &[]),
+            Part::Log { name, bytes } => encode(2, name, "", 0, [*bytes, 0, 0], &[], &[]),
+            Part::Table { family, name, level, bytes, smallest_key, largest_key } => {
+                encode(3, name, family, *level, [*bytes, 0, 0], smallest_key, largest_key)
+            }
+        });
+    }
+    list
 }
 
 fn texts<Text: AsRef<str>>(pairs: &[(Text, Text)]) -> Vec<u8> {

@@ -359,6 +359,8 @@ export interface RawEngineSupport {
   /** Whether the library can delete a range. If not, a delete range reads and deletes each key. */
   readonly nativeDeleteRange: boolean
   readonly inspection: boolean
+  /** The optional methods of a user's engine. With `describeFiles`, it has `inspect`, but not `findPlace`. */
+  readonly userMethods?: { readonly describeFiles: boolean; readonly compact: boolean }
   /** Whether a damaged file causes an error, and never wrong data. The workbench tests an engine that guarantees this. */
   readonly verifiesReads?: boolean
   /** Whether a damaged log causes an error, unless the damage is in its last write. */

@@ -10,7 +10,7 @@ import type { Sentences, Text } from '#locales/text'
 /** The actions at which an engine can fail, named like their texts in `engineErrors`. */
 export type EngineAction =
   | ('readKey' | 'readKeys' | 'readRange' | 'writeBatch' | 'takeSnapshot' | 'releaseSnapshot')
-  | ('flush' | 'compact' | 'estimateSize' | 'readProperties' | 'close')
+  | ('flush' | 'compact' | 'estimateSize' | 'readProperties' | 'describeFiles' | 'close')
 
 /** The codes for an exhausted resource. An operation that fails with one can be repeated later. */
 export type ShortageCode = 'DISK_FULL' | 'DISK_OPEN_FILE_LIMIT'

@@ -24,16 +24,22 @@ export interface RawEngineProperties {
   readonly native: Readonly<Record<string, string>>
 }
 
-/** A table file (SST) of RocksDB. */
+/** A table file (SST) of RocksDB, or of a user's engine. */
 export interface SstFile {
-  /** The number in the file's name: 12 for `000012.sst`. */
+  /** The number in the file's name: 12 for `000012.sst`. In level 0, a newer file has a higher number. */
   readonly number: number
+  /** The name that a user's engine has given. RocksDB's names follow from `number`. */
+  readonly name?: string
   readonly level: number
   readonly bytes: number
-  readonly smallestSequence: bigint
-  readonly largestSequence: bigint
+  readonly smallestSequence?: bigint
+  readonly largestSequence?: bigint
   readonly smallestKey: Uint8Array
   readonly largestKey: Uint8Array
+  /** The other column family in which a shared file begins. Then `smallestKey` is only a bound. */
+  readonly firstFamily?: string
+  /** The other column family in which a shared file ends. Then `largestKey` is only a bound. */
+  readonly lastFamily?: string
 }
 
 /** One level of RocksDB's LSM tree. */
@@ -86,7 +92,7 @@ export interface WalFile {
   readonly bytes: number
 }
 
-/** The internal state of RocksDB, for display. A field is missing if RocksDB does not report it. */
+/** The internal state of RocksDB or of a user's engine, for display. A field is missing if the engine does not report it. */
 export interface RocksInspection {
   /** The state of each column family, with the system family last. */
   readonly columnFamilies: readonly RocksColumnFamilyInspection[]

@@ -23,6 +23,8 @@ export interface RawEngineSupport {
   /** Whether the library can delete a range. If not, a delete range reads and deletes each key. */
   readonly nativeDeleteRange: boolean
   readonly inspection: boolean
+  /** The optional methods of a user's engine. With `describeFiles`, it has `inspect`, but not `findPlace`. */
+  readonly userMethods?: { readonly describeFiles: boolean; readonly compact: boolean }
   /** Whether a damaged file causes an error, and never wrong data. The workbench tests an engine that guarantees this. */
   readonly verifiesReads?: boolean
   /** Whether a damaged log causes an error, unless the damage is in its last write. */
@@ -213,7 +215,7 @@ export interface RawEngine extends RawReader {
   /**
    * Describes the engine's memtables, levels and files, for display.
    *
-   * @throws SandboxError ENGINE_NOT_SUPPORTED
+   * @throws SandboxError ENGINE_NOT_SUPPORTED; ENGINE_IO if a user's engine fails to, which does not stop it
    */
   inspect(): Promise<RocksInspection>
   /**

@@ -26,6 +26,8 @@ interface Example {
   readonly needs: Capability
   /** Changes of the example, so that it prints while it starts and in each write, also without a line end. */
   readonly prints: ReadonlyArray<readonly [after: string, added: string]>
+  /** Changes that make it describe a table of 2^32 + 1 bytes. */
+  readonly describes: Example['prints']
   /** @returns the command that runs it */
   build(source: string, program: string): Promise<readonly string[]>
 }
@@ -39,6 +41,7 @@ const examples: readonly Example[] = [
       ['import zlib\n', 'print("start")\n'],
       ['def write(self, operations, sync):\n', '        os.write(1, b"write")\n'],
     ],
+    describes: [['name="log"),\n', 'protocol.Part(protocol.TABLE, 2**32 + 1, "t", "default", 3, 0, 0, b"a", b"z"),\n']],
     build: async (source) => ['python3', source],
   },
   {
@@ -49,6 +52,13 @@ const examples: readonly Example[] = [
       ['import (\n', '"syscall"\n'],
       ['func main() { Serve(open) }\n', 'func init() { fmt.Println("start") }\n'],
       ['sync bool) error {\n', 'syscall.Write(1, []byte("write"))\n'],
+    ],
+    describes: [
+      ['"persistent":           "yes",\n', '"describeFiles": "yes",\n'],
+      [
+        'return e.Flush() }\n',
+        'func (e *engine) DescribeFiles() ([]Part, error) { return []Part{{TablePart, "t", "default", 3, 1<<32 + 1, 0, 0, []byte("a"), []byte("z")}}, nil }\n',
+      ],
     ],
     build: async (source, program) => {
       const files = ['protocol.go', 'protocol_unix.go'].map((name) => join(dirname(source), name))
@@ -65,6 +75,13 @@ const examples: readonly Example[] = [
       ['Result<(MyEngine, Capabilities)> {\n', 'println!("start");\n'],
       ['sync: bool) -> Result<()> {\n', 'print!("write");\n'],
     ],
+    describes: [
+      ['("persistent", "yes"),\n', '("describeFiles", "yes"),\n'],
+      [
+        'impl ParallelEngine for MyEngine {\n',
+        'fn describe_files(&self) -> Result<Vec<protocol::Part>> { Ok(vec![protocol::Part::Table { family: "default".into(), name: "t".into(), level: 3, bytes: (1 << 32) + 1, smallest_key: b"a".into(), largest_key: b"z".into() }]) }\n',
+      ],
+    ],
     build: async (source, program) => {
       await run('rustc', ['--edition', '2021', '-D', 'warnings', source, '-o', program])
       return [program]
@@ -78,6 +95,13 @@ const examples: readonly Example[] = [
       ['using namespace protocol;\n', 'int printed = std::puts("start") + std::fflush(stdout);\n'],
       ['bool sync) override {\n', 'std::printf("write");\n'],
     ],
+    describes: [
+      ['{"persistent", "yes"},\n', '{"describeFiles", "yes"},\n'],
+      [
+        'Write({}, true); }\n',
+        'std::vector<Part> DescribeFiles() override { return {{Part::kTable, (1ull << 32) + 1, "t", "default", 3, 0, 0, "a", "z"}}; }\n',
+      ],
+    ],
     build: async (source, program) => {
       await run('c++', ['-std=c++17', '-Wall', '-Wextra', '-Werror', source, '-o', program])
       return [program]
@@ -87,7 +111,7 @@ const examples: readonly Example[] = [
 
 describe.each(examples)(
   'the example $file, printing to standard output',
-  ({ file, protocol, needs, prints, build }) => {
+  ({ file, protocol, needs, prints, describes, build }) => {
     requireCapabilityOfAll(needs)
     let root = ''
     let command: readonly string[] = []
@@ -95,7 +119,7 @@ describe.each(examples)(
     beforeAll(async () => {
       root = await temporaryDirectory()
       let source = await readFile(join('resources/engines', file), 'utf8')
-      for (const [after, added] of prints) {
+      for (const [after, added] of [...prints, ...describes]) {
         expect(source).toContain(after)
         source = source.replace(after, after + added)
       }
@@ -125,6 +149,14 @@ describe.each(examples)(
       expect(
         await tryOperations(drawn, { open: () => open(drawn.columnFamilies) }, new RealClock(), () => undefined),
       ).toBeUndefined()
+    })
+
+    it('describes its files', async () => {
+      const engine = await emptyPlace().open()
+      const { columnFamilies } = await engine.inspect().finally(() => engine.close())
+      expect(columnFamilies.flatMap(({ files }) => files)).toMatchObject([
+        { name: 't', level: 3, bytes: 2 ** 32 + 1, smallestKey: bytes('a'), largestKey: bytes('z') },
+      ])
     })
 
     it('keeps whole batches if a power loss cuts the log, and refuses a log whose durable part is damaged', async () => {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -20,6 +21,7 @@ var capabilities = Capabilities{
 	"parallelCalls":        "yes",
 	"snapshots":            "yes",
 	"compact":              "yes",
+	"describeFiles":        "yes",
 	"vary.memtableBytes":   "65536,4194304",
 	"vary.tableBytes":      "4096,2097152",
 	"vary.blockBytes":      "64,4096",
@@ -118,6 +120,22 @@ func (e engine) Snapshot() (Snapshot, error) { return reader{e.db.NewSnapshot()}
 
 func (e engine) Compact() error {
 	return classify(e.db.Compact(context.Background(), []byte{0}, []byte{0xff}, false))
+}
+
+func (e engine) DescribeFiles() ([]Part, error) {
+	metrics := e.db.Metrics()
+	// Pebble reports only the sum of its memtables, which includes their free room, and the sum of its logs.
+	parts := []Part{{Kind: MemtablePart, Bytes: metrics.MemTable.Size}, {Kind: LogPart, Name: "*.log", Bytes: metrics.WAL.Size}}
+	levels, err := e.db.SSTables()
+	for level, tables := range levels {
+		for _, table := range slices.Backward(tables) {
+			parts = append(parts, Part{
+				Kind: TablePart, Name: table.FileNum.String() + ".sst", Level: level, Bytes: table.Size,
+				SmallestKey: table.Smallest.UserKey, LargestKey: table.Largest.UserKey,
+			})
+		}
+	}
+	return parts, err
 }
 
 func (e engine) Close() error { return e.db.Close() }

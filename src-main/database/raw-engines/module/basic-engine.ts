@@ -7,7 +7,7 @@ import { rangeContains } from '#database/model/key-range'
 import { text } from '#locales/database/text'
 import { engineMalfunction } from '../native-errors'
 import type { CallEngine } from './engine-calls'
-import type { BasicEngine, ScanRequest, StorageEngine } from './storage-engine'
+import type { BasicEngine, EnginePart, ScanRequest, StorageEngine, TablePart } from './storage-engine'
 
 type Stored = Uint8Array | string
 
@@ -22,6 +22,7 @@ export function engineFromBasic(name: string, engine: BasicEngine<Stored>, call:
   const batch = methodOf('batch')
   const flush = methodOf('flush')
   const compact = methodOf('compact')
+  const describeFiles = methodOf('describeFiles')
   // The engine may keep what it gets, and return what it keeps.
   const storedKey = (key: Uint8Array): Stored => (storesText ? toLetters(key) : Buffer.from(key))
   const storedValue = (value: Uint8Array): Stored => (storesText ? VALUE_MARK + toLetters(value) : Buffer.from(value))
@@ -102,6 +103,12 @@ export function engineFromBasic(name: string, engine: BasicEngine<Stored>, call:
       })
     },
     ...(compact !== undefined && { compact: async () => void (await call('compact', () => compact.call(engine))) }),
+    ...(describeFiles !== undefined && {
+      async describeFiles() {
+        const parts: unknown = await call('describeFiles', () => describeFiles.call(engine))
+        return (storesText && Array.isArray(parts) ? parts.map(withKeysAsBytes) : parts) as readonly EnginePart[]
+      },
+    }),
     close: async () => void (await call('close', () => engine.close?.())),
     capabilities: {
       parallelCalls: false,
@@ -115,6 +122,12 @@ export function engineFromBasic(name: string, engine: BasicEngine<Stored>, call:
     },
     basic: { storesText },
   }
+}
+
+/** Converts the keys of a table that an engine has described in text. The whole answer is checked later. */
+function withKeysAsBytes(part: Partial<TablePart<unknown>> | undefined): unknown {
+  const asBytes = (key: unknown) => (typeof key === 'string' ? fromLetters(key, 0) : key)
+  return { ...part, smallestKey: asBytes(part?.smallestKey), largestKey: asBytes(part?.largestKey) }
 }
 
 /** The first character of each value in text. Some engines take an empty text for a missing one, or digits for a number. */

@@ -10,7 +10,11 @@ export type CallEngine = <Result>(method: string, call: () => Result | PromiseLi
 /** Returns a {@link CallEngine} that begins each call when the one before it has ended. */
 export function oneCallAtATime(callEngine: CallEngine): CallEngine {
   const queue = new SerialQueue()
-  return (method, call) => queue.run(() => callEngine(method, call))
+  return (method, call) => {
+    if (method !== 'describeFiles') return queue.run(() => callEngine(method, call))
+    // It waits for its turn, but a promise that never settles must not stop the store.
+    return queue.run(async () => ({ answer: callEngine(method, call) })).then(({ answer }) => answer)
+  }
 }
 
 const readMethods = ['get', 'getMany', 'scan', 'close'] as const
@@ -20,6 +24,7 @@ const otherMethods = [
   'compact',
   'approximateSize',
   'properties',
+  'describeFiles',
   'killProcess',
   'countOverlaps',
 ] as const

@@ -2,7 +2,8 @@ import type { RawDriver } from '../core/raw-driver'
 import type { EngineCapabilities, StorageEngine } from './storage-engine'
 
 /** A driver with its own snapshots, like those of the built-in engines, which a user's module may return. */
-export type UserDriver<TSnapshot = unknown> = RawDriver<TSnapshot> & Pick<StorageEngine, 'capabilities'>
+export type UserDriver<TSnapshot = unknown> = RawDriver<TSnapshot> &
+  Pick<StorageEngine, 'capabilities' | 'describeFiles'>
 
 /** Adapts a user's driver to the `StorageEngine` interface. */
 export function engineFromDriver<TSnapshot>(driver: UserDriver<TSnapshot>): StorageEngine {
@@ -33,6 +34,7 @@ export function engineFromDriver<TSnapshot>(driver: UserDriver<TSnapshot>): Stor
     compact: (columnFamily, start, end) => driver.compact(columnFamily, start, end),
     approximateSize: (columnFamily, start, end) => driver.approximateSize(columnFamily, start, end),
     properties: async () => (await driver.properties()).native,
+    ...(driver.describeFiles !== undefined && { describeFiles: driver.describeFiles.bind(driver) }),
     close: () => driver.close(),
     capabilities,
     unusedMethods: ['cursor.seek', ...['checkBackgroundWork', 'inspect', 'findPlace'].filter((name) => name in driver)],

@@ -6,7 +6,7 @@ import type { EngineStep } from '../common/capability-names'
 import type { RawEngineLimits } from '../limits'
 import { entriesOf, SortedTree } from '../memory/sorted-tree'
 import type { RawWriteOperation } from '../raw-write-batch'
-import type { EngineSnapshot, StorageEngine } from './storage-engine'
+import type { EnginePart, EngineSnapshot, StorageEngine } from './storage-engine'
 
 /** Returns the steps that an engine does not declare. Durability counts as declared by any promise that needs it. */
 export function missingStepsOf({ capabilities = {}, flush }: StorageEngine): readonly EngineStep[] {
@@ -53,7 +53,7 @@ export function withPrefixedFamilies(engine: StorageEngine): StorageEngine {
     const [start, end] = storedRange(columnFamily, operation.range.start, operation.range.end)
     return { ...operation, columnFamily: FAMILY, range: { start, end } }
   }
-  const { snapshot, compact, approximateSize, capabilities, basic } = engine
+  const { snapshot, compact, approximateSize, describeFiles, capabilities, basic } = engine
   const limits = capabilities?.limits && limitsBeforeEncoding(capabilities.limits, basic?.storesText === true)
   return {
     ...engine,
@@ -69,6 +69,13 @@ export function withPrefixedFamilies(engine: StorageEngine): StorageEngine {
     ...(compact !== undefined && { compact: (...range) => compact(FAMILY, ...storedRange(...range)) }),
     ...(approximateSize !== undefined && {
       approximateSize: (...range) => approximateSize(FAMILY, ...storedRange(...range)),
+    }),
+    ...(describeFiles !== undefined && {
+      // The engine knows only one family, so all families share its parts.
+      async describeFiles() {
+        const parts = await describeFiles()
+        return Array.isArray(parts) ? parts.map((part: EnginePart) => ({ ...part, columnFamily: undefined })) : parts
+      },
     }),
   }
 }

@@ -5,9 +5,11 @@ import { fitLimitsToBatch, MIN_BATCH_LIMITS } from '../batch-limits'
 import { capabilityFlags, capabilityLimits, unknownNames, type EngineStep } from '../common/capability-names'
 import { ManagedRawEngine } from '../core/managed-raw-engine'
 import { rawEngineLimits, type RawEngineLimits } from '../limits'
-import { fromUserEngineOpenError } from '../native-errors'
+import { fromUserEngineError, fromUserEngineOpenError } from '../native-errors'
 import type { EngineOperation } from '../operations/operation'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
+import type { RocksInspection } from '../raw-engine-properties'
+import { inspectionOfParts } from './described-files'
 import type { CallEngine } from './engine-calls'
 import { EngineDirectory } from './engine-directory'
 import type { EngineWatcher } from './engine-watcher'
@@ -45,6 +47,8 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   readonly unusedMethods: readonly string[]
   readonly #engine: StorageEngine
   readonly #driver: ModuleDriver
+  /** The running call of `describeFiles`. Callers share it, so that an engine that never answers gets no second one. */
+  #describing: Promise<RocksInspection> | undefined
 
   constructor(driver: ModuleDriver, supports: RawEngineSupport, engine: StorageEngine) {
     super(driver.name, supports, driver)
@@ -65,6 +69,22 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   protected override operationToReport(method: 'sync' | 'flush'): EngineOperation {
     const isEmulatedByWrite = this.missingMethods.includes('flush') || (method === 'sync' && this.supports.syncWrites)
     return isEmulatedByWrite ? { kind: 'write', changes: [], sync: true } : { kind: 'flush' }
+  }
+
+  /** Bypasses `callDriver`, because a failure must not stop the store, and `close` must not wait for a picture. */
+  override async inspect(): Promise<RocksInspection> {
+    if (this.#engine.describeFiles === undefined) return super.inspect()
+    this.assertUsable()
+    this.#describing ??= this.#describeFiles().finally(() => (this.#describing = undefined))
+    return this.#describing
+  }
+
+  async #describeFiles(): Promise<RocksInspection> {
+    try {
+      return inspectionOfParts(await this.#engine.describeFiles?.(), this.#driver.columnFamilies)
+    } catch (thrown) {
+      throw fromUserEngineError(this.name, thrown, 'describeFiles', this.#driver.directory)
+    }
   }
 
   /** Returns how many calls began inside the engine while it ran a write, since it was opened. */
@@ -110,7 +130,10 @@ export async function openModuleEngine(
       await engine.close()
       throw thrown
     }
-    const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
+    const supports = {
+      ...supportOf({ ...observed, ...engine.capabilities }, observed.limits),
+      userMethods: { describeFiles: engine.describeFiles !== undefined, compact: engine.compact !== undefined },
+    }
     const driver = new ModuleDriver(
       name,
       engine,

@@ -57,6 +57,11 @@ export interface StorageEngine {
   approximateSize?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
   /** Returns stats for display. */
   properties?(): Promise<Readonly<Record<string, string>>> | Readonly<Record<string, string>>
+  /**
+   * Describes the memtables, logs and table files, which Stores then draws. List memtables, and the tables of level 0, newest
+   * first. Answer from memory, within 2 seconds: other calls, even `close`, do not wait for a returned promise.
+   */
+  describeFiles?(): Promise<readonly EnginePart[]> | readonly EnginePart[]
   /** Kills the engine's own process, if it has one, so that tests reach its recovery. Only `close` is called afterwards. */
   killProcess?(): Promise<void>
   /** Returns how many calls began during a write. The program provides it for an executable with parallel calls. */
@@ -94,6 +99,8 @@ export interface BasicEngine<Data = Uint8Array> {
   flush?(): unknown
   /** Frees the space of overwritten and deleted values. Without it, the engine's files may grow. */
   compact?(): unknown
+  /** As {@link StorageEngine.describeFiles}, with the keys as `put` got them, and without `columnFamily`. */
+  describeFiles?(): Promise<ReadonlyArray<EnginePart<Data>>> | ReadonlyArray<EnginePart<Data>>
   readonly capabilities?: Partial<EngineCapabilities>
 }
 
@@ -118,6 +125,40 @@ export interface ScanRequest {
   readonly keysOnly: boolean
   /** The maximum number of entries to return, at least 1. The engine may return fewer, such as those of one block. */
   readonly limit: number
+}
+
+/** An element of the answer of {@link StorageEngine.describeFiles}. */
+export type EnginePart<Key = Uint8Array> = MemtablePart | LogPart | TablePart<Key>
+
+/** Rows in memory. The first memtable of a column family takes the writes, and the others wait for their flush. */
+export interface MemtablePart {
+  readonly kind: 'memtable'
+  /** Leave it out if all column families share the memtable. */
+  readonly columnFamily?: string | undefined
+  readonly bytes: number
+  readonly entries?: number | undefined
+  /** The size at which it is flushed. */
+  readonly capacityBytes?: number | undefined
+}
+
+/** A file of the write-ahead log. */
+export interface LogPart {
+  readonly kind: 'log'
+  readonly name: string
+  readonly bytes: number
+}
+
+/** A file of sorted rows. */
+export interface TablePart<Key = Uint8Array> {
+  readonly kind: 'table'
+  /** Leave it out if all column families share the file. Then both keys begin with a family's name and a zero byte. */
+  readonly columnFamily?: string | undefined
+  readonly name: string
+  /** From 0 to 99. Only the files of level 0 may overlap, so give each sorted run of a tiered engine its own level. */
+  readonly level: number
+  readonly bytes: number
+  readonly smallestKey: Key
+  readonly largestKey: Key
 }
 
 /** The capabilities that an engine declares. `engine test` checks them, and observes the missing ones. */

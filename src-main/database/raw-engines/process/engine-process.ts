@@ -26,6 +26,7 @@ const methodCodes = {
   compact: 10,
   threads: 11,
   overlaps: 12,
+  describeFiles: 13,
 } as const
 
 const STATUS_OK = 0

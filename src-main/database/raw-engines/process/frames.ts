@@ -76,6 +76,11 @@ export class FrameReader {
     return this.#frame.readUInt32LE(this.#advance(4))
   }
 
+  /** Reads a u64. It loses precision above 2^53. */
+  longNumber(): number {
+    return Number(this.#frame.readBigUInt64LE(this.#advance(8)))
+  }
+
   bytes(): Uint8Array {
     const length = this.number()
     const start = this.#advance(length)

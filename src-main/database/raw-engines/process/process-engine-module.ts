@@ -4,7 +4,7 @@ import { nameOfCommand } from '#base/strings/command-name'
 import { text } from '#locales/database/text'
 import { capabilityFlags, capabilityLimits, unknownNames } from '../common/capability-names'
 import type { EngineWatcher } from '../module/engine-watcher'
-import type { EngineCapabilities, EngineModule, StorageEngine } from '../module/storage-engine'
+import type { EngineCapabilities, EngineModule, EnginePart, StorageEngine } from '../module/storage-engine'
 import { EngineProcess } from './engine-process'
 import { FrameWriter, type FrameReader } from './frames'
 import { writeOperation } from './operation-fields'
@@ -100,6 +100,12 @@ function createEngineProxy(engine: EngineProcess, declaredCapabilities: Readonly
         if (start === undefined && end === undefined) await engine.call('compact')
       },
     }),
+    ...(declaredCapabilities.get('describeFiles') === 'yes' && {
+      async describeFiles() {
+        const response = await engine.call('describeFiles')
+        return response.list(() => readPart(response))
+      },
+    }),
     async flush() {
       await engine.call('flush')
     },
@@ -125,7 +131,29 @@ function createEngineProxy(engine: EngineProcess, declaredCapabilities: Readonly
 const readTextPairs = (response: FrameReader): ReadonlyMap<string, string> =>
   new Map(response.list(() => [response.text(), response.text()]))
 
-const knownCapabilities = [...capabilityFlags, ...capabilityLimits, 'snapshots', 'compact']
+/** Reads a part, which has the fields of all kinds. The whole answer is checked later. */
+function readPart(response: FrameReader): EnginePart {
+  const kind = [undefined, 'memtable', 'log', 'table'][response.byte()]
+  const name = response.text()
+  const family = response.text()
+  const level = response.number()
+  const bytes = response.longNumber()
+  const entries = response.longNumber()
+  const capacityBytes = response.longNumber()
+  return {
+    kind,
+    name,
+    columnFamily: family === '' ? undefined : family,
+    level,
+    bytes,
+    entries: entries === 0 && bytes > 0 ? undefined : entries,
+    capacityBytes: capacityBytes === 0 ? undefined : capacityBytes,
+    smallestKey: response.bytes(),
+    largestKey: response.bytes(),
+  } as EnginePart
+}
+
+const knownCapabilities = [...capabilityFlags, ...capabilityLimits, 'snapshots', 'compact', 'describeFiles']
 
 /** Parses the capabilities that an executable declares. It ignores unknown names, which may be those of a later version. */
 function parseCapabilities(declaredCapabilities: ReadonlyMap<string, string>): Partial<EngineCapabilities> {

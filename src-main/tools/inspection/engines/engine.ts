@@ -31,6 +31,10 @@ export interface EngineView {
   readonly oldVersions: RemovedVersionsView | undefined
   /** The storage library's own properties, under their native names. */
   readonly native: Record<string, string>
+  /** The optional methods of a user's engine, and why its `describeFiles` has failed. */
+  readonly userEngine?:
+    | { readonly describeFiles: boolean; readonly compact: boolean; readonly filesError: string | undefined }
+    | undefined
 }
 
 /** The old versions that a store has removed since it started, in the regions that it leads. */
@@ -56,6 +60,7 @@ export interface ColumnFamilyView {
     /** The size at which a memtable is flushed. */
     readonly capacityBytes: number | undefined
   }
+  /** The files by level, the oldest first in level 0. */
   readonly files: TableFileView[]
   readonly pendingCompactionBytes: number | undefined
   readonly blockCache: { readonly usedBytes: number | undefined; readonly capacityBytes: number | undefined }
@@ -77,8 +82,10 @@ export interface TableFileView {
   /** The names of both ends, such as `people/ada`. An end is undefined if it is in a partition of no known table. */
   readonly endNames: readonly [first: string | undefined, last: string | undefined]
   /** The file's lowest sequence number. Sequence numbers are decimal strings, because they can exceed 2^53. */
-  readonly smallestSequence: string
-  readonly largestSequence: string
+  readonly smallestSequence: string | undefined
+  readonly largestSequence: string | undefined
+  /** The other column families in which a shared file begins and ends. The key of such an end is only a bound. */
+  readonly otherFamilies?: readonly [first: string | undefined, last: string | undefined]
 }
 
 /** One stored form of a key in a column family, and the path that a lookup takes to it. */
@@ -158,7 +165,7 @@ export async function readKeyLocation(reader: ClusterReader, nodeId: number, inp
 }
 
 function engineView(nodeId: number, takenAtMs: number, response: GetEngineResponse, names: TableNames): EngineView {
-  const { writeAheadLog, oldVersions } = response
+  const { writeAheadLog, oldVersions, userEngine } = response
   return {
     nodeId,
     takenAtMs,
@@ -180,6 +187,11 @@ function engineView(nodeId: number, takenAtMs: number, response: GetEngineRespon
       removedBytes: oldVersions.removedBytes,
     },
     native: response.native,
+    userEngine: userEngine && {
+      describeFiles: userEngine.describeFiles,
+      compact: userEngine.compact,
+      filesError: userEngine.filesError,
+    },
   }
 }
 
@@ -207,17 +219,20 @@ function familyView(family: ColumnFamily, names: TableNames): ColumnFamilyView {
 }
 
 function fileView({ name, level, smallestKey, largestKey, ...file }: TableFile, names: TableNames): TableFileView {
+  const { firstFamily, lastFamily } = file
+  const [first, last] = [firstFamily, lastFamily].map((family) => family && `[${family}]`)
   return {
     name,
     level,
     bytes: file.bytes,
     smallestKey,
     largestKey,
-    smallestText: decodeStoredKey(smallestKey, names).text,
-    largestText: decodeStoredKey(largestKey, names).text,
-    endNames: [nameOfEnd(smallestKey, 0, names), nameOfEnd(largestKey, -1, names)],
-    smallestSequence: String(file.smallestSequence),
-    largestSequence: String(file.largestSequence),
+    smallestText: first ?? decodeStoredKey(smallestKey, names).text,
+    largestText: last ?? decodeStoredKey(largestKey, names).text,
+    endNames: [first ?? nameOfEnd(smallestKey, 0, names), last ?? nameOfEnd(largestKey, -1, names)],
+    smallestSequence: file.smallestSequence?.toString(),
+    largestSequence: file.largestSequence?.toString(),
+    otherFamilies: [firstFamily, lastFamily],
   }
 }
 

@@ -15,8 +15,8 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { bytes } = useStatFormatters()
 const boundaryKeys = computed(() => [
-  { title: t('storage.firstKey'), key: file.smallestKey, text: file.smallestText },
-  { title: t('storage.lastKey'), key: file.largestKey, text: file.largestText },
+  { title: t('storage.firstKey'), key: file.smallestKey, text: file.smallestText, family: file.otherFamilies?.[0] },
+  { title: t('storage.lastKey'), key: file.largestKey, text: file.largestText, family: file.otherFamilies?.[1] },
 ])
 </script>
 
@@ -29,12 +29,15 @@ const boundaryKeys = computed(() => [
       </div>
       <IconButton :label="t('action.close')" :icon="X" :size="16" @click="emit('close')" />
     </header>
-    <div v-for="{ title, key, text } in boundaryKeys" :key="title">
+    <div v-for="{ title, key, text, family } in boundaryKeys" :key="title">
       <h3>{{ title }}</h3>
-      <p class="mono small">{{ text }}</p>
-      <HexView :bytes="key" :label="title" />
+      <p v-if="family">{{ t('storage.inOtherFamily', { family }) }}</p>
+      <template v-else>
+        <p class="mono small">{{ text }}</p>
+        <HexView :bytes="key" :label="title" />
+      </template>
     </div>
-    <div>
+    <div v-if="file.smallestSequence !== undefined">
       <h3>{{ t('storage.sequences') }}</h3>
       <p class="mono small">{{ t('storage.range', { from: file.smallestSequence, to: file.largestSequence }) }}</p>
     </div>

@@ -72,7 +72,7 @@ const columns = computed<ReadonlyArray<GridColumn<TableFileView>>>(() => [
     width: 136,
     mono: true,
     text: ({ smallestSequence, largestSequence }) =>
-      t('storage.range', { from: smallestSequence, to: largestSequence }),
+      smallestSequence === undefined ? '–' : t('storage.range', { from: smallestSequence, to: largestSequence }),
   },
 ])
 </script>

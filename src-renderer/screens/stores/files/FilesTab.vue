@@ -188,14 +188,14 @@ provideCommands(
       id: 'storage.flush',
       title: () => t('storage.flush'),
       group: 'cluster',
-      unavailable: unavailableReason,
+      unavailable: () => (view.value?.userEngine ? t('storage.noFlush') : unavailableReason()),
       run: flush,
     },
     {
       id: 'storage.compact',
       title: () => t('storage.compact'),
       group: 'cluster',
-      unavailable: unavailableReason,
+      unavailable: () => (view.value?.userEngine?.compact === false ? t('storage.noCompact') : unavailableReason()),
       run: compact,
     },
   ],
@@ -265,6 +265,7 @@ provideCommands(
           :steps
           :others
           :is-store="isStore"
+          :is-user-engine="view.userEngine !== undefined"
           :reason="whyNoFiles(view)"
           @choose-file="openFile"
         /></div

@@ -48,14 +48,19 @@ const axis = computed(() => keyAxis(family.files, tables))
 const layout = computed(() => layOutTree(family.files, axis.value))
 const noFilesReason = computed(() => whyNoFiles(view))
 const unflushed = computed(() => family.memtable.activeEntries ?? 0)
-const offersFirstFile = computed(() => canWrite && !isOld && family.files.length === 0)
+/** The `flush` of a user's engine promises only that writes are durable, not a file. */
+const canFlush = computed(() => canWrite && view.userEngine === undefined)
+const offersFirstFile = computed(() => canFlush.value && !isOld && family.files.length === 0)
 const flushText = computed(() => t(work === 'flush' ? 'storage.flushing' : 'storage.flush'))
 const memtableSummary = computed(() => {
   const { activeBytes, capacityBytes } = family.memtable
   if (isDown) return { size: bytes(0), rows: 0 }
   if (noFilesReason.value !== undefined) return { size: bytes(family.storedBytes), rows: family.estimatedEntries }
   return {
-    size: t('storage.sizeOf', { size: bytes(activeBytes), capacity: bytes(capacityBytes) }),
+    size:
+      capacityBytes === undefined
+        ? bytes(activeBytes)
+        : t('storage.sizeOf', { size: bytes(activeBytes), capacity: bytes(capacityBytes) }),
     rows: family.memtable.activeEntries,
   }
 })
@@ -64,7 +69,7 @@ const keyAt = computed(() => storedKey && axis.value.position(storedKey))
 const hasAxis = computed(() => tables.length > 0 && (family.files.length > 0 || keyAt.value !== undefined))
 const heightPx = computed(
   () =>
-    (noFilesReason.value ? FLUSH_TOP + FOOT_PX : layout.value.height) +
+    (noFilesReason.value ? FLUSH_TOP + FOOT_PX * (view.userEngine ? 2 : 1) : layout.value.height) +
     (hasAxis.value || keyAt.value !== undefined ? FOOT_PX : 0),
 )
 const tableLabels = computed(() =>
@@ -82,7 +87,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
 <template>
   <div class="tree stack canvas" :class="{ old: isOld }" role="group" :aria-label="t('stores.tab.files')" tabindex="0">
     <div class="stage relative" :style="{ minHeight: `${heightPx}px` }">
-      <template v-if="view.writeAheadLog">
+      <template v-if="view.writeAheadLog && (!view.userEngine || view.writeAheadLog.files.length > 0)">
         <div class="label" :style="{ top: '22px' }">
           <strong>{{ t('storage.log') }}</strong>
           <span>{{ t('storage.onDisk', { size: bytes(view.writeAheadLog.bytes) }) }}</span>
@@ -115,7 +120,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
       </div>
 
       <p v-if="noFilesReason" class="track hint quiet" :style="{ top: `${FLUSH_TOP + 6}px` }">
-        {{ t(`storage.reason.${noFilesReason}`) }}
+        {{ view.userEngine?.filesError ?? t(`storage.reason.${noFilesReason}`) }}
       </p>
       <template v-else>
         <template v-for="{ kind, top, height } in layout.empty" :key="kind">
@@ -142,7 +147,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
           aria-hidden="true"
         />
         <ActionButton
-          v-else-if="canWrite"
+          v-else-if="canFlush"
           class="step"
           :style="{ top: `${FLUSH_TOP}px` }"
           :disabled="isOld || work !== undefined || unflushed === 0"
@@ -152,7 +157,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
           <ArrowDown :size="14" aria-hidden="true" />{{ flushText }}
         </ActionButton>
         <ActionButton
-          v-if="canWrite && layout.compactTop !== undefined"
+          v-if="canWrite && view.userEngine?.compact !== false && layout.compactTop !== undefined"
           class="step"
           :style="{ top: `${layout.compactTop}px` }"
           :disabled="isOld || work !== undefined"
@@ -305,6 +310,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
 .hint {
   z-index: 1;
   width: fit-content;
+  overflow-wrap: anywhere;
   background: var(--color-canvas);
 }
 

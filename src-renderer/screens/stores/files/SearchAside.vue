@@ -26,6 +26,7 @@ const { node, location, place, steps, others, isStore, reason } = defineProps<{
   /** The stores with the key's region, if this node does not have it. */
   others: readonly string[]
   isStore: boolean
+  isUserEngine: boolean
   /** The reason why there are no files to explain, if any. */
   reason: ReturnType<typeof whyNoFiles>
 }>()
@@ -62,9 +63,9 @@ const vectorText = computed(() => {
 <template>
   <div v-if="!location" class="aside column gap-3">
     <h2 class="headline">{{ t('storage.introduction.title', { node }) }}</h2>
-    <p v-if="reason">{{ t(reason === 'memory' ? 'storage.introduction.memory' : 'storage.reason.notReported') }}</p>
+    <p v-if="reason">{{ t(reason === 'memory' ? 'storage.introduction.memory' : `storage.reason.${reason}`) }}</p>
     <template v-else>
-      <p>{{ t('storage.introduction.write') }}</p>
+      <p>{{ t(isUserEngine ? 'storage.introduction.described' : 'storage.introduction.write') }}</p>
       <p>{{ t('storage.introduction.files') }}</p>
     </template>
     <p>{{ t('storage.introduction.search') }}</p>

@@ -22,7 +22,7 @@ const marks = computed(() => {
     const block = file === undefined ? { top: MEMORY_TOP, height: MEMORY_HEIGHT } : blocksByFile.get(file.name)
     // After a compaction, the file may be gone until the search has been repeated.
     if (block === undefined) return []
-    return [{ id: file?.name ?? '', top: block.top + block.height / 2, isFound: outcome === 'found' }]
+    return [{ id: file?.name ?? '', top: block.top + block.height / 2, isFound: outcome === 'found', outcome }]
   })
 })
 const lineEndPx = computed(() => marks.value.at(-1)?.top ?? TOP_PX)
@@ -36,13 +36,14 @@ const animationKey = computed(() => `${left} ${marks.value.map(({ id }) => id).j
       <i class="line" :style="{ top: `${TOP_PX}px`, height: `${lineEndPx - TOP_PX}px` }" />
       <i class="rest" :style="{ top: `${lineEndPx}px` }" />
       <i
-        v-for="({ id, top, isFound }, index) in marks"
+        v-for="({ id, top, isFound, outcome }, index) in marks"
         :key="id"
         class="mark stack by-user"
         :class="{ found: isFound }"
         :style="{ top: `${top}px`, '--at': Math.min(7, index + 1) }"
       >
         <Check v-if="isFound" :size="14" :stroke-width="3" />
+        <strong v-else-if="outcome === 'maybe'" class="small">?</strong>
         <X v-else :size="11" :stroke-width="3" />
       </i>
       <span class="key one-line small medium by-user" :style="{ translate: `${-left * 100}%` }">{{ keyText }}</span>
@@ -91,6 +92,7 @@ const animationKey = computed(() => `${left} ${marks.value.map(({ id }) => id).j
 }
 
 .mark {
+  font-style: normal;
   position: absolute;
   place-items: center;
   width: 20px;

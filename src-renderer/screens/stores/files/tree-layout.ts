@@ -89,12 +89,13 @@ export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): Tree
 
 /** Sorts files by level: the newest first in level 0, and by key in other levels, whose files do not overlap. */
 export function inSearchOrder(files: readonly TableFileView[]): readonly TableFileView[] {
-  return files.toSorted(
-    (left, right) =>
-      left.level - right.level ||
-      (left.level === 0 ? numberOfFile(right) - numberOfFile(left) : compareBytes(left.smallestKey, right.smallestKey)),
-  )
+  return files
+    .toReversed()
+    .sort(
+      (left, right) =>
+        left.level - right.level || (left.level === 0 ? 0 : compareBytes(left.smallestKey, right.smallestKey)),
+    )
 }
 
-/** Returns a file's number, such as 12 for `000012.sst`. */
-export const numberOfFile = ({ name }: Pick<TableFileView, 'name'>): number => Number.parseInt(name, 10)
+/** Returns a file's number, such as 12 for `000012.sst`. Any other name of a user's engine stays whole. */
+export const numberOfFile = ({ name }: Pick<TableFileView, 'name'>): string => /^0*(\d+)\.sst$/.exec(name)?.[1] ?? name

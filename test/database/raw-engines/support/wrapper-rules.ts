@@ -148,7 +148,7 @@ export function describeWrapper({ describe, test, testIf, open, expect }: Confor
 
     test('reports levels and files for inspection, or refuses it with ENGINE_NOT_SUPPORTED', async (engine) => {
       const inspection = engine.inspect()
-      if (!engine.supports.inspection) {
+      if (!engine.supports.inspection && engine.supports.userMethods?.describeFiles !== true) {
         await expect(inspection).rejects.toMatchObject({ code: 'ENGINE_NOT_SUPPORTED' })
         return
       }

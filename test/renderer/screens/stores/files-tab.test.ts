@@ -251,6 +251,23 @@ describe('the tab Files of Stores', () => {
     expect(screen.get('aside').text()).not.toMatch(/level|newest/)
   })
 
+  it("draws the files of a user's engine by their names, and offers only what the engine can do", async () => {
+    const files = [someFile('old.dat', 0, 'a', 'z'), someFile('new.dat', 0, 'a', 'z')]
+    const userEngine = { describeFiles: true, compact: false, filesError: undefined }
+    api.answers.set('inspection.engine', () => ({ ...someEngine([someFamily('default', files)]), userEngine }))
+    const screen = await open('/stores?view=files')
+    expect(screen.findAll('.block strong').map((name) => name.text())).toEqual(['File new.dat', 'File old.dat'])
+    expect([button(screen, 'Flush to a file'), button(screen, 'Compact')]).toEqual([undefined, undefined])
+  })
+
+  it.each([
+    [{ describeFiles: false }, 'Give this raw engine the optional method describeFiles'],
+    [{ describeFiles: true, filesError: 'It lists 1.sst twice.' }, 'It lists 1.sst twice.'],
+  ])("says why a user's engine shows no files (%#)", async (userEngine, reason) => {
+    api.answers.set('inspection.engine', () => ({ ...someEngine([meta]), writeAheadLog: undefined, userEngine }))
+    expect((await open('/stores?view=files')).get('.tree').text()).toContain(reason)
+  })
+
   it('has all figures under Properties', async () => {
     const oldVersions = {
       safePointMs: Date.UTC(2030, 0, 2, 12),

@@ -1,5 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { omitUndefined } from '#base/collections'
+import type { Clock } from '#base/env'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type {
   ColumnFamilyProperties,
@@ -9,10 +11,12 @@ import type {
   SstFile,
 } from '#database/raw-engines/raw-engine-properties'
 import type { GcStats } from '#database/store/garbage-collector'
+import { text } from '#locales/database/text'
 import type { ColumnFamilySchema, GetEngineResponseSchema, TableFileSchema } from '#proto/sandbox/inspection_pb'
 
 /** The maximum number of files that are listed for a column family. Its levels still count all files. */
 const MAX_LISTED_FILES = 1000
+const DESCRIBE_TIMEOUT_MS = 2_000
 
 type FamilyMessage = MessageInitShape<typeof ColumnFamilySchema>
 
@@ -22,10 +26,12 @@ type FamilyMessage = MessageInitShape<typeof ColumnFamilySchema>
  */
 export async function inspectEngine(
   rawEngine: RawEngine,
+  clock: Clock,
   gcStats?: GcStats,
 ): Promise<MessageInitShape<typeof GetEngineResponseSchema>> {
   const properties = await rawEngine.properties()
-  const inspection = rawEngine.supports.inspection ? await rawEngine.inspect() : undefined
+  const { inspection, error } = await inspectFiles(rawEngine, clock)
+  const { userMethods } = rawEngine.supports
   const { engine, directory, diskBytes, openSnapshots, openIterators, native } = properties
   const compaction = inspection?.columnFamilies[0]?.compaction
   return {
@@ -41,6 +47,7 @@ export async function inspectEngine(
     columnFamilies: familyMessages(properties, inspection),
     ...(inspection && { writeAheadLog: walMessage(inspection) }),
     native: { ...native },
+    ...(userMethods && { userEngine: { ...userMethods, ...(error && { filesError: error.message }) } }),
     ...(gcStats && {
       oldVersions: {
         safePoint: gcStats.safePoint,
@@ -51,8 +58,33 @@ export async function inspectEngine(
   }
 }
 
-/** Returns the name that RocksDB gives an SST file, such as `000012.sst`. */
-export const sstFileName = ({ number }: SstFile): string => `${String(number).padStart(6, '0')}.sst`
+/**
+ * Returns the memtables and files of an engine that describes them, or the error with which a user's engine fails to.
+ * @throws SandboxError ENGINE_CLOSED or ENGINE_IO from RocksDB
+ */
+export async function inspectFiles(
+  rawEngine: RawEngine,
+  clock: Clock,
+): Promise<{ readonly inspection?: RocksInspection; readonly error?: SandboxError }> {
+  if (rawEngine.supports.inspection) return { inspection: await rawEngine.inspect() }
+  if (rawEngine.supports.userMethods?.describeFiles !== true) return {}
+  return new Promise((resolve) => {
+    const timer = clock.setTimer(DESCRIBE_TIMEOUT_MS, () => {
+      const message = text('engineErrors.lateFiles', { seconds: DESCRIBE_TIMEOUT_MS / 1000 })
+      resolve({ error: new SandboxError('ENGINE_IO', message) })
+    })
+    void rawEngine
+      .inspect()
+      .then(
+        (inspection) => resolve({ inspection }),
+        (thrown: unknown) => resolve({ error: SandboxError.from(thrown) }),
+      )
+      .finally(() => timer.cancel())
+  })
+}
+
+/** Returns the name of a table file. RocksDB's are like `000012.sst`. */
+export const sstFileName = ({ name, number }: SstFile): string => name ?? `${String(number).padStart(6, '0')}.sst`
 
 function walMessage({ writeAheadLog: { bytes, files } }: RocksInspection) {
   return { bytes, files: files.map((file) => ({ name: file.name, bytes: file.bytes })) }
@@ -76,7 +108,7 @@ function familyMessage(
     ...omitUndefined({
       estimatedEntries: rounded(inspection?.estimatedEntries ?? estimatedEntries),
       liveBytes: rounded(inspection?.estimatedLiveBytes),
-      storedBytes: rounded(storedBytes),
+      storedBytes: rounded(storedBytes ?? inspection?.levels.reduce((sum, { bytes }) => sum + bytes, 0)),
       pendingCompactionBytes: rounded(compaction?.estimatedPendingBytes),
       blockCacheUsedBytes: rounded(blockCache?.usedBytes),
       blockCacheCapacityBytes: rounded(blockCache?.capacityBytes),
@@ -98,15 +130,14 @@ function familyMessage(
 }
 
 function fileMessage(file: SstFile): MessageInitShape<typeof TableFileSchema> {
-  const { level, bytes, smallestKey, largestKey, smallestSequence, largestSequence } = file
+  const { level, bytes, smallestKey, largestKey, smallestSequence, largestSequence, firstFamily, lastFamily } = file
   return {
     name: sstFileName(file),
     level,
     bytes,
     smallestKey,
     largestKey,
-    smallestSequence,
-    largestSequence,
+    ...omitUndefined({ smallestSequence, largestSequence, firstFamily, lastFamily }),
   }
 }
 

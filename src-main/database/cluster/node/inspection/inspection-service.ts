@@ -71,7 +71,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
 
     countRows: async (request) => ({ rows: node.store && (await countReplicaRows(node.store, request)) }),
 
-    getEngine: () => inspectEngine(rawEngine, node.garbage?.stats),
+    getEngine: () => inspectEngine(rawEngine, node.runningClock, node.garbage?.stats),
 
     async flush() {
       await rawEngine.flush()
@@ -91,7 +91,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     },
 
     async locateKey({ key }) {
-      return { places: await locateKey(rawEngineOfKey(key), key) }
+      return { places: await locateKey(rawEngineOfKey(key), key, node.runningClock) }
     },
 
     getTracedCalls: ({ traceId }) => ({ calls: node.tracedCalls.forTrace(traceId) }),

@@ -1,5 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
+import type { Clock } from '#base/env'
 import { decodeValue, encodeKey, versionRange, versionTimestamp } from '#database/engine/mvcc/version-codec'
 import { decodeWrite, transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { defaultColumnFamily } from '#database/raw-engines/column-family'
@@ -7,7 +8,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { KeyPosition, RocksColumnFamilyInspection } from '#database/raw-engines/raw-engine-properties'
 import { Op } from '#proto/dingodb/store_pb'
 import type { KeyPlaceSchema, LookupStepSchema } from '#proto/sandbox/inspection_pb'
-import { sstFileName } from './engine-inspection'
+import { inspectFiles, sstFileName } from './engine-inspection'
 
 const MAX_VALUE_BYTES = 4096
 
@@ -19,12 +20,13 @@ type StepMessage = MessageInitShape<typeof LookupStepSchema>
  * newest version.
  * @throws SandboxError ENGINE_*
  */
-export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<PlaceMessage[]> {
-  const inspection = rawEngine.supports.inspection ? await rawEngine.inspect() : undefined
+export async function locateKey(rawEngine: RawEngine, key: Uint8Array, clock: Clock): Promise<PlaceMessage[]> {
+  const { inspection } = await inspectFiles(rawEngine, clock)
   const pathIn = async (columnFamily: string, storedKey: Uint8Array) => {
     const family = inspection?.columnFamilies.find(({ name }) => name === columnFamily)
     if (family === undefined) return []
-    return lookupPath(family, storedKey, await rawEngine.findPlace(storedKey, { columnFamily }))
+    const position = rawEngine.supports.inspection ? await rawEngine.findPlace(storedKey, { columnFamily }) : undefined
+    return lookupPath(family, storedKey, position)
   }
   const places: PlaceMessage[] = []
   for (const columnFamily of rawEngine.columnFamilies) {
@@ -97,7 +99,8 @@ function lookupPath(
   storedKey: Uint8Array,
   position: KeyPosition | undefined,
 ): StepMessage[] {
-  const memtableEntries = (memtables.activeEntries ?? 0) + (memtables.immutableEntries ?? 0)
+  // A memtable whose entries were not counted may have the key.
+  const mayBeInMemory = memtables.activeEntries !== 0 || (memtables.immutableCount ?? 0) > 0
   const coveringFiles = files
     .filter(
       ({ smallestKey, largestKey }) =>
@@ -105,7 +108,7 @@ function lookupPath(
     )
     .sort((left, right) => left.level - right.level || right.number - left.number)
   return [
-    ...(memtableEntries > 0 ? [{ hasKey: position === 'memtable' }] : []),
+    ...(mayBeInMemory ? [{ hasKey: position === 'memtable' }] : []),
     ...coveringFiles.map((file, at) => ({ file: sstFileName(file), level: file.level, hasKey: position === at })),
   ]
 }
