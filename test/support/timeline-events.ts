@@ -21,6 +21,21 @@ export function someElection(kind: EventKind, atMs: number, nodeId: number, ...r
   return newEvent(kind, atMs, { nodeIds: [nodeId], regionIds, terms, count: regionIds.length })
 }
 
+/** A compaction of two files into one, which drops 6,001 versions. */
+export const someEngineJob = (given: Partial<NewEvent['engineJob']> = {}): NonNullable<NewEvent['engineJob']> => ({
+  kind: 'compaction',
+  columnFamily: 'default',
+  isManual: false,
+  endedAtMs: 1,
+  inputFiles: [18, 20],
+  outputFiles: [21],
+  outputLevel: 6,
+  outputBytes: 2_048,
+  inputEntries: 12_000,
+  outputEntries: 5_999,
+  ...given,
+})
+
 /** A finished job of region 80001. */
 export const someJob = (
   kind: EventKind,

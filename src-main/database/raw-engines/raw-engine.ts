@@ -5,7 +5,7 @@ import type { KeyBounds } from '../model/key-range'
 import type { RawEngineLimits } from './limits'
 import type { EngineOperation } from './operations/operation'
 import type { IngestOptions, IngestResult, IncompleteIngest, RangeSource, RangeSelection } from './range-transfer'
-import type { KeyPosition, RawEngineProperties, RocksInspection } from './raw-engine-properties'
+import type { EngineJob, KeyPosition, RawEngineProperties, RocksInspection } from './raw-engine-properties'
 import type { RawWriteBatch } from './raw-write-batch'
 
 /**
@@ -156,6 +156,11 @@ export interface RawEngine extends RawReader {
    * unsubscribes. The caller still gets the error. Invalid input is not reported.
    */
   readonly onError: (listener: (error: SandboxError) => void) => () => void
+  /**
+   * Subscribes to the flushes and compactions, if the engine reports them, and returns a function that unsubscribes. Those
+   * that the engine begins itself are found by {@link checkBackgroundWork}.
+   */
+  onJob(listener: (job: EngineJob) => void): () => void
   /** Reports the calls that reach the storage library, for recordings and traces. */
   readonly calls: {
     /** Subscribes to all completed calls, and returns a function that unsubscribes. */

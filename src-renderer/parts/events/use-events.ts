@@ -16,8 +16,8 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
   const timeline = useTimelineStore()
 
   function input(): EventFilter {
-    const { regionId, tableId, nodeId, withSteps } = filter()
-    return { regionId, tableId, nodeId, withSteps }
+    const { regionId, tableId, nodeId, withSteps, onlyEngineJobs } = filter()
+    return { regionId, tableId, nodeId, withSteps, onlyEngineJobs }
   }
 
   /** A fingerprint of everything that announces new events. */

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useEventMessages } from '#renderer/services/messages/event-messages'
 import { formatTime } from '#renderer/ui/format'
-import { toneOf, type TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
+import { isRoutine, toneOf, type TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 import { groupMarks, labelSides } from './chart-marks'
 import type { Period } from './fault-cost'
 import { useMarkLabel } from './use-mark-label'
@@ -35,6 +35,7 @@ const lineOf = (event: TimelineEvent) => `${formatTime(event.atMs, locale.value)
 
 const marks = computed(() => {
   const ungroupedMarks = events
+    .filter((event) => !isRoutine(event))
     .filter(({ atMs }) => atMs > shown.fromMs && atMs <= shown.toMs)
     .reverse()
     .map((event) => ({

@@ -108,6 +108,7 @@ export const inspectionRouter = router({
         tableId: id.optional(),
         nodeId: id.optional(),
         withSteps: z.boolean().optional(),
+        onlyEngineJobs: z.boolean().optional(),
       }),
     )
     .query(({ ctx, input }) => ctx.cluster.events.list(input)),

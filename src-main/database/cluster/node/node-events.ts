@@ -3,6 +3,7 @@ import type { StoredRow } from '#database/store/inspection/stored-row'
 import type { AgentCommand, TracingEvent } from '#database/tracing/agent-messages'
 import type { LogEvent } from '#database/tracing/events/event-log'
 import type { CausedEvent, Causes } from '#database/tracing/events/event-source'
+import type { EngineJobReport } from './engine-job-reporter'
 import type { EntryMessage } from './inspection/raft-inspection'
 import type { LeaderChange } from './leader-changes'
 
@@ -11,6 +12,7 @@ export type NodeEvent =
   | TracingEvent
   | ReplicaReport
   | RowReport
+  | EngineJobReport
   | { readonly kind: 'leaders'; readonly changes: readonly LeaderChange[] }
   | LogEvent
 

@@ -25,6 +25,7 @@ import { controlHandlers } from './control-service'
 import { DamageRepair, isDamage } from './damage-repair'
 import { DiskWatchdog } from './disk-watchdog'
 import { DivergedReplicas } from './diverged-replicas'
+import { EngineJobReporter } from './engine-job-reporter'
 import { EventLoopDelayMeter } from './event-loop-delay-meter'
 import type { FileChecks } from './file-checks'
 import { serveInspection } from './inspection/serve-inspection'
@@ -336,9 +337,11 @@ export class NodeRuntime implements RunnableNode {
     })
     ports.server.add(ControlService, this.#controlHandlers())
     ports.server.addStream(StepServiceDescription.method.control, this.#stepService.handler)
+    const engineJobs = new EngineJobReporter(rawEngine, (event) => this.#probe.events.report(event))
     serveInspection(ports.server, this.#watches, {
       env: this.#env,
       callLog,
+      engineJobs,
       runningClock: this.#platform.env.clock,
       config: this.#config,
       rawEngine,
@@ -358,6 +361,8 @@ export class NodeRuntime implements RunnableNode {
     await this.#servers.publishSecret()
     this.#eventLoopMeter.start()
     this.#cleanups.push(() => {
+      // The flushes of a stop are part of that stop.
+      engineJobs.stop()
       this.#eventLoopMeter.stop()
     })
     this.#repair.onNodeStarted(network, raftManager)

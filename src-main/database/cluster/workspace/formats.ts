@@ -45,6 +45,8 @@ const STEPS: readonly FormatStep[] = [
   {},
   // 9 to 10: a workspace may have `timeline-CLUSTERID.json`, which format 9 would leave behind when it deletes the cluster.
   {},
+  // 10 to 11: the timeline has more kinds of events, for which format 10 would set its file aside as damaged.
+  {},
 ]
 
 /** The format of everything in a workspace folder: its record, the Raft logs and snapshots, and the keys in the raw engines. */

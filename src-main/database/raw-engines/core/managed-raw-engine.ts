@@ -21,7 +21,7 @@ import type {
   ReadOptions,
   WriteOptions,
 } from '../raw-engine'
-import type { KeyPosition, RawEngineProperties, RocksInspection } from '../raw-engine-properties'
+import type { EngineJob, KeyPosition, RawEngineProperties, RocksInspection } from '../raw-engine-properties'
 import type { RawWriteBatch, RawWriteOperation } from '../raw-write-batch'
 import { ManagedReader, ManagedSnapshot } from './managed-reader'
 import type { RawDriver } from './raw-driver'
@@ -139,6 +139,10 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
 
   async checkBackgroundWork(): Promise<void> {
     await this.callDriver(async () => this.driver.checkBackgroundWork?.())
+  }
+
+  onJob(listener: (job: EngineJob) => void): () => void {
+    return this.driver.onJob?.(listener) ?? (() => undefined)
   }
 
   async properties(): Promise<RawEngineProperties> {

@@ -1,6 +1,6 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { Disk } from '#base/env'
-import type { ColumnFamilyProperties, KeyPosition, RocksInspection } from '../raw-engine-properties'
+import type { ColumnFamilyProperties, EngineJob, KeyPosition, RocksInspection } from '../raw-engine-properties'
 import type { RawWriteOperation } from '../raw-write-batch'
 
 /** The parameters of a new cursor. Its bounds do not change during the iteration. */
@@ -65,6 +65,8 @@ export interface RawDriver<TSnapshot> {
   approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
   /** Reports a failure of the library's background work, if it has any; see `RawEngine.checkBackgroundWork`. */
   checkBackgroundWork?(): Promise<void>
+  /** Subscribes to the library's flushes and compactions; see `RawEngine.onJob`. */
+  onJob?(listener: (job: EngineJob) => void): () => void
   properties(): Promise<DriverProperties>
   /** Describes the engine's internal structure. Only drivers with `supports.inspection` have this. */
   inspect?(): Promise<RocksInspection>

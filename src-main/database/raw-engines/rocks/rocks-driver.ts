@@ -15,13 +15,14 @@ import {
 } from '../core/raw-driver'
 import { rawEngineLimits } from '../limits'
 import { fromRocksError } from '../native-errors'
-import type { KeyPosition, RocksInspection } from '../raw-engine-properties'
+import type { EngineJob, KeyPosition, RocksInspection } from '../raw-engine-properties'
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { LargeValueIndex } from './large-value-index'
 import { locateKey } from './locate-key'
 import { RocksCursor } from './rocks-cursor'
 import { familyProperties, inspectRocks, nativeProperties } from './rocks-inspection'
 import { switchColumnFamily } from './rocks-internals'
+import { RocksJobLog } from './rocks-job-log'
 import { RocksSnapshot } from './rocks-snapshot'
 import { syncWalFiles } from './sync-wal-files'
 
@@ -58,6 +59,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   /** The session for writes. Its column family changes with each operation of a batch, so nothing else uses it. */
   readonly #writeSession: RocksDB
   readonly #largeValues: LargeValueIndex
+  readonly #jobLog: RocksJobLog
   /** Combines the concurrent writes of regions, because a trip to the thread pool costs far more than a small batch. */
   readonly #writeQueue = new BatchingQueue<readonly RawWriteOperation[]>((batches) => {
     // `flat` takes many times as long.
@@ -90,6 +92,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     this.columnFamilies = columnFamilies
     this.directory = directory
     this.#disk = disk
+    this.#jobLog = new RocksJobLog(disk, directory)
     this.#sessions = new Map(columnFamilies.map((name) => [name, this.#baseSession.columnFamily(name)]))
     this.#writeSession = this.#baseSession.session()
   }
@@ -208,6 +211,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     } catch (thrown) {
       throw fromRocksError(thrown, 'flush', this.directory)
     }
+    await this.#jobLog.poll()
   }
 
   async compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void> {
@@ -218,6 +222,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     } catch (thrown) {
       throw fromRocksError(thrown, 'compact', this.directory)
     }
+    await this.#jobLog.poll()
   }
 
   async approximateSize(
@@ -233,7 +238,13 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     }
   }
 
+  onJob(listener: (job: EngineJob) => void): () => void {
+    return this.#jobLog.onJob(listener)
+  }
+
   async checkBackgroundWork(): Promise<void> {
+    // The node's heartbeat waits for this check, and must not wait for the disk.
+    void this.#jobLog.poll()
     const count = Number(await this.#root.getProperty('rocksdb.background-errors'))
     if (count === this.#backgroundErrorCount) return
     this.#backgroundErrorCount = count
@@ -269,6 +280,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
 
   async close(): Promise<void> {
     await this.#walFlush
+    await this.#jobLog.close()
     try {
       await this.#root.close()
     } catch (thrown) {

@@ -4,7 +4,14 @@ import { hexToBytes } from '#base/bytes/hex'
 import { getOrInsert } from '#base/collections'
 import { storeIdsOf, type Region } from '#database/model/region'
 import { keyViewOf, type TableNames } from '../keys/key-view'
-import { isElection, type EventKind, type NewEvent, type TimelineEvent } from './common/timeline-event'
+import {
+  isElection,
+  isEngineJob,
+  isRoutine,
+  type EventKind,
+  type NewEvent,
+  type TimelineEvent,
+} from './common/timeline-event'
 
 const MAX_JOBS_OF_REGION = 50
 
@@ -17,22 +24,48 @@ export interface EventFilter {
   readonly nodeId?: number | undefined
   /** Whether to keep all steps of elections, also those that another event includes. */
   readonly withSteps?: boolean | undefined
+  /** Whether to select only flushes and compactions, each by itself. Other lists sum up those that no user has asked for. */
+  readonly onlyEngineJobs?: boolean | undefined
 }
 
 /** Returns the events that a filter selects. Both lists begin with the oldest event. */
 export function filterEvents(
   events: readonly TimelineEvent[],
-  { regionId, tableId, nodeId, withSteps = false }: EventFilter,
+  { regionId, tableId, nodeId, withSteps = false, onlyEngineJobs = false }: EventFilter,
   regions: readonly Region[],
 ): TimelineEvent[] {
   const isStep = withSteps ? () => false : findSteps(events, regionId === undefined)
   let selected = events.flatMap((event) => withRegions(event, (id) => !isStep(event, id)))
   if (regionId !== undefined || tableId !== undefined) {
     const isWanted = (each: Region) => (regionId ?? each.id) === each.id && (tableId ?? each.tableId) === each.tableId
-    selected = eventsOfRegions(selected, regions.filter(isWanted), regionId)
+    selected = eventsOfRegions(
+      selected.filter((event) => !isEngineJob(event)),
+      regions.filter(isWanted),
+      regionId,
+    )
   }
-  if (nodeId === undefined) return selected
-  return selected.filter(({ nodeIds, job }) => [...nodeIds, ...(job?.fromNodeIds ?? [])].includes(nodeId))
+  if (nodeId !== undefined)
+    selected = selected.filter(({ nodeIds, job }) => [...nodeIds, ...(job?.fromNodeIds ?? [])].includes(nodeId))
+  return onlyEngineJobs ? selected.filter(isEngineJob) : sumUpRoutine(selected)
+}
+
+/** Joins the routine flushes between two other events into one, with the time of the last. The same goes for compactions. */
+function sumUpRoutine(events: readonly TimelineEvent[]): TimelineEvent[] {
+  const summed: TimelineEvent[] = []
+  let runStart = 0
+  for (const event of events) {
+    if (!isRoutine(event)) {
+      runStart = summed.push(event)
+      continue
+    }
+    const position = summed.findLastIndex(({ kind }) => kind === event.kind)
+    const [earlier] = position < runStart ? [] : summed.splice(position, 1)
+    const nodeIds = [...new Set([...(earlier?.nodeIds ?? []), ...event.nodeIds])].sort((left, right) => left - right)
+    summed.push(
+      earlier ? { ...earlier, atMs: event.atMs, nodeIds, count: earlier.count + 1, engineJob: undefined } : event,
+    )
+  }
+  return summed
 }
 
 /** Returns the last jobs of a region, with those of its parent up to the split, and of the regions merged into it. */

@@ -22,7 +22,7 @@ const MERGE_WINDOW_MS = 1_000
 
 type RegionTerm = Pick<LeaderChange, 'regionId' | 'term'>
 
-/** Records the faults, elections and warnings of a cluster that this program runs. It needs all events from the start. */
+/** Records the faults, elections, warnings, flushes and compactions of a cluster that this program runs. It needs all events from the start. */
 export class LogRecorder {
   readonly #timeline: Timeline
   /** The events that the current event of the log has added or changed. */
@@ -61,6 +61,17 @@ export class LogRecorder {
         return this.#onLeadersChange(sourceId, event.changes)
       case 'disks':
         return this.#onDisksChange(event.slow)
+      case 'engine-job': {
+        const { job: engineJob } = event
+        const { endedAtMs: atMs } = engineJob
+        const by = event.isByUser ? 'user' : 'cluster'
+        return this.#add(engineJob.kind === 'flush' ? 'flushed' : 'compacted', {
+          by,
+          atMs,
+          nodeIds: [sourceId],
+          engineJob,
+        })
+      }
       case 'warning': {
         const { message, text, advice } = event.warning
         const nodeIds = event.nodeId === undefined ? [] : [event.nodeId]
@@ -157,7 +168,9 @@ export class LogRecorder {
       event.atMs < this.#atMs - MERGE_WINDOW_MS ||
       regionIds.some((regionId) => event.terms?.[regionId] !== undefined) ||
       (links !== undefined && event.links !== undefined && event.kind !== kind)
-    const found = this.#timeline.events.findLast((each) => !each.job && (isObstacle(each) || isSimilar(each)))
+    const found = this.#timeline.events.findLast(
+      (each) => !each.job && !each.engineJob && (isObstacle(each) || isSimilar(each)),
+    )
     return found === undefined || isObstacle(found) ? undefined : found
   }
 }

@@ -27,6 +27,20 @@ const fileSchema = z.object({
       terms: z.optional(z.record(z.string(), id)),
       links: z.optional(z.array(z.object({ from: id, to: id, delayMs: z.number(), isCut: z.boolean() }))),
       warning: z.optional(z.object({ message: z.string(), text: sentences, advice: sentences })),
+      engineJob: z.optional(
+        z.object({
+          kind: z.enum(['flush', 'compaction', 'move']),
+          columnFamily: z.string(),
+          isManual: z.boolean(),
+          endedAtMs: id,
+          inputFiles: z.array(id),
+          outputFiles: z.array(id),
+          outputLevel: id,
+          outputBytes: id,
+          inputEntries: id,
+          outputEntries: id,
+        }),
+      ),
     }),
   ),
 })

@@ -2,6 +2,7 @@ import { beforeEach, expect, it } from 'vitest'
 import { english } from '#locales/text'
 import { text } from '#locales/tools/timeline-text'
 import { SessionWorld } from '#test/app/session/session-world'
+import { someEngineJob } from '#test/support/timeline-events'
 import { eventText } from '#tools/inspection/timeline/common/event-text'
 import { newEvent } from '#tools/inspection/timeline/common/timeline-event'
 
@@ -54,6 +55,14 @@ it.each(['{"events":', '{"events":[{"kind":"node-killed"}]}'])(
     expect(new TextDecoder().decode(await world.cluster.env.disk.readFile(`${path}.damaged`))).toBe(json)
   },
 )
+
+it('keeps the figures of a compaction', async () => {
+  const { timeline } = await open()
+  timeline.add(newEvent('compacted', 1, { engineJob: someEngineJob() }))
+  timeline.commit()
+  await world.cluster.run(world.session.close())
+  expect((await open()).timeline.events[0]?.engineJob).toEqual(someEngineJob())
+})
 
 it('reads the warnings of a workspace again, also those with a text of another version', async () => {
   await open()

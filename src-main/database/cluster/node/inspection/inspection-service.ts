@@ -13,6 +13,7 @@ import type { LockWait, LockWaits } from '#database/store/service/lock-waits'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { InspectionService } from '#proto/sandbox/inspection_pb'
+import type { EngineJobReporter } from '../engine-job-reporter'
 import { inspectEngine } from './engine-inspection'
 import { inspectRanges } from './held-ranges'
 import { locateKey } from './key-location'
@@ -35,6 +36,7 @@ export interface InspectedNode {
   /** Returns the raw engine that stores a key, which differs from `rawEngine` for the rows of MemEngine. */
   readonly rawEngineOfKey: (key: Uint8Array) => RawEngine
   readonly tracedCalls: TracedCalls
+  readonly engineJobs: EngineJobReporter
   /** The recording of the raw engine's calls, or undefined if they are not recorded. */
   readonly callLog: CallLog | undefined
   readonly metrics: NodeMetrics
@@ -74,7 +76,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     getEngine: () => inspectEngine(rawEngine, node.runningClock, node.garbage?.stats),
 
     async flush() {
-      await rawEngine.flush()
+      await node.engineJobs.forUser(() => rawEngine.flush())
       return {}
     },
 
@@ -85,7 +87,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
       }
       for (const family of columnFamily === '' ? columnFamilies : [columnFamily]) {
-        await rawEngine.compact({ columnFamily: family })
+        await node.engineJobs.forUser(() => rawEngine.compact({ columnFamily: family }))
       }
       return {}
     },

@@ -4,6 +4,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { ServiceRegistry } from '#database/rpc/service-registry'
 import { StoreNode } from '#database/store/store-node'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
+import type { EngineJobReporter } from '../engine-job-reporter'
 import type { NodeConfig } from '../node-config'
 import type { OpenNode } from '../node-platform'
 import type { EventLoopDelay } from '../node-status'
@@ -17,6 +18,7 @@ import type { WatchStreams } from './watch-streams'
 export interface ServedNode extends Omit<OpenNode, 'rawEngine'> {
   readonly rawEngine: RawEngine
   readonly callLog: CallLog | undefined
+  readonly engineJobs: EngineJobReporter
   /** The node's own environment, whose clock stops while a debugger has paused the cluster. */
   readonly env: Env
   /** A clock that keeps running while the node's clock is frozen, because users then step through requests. */
@@ -41,6 +43,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       runningClock: clock,
       rawEngineOfKey: (key) => role.rawEngineOfKey?.(key) ?? rawEngine,
       callLog: node.callLog,
+      engineJobs: node.engineJobs,
       tracedCalls: new TracedCalls(engineWatchParts),
       metrics,
       garbage: role.garbage,

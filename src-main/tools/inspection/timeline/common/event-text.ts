@@ -1,9 +1,11 @@
 import { maxOf } from '#base/collections'
+import { formatBytes, formatCount } from '#base/strings/number-format'
 import type { Text, TextValue } from '#locales/text'
 import { readSentences, text, timelineTexts } from '#locales/tools/timeline-text'
 import { COORDINATOR_GROUP_ID, isChange, type EventKind, type NewEvent, type PolledEvent } from './timeline-event'
 
 const MAX_LISTED_NODES = 3
+const MAX_LISTED_FILES = 6
 /** The steps to which durations can be rounded, in seconds. */
 const ROUNDING_STEPS = [5, 10, 30, 60, 300, 600, 3_600]
 /** The uncertainty above which a duration is given as a range, if it also exceeds half of the minimum duration. */
@@ -17,6 +19,7 @@ const messages: Readonly<Record<EventKind, string | { readonly plain: string }>>
  * @param shownRegionId the region that the screen is already about. Its elections do not name it.
  */
 export function eventText(event: NewEvent, shownRegionId?: number): Text {
+  if (event.engineJob !== undefined) return engineJobText(event, event.engineJob)
   const { kind, count, name = '', regionIds, terms, links = [], keyLabel = '', job } = event
   const [region = 0, other = 0] = regionIds
   const { subjects, others } = nodesOf(event)
@@ -38,6 +41,36 @@ export function eventText(event: NewEvent, shownRegionId?: number): Text {
     warning: warningText(event),
   }
   return { id: id as Text['id'], parameters }
+}
+
+function engineJobText({ nodeIds, by }: NewEvent, job: NonNullable<NewEvent['engineJob']>): Text {
+  const { kind, columnFamily: family, outputLevel: level, inputEntries } = job
+  const parameters = { node: text.node(nodeIds), family, level, input: filesText(job.inputFiles) }
+  const output = filesText(job.outputFiles)
+  const count = Math.max(0, inputEntries - job.outputEntries)
+  const dropped =
+    count === 0
+      ? text('timeline.engineJob.droppedNone')
+      : text('timeline.engineJob.dropped', { dropped: formatCount(count, 'en'), all: formatCount(inputEntries, 'en') })
+  const what =
+    kind === 'move'
+      ? text('timeline.engineJob.move', parameters)
+      : job.outputFiles.length === 0 && kind === 'compaction'
+        ? text('timeline.engineJob.emptyCompaction', { ...parameters, dropped })
+        : text(`timeline.engineJob.${kind}`, {
+            ...parameters,
+            output,
+            size: formatBytes(job.outputBytes, 'en'),
+            dropped,
+          })
+  return by === 'user' ? text('timeline.asked', { what }) : what
+}
+
+function filesText(numbers: readonly number[]): Text {
+  const count = numbers.length
+  return count > 0 && count <= MAX_LISTED_FILES
+    ? text('timeline.engineJob.files', { count, numbers: text.list(numbers.map(String)) })
+    : text('timeline.engineJob.fileCount', { count })
 }
 
 /** Returns the forms of a sentence for which an event has the facts, the most exact first. */

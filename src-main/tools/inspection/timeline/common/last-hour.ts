@@ -1,5 +1,5 @@
 import { groupBy } from '#base/collections'
-import { bySeverity, isChange, isFailure, type PolledEvent, type TimelineEvent } from './timeline-event'
+import { bySeverity, isChange, isEngineJob, isFailure, type PolledEvent, type TimelineEvent } from './timeline-event'
 
 export const HOUR_MS = 3_600_000
 /** The maximum number of events in the last hour. The limit applies separately to failures, changes and gaps. */
@@ -56,6 +56,7 @@ const canAddUp = (summary: PolledEvent, { atMs }: PolledEvent): boolean =>
   atMs - summary.atMs <= MAX_SUMMARY_SPAN_MS && atMs - summary.period.lastMs < MERGE_WINDOW_MS
 
 const MAX_LOGGED_EVENTS = 500
+const MAX_ENGINE_JOBS = 200
 /** The coordinators keep as many jobs. */
 const MAX_JOBS = 1_000
 
@@ -67,11 +68,13 @@ export function limitEvents<Event extends TimelineEvent>(events: readonly Event[
   const limits = {
     log: MAX_LOGGED_EVENTS,
     job: MAX_JOBS,
+    engineJob: MAX_ENGINE_JOBS,
     change: maxPolledChanges,
     failure: MAX_HOUR_EVENTS,
     gap: MAX_HOUR_EVENTS,
   }
   const groups = groupBy(events, (event): keyof typeof limits => {
+    if (isEngineJob(event)) return 'engineJob'
     if (event.period === undefined) return event.job === undefined ? 'log' : 'job'
     return isFailure(event) ? 'failure' : event.kind === 'gap' ? 'gap' : 'change'
   })

@@ -1,5 +1,6 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { DecisionView } from '#database/model/decision-view'
+import type { EngineJob } from '#database/raw-engines/raw-engine-properties'
 import type { Sentences } from '#locales/text'
 
 /** The id under which the coordinators' own Raft group reports its elections. */
@@ -46,7 +47,7 @@ export const changeKinds = [
   'region-deleted',
 ] as const
 
-/** The faults, repairs and steps of elections that only the program that runs the nodes can know. */
+/** The faults, repairs, steps of elections and work of raw engines that only the program that runs the nodes can know. */
 const ownClusterKinds = [
   'node-killed',
   'node-stopped',
@@ -61,6 +62,8 @@ const ownClusterKinds = [
   'warning',
   'election-started',
   'leader-lost',
+  'flushed',
+  'compacted',
   'reopened',
 ] as const
 
@@ -98,6 +101,8 @@ export interface TimelineEvent {
   readonly key?: string | undefined
   /** The key as users read it. It is added when the event is read, because its table may be unknown at first. */
   readonly keyLabel?: string | undefined
+  /** The flush or compaction. An event that sums up several has none. */
+  readonly engineJob?: EngineJob | undefined
   readonly job?: EventJob | undefined
   readonly period?: EventPeriod | undefined
 }
@@ -162,6 +167,9 @@ type HasKind = Pick<TimelineEvent, 'kind'>
 export const isPolled = (event: TimelineEvent): event is PolledEvent => event.period !== undefined
 export const isFailure = ({ kind }: HasKind): boolean => failureKinds.some((each) => each === kind)
 export const isChange = ({ kind }: HasKind): boolean => changeKinds.some((each) => each === kind)
+export const isEngineJob = ({ kind }: HasKind): boolean => kind === 'flushed' || kind === 'compacted'
+/** Whether an event is a flush or compaction that no user has asked for. A busy cluster has them all the time. */
+export const isRoutine = (event: TimelineEvent): boolean => isEngineJob(event) && event.by !== 'user'
 
 /** Whether an event reports a new leader, and is not the job of a handover. */
 export const isElection = ({ kind, job }: TimelineEvent): boolean =>
