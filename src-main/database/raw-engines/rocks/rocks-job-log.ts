@@ -93,7 +93,7 @@ export class RocksJobLog {
 
   async #readNewLines(): Promise<void> {
     if ((await this.#disk.status(this.#path))?.size === this.#offset) return
-    const file = await this.#disk.open(this.#path, { mode: 'read' })
+    const file = await this.#disk.open(this.#path, { mode: 'open', readOnly: true })
     try {
       for (;;) {
         const bytes = await file.read(this.#offset, READ_BYTES)
