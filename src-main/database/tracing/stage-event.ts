@@ -43,6 +43,8 @@ export interface StageEvent {
   readonly operation: OperationName | undefined
   readonly regionId: number | undefined
   readonly entry: EntryIdentity | undefined
+  /** The beginning of the request's first key. Only the stage `service.validate` has it. */
+  readonly key?: Uint8Array | undefined
   /** The node at the other end of a message. */
   readonly peerId: number | undefined
   /** The id that matches `raft.send` to `raft.receive`, and a response to its request. */

@@ -1,6 +1,8 @@
+import { copyBytes } from '#base/bytes/bytes'
 import type { Clock, Random } from '#base/env'
 import type { Freezer } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { MAX_SAMPLED_KEY_LENGTH } from '../model/key-range'
 import { isUnanswered, remainingStops, type AgentCommand, type TracingEvent, type StepTarget } from './agent-messages'
 import type { MessageAction, StopMode, TraceRule } from './breakpoint'
 import { BreakpointMatcher, keyMatches } from './breakpoint-matcher'
@@ -196,6 +198,7 @@ export class TraceAgent implements TraceProbe {
     const monotonicStartMs = clock.monotonicMs()
     const startedAtMs = events.wallTimeMs
     const logicalTime = events.nextLogicalTime()
+    const key = stage === 'service.validate' ? subject.operation?.key : undefined
     let heldMs = 0
     const buildEvent = (endedAtMs: number, outcome: StageOutcome): StageEvent => ({
       sequence,
@@ -206,6 +209,7 @@ export class TraceAgent implements TraceProbe {
       operation: subject.operation?.operation,
       regionId: subject.regionId,
       entry: subject.entry,
+      ...(key && { key: copyBytes(key.subarray(0, MAX_SAMPLED_KEY_LENGTH)) }),
       peerId: description.peerId,
       messageId: description.messageId,
       fate: outcome.fate,

@@ -30,6 +30,8 @@ export interface TraceSummary {
   readonly regionId: number | undefined
   /** The request's key, as users read it. */
   readonly key: string
+  /** Whether it is a store's part of a change that the coordinators have begun by themselves. */
+  readonly isSchedulerJob?: true
   readonly startedAtMs: number
   /**
    * The time until the client had its response, without pauses. A table operation that another program started is

@@ -46,6 +46,8 @@ export interface ClusterSteppingOptions {
   readonly createChannels: () => RpcChannels
   /** Returns a key as users read it, with the name of its table. */
   readonly describeKey: (key: Uint8Array) => string
+  /** Whether another program runs the nodes. */
+  readonly isGuest?: boolean
 }
 
 /**
@@ -90,6 +92,8 @@ export class ClusterStepping {
       random,
       clientClock,
       log,
+      describeKey: options.describeKey,
+      isGuest: options.isGuest,
       execute: (request, trace, onRouted) => this.#executeRequest(request, trace, onRouted),
     })
     this.#disposers = [

@@ -148,6 +148,7 @@ export async function openRemoteStepping(
     coordinators,
     createChannels: () => new ClientChannels(rpc.createChannels({ env }), addressMap, false),
     describeKey,
+    isGuest: true,
   })
   return {
     stepping,

@@ -89,6 +89,8 @@ export const en = {
     record: 'Record the requests of all clients',
     label: 'Traced requests',
     count: 'Traced requests ({count})',
+    showJobs: 'Show the schedulers’ jobs ({count})',
+    order: { label: 'Order', newest: 'Newest first', slowest: 'Slowest first' },
     none: 'No traces yet',
     noneText: 'Step through a request, set a breakpoint, or record the requests of all clients.',
   },

@@ -88,6 +88,8 @@ export const zhCN: Texts<typeof en> = {
     record: '记录所有客户端的请求',
     label: '已追踪的请求',
     count: '已追踪的请求（{count}）',
+    showJobs: '显示调度器的任务（{count}）',
+    order: { label: '排序', newest: '最新优先', slowest: '最慢优先' },
     none: '还没有追踪',
     noneText: '单步执行一个请求、设置断点，或记录所有客户端的请求。',
   },

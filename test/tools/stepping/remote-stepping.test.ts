@@ -77,6 +77,26 @@ describe('tracing through StepService', () => {
     await expect(openRemote()).rejects.toMatchObject({ code: 'TRACING_BUSY' })
   })
 
+  it('traces for a remote client while the program of the nodes goes on recording all requests', async () => {
+    await cluster.controller.setRule({ oneIn: 1, regionId: undefined, keys: undefined, operation: undefined })
+    const remote = await openRemote()
+    const { controller } = remote.stepping
+    const stopWatching = controller.watch()
+    const request = { operation: 'KvPut', json: putJson('guest', '1') } as const
+    const { traceId } = await cluster.run(remote.stepping.run(request, { step: false }))
+    await cluster.until(() => controller.trace(traceId).summary.state === 'done')
+    await cluster.put('meanwhile', '2')
+    await cluster.settle()
+    expect(controller.trace(traceId).stages.map(({ stage }) => stage)).toContain('rawEngine.write')
+    expect(controller.state.traces.map((trace) => trace.traceId)).toEqual([traceId])
+    stopWatching()
+    await cluster.run(remote.close())
+    await cluster.put('afterwards', '3')
+    const recorded = () => cluster.controller.state.traces.filter(({ state }) => state === 'done').map(({ key }) => key)
+    await cluster.until(() => recorded().includes('r-test--afterwards'))
+    expect(recorded()).toEqual(expect.arrayContaining(['r-test--guest', 'r-test--meanwhile']))
+  })
+
   it('refuses a remote client while the program of the nodes pauses requests, and returns control afterwards', async () => {
     const { breakpointId } = await cluster.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
     await expect(openRemote()).rejects.toMatchObject({ code: 'TRACING_BUSY', details: { by: 'host' } })

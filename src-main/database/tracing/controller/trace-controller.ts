@@ -52,6 +52,10 @@ export interface TraceControllerOptions {
   readonly clientClock: Freezer & Pick<Clock, 'monotonicMs'>
   /** Sends a traced request to the cluster, and calls `onRouted` once its region and key are known. */
   readonly execute: (request: ComposedRequest, trace: RequestTrace, onRouted: OnRouted) => Promise<void>
+  /** Names the key of another client's request. */
+  readonly describeKey?: (key: Uint8Array) => string
+  /** Whether another program runs the nodes. The requests that it records would push out this program's traces. */
+  readonly isGuest?: boolean | undefined
   readonly limits?: Partial<TraceLimits>
 }
 
@@ -138,7 +142,9 @@ export class TraceController implements TracingControl {
       breakpoints: this.#breakpoints.all,
       pauses: this.#nodes.pausedOperations,
       rule: this.#rule,
-      traces: this.#traceStore.traces.map((trace) => summaryOf(trace, this.#isPaused(trace.traceId))),
+      traces: this.#traceStore.traces.map((trace) =>
+        summaryOf(trace, this.#isPaused(trace.traceId), this.#options.describeKey),
+      ),
     }
   }
 
@@ -199,7 +205,7 @@ export class TraceController implements TracingControl {
     if (trace === undefined) return undefined
     const pauses = this.#nodes.pausedOperations.filter((pause) => pause.traceId === traceId)
     return {
-      summary: summaryOf(trace, pauses.length > 0),
+      summary: summaryOf(trace, pauses.length > 0, this.#options.describeKey),
       stages: [...trace.stages.values()],
       replicas: { leaderId: observedLeaderOf(trace) ?? trace.routedLeaderId },
       pauses,
@@ -218,7 +224,7 @@ export class TraceController implements TracingControl {
   trace(traceId: string): TraceView {
     const trace = this.#traceStore.get(traceId)
     const stages = sortCausally(trace.stages.values())
-    const summary = summaryOf(trace, this.#isPaused(traceId))
+    const summary = summaryOf(trace, this.#isPaused(traceId), this.#options.describeKey)
     return {
       summary,
       replicas: { leaderId: observedLeaderOf(trace) ?? trace.routedLeaderId },
@@ -441,6 +447,8 @@ export class TraceController implements TracingControl {
   }
 
   #addStage(event: StageEvent, pause?: { readonly isPaused: boolean }): void {
+    const isWanted = this.#options.isGuest !== true || pause?.isPaused === true || this.#rule.oneIn > 0
+    if (!isWanted && this.#traceStore.find(event.traceId ?? '') === undefined) return
     const trace = this.#traceStore.add(event, pause)
     if (trace === undefined) return
     this.#progress.fire({ traceId: trace.traceId, isMove: false })

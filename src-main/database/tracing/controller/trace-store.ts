@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
-import { tableOperations, type OperationName, type StageName } from '../common/stages'
+import { stagesOfOperation, tableOperations, type OperationName, type StageName } from '../common/stages'
 import { stageId } from '../common/trace-order'
 import { activeMsBetween, idleSpansOf, type WallSpan } from '../common/trace-pauses'
 import type { StageEvent } from '../stage-event'
@@ -29,6 +29,8 @@ export interface Trace {
   regionId: number | undefined
   /** The request's key, as users read it. */
   key: string
+  /** The first key of another client's request. Its table may become known only later. */
+  storeKey?: Uint8Array | undefined
   readonly startedAtMs: number
   endedAtMs: number | undefined
   error: SerializedSandboxError | undefined
@@ -114,6 +116,7 @@ export class TraceStore {
     if (traceId === undefined || this.#evictedIds.has(traceId)) return undefined
     const trace = this.#traces.get(traceId) ?? this.begin(traceId, { operation, regionId, key: '', startedAtMs })
     trace.operation ??= operation
+    trace.storeKey ??= event.key
     // Stores name only their part of an operation of the coordinators, and may report it first.
     if (operation !== undefined && operation !== trace.operation && stage.startsWith('coordinator.')) {
       trace.operation = operation
@@ -190,13 +193,15 @@ export function observedLeaderOf({ stages }: Trace): number | undefined {
 }
 
 /** Summarizes a trace for lists. `isPaused` says whether any of its stages is paused. */
-export function summaryOf(trace: Trace, isPaused: boolean): TraceSummary {
-  const { traceId, operation, regionId, key, startedAtMs, endedAtMs, error, stages } = trace
+export function summaryOf(trace: Trace, isPaused: boolean, describeKey?: (key: Uint8Array) => string): TraceSummary {
+  const { traceId, operation, regionId, key, storeKey, startedAtMs, endedAtMs, error, stages, endDetector } = trace
+  const isJob = operation !== undefined && !stagesOfOperation[operation].has('service.validate')
   return {
     traceId,
     operation,
     regionId,
-    key,
+    key: key || (storeKey && describeKey?.(storeKey)) || '',
+    ...(isJob && endDetector?.hasCoordinatorStages === false && { isSchedulerJob: true }),
     startedAtMs,
     durationMs: durationOf(trace),
     state: isPaused ? 'held' : endedAtMs === undefined ? 'running' : error === undefined ? 'done' : stateOf(error),
@@ -256,6 +261,11 @@ export class TraceEndDetector {
   /** The end of the operation, or undefined while it is in flight. */
   get end(): TraceEnd | undefined {
     return this.#end
+  }
+
+  /** Whether a client has asked the coordinators for the operation. */
+  get hasCoordinatorStages(): boolean {
+    return this.#hasCoordinatorStages
   }
 
   /** Adds or updates a stage; they can arrive in any order. `isPaused` says whether the operation is paused there. */

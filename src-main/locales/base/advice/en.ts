@@ -56,7 +56,7 @@ export const en = {
   startNode: 'Start it again, or restart the cluster.',
   startStoreAlone: 'To add a store, start it with "`dingo-sandbox store --config FILE`".',
   waitUntilFinished: 'Try again when it has finished.',
-  traceThere: 'Do it there, or first remove its breakpoints and rules.',
+  traceThere: 'Do it there, or first resume its requests and remove its breakpoints.',
   addStore: 'Add another one first.',
   removeStore: 'Remove one first.',
   drainStore: 'Drain it first. Only if it is lost for good, remove it by force (--force).',

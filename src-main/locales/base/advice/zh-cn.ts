@@ -55,7 +55,7 @@ export const zhCN: Texts<typeof en> = {
   startNode: '请重新启动它，或重启集群。',
   startStoreAlone: '要添加 Store，请用 "`dingo-sandbox store --config FILE`" 启动它。',
   waitUntilFinished: '请等它结束后重试。',
-  traceThere: '请在那个程序中操作，或先移除它的断点和规则。',
+  traceThere: '请在那个程序中操作，或先让它的请求继续并移除断点。',
   addStore: '请先添加另一个 Store。',
   removeStore: '请先移除一个 Store。',
   drainStore: '请先迁走它的副本。仅当它已永久丢失时，才强制移除它（--force）。',

@@ -27,7 +27,7 @@ export const en = {
   copiesData: 'If two other nodes have the same data, it copies the data from them.',
   startedOneByOne: 'The nodes of this cluster were started one by one.',
   alreadyTracing: 'Another client is already tracing this node.',
-  hostIsTracing: 'The program that runs this node is tracing or pausing requests itself.',
+  hostIsTracing: 'The program that runs this node is stepping through a request itself, or has breakpoints.',
 
   onlyStore: '{store} is the only store.',
   mostStores: 'The cluster has {count} stores, and cannot have more.',

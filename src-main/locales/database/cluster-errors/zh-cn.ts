@@ -29,7 +29,7 @@ export const zhCN: Texts<typeof en> = {
   copiesData: '如果另有两个节点保存着相同的数据，它会从它们那里复制。',
   startedOneByOne: '此集群的节点是逐个启动的。',
   alreadyTracing: '另一个客户端正在跟踪此节点。',
-  hostIsTracing: '运行此节点的程序自己正在跟踪或暂停请求。',
+  hostIsTracing: '运行此节点的程序自己正在单步执行请求，或设有断点。',
 
   onlyStore: '{store} 是唯一的 Store。',
   mostStores: '集群有 {count} 个 Store，不能再增加。',

@@ -22,27 +22,30 @@ interface TracingLockParts {
 
 /**
  * Decides who traces a node: the program that runs it, or one remote client at a time. A client may take over only
- * while the program itself neither traces nor pauses anything.
+ * while the program itself cannot pause anything. If the program records requests, that continues.
  */
 export class TracingLock {
   readonly #parts: TracingLockParts
   #reportToClient: ((report: NodeReport) => void) | undefined
   #hostConfiguration: Configuration | undefined
+  #clientConfiguration: Configuration | undefined
   #isFrozenByHost = false
 
   constructor(parts: TracingLockParts) {
     this.#parts = parts
   }
 
-  /** Passes on a report. The host's log needs every event as a cause, so it gets marks in place of a client's stages. */
+  /** Passes on a report. The host's log needs every event as a cause, so it gets marks in place of what it does not record. */
   report(report: NodeReport): void {
     const { reportToHost } = this.#parts
     if (this.#reportToClient === undefined) return reportToHost(report)
     this.#reportToClient(report)
     if (report.kind !== 'events') return
-    const events = report.events.map((event) =>
-      isTracingEvent(event.body) ? { ...event, body: { kind: 'mark' } as const } : event,
-    )
+    const isRecording = (this.#hostConfiguration?.rule.oneIn ?? 0) > 0
+    const events = report.events.map((event) => {
+      const isForHost = !isTracingEvent(event.body) || (isRecording && event.body.kind === 'stage')
+      return isForHost ? event : { ...event, body: { kind: 'mark' } as const }
+    })
     reportToHost({ ...report, events })
   }
 
@@ -52,11 +55,20 @@ export class TracingLock {
     if (command.kind === 'freeze') this.#isFrozenByHost = command.isFrozen
     const needsLock = command.kind !== 'mark' && command.kind !== 'watch'
     if (this.#reportToClient === undefined || !needsLock) this.#parts.execute(command)
+    else if (command.kind === 'configure') this.#configureForClient()
+  }
+
+  /** Applies the client's configuration, with the host's recording unless the client has its own. */
+  #configureForClient(): void {
+    const client = this.#clientConfiguration
+    if (client === undefined) return
+    const { rule } = client.rule.oneIn > 0 ? client : (this.#hostConfiguration ?? client)
+    this.#parts.execute({ ...client, rule })
   }
 
   /**
    * Gives a remote client control of tracing.
-   * @throws SandboxError TRACING_BUSY if another client or the host is tracing.
+   * @throws SandboxError TRACING_BUSY if another client is tracing, or the host is stepping or has breakpoints.
    */
   acquire(report: (report: NodeReport) => void): RemoteTracer {
     if (this.#reportToClient !== undefined) {
@@ -76,12 +88,16 @@ export class TracingLock {
     this.#parts.execute({ kind: 'mark', causes: [] })
     return {
       command: (command) => {
-        if (this.#reportToClient === report) this.#parts.execute(command)
+        if (this.#reportToClient !== report) return
+        if (command.kind !== 'configure') return this.#parts.execute(command)
+        this.#clientConfiguration = command
+        this.#configureForClient()
       },
       release: () => {
         if (this.#reportToClient !== report) return
         this.#parts.agent.detach()
         this.#reportToClient = undefined
+        this.#clientConfiguration = undefined
         if (this.#hostConfiguration !== undefined) this.#parts.execute(this.#hostConfiguration)
         if (this.#isFrozenByHost) this.#parts.execute({ kind: 'freeze', isFrozen: true })
       },
@@ -91,7 +107,7 @@ export class TracingLock {
   get #isHostStepping(): boolean {
     if (this.#isFrozenByHost || this.#parts.agent.hasPauses) return true
     if (this.#hostConfiguration === undefined) return false
-    const { breakpoints, rule, stops, stopsAll } = this.#hostConfiguration
-    return breakpoints.some(({ isEnabled }) => isEnabled) || rule.oneIn > 0 || stops.some(isUnanswered) || stopsAll
+    const { breakpoints, stops, stopsAll } = this.#hostConfiguration
+    return breakpoints.some(({ isEnabled }) => isEnabled) || stops.some(isUnanswered) || stopsAll
   }
 }
