@@ -15,6 +15,15 @@ import { guardRequest, mayWrite } from '../rpc/request-guard'
 import type { CallOptions, RpcChannel, RpcChannels } from '../rpc/rpc-channel'
 import { needsCoordinatorsError } from './common/coordinator-outage'
 
+/** A call that a client has begun. */
+export interface SentCall {
+  /** The `host:port` that the node announces. */
+  readonly address: string
+  readonly method: Pick<DescMethodUnary, 'name'>
+  readonly request: object
+  readonly response: Promise<unknown>
+}
+
 /**
  * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Every call of a
  * client passes here, and fails with INVALID_ARGUMENT if it can crash a DingoDB node. Closing it ends the retries of running
@@ -28,8 +37,8 @@ export class ClientChannels implements RpcChannels {
   isReadOnly: boolean
   /** Set while the client reads from the stores alone. Changes then fail with CLIENT_NEEDS_COORDINATORS. */
   storesAlone: { reachableAddress(announced: string): string } | undefined
-  readonly #calls = new Emitter<Promise<unknown>>()
-  /** Fires when a call begins, with the promise of its response. */
+  readonly #calls = new Emitter<SentCall>()
+  /** Fires when a call begins. */
   readonly onCall = this.#calls.event
   readonly #channels: RpcChannels
   readonly #addressMap: Pick<AddressMap, 'resolve'>
@@ -63,7 +72,7 @@ export class ClientChannels implements RpcChannels {
           this.isReadOnly || this.#isGuarded || canCrashNodes(method.parent)
             ? this.#callGuarded(address, method, request, options)
             : this.#callUnguarded(address, method, request, options)
-        if (this.#calls.hasListeners) this.#calls.fire(response)
+        if (this.#calls.hasListeners) this.#calls.fire({ address, method, request, response })
         return response
       },
     }

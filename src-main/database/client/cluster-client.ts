@@ -65,7 +65,7 @@ export class ClusterClient {
   readonly composed: ComposedClient
   /** The cluster that this client has met first, and stays with. */
   readonly identity: ClusterIdentity
-  /** Fires when a call to a node begins, with the promise of its response. */
+  /** Fires when a call to a node begins. */
   readonly onCall: ClientChannels['onCall']
   readonly #core: ClientCore
   readonly #channels: ClientChannels

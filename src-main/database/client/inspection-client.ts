@@ -31,6 +31,7 @@ import {
   type LockWait,
   type ReadRaftLogEntryResponse,
   type ReadRaftLogResponse,
+  type SlowRequest,
 } from '#proto/sandbox/inspection_pb'
 import type { Job } from '../model/job'
 import type { KeyRange } from '../model/key-range'
@@ -445,6 +446,10 @@ export class NodeInspection {
 
   async lockWaits(options: OperationOptions = {}): Promise<readonly LockWait[]> {
     return (await this.#call(InspectionService.method.getLockWaits, {}, options)).waits
+  }
+
+  async slowRequests(options: OperationOptions = {}): Promise<readonly SlowRequest[]> {
+    return (await this.#call(InspectionService.method.getSlowRequests, {}, options)).requests
   }
 
   metrics(options: OperationOptions & { readonly takesKeyLoads?: boolean } = {}): Promise<GetMetricsResponse> {

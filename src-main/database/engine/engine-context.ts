@@ -1,5 +1,6 @@
 import type { Epoch } from '../model/epoch'
 import type { RequestTrace } from '../tracing/trace-probe'
+import type { WaitTimer } from '../tracing/wait-timer'
 import type { WriteTimings } from './write-data'
 
 /**
@@ -31,4 +32,6 @@ export interface EngineContext {
   readonly trace?: RequestTrace | undefined
   /** An object in which the engine records its timings. */
   readonly times?: EngineTimes | undefined
+  /** The timer of the request's waits, for the list of slow requests. It runs for `engine` until another wait begins. */
+  readonly timer?: WaitTimer | undefined
 }

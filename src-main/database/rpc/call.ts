@@ -21,6 +21,12 @@ export interface CallContext {
   responseCauses?: readonly number[] | undefined
   /** The wall time at which the written values expire, if the caller has sent it; see expiry.ts. */
   readonly expiresAtMs?: number | undefined
+  /** The time for which the caller has tried to reach the leader, if it has sent it; see leader-wait.ts. */
+  readonly leaderWaitMs?: number | undefined
+  /** The caller's `host:port`, or its name for a call within the process. */
+  readonly peer?: string | undefined
+  /** The caller's own description of its library, such as `grpc-java-netty/1.54.0`. */
+  readonly userAgent?: string | undefined
   /** Whether the caller may be DingoDB's C++ SDK, or its Python SDK, which wraps it. Some valid responses crash them. */
   readonly isCppSdk?: boolean
   /** Called when the handler fails, before its error becomes a response. */

@@ -159,7 +159,8 @@ const servicePolicies: Readonly<Record<string, MethodPolicy>> = {
   'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: splitNames(`
       GetRaftState ReadRaftLog ReadRaftLogEntry WatchEngineCalls ListCallFiles ReadCallFile
-      GetRegionRecord GetStoreContents GetHeldRanges CountRows GetEngine LocateKey GetLockWaits GetMetrics`),
+      GetRegionRecord GetStoreContents GetHeldRanges CountRows GetEngine LocateKey GetLockWaits GetMetrics
+      GetSlowRequests`),
   },
 }
 

@@ -30,6 +30,8 @@ export interface CallOptions extends DecodeLimits {
   readonly events?: CauseCarrier | undefined
   /** The wall time at which the values that the call writes expire; see expiry.ts. */
   readonly expiresAtMs?: number | undefined
+  /** The time for which the caller has tried to reach the leader before this call; see leader-wait.ts. */
+  readonly leaderWaitMs?: number | undefined
   /** A signal that fails the call with CANCELLED. */
   readonly signal?: AbortSignal | undefined
   /** Whether the user asked for this call. Read-only clients make expensive calls only then. */

@@ -1,4 +1,5 @@
 import type { Env } from '#base/env'
+import type { StallWatch } from '#base/env/time/stall-watch'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { StoreOwnMetrics } from '#proto/dingodb/common_pb'
 import type { RegisteredEngine, TimestampProvider } from '../engine/engine'
@@ -91,6 +92,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly hasLostKeys?: boolean | undefined
   /** The probe that traces requests and commands. Default: no tracing. */
   readonly probe?: TraceProbe | undefined
+  /** The watch of the node's thread. Without it, a blocked thread counts as the wait that it interrupts. */
+  readonly stalls?: StallWatch | undefined
   /** Called when a part of the node has failed until a restart. The error's details name the region. */
   readonly onFailure: (error: SandboxError) => void
   /** Reports a problem that does not stop the node. */

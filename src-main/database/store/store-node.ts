@@ -20,6 +20,7 @@ import { createHostMetricsReader } from './heartbeat/host-metrics-reader'
 import { RegionStatsCollector } from './heartbeat/region-stats-collector'
 import { StoreHeartbeat } from './heartbeat/store-heartbeat'
 import { StoreReporter, type ReportScope } from './heartbeat/store-report'
+import { SlowRequests } from './inspection/slow-requests'
 import { StoreMetrics } from './inspection/store-metrics'
 import { readStoredRow, type StoredRow } from './inspection/stored-row'
 import { StoreMetaManager } from './meta/store-meta-manager'
@@ -51,6 +52,7 @@ export class StoreNode {
   readonly garbage: GarbageCollector
   readonly consistency: ConsistencyChecker
   readonly lockWaits: LockWaits
+  readonly slowRequests: SlowRequests
   readonly options: StoreNodeOptions
   readonly #context: StoreContext
   readonly #guard = new ServiceGuard()
@@ -114,6 +116,7 @@ export class StoreNode {
     this.#scans = new ScanSessions({ clock, random: random.fork('scans') })
     this.#streams = new TransactionStreams({ clock, random: random.fork('streams') })
     this.lockWaits = new LockWaits(clock)
+    this.slowRequests = new SlowRequests(clock)
     this.#elections = new FirstElection(context)
     this.#regionStats = new RegionStatsCollector(context)
     this.garbage = new GarbageCollector(context)
@@ -221,6 +224,8 @@ export class StoreNode {
       scans: this.#scans,
       streams: this.#streams,
       lockWaits: this.lockWaits,
+      slowRequests: this.slowRequests,
+      stalls: this.options.stalls,
       report: this.#reporter,
       timestamps: this.#timestamps,
       settings: { ...defaultServiceSettings },

@@ -21,7 +21,7 @@ export async function withLoadPause<Result>(
     const startMs = Math.min(callStartMs, overlapping[0]?.startMs ?? Infinity)
     periods.push({ startMs, endMs: client.clock.monotonicMs() })
   }
-  const stopListening = client.onCall((response) => {
+  const stopListening = client.onCall(({ response }) => {
     const startMs = client.clock.monotonicMs()
     response.then(
       () => addPeriod(startMs),

@@ -120,6 +120,7 @@ export class RegionCaller {
       if (route.type !== 'STORE_REGION') await retry.guard(() => this.#checkService(call, route, deadline))
       const address = route.leader
       if (address === undefined) {
+        retry.noteNoLeader(deadline.remainingMs)
         observer?.seeksLeader?.(route)
         await this.#findLeader(route, retry, () => (foundBy = 'coordinators'))
         continue
@@ -134,13 +135,17 @@ export class RegionCaller {
       }
       const remainingMsAtSend = deadline.remainingMs
       const response = await this.#sendOnce(call, request, retry, route, address) // @stage client.kvPut client.kvGet
-      if (response === undefined) continue
+      if (response === undefined) {
+        retry.noteNoLeader(remainingMsAtSend)
+        continue
+      }
       const error = errorIn(response)
       if (error === undefined) {
         this.#router.cache.setLeader(route, address)
         return { response, route, address, isRepeated: retry.isOutcomeUnknown } // @stage client.result
       }
       retry.recordRefusal(error, remainingMsAtSend - deadline.remainingMs)
+      retry.noteNoLeader(retryActionFor(error.errcode) === 'redirect' ? remainingMsAtSend : undefined)
       await this.#handleError(error, retry, route, address)
     }
   }
@@ -213,9 +218,11 @@ export class RegionCaller {
   ): Promise<MessageShape<Output> | undefined> {
     try {
       const options = retry.deadline.callOptions()
+      const { leaderWaitMs } = retry
+      const { expiresAtMs } = call
       const method = call.methodIn?.(route) ?? call.method
       const send = (signal = options.signal) =>
-        this.#channels.to(address).unary(method, request, { ...options, signal, expiresAtMs: call.expiresAtMs })
+        this.#channels.to(address).unary(method, request, { ...options, signal, expiresAtMs, leaderWaitMs })
       if (!this.#watchesLeader || !retry.mayRepeat) return await send()
       return await this.#leaderSearch.callWhileLeader(
         this.#voterGroupOf(route),
@@ -298,6 +305,8 @@ class RetryState {
   /** How long the store took for its last refusal. It can wait before it refuses, for example for its vector index. */
   #refusalMs = 0
   readonly #isRead: boolean
+  /** The deadline's remaining time when the call last began to look for a leader, until it reaches one. */
+  #remainingMsWithoutLeader: number | undefined
 
   constructor(
     call: { readonly method: DescMethodUnary; readonly key: Uint8Array; readonly effect: CallEffect },
@@ -315,6 +324,17 @@ class RetryState {
 
   get #description(): Text {
     return text('requestErrors.forKey', { method: this.#methodName, key: text.key(this.#key) })
+  }
+
+  /** Notes the deadline's remaining time at a step that has not reached the leader. With undefined, a leader has answered. */
+  noteNoLeader(remainingMs: number | undefined): void {
+    this.#remainingMsWithoutLeader = remainingMs && (this.#remainingMsWithoutLeader ?? remainingMs)
+  }
+
+  /** The whole ms for which the call has been trying to reach a leader, or undefined if it has not. */
+  get leaderWaitMs(): number | undefined {
+    if (this.#remainingMsWithoutLeader === undefined) return undefined
+    return Math.floor(this.#remainingMsWithoutLeader - this.deadline.remainingMs) || undefined
   }
 
   checkCancelled(): void {

@@ -14,6 +14,8 @@ export type NodeEvent =
   | RowReport
   | EngineJobReport
   | { readonly kind: 'leaders'; readonly changes: readonly LeaderChange[] }
+  /** The node's thread has run again after it did nothing for at least this long. */
+  | { readonly kind: 'stall'; readonly durationMs: number }
   | LogEvent
 
 /** A message from a node to the program that follows it. */

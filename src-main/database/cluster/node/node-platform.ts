@@ -41,5 +41,7 @@ export interface NodePlatform {
   readonly claimFolder?: typeof claimFolder
   /** It is absent in simulations and browsers, where users cannot restore folders. */
   readonly openUsedIds?: RoleNodeParts['openUsedIds']
+  /** Whether the node measures stalls of its thread. Simulations do not: the timer would change their recorded runs. */
+  readonly watchesStalls?: boolean
   readonly hooks?: NodeHooks | undefined
 }

@@ -3,6 +3,7 @@ import { SlowableDisk } from '#base/env/slowable-disk'
 import { FreezableClock } from '#base/env/time/freezable-clock'
 import { PausableClock } from '#base/env/time/pausable-clock'
 import { PauseGate } from '#base/env/time/pause-gate'
+import { StallWatch } from '#base/env/time/stall-watch'
 import { WatchedDisk } from '#base/env/watched-disk'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
@@ -73,6 +74,7 @@ export class NodeRuntime implements RunnableNode {
   readonly #initialLinks: readonly LinkRule[]
   readonly #listener: NodeListener
   readonly #eventLoopMeter: EventLoopDelayMeter
+  readonly #stalls: StallWatch | undefined
   readonly #cleanups = new CleanupStack()
   readonly #parts: NodeParts = {}
   readonly #watches = new WatchStreams()
@@ -99,6 +101,8 @@ export class NodeRuntime implements RunnableNode {
     this.#config = config
     this.#initialLinks = links
     this.#eventLoopMeter = new EventLoopDelayMeter(env.clock)
+    const reportStall = (durationMs: number) => this.#probe.events.reportNow({ kind: 'stall', durationMs })
+    this.#stalls = platform.watchesStalls === true ? new StallWatch(nodeClock, reportStall) : undefined
     this.#listener = {
       onFailure: (error) => {
         this.#gate.runOrQueue(() => {
@@ -308,6 +312,7 @@ export class NodeRuntime implements RunnableNode {
       hasLostWrites: losses?.hasLostWrites ?? false,
       hasLostKeys: losses !== undefined && losses.lostRanges.length > 0,
       diskWatchdog: this.#diskWatchdog,
+      stalls: this.#stalls,
       contactFault: () => this.#parts.contactWatchdog?.fault,
       openUsedIds,
     })
@@ -360,10 +365,12 @@ export class NodeRuntime implements RunnableNode {
     await this.#serve(ports.server, server, this.#config.settings.stopGraceMs)
     await this.#servers.publishSecret()
     this.#eventLoopMeter.start()
+    this.#stalls?.start()
     this.#cleanups.push(() => {
       // The flushes of a stop are part of that stop.
       engineJobs.stop()
       this.#eventLoopMeter.stop()
+      this.#stalls?.stop()
     })
     this.#repair.onNodeStarted(network, raftManager)
   }

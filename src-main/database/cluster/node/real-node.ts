@@ -25,6 +25,7 @@ export const createRealNode =
       openRawEngine,
       userModules: realUserModules,
       claimFolder,
+      watchesStalls: true,
       checkFiles: (parts) => new FileChecks(parts, machineBootTimeMs()),
       openUsedIds: (disk, config, onWarning) =>
         new UsedIdsFile(disk, recordPathOf(config, usedIdsNameOf(config.clusterId)), onWarning),

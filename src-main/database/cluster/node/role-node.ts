@@ -1,4 +1,5 @@
 import type { Env } from '#base/env'
+import type { StallWatch } from '#base/env/time/stall-watch'
 import type { UsedIdsFile } from '#database/coordinator/control/used-ids-file'
 import { CoordinatorNode } from '#database/coordinator/coordinator-node'
 import { RaftKvEngine } from '#database/engine/raft-kv/raft-kv-engine'
@@ -54,6 +55,8 @@ export interface RoleNode {
   readonly garbage?: GarbageCollector
   /** The transactions that wait for locks in a store. A coordinator has none. */
   readonly lockWaits?: LockWaits
+  /** The slowest and the failed requests of a store. A coordinator keeps none. */
+  readonly slowRequests?: StoreNode['slowRequests']
 }
 
 /** The dependencies of a store or coordinator. The caller closes them after the node. */
@@ -72,6 +75,7 @@ export interface RoleNodeParts {
   readonly outdated?: OutdatedFolder | undefined
   readonly diverged?: DivergedReplicas | undefined
   readonly diskWatchdog: DiskWatchdog
+  readonly stalls?: StallWatch | undefined
   readonly contactFault: () => NodeFault | undefined
   /** Whether the raw engine lacks writes that it had made durable. */
   readonly hasLostWrites?: boolean
@@ -127,6 +131,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
       mayMissRestores: config.workspaceId === undefined,
     },
     hostMetrics: () => hostMetrics(env, config.directory),
+    stalls: parts.stalls,
     diskHangs: () => parts.diskWatchdog.hangs,
     probe,
     faults: () => currentFaults(parts),

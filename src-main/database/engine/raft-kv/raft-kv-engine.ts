@@ -8,6 +8,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { stage } from '#database/tracing/stage'
 import type { RequestTrace } from '#database/tracing/trace-probe'
+import type { WaitTimer } from '#database/tracing/wait-timer'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { deleteRegionData } from '../apply/raft-record'
@@ -118,9 +119,10 @@ export class RaftKvEngine implements RegisteredEngine, Replication, EngineTransa
   }
 
   /** Returns the region's replica once it is as current as the read mode requires. */
-  async #readableReplica({ regionId, readMode = this.#readMode, trace }: EngineContext): Promise<RegionReplica> {
+  async #readableReplica({ regionId, readMode = this.#readMode, trace, timer }: EngineContext): Promise<RegionReplica> {
     const replica = this.#requireReplica(regionId)
-    await stage(trace, 'engine.newReader', { readMode }, () => this.#proveReadable(replica, readMode))
+    await stage(trace, 'engine.newReader', { readMode }, () => this.#proveReadable(replica, readMode, timer))
+    timer?.begin('engine')
     // The replica may have been removed or replaced meanwhile.
     if (this.#replicas.get(regionId) !== replica) throw replicaNotFound(regionId)
     return replica
@@ -214,7 +216,11 @@ export class RaftKvEngine implements RegisteredEngine, Replication, EngineTransa
   }
 
   /** Confirms that the replica may serve a read. Returns how leadership was proven, or undefined if the mode needs no proof. */
-  async #proveReadable(replica: RegionReplica, mode: ReadMode): Promise<'lease' | 'quorum' | undefined> {
+  async #proveReadable(
+    replica: RegionReplica,
+    mode: ReadMode,
+    timer: WaitTimer | undefined,
+  ): Promise<'lease' | 'quorum' | undefined> {
     const { regionId, node } = replica
     if (mode === 'local') {
       if (!replica.machine.isBeingReplaced) return undefined // @stage engine.newReader:local
@@ -231,7 +237,7 @@ export class RaftKvEngine implements RegisteredEngine, Replication, EngineTransa
         details: { regionId },
       })
     }
-    const barrier = await node.readBarrier(mode === 'read-index' ? 'quorum' : 'as-configured') // @stage engine.newReader
+    const barrier = await node.readBarrier(mode === 'read-index' ? 'quorum' : 'as-configured', timer) // @stage engine.newReader
     if (barrier.kind === 'refused') throw refusalError(regionId, barrier, replica.failure)
     return barrier.proof
   }

@@ -89,7 +89,7 @@ export class RegionReplica {
     this.#options = options
     this.transactions = new RegionTransactions({
       timestamps: options.timestamps,
-      term: () => this.#termOfReadyLeader(),
+      term: (context) => this.#termOfReadyLeader(context),
       propose: (context, command) => this.#proposeTransaction(context, command),
     })
   }
@@ -122,7 +122,7 @@ export class RegionReplica {
    * request, `stage` and all helpers whose names begin with it only run or await their last argument.
    */
   async write(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
-    const { regionId, epoch, trace, rpc } = context
+    const { regionId, epoch, trace, rpc, timer } = context
     const encode = (ts: bigint) => {
       if (rpc?.aborted === true) throw requestCancelled(regionId)
       // The command of a put has the bytes that the raw engine will store: each key ends with the timestamp.
@@ -130,7 +130,7 @@ export class RegionReplica {
     }
     const command = await stage(trace, 'engine.asyncWrite', { regionId, datum }, async () => {
       this.#redirectIfFailed()
-      const stamped = await this.node.stamp(encode)
+      const stamped = await this.node.stamp(encode, timer)
       if (stamped.kind === 'refused') throw refusalError(regionId, stamped, this.failure)
       return stamped
     })
@@ -140,14 +140,14 @@ export class RegionReplica {
   }
 
   /** Hands a command to the Raft node, and waits until it is applied. raft/node/raft-loop.ts has the steps in between. */
-  async #propose({ regionId, trace, rpc, times }: EngineContext, command: Uint8Array | StampedCommand) {
+  async #propose({ regionId, trace, rpc, times, timer }: EngineContext, command: Uint8Array | StampedCommand) {
     const node = await stage(trace, 'raftManager.route', { regionId }, () => this.#requireCurrentNode())
     const data = 'ts' in command ? command.data : command
     let proposedMs = 0
     const outcome = await stageOfEntry(trace, 'raftNode.propose', { regionId, command: data }, (onAppended) => {
       if (rpc?.aborted === true) throw requestCancelled(regionId)
       proposedMs = this.#options.env.clock.monotonicMs()
-      return node.propose(command, onAppended)
+      return node.propose(command, onAppended, timer)
     }).catch((thrown: unknown) => {
       throw proposalError(regionId, thrown)
     })
@@ -186,8 +186,8 @@ export class RegionReplica {
     return result.answer
   }
 
-  async #termOfReadyLeader(): Promise<number> {
-    await this.node.untilReady()
+  async #termOfReadyLeader({ timer }: EngineContext): Promise<number> {
+    await this.node.untilReady(timer)
     if (!this.node.isReady) throw this.notLeaderError()
     return this.node.term
   }

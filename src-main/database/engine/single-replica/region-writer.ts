@@ -170,7 +170,11 @@ export class RegionWriter {
         continue
       }
       const tsOrPromise = this.#timestamps.next(this.#record.maxAppliedTs)
-      const ts = typeof tsOrPromise === 'bigint' ? tsOrPromise : await tsOrPromise
+      const isFetched = typeof tsOrPromise !== 'bigint'
+      // A fetch delays all writes of the batch.
+      if (isFetched) for (const { context } of batch) context.timer?.begin('timestamp')
+      const ts = isFetched ? await tsOrPromise : tsOrPromise
+      if (isFetched) for (const { context } of batch) context.timer?.begin('engine')
       const { epoch } = write.context
       const command = decodeCommand(encodeCommand({ regionId: this.region.id, epoch, ts, datum: work }))
       timestampedWrites.push({ ...write, command })

@@ -18,7 +18,7 @@ export interface TransactionHost {
    * Resolves to the term in which this replica leads.
    * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER
    */
-  readonly term: () => Promise<number>
+  readonly term: (context: EngineContext) => Promise<number>
   /** Proposes an encoded request, and resolves with its response when this replica has applied it. */
   readonly propose: (context: EngineContext, command: Uint8Array) => Promise<TransactionResponse>
 }
@@ -56,12 +56,14 @@ export class RegionTransactions {
     request: TransactionRequestOf<'prewrite'>,
   ): Promise<TransactionResponse> {
     const { maxCommitTs } = request.value
-    const leaderTerm = await this.#host.term()
+    const leaderTerm = await this.#host.term(context)
     // Lock before fetching the timestamp, so that it is above that of every read that has already been answered.
     const memoryLock = this.locks.acquire(request.value)
     try {
+      context.timer?.begin('timestamp')
       // Without a timestamp, the client commits in a second request.
       const ts = await this.#host.timestamps.fresh().catch(() => 0n)
+      context.timer?.begin('engine')
       const leaderTs = maxCommitTs > 0n && ts > maxCommitTs ? 0n : ts
       if (leaderTs > 0n) memoryLock.raise(leaderTs)
       return await this.#propose(context, request, { leaderTs, leaderTerm })

@@ -1,5 +1,7 @@
 // The requests to a Raft node that have no entry in its log: transfers of leadership, and reads.
 
+import type { WaitKind } from '#database/tracing/common/waits'
+import type { WaitTimer } from '#database/tracing/wait-timer'
 import type { NodeId } from '../core/model/node-id'
 import type { RaftCore } from '../core/raft-core'
 import type { PendingRead } from '../core/roles/leader'
@@ -54,6 +56,14 @@ export class LeadershipTransfer {
 
 type ResolveRead = (result: ReadResult) => void
 
+interface UnconfirmedRead {
+  readonly resolve: ResolveRead
+  readonly timer: WaitTimer | undefined
+}
+
+/** Returns what delays a committed entry on the leader: it applies only what it has saved itself. */
+export const waitForEntry = (core: RaftCore, index: number): WaitKind => (core.savedIndex < index ? 'log' : 'engine')
+
 interface ConfirmedReads {
   readonly index: number
   readonly proof: Readable['proof']
@@ -65,8 +75,8 @@ interface ConfirmedReads {
  * round of heartbeats confirms only the reads that arrived before it.
  */
 export class ReadBarriers {
-  #waitingReads: ResolveRead[] = []
-  #currentRound: { readonly read: PendingRead; readonly resolvers: readonly ResolveRead[] } | undefined
+  #waitingReads: UnconfirmedRead[] = []
+  #currentRound: { readonly read: PendingRead; readonly reads: readonly UnconfirmedRead[] } | undefined
   /** The confirmed reads, in ascending order of their indexes. */
   #confirmedReads: ConfirmedReads[] = []
 
@@ -75,9 +85,9 @@ export class ReadBarriers {
   }
 
   /** Queues a read for the next round of heartbeats. */
-  add(): Promise<ReadResult> {
+  add(timer?: WaitTimer): Promise<ReadResult> {
     return new Promise((resolve) => {
-      this.#waitingReads.push(resolve)
+      this.#waitingReads.push({ resolve, timer })
     })
   }
 
@@ -90,15 +100,16 @@ export class ReadBarriers {
 
   /** Attaches all waiting reads to the round that the core has just begun. */
   beginRound(read: PendingRead): void {
-    this.#currentRound = { read, resolvers: this.#waitingReads }
+    this.#currentRound = { read, reads: this.#waitingReads }
     this.#waitingReads = []
   }
 
   /** Ends the round if a majority has confirmed it. */
   releaseConfirmed(core: RaftCore, appliedIndex: number): void {
     if (this.#currentRound === undefined || !core.isConfirmed(this.#currentRound.read)) return
-    const { read, resolvers } = this.#currentRound
-    this.#insert({ index: read.readIndex, proof: 'quorum', resolvers })
+    const { read, reads } = this.#currentRound
+    if (read.readIndex > appliedIndex) for (const { timer } of reads) timer?.begin(waitForEntry(core, read.readIndex))
+    this.#insert({ index: read.readIndex, proof: 'quorum', resolvers: reads.map(({ resolve }) => resolve) })
     this.#currentRound = undefined
     this.appliedTo(appliedIndex)
   }
@@ -122,10 +133,10 @@ export class ReadBarriers {
 
   /** Refuses the unconfirmed reads. Confirmed ones stay, because their entries are committed and will be applied. */
   leadershipLost(refusal: Refused): void {
-    const resolvers = [...(this.#currentRound?.resolvers ?? []), ...this.#waitingReads]
+    const reads = [...(this.#currentRound?.reads ?? []), ...this.#waitingReads]
     this.#currentRound = undefined
     this.#waitingReads = []
-    for (const resolve of resolvers) resolve(refusal)
+    for (const { resolve } of reads) resolve(refusal)
   }
 
   /** Refuses all reads, because the node is stopping. */

@@ -25,13 +25,14 @@
 // Committed entries need no queue: they stay in the log until it is their turn to be applied.
 //
 // `probe` records the stages of a traced request, and can pause it. Otherwise it only calls the functions that it is given,
-// so you need not open it.
+// so you need not open it. `timer` measures each wait of a request, for the store's list of slow requests.
 
 import { markCovered } from '#base/coverage-points'
 import { endOfTurn } from '#base/env/time/end-of-turn'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { enterStage, type OnAppended } from '#database/tracing/stage'
+import type { WaitTimer } from '#database/tracing/wait-timer'
 import { text } from '#locales/database/text'
 import type { Entry, EntryId } from '../core/model/entry'
 import type { Membership } from '../core/model/membership'
@@ -60,6 +61,7 @@ export interface StampedCommand {
 interface WaitingWrite<Result> {
   readonly data: Uint8Array
   readonly onAppended: OnAppended | undefined
+  readonly timer: WaitTimer | undefined
   readonly answer: (outcome: ProposalResult<Result>) => void
 }
 
@@ -67,6 +69,7 @@ interface WaitingWrite<Result> {
 interface ProposedEntry<Result> {
   readonly term: number
   readonly answer: (outcome: ProposalResult<Result>) => void
+  readonly timer: WaitTimer | undefined
   committedMs: number | undefined
 }
 
@@ -96,7 +99,13 @@ export abstract class RaftLoop<Result> {
   #applied: AppliedState
   #applying: AppliedState
   /** The core's state as of the last round. `applicableIndex` is both committed and saved here. */
-  readonly #seen: { commitIndex: number; applicableIndex: number; membership: Membership; roleState: RoleState }
+  readonly #seen: {
+    commitIndex: number
+    savedIndex: number
+    applicableIndex: number
+    membership: Membership
+    roleState: RoleState
+  }
   #isDueSoon = false
   #isDueAtEndOfTurn = false
 
@@ -104,8 +113,9 @@ export abstract class RaftLoop<Result> {
     this.parts = createNodeParts(options, this, snapshotStore, applied)
     this.#applied = applied
     this.#applying = applied
-    const { commitIndex, membership } = this.parts.core
-    this.#seen = { commitIndex, applicableIndex: commitIndex, membership, roleState: { role: 'follower', leader: 0 } }
+    const { commitIndex, savedIndex, membership } = this.parts.core
+    const roleState = { role: 'follower', leader: 0 } as const
+    this.#seen = { commitIndex, savedIndex, applicableIndex: commitIndex, membership, roleState }
     this.runSoon()
   }
 
@@ -146,18 +156,21 @@ export abstract class RaftLoop<Result> {
    *
    * @throws SandboxError the errors of the option `nextTimestamp`
    */
-  async stamp(encode: (ts: bigint) => Uint8Array): Promise<StampedCommand | Refused> {
+  async stamp(encode: (ts: bigint) => Uint8Array, timer?: WaitTimer): Promise<StampedCommand | Refused> {
     const { core, nextTimestamp } = this.parts
     assert(nextTimestamp !== undefined, 'a group with stamped commands has a source of timestamps')
     // WAIT, after an election: a new leader knows the timestamps of its predecessors only once it has applied their entries.
-    if (!this.isReady) await this.untilReady()
+    if (!this.isReady) await this.untilReady(timer)
     // WAIT, rarely: the store has run out of timestamps. One write fetches more, and later ones share its wait and its error.
-    while (this.#timestampFetch !== undefined) await this.#timestampFetch
+    while (this.#timestampFetch !== undefined) {
+      timer?.begin('timestamp')
+      await this.#timestampFetch
+    }
     if (!this.isReady) return this.refusal()
     const { term } = core
     const floorTs = this.#lastTs
     const next = nextTimestamp(floorTs)
-    const ts = typeof next === 'bigint' ? next : await this.#waitForTimestamp(next)
+    const ts = typeof next === 'bigint' ? next : await this.#waitForTimestamp(next, timer)
     if (ts === undefined) {
       markCovered('the leader changes while a write waits for its timestamp')
       return this.refusal()
@@ -176,7 +189,11 @@ export abstract class RaftLoop<Result> {
    * @param onAppended is called when the command has a log entry
    * @throws SandboxError INVALID_ARGUMENT if the command is too long for the log or the transport, and those of {@link stamp}
    */
-  async propose(command: Uint8Array | StampedCommand, onAppended?: OnAppended): Promise<ProposalResult<Result>> {
+  async propose(
+    command: Uint8Array | StampedCommand,
+    onAppended?: OnAppended,
+    timer?: WaitTimer,
+  ): Promise<ProposalResult<Result>> {
     const { core, settings } = this.parts
     const isStamped = 'ts' in command
     const data = isStamped ? command.data : command
@@ -187,15 +204,16 @@ export abstract class RaftLoop<Result> {
     if (isStamped) {
       // Another write or another leader can overtake this write, mostly while a debugger pauses it. It then begins again.
       if (command.ts <= this.#lastTs || command.term !== core.term) {
-        const again = await this.stamp(command.encode)
-        return again.kind === 'refused' ? again : this.propose(again, onAppended)
+        const again = await this.stamp(command.encode, timer)
+        return again.kind === 'refused' ? again : this.propose(again, onAppended, timer)
       }
       assert(this.isReady, 'a leader stays ready for the rest of its term')
       this.#lastTs = command.ts
     }
+    timer?.begin(this.#savesInFlight > 0 ? 'log' : 'thread')
     // WAIT: the caller stays here until `#answer` is called. The write itself continues in `run`.
     return await new Promise((answer) => {
-      this.#waitingWrites.push({ data, onAppended, answer }) // @stage raftNode.propose
+      this.#waitingWrites.push({ data, onAppended, timer, answer }) // @stage raftNode.propose
       this.#waitingBytes += data.length
       this.#updateBacklog()
       this.runAtEndOfTurn()
@@ -204,7 +222,7 @@ export abstract class RaftLoop<Result> {
 
   /** Gives a batch of waiting writes to the core. After a refusal it tries the next, because no further round would follow. */
   #proposeWaitingWrites(): void {
-    const { core } = this.parts
+    const { core, env } = this.parts
     while (this.#waitingWrites.length > 0) {
       const commands = this.#nextBatch()
       const first = core.propose(commands)
@@ -215,9 +233,11 @@ export abstract class RaftLoop<Result> {
         for (const { answer } of writes) answer(refused(first, core.leader))
         continue
       }
-      for (const [position, { data, onAppended, answer }] of writes.entries()) {
+      const nowMs = env.clock.monotonicMs()
+      for (const [position, { data, onAppended, timer, answer }] of writes.entries()) {
         const entry = { index: first.index + position, term: first.term }
-        this.answerWhenApplied(entry, answer)
+        timer?.begin('log', nowMs)
+        this.answerWhenApplied(entry, answer, timer)
         onAppended?.(entry, data)
       }
       return
@@ -238,10 +258,14 @@ export abstract class RaftLoop<Result> {
   }
 
   /** Remembers the caller of a new entry, for `#answer`. */
-  protected answerWhenApplied({ index, term }: EntryId, answer: ProposedEntry<Result>['answer']): void {
+  protected answerWhenApplied(
+    { index, term }: EntryId,
+    answer: ProposedEntry<Result>['answer'],
+    timer?: WaitTimer,
+  ): void {
     assert(index > this.#seen.commitIndex, 'a new entry comes after the committed ones')
     assert(!this.#proposedByIndex.has(index), 'the uncommitted entries of an earlier term have been answered')
-    this.#proposedByIndex.set(index, { term, answer, committedMs: undefined })
+    this.#proposedByIndex.set(index, { term, answer, timer, committedMs: undefined })
   }
 
   // 3. SEND AND SAVE
@@ -285,26 +309,31 @@ export abstract class RaftLoop<Result> {
   // WAIT for a majority. This step is the core's: `Leader.advanceCommitIndex` commits an entry in the round after the deciding
   // save or reply. The core's work in that round, or after this replica's own save, then has the entry in `apply`.
 
-  /** Records for traces which entries are committed, and for the timings in the answer since when they can be applied. */
+  /** Records for traces which entries are committed, and for the timings of their requests which are saved or can be applied. */
   #noteCommit(): void {
     const { core, probe, env } = this.parts
     const seen = this.#seen
-    const { commitIndex } = core
+    const { commitIndex, savedIndex } = core
     assert(commitIndex >= seen.commitIndex, 'a commit is never taken back')
     if (core.isLeader && commitIndex > seen.commitIndex) {
       const pause = probe.traceCommit(seen.commitIndex + 1, commitIndex, core.term)
       if (pause !== undefined) void this.callStateMachine(() => pause)
     }
     // The followers can be a majority by themselves, but the leader applies only what it has saved.
-    const applicableIndex = Math.min(commitIndex, core.savedIndex)
-    if (core.isLeader && applicableIndex > seen.applicableIndex) {
+    const applicableIndex = Math.min(commitIndex, savedIndex)
+    if (core.isLeader && (savedIndex > seen.savedIndex || applicableIndex > seen.applicableIndex)) {
       const nowMs = env.clock.monotonicMs()
+      for (let index = seen.savedIndex + 1; index <= savedIndex; index++)
+        this.#proposedByIndex.get(index)?.timer?.begin('majority', nowMs)
       for (let index = seen.applicableIndex + 1; index <= applicableIndex; index++) {
         const proposed = this.#proposedByIndex.get(index)
-        if (proposed !== undefined) proposed.committedMs = nowMs
+        if (proposed === undefined) continue
+        proposed.committedMs = nowMs
+        proposed.timer?.begin('engine', nowMs)
       }
     }
     seen.commitIndex = commitIndex
+    seen.savedIndex = savedIndex
     seen.applicableIndex = applicableIndex
   }
 
@@ -474,15 +503,17 @@ export abstract class RaftLoop<Result> {
   // The rare waits of `stamp`
 
   /** Waits until this node {@link isReady} or no longer leads, for at most `leaderWaitMs`. */
-  async untilReady(): Promise<void> {
+  async untilReady(timer?: WaitTimer): Promise<void> {
     if (!this.isLeader || this.isReady) return
     const { env, settings } = this.parts
-    const timer = new AbortController()
-    await this.#unlessLeadershipChanges(env.clock.sleep(settings.leaderWaitMs, timer.signal))
-    timer.abort()
+    const timeout = new AbortController()
+    timer?.begin('leader')
+    await this.#unlessLeadershipChanges(env.clock.sleep(settings.leaderWaitMs, timeout.signal))
+    timeout.abort()
   }
 
-  #waitForTimestamp(next: Promise<bigint>): Promise<bigint | undefined> {
+  #waitForTimestamp(next: Promise<bigint>, timer: WaitTimer | undefined): Promise<bigint | undefined> {
+    timer?.begin('timestamp')
     this.#timestampFetch = this.#unlessLeadershipChanges(next).finally(() => (this.#timestampFetch = undefined))
     return this.#timestampFetch
   }

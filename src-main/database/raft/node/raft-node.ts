@@ -1,6 +1,7 @@
 import { markCovered } from '#base/coverage-points'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { RequestTrace } from '#database/tracing/trace-probe'
+import type { WaitTimer } from '#database/tracing/wait-timer'
 import { text } from '#locales/database/text'
 import { RaftError, type MessageRefusal } from '../core/errors'
 import type { EntryId } from '../core/model/entry'
@@ -12,6 +13,7 @@ import type { RaftStatus } from '../core/model/status'
 import type { SaveRequest } from '../core/model/storage'
 import type { LogReader } from '../log/raft-log-store'
 import type { PeerMessage } from '../transport/peer-message'
+import { waitForEntry } from './group-requests'
 import { hasNeverRun, recoverNode } from './node-recovery'
 import { refused, toNodeError, type ProposalResult, type ReadResult, type TransferResult } from './outcome'
 import { RaftLoop } from './raft-loop'
@@ -193,16 +195,19 @@ export class RaftNode<Result> extends RaftLoop<Result> {
    * Resolves when the state machine has everything that was acknowledged before. The caller must then read at once. The
    * proof `quorum` ignores a valid lease.
    */
-  async readBarrier(proof: 'as-configured' | 'quorum' = 'as-configured'): Promise<ReadResult> {
+  async readBarrier(proof: 'as-configured' | 'quorum' = 'as-configured', timer?: WaitTimer): Promise<ReadResult> {
     if (!this.isLeader) return this.refusal()
     const { reads } = this.parts
     const index = proof === 'quorum' ? undefined : this.#core.readOnLease(this.parts.ticker.leaseTimeMs())
     if (index === undefined) {
-      const result = reads.add()
+      timer?.begin(this.isReady ? 'majority' : 'leader')
+      const result = reads.add(timer)
       this.runAtEndOfTurn()
       return result
     }
-    return index <= this.applied.index ? { kind: 'readable', index, proof: 'lease' } : reads.addLeased(index)
+    if (index <= this.applied.index) return { kind: 'readable', index, proof: 'lease' }
+    timer?.begin(waitForEntry(this.#core, index))
+    return reads.addLeased(index)
   }
 
   /** Releases the reads that a majority has confirmed, and begins a new round of heartbeats for those that have arrived since. */

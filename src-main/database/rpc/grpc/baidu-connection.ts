@@ -117,7 +117,7 @@ export class BaiduConnection {
     else if (meta.compressType !== 0) {
       refuse(EREQUEST, text('nodeErrors.baidu.compressed'))
     } else {
-      this.#port.dispatcher.dispatch(method, message, createCallContext(abort), (outcome) => {
+      this.#port.dispatcher.dispatch(method, message, createCallContext(abort, this.#socket), (outcome) => {
         if (outcome instanceof Uint8Array) this.#sendResponse(abort, meta, {}, outcome)
         else refuse(grpcStatusOf(outcome) === 'INVALID_ARGUMENT' ? EREQUEST : EINTERNAL, outcome)
       })
@@ -144,10 +144,14 @@ export class BaiduConnection {
 }
 
 /** Creates the context of a baidu_std call. The protocol cannot cancel a single call, and has no deadlines. */
-const createCallContext = (abortController: AbortController): CallContext => ({
+const createCallContext = (abortController: AbortController, socket: Socket): CallContext => ({
   get aborted() {
     return abortController.signal.aborted
   },
+  get peer() {
+    return socket.remoteAddress && `${socket.remoteAddress}:${socket.remotePort}`
+  },
+  userAgent: 'baidu_std',
   signal: abortController.signal,
   remainingMs: undefined,
   traceId: undefined,

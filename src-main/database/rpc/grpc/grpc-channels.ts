@@ -135,7 +135,8 @@ class GrpcChannel implements LimitedChannel {
     secret?: string,
   ): Promise<MessageShape<Output>> {
     return new Promise((resolve, reject) => {
-      const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal, events, cluster } = options
+      const { timeoutMs = this.#timeoutMs, untimed = false, signal, events, cluster } = options
+      const { traceId, expiresAtMs, leaderWaitMs } = options
       const rpcName = methodName(method)
       const requestBytes = toBinary(method.input, create(method.input, request))
       if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, false, text('requestErrors.channelsAreClosed'))
@@ -154,7 +155,14 @@ class GrpcChannel implements LimitedChannel {
           asBuffer,
           asBytes,
           requestBytes,
-          callMetadata({ clusterTag: cluster?.sent, traceId, expiresAtMs, secret, causes: events?.causes() }),
+          callMetadata({
+            clusterTag: cluster?.sent,
+            traceId,
+            expiresAtMs,
+            leaderWaitMs,
+            secret,
+            causes: events?.causes(),
+          }),
           { deadline },
           (error, response) => {
             this.#callsInFlight.delete(call)

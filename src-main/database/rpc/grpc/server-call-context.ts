@@ -4,7 +4,10 @@ import type { CallContext } from '../call'
 import { CAUSES_HEADER, readCauses } from '../causes'
 import { CLUSTER_HEADER, readClusterTag } from '../cluster-identity'
 import { EXPIRY_HEADER, readExpiry } from '../expiry'
+import { LEADER_WAIT_HEADER, readLeaderWait } from '../leader-wait'
 import { readTraceId, TRACE_ID_HEADER } from '../trace-id'
+
+const MAX_USER_AGENT_LENGTH = 80
 
 /** The context of an incoming gRPC call. It computes its properties on demand. */
 export class ServerCallContext implements CallContext {
@@ -55,8 +58,22 @@ export class ServerCallContext implements CallContext {
     return readCauses(this.#call.metadata.get(CAUSES_HEADER)[0])
   }
 
+  get peer(): string | undefined {
+    const peer = this.#call.getPeer()
+    // The library no longer knows the address once the connection has closed.
+    return peer === 'unknown' ? undefined : peer
+  }
+
+  get userAgent(): string | undefined {
+    return this.#call.metadata.get('user-agent')[0]?.toString().slice(0, MAX_USER_AGENT_LENGTH)
+  }
+
   get isCppSdk(): boolean {
     return this.#call.metadata.get('user-agent').some((agent) => agent.includes('grpc-c++'))
+  }
+
+  get leaderWaitMs(): number | undefined {
+    return readLeaderWait(this.#call.metadata.get(LEADER_WAIT_HEADER)[0])
   }
 
   get expiresAtMs(): number | undefined {

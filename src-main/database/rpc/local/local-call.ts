@@ -26,6 +26,7 @@ export interface LocalCallOptions {
   readonly traceId: string | undefined
   readonly causes: readonly number[] | undefined
   readonly expiresAtMs: number | undefined
+  readonly leaderWaitMs?: number | undefined
   readonly signal: AbortSignal | undefined
   readonly maxMessageBytes: number
   readonly requestLink: DirectedLink
@@ -78,12 +79,20 @@ export class LocalCall implements CallContext {
     return this.#options.traceId
   }
 
+  get peer(): string {
+    return this.#options.caller
+  }
+
   get clusterTag(): string | undefined {
     return this.#options.cluster?.sent
   }
 
   get causes(): readonly number[] | undefined {
     return this.#options.causes
+  }
+
+  get leaderWaitMs(): number | undefined {
+    return this.#options.leaderWaitMs
   }
 
   get expiresAtMs(): number | undefined {

@@ -214,6 +214,7 @@ class LocalChannel implements RpcChannel {
         cluster: options.cluster,
         causes: options.events?.causes(),
         expiresAtMs,
+        leaderWaitMs: options.leaderWaitMs,
         signal,
         maxMessageBytes: this.#owner.maxMessageBytes,
         send: (message) => network.send(message),

@@ -29,11 +29,18 @@ export class KeyLoad {
   #loadsByRange = new Map<KeyRange, RangeLoad>()
   #sampleCount = 0
   #hashCounter = 0
+  #totalCount = 0
+
+  /** The number of all accesses so far. {@link take} does not reset it. */
+  get totalCount(): number {
+    return this.#totalCount
+  }
 
   /** Records one access to a region. Omit the key if the request concerns no single key. */
   add(range: KeyRange, key: Uint8Array = noBytes): void {
     const load = this.#loadsByRange.get(range) ?? this.#addRange(range)
     load.count += 1
+    this.#totalCount += 1
     const { keys } = load
     if (keys.length === 0 || (keys.length < MAX_SAMPLES_PER_REGION && this.#sampleCount < MAX_TOTAL_SAMPLES)) {
       this.#sampleCount += 1

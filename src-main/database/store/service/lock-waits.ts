@@ -1,9 +1,8 @@
-import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { Clock } from '#base/env/time/clock'
-import type { TxnResultInfoSchema } from '#proto/dingodb/store_pb'
+import { conflictsOf } from '#database/rpc/messages/request-outcome'
 
 /** The time without a retry after which a wait is dropped. Waiting clients retry after at most 2 s (`PollBackOff`). */
-const FORGET_AFTER_MS = 3_000
+export const MAX_RETRY_GAP_MS = 3_000
 /** The minimum duration of a listed wait. Readers often get past a lock after checking its transaction, which is no wait. */
 const MIN_WAIT_MS = 100
 const MAX_WAITS = 200
@@ -23,8 +22,6 @@ interface TrackedWait extends Omit<LockWait, 'waitingMs'> {
   readonly lastAttemptAtMs: number
 }
 
-type Conflict = MessageInitShape<typeof TxnResultInfoSchema>
-
 /**
  * Remembers which transactions wait for which. The store has no queue for them: a client that meets a lock repeats its request
  * until the lock is gone.
@@ -40,12 +37,12 @@ export class LockWaits {
 
   /** Records the lock conflicts in a response. Call it with each response: it costs nothing without a conflict. */
   recordResponse(request: object, response: object): void {
-    const { txnResult } = response as { readonly txnResult?: Conflict | readonly Conflict[] }
-    if (txnResult === undefined) return
+    const conflicts = conflictsOf(response)
+    if (conflicts.length === 0) return
     const { startTs } = request as { readonly startTs?: bigint }
     const nowMs = this.#clock.monotonicMs()
     this.#forgetOld(nowMs)
-    for (const { locked } of [txnResult].flat()) {
+    for (const { locked } of conflicts) {
       // A transaction can also meet its own locks.
       if (locked?.key === undefined || locked.lockTs === undefined || locked.lockTs === startTs) continue
       if (startTs !== undefined) this.#recordWait(startTs, locked.lockTs, locked.key, nowMs)
@@ -82,7 +79,7 @@ export class LockWaits {
 
   #forgetOld(nowMs: number): void {
     for (const [waitId, { lastAttemptAtMs }] of this.#waits) {
-      if (nowMs - lastAttemptAtMs <= FORGET_AFTER_MS) return
+      if (nowMs - lastAttemptAtMs <= MAX_RETRY_GAP_MS) return
       this.#waits.delete(waitId)
     }
   }

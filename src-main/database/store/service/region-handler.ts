@@ -9,11 +9,13 @@ import type { Replica } from '#database/model/replica'
 import type { CallContext, UnaryHandler } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import type { TraceProbe } from '#database/tracing/trace-probe'
+import { WaitTimer } from '#database/tracing/wait-timer'
 import { text } from '#locales/database/text'
 import type { TimeInfoSchema } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
 import type { StoreReporter } from '../heartbeat/store-report'
+import type { SlowRequests } from '../inspection/slow-requests'
 import type { StoreMetrics } from '../inspection/store-metrics'
 import type { StoreServerMeta } from '../meta/store-meta-manager'
 import type { StoreReplicas } from '../meta/store-region-meta'
@@ -29,7 +31,10 @@ import type { TransactionStreams } from './transaction-streams'
 import { usedKeysCounter } from './used-keys'
 
 /** The parts of a store that its services use. */
-export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | 'onDataError' | 'hasLostKeys'> {
+export interface StoreServiceContext extends Pick<
+  StoreNodeOptions,
+  'faults' | 'onDataError' | 'hasLostKeys' | 'stalls'
+> {
   readonly clock: Clock
   readonly regions: StoreReplicas
   readonly storage: Storage
@@ -41,6 +46,7 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
   readonly streams: TransactionStreams
   readonly lockWaits: Pick<LockWaits, 'recordResponse'>
   readonly metrics: StoreMetrics
+  readonly slowRequests: Pick<SlowRequests, 'record'>
   readonly probe: TraceProbe
   /** The settings, which are read for every request because ControlConfig can change them. */
   readonly settings: ServiceSettings
@@ -55,10 +61,11 @@ interface RequestContext {
   readonly arrivedMs: number
   /** When the request left the queue of reads, or `arrivedMs` if it did not wait. */
   startedMs: number
+  readonly timer: WaitTimer
 }
 
 /** The context of a request to a region. It keeps the checked epoch, so that later steps fail after a split. */
-export interface RegionRequestContext extends RequestContext, Omit<StorageContext, 'rpc'> {
+export interface RegionRequestContext extends RequestContext, Omit<StorageContext, 'rpc' | 'timer'> {
   /** When the write began, on the monotonic clock; undefined for reads. */
   writeStartedMs: number | undefined
   readonly times: EngineTimes
@@ -123,17 +130,20 @@ export function methodHandler<Method extends DescMethodUnary>(
   const regionWrappers = [withErrorHints, withRegionChecks, withRequestLimit, withTimeInfo, withKeyCounts]
 
   // The wrappers use only the fields that the messages of all methods share.
-  const served = { ...options, name: method.localName, checkKind } as unknown as ServedMethod
+  const served = { ...options, name: method.localName, protocolName: method.name, checkKind } as unknown as ServedMethod
   const handleInRegion = regionWrappers.reduceRight((next, wrap) => wrap(next, store, served), served.execute)
   const findRegion = withRegion(handleInRegion, store, served)
   const handleInStore = storeWrappers.reduceRight((next, wrap) => wrap(next, store, served), findRegion)
 
-  const { probe, clock } = store
+  const { probe, clock, stalls } = store
   return function handle(request, rpc) {
     const isTraced = probe.isOn || rpc.traceId !== undefined
     const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, rpc, options.checks) : undefined
     const arrivedMs = clock.monotonicMs()
-    return handleInStore(request, { rpc, serviceTrace, arrivedMs, startedMs: arrivedMs }) as Promise<Response<Method>>
+    const timer = new WaitTimer(clock, stalls, arrivedMs)
+    return handleInStore(request, { rpc, serviceTrace, arrivedMs, startedMs: arrivedMs, timer }) as Promise<
+      Response<Method>
+    >
   }
 }
 
@@ -145,7 +155,9 @@ type Wrapper<Call, NextCall = Call> = (
 ) => Handler<Call>
 
 interface ServedMethod extends Omit<RegionHandlerOptions<DescMethodUnary>, 'execute'> {
+  /** The name in generated code, such as `kvPut`, and in the protocol, such as `KvPut`. */
   readonly name: string
+  readonly protocolName: string
   readonly execute: Handler<RegionRequestContext>
   readonly checkKind: (region: Replica) => void
 }
@@ -163,18 +175,32 @@ const withReadThrottle: Wrapper<RequestContext> = (next, { reads, clock }, { kin
   }
 }
 
-/** Records the method's latency and errors, and reports damaged data to the node. */
-const withMetrics: Wrapper<RequestContext> = (next, { metrics, clock, onDataError }, { name }) => {
+/** Records the method's latency and errors, keeps the request if it is slow or fails, and reports damaged data to the node. */
+const withMetrics: Wrapper<RequestContext> = (next, store, { name, protocolName: method }) => {
+  const { metrics, slowRequests, stalls, clock, onDataError } = store
   const methodMetrics = metrics.method(name)
   return async function recordMetrics(request, call) {
+    const { rpc, arrivedMs, timer } = call
+    let response: object | undefined
+    let thrown: unknown
+    stalls?.beginWork()
+    timer.begin('engine', call.startedMs)
     try {
-      return await next(request, call)
-    } catch (thrown) {
+      return (response = await next(request, call))
+    } catch (error) {
+      thrown = error
       methodMetrics.errors++
-      if (SandboxError.is(thrown, 'ENGINE_CORRUPTION')) onDataError?.(thrown)
-      throw thrown
+      if (SandboxError.is(error, 'ENGINE_CORRUPTION')) onDataError?.(error)
+      throw error
     } finally {
-      methodMetrics.latency.record(clock.monotonicMs() - call.startedMs - (call.serviceTrace?.pausedMs ?? 0))
+      const endedMs = clock.monotonicMs()
+      const pausedMs = call.serviceTrace?.pausedMs ?? 0
+      timer.stop(endedMs)
+      stalls?.endWork()
+      methodMetrics.latency.record(endedMs - call.startedMs - pausedMs)
+      // A request that a breakpoint has paused was not slow by itself.
+      if (pausedMs === 0)
+        slowRequests.record({ method, request, rpc, response, thrown, arrivedMs, endedMs, waits: timer.waits })
     }
   }
 }
@@ -200,7 +226,7 @@ const withTracing: Wrapper<RequestContext> = (next, { regions, clock }) => {
 
 /** Finds the region that the request names, and adds it to the context. */
 const withRegion: Wrapper<RequestContext, RegionRequestContext> = (next, { regions, server, settings }, { kind }) => {
-  return function findRegion(request, { rpc, serviceTrace, arrivedMs, startedMs }) {
+  return function findRegion(request, { rpc, serviceTrace, arrivedMs, startedMs, timer }) {
     const region = requireRegion(regions, request.context, server.storeId)
     return next(request, {
       region,
@@ -214,6 +240,7 @@ const withRegion: Wrapper<RequestContext, RegionRequestContext> = (next, { regio
       startedMs,
       writeStartedMs: undefined,
       times: { write: undefined },
+      timer,
     })
   }
 }

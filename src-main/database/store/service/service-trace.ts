@@ -1,5 +1,5 @@
 import { create, toBinary, type DescMethodUnary, type Message } from '@bufbuild/protobuf'
-import { noBytes, type KeyValue } from '#base/bytes/bytes'
+import { noBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { formatEpoch } from '#database/model/epoch'
@@ -7,11 +7,11 @@ import type { Replica } from '#database/model/replica'
 import type { CallContext } from '#database/rpc/call'
 import { toErrorMessage, errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
+import { firstKeyOf, keysOfRequest, type RequestKeys } from '#database/rpc/messages/request-keys'
 import { operationNames } from '#database/tracing/common/stages'
 import { bytesDatum, jsonDatum } from '#database/tracing/stage-data'
 import type { TraceProbe, OpenStage, RequestTrace } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
-import type { RangeWithOptions } from '#proto/dingodb/common_pb'
 import type { Context } from '#proto/dingodb/store_pb'
 import {
   describeBytes,
@@ -41,11 +41,6 @@ export function beginRequestTrace(
     mark: traceId === undefined ? undefined : { traceId },
   })
   return trace && new ServiceTrace(trace, method, tracedRequest, checks ?? checksOf(method))
-}
-
-/** Returns the first key of a request, or the start of its range. */
-function firstKeyOf(request: TracedRequest): Uint8Array | undefined {
-  return keysOf(request)[0] ?? request.range?.range?.startKey
 }
 
 /** Traces the service's stages: `service.validate` and `service.respond`. */
@@ -125,16 +120,8 @@ export class ServiceTrace {
   }
 }
 
-interface TracedRequest extends Message {
+interface TracedRequest extends Message, RequestKeys {
   readonly context?: Context | undefined
-  readonly kv?: KeyValue | undefined
-  readonly kvs?: readonly KeyValue[]
-  readonly key?: Uint8Array
-  readonly keys?: readonly Uint8Array[]
-  /** The mutations. Like `primaryKey`, they exist only in the requests of transactions. */
-  readonly mutations?: ReadonlyArray<{ readonly key: Uint8Array }>
-  readonly primaryKey?: Uint8Array
-  readonly range?: RangeWithOptions | undefined
   readonly ts?: bigint
   readonly ttl?: bigint
 }
@@ -215,8 +202,4 @@ function describeComparedValues(checkName: string, request: TracedRequest, regio
 
 const MAX_SHOWN_KEYS = 8
 
-function keysOf({ kv, kvs, key, keys, mutations, primaryKey }: TracedRequest): readonly Uint8Array[] {
-  const singleKey = kv?.key ?? key ?? primaryKey
-  if (singleKey !== undefined) return [singleKey]
-  return (keys ?? (kvs ?? mutations ?? []).map((entry) => entry.key)).slice(0, MAX_SHOWN_KEYS)
-}
+const keysOf = (request: TracedRequest): readonly Uint8Array[] => keysOfRequest(request, MAX_SHOWN_KEYS)

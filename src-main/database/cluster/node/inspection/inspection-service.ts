@@ -5,9 +5,10 @@ import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { CallLog } from '#database/raw-engines/calls/call-log'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { ServiceHandlers } from '#database/rpc/call'
-import { dingoError } from '#database/rpc/errors/dingo-error'
+import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { checkNonNegativeInteger } from '#database/rpc/messages/int64'
 import type { GarbageCollector } from '#database/store/garbage-collector'
+import type { SlowRequests } from '#database/store/inspection/slow-requests'
 import { storeMetaKey, metaColumnFamily, metaKeyText } from '#database/store/meta/meta-storage'
 import type { LockWait, LockWaits } from '#database/store/service/lock-waits'
 import { text } from '#locales/database/text'
@@ -44,6 +45,8 @@ export interface InspectedNode {
   readonly garbage: Pick<GarbageCollector, 'stats'> | undefined
   /** The transactions that wait for locks, or undefined in a coordinator. */
   readonly lockWaits: Pick<LockWaits, 'list'> | undefined
+  /** The slowest and the failed requests, or undefined in a coordinator. */
+  readonly slowRequests: Pick<SlowRequests, 'list'> | undefined
   /** The parts of the store, or undefined in a coordinator. */
   readonly store: InspectedStore | undefined
 }
@@ -117,6 +120,14 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
       )
       return { waits: waits.flatMap((wait) => wait ?? []) }
     },
+
+    getSlowRequests: () => ({
+      requests: (node.slowRequests?.list() ?? []).map(({ error, waits, ...request }) => ({
+        ...request,
+        waitsMs: waits,
+        failure: error && toErrorMessage(error),
+      })),
+    }),
 
     getMetrics: ({ takesKeyLoads }) => metrics.read(takesKeyLoads),
   }

@@ -60,6 +60,7 @@ export class NodeMetrics {
     const delay = eventLoopDelay()
     return {
       methods: (calls?.calledMethods() ?? []).map(countersMessage),
+      writtenRows: calls?.keyLoads.write.totalCount ?? 0,
       ...this.#raftMetrics(),
       ...engineStats,
       eventLoopDelayMeanMs: delay.meanMs,

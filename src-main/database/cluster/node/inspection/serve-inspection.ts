@@ -48,6 +48,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       metrics,
       garbage: role.garbage,
       lockWaits: role.lockWaits,
+      slowRequests: role.slowRequests,
       store: role instanceof StoreNode ? role : undefined,
     }),
   )

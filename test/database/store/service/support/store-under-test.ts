@@ -15,6 +15,7 @@ import type { WriteTimings } from '#database/engine/write-data'
 import { rawEngineLimits } from '#database/raw-engines/limits'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { ServiceRegistry } from '#database/rpc/service-registry'
+import { SlowRequests } from '#database/store/inspection/slow-requests'
 import { StoreMetrics } from '#database/store/inspection/store-metrics'
 import { LockWaits } from '#database/store/service/lock-waits'
 import { defaultServiceSettings, type ServiceSettings } from '#database/store/service/request-checks'
@@ -130,6 +131,7 @@ export async function storeUnderTest(
     scans,
     streams: new TransactionStreams({ clock, random: new SeededRandom(8) }),
     lockWaits: new LockWaits(clock),
+    slowRequests: new SlowRequests(clock),
     requests,
     reads: new ReadThrottle(clock),
     metrics,
