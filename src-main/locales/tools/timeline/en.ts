@@ -122,6 +122,7 @@ export const en = {
     'node-paused': 'You paused {node}',
     'node-resumed': 'You resumed {node}',
     'node-failed': '{node} failed',
+    stalled: '{node} stalled for at least {stall}, because a thread was blocked or got no processor time',
     'links-cut': {
       many: 'You cut {node} off from the others',
       named: 'You cut {node} off from {others}',

@@ -91,6 +91,7 @@ export const zhCN: Texts<typeof en> = {
     'node-paused': '你暂停了 {node}',
     'node-resumed': '你恢复了 {node}',
     'node-failed': '{node} 发生故障',
+    stalled: '{node} 卡顿了至少 {stall}：线程被阻塞，或没有得到 CPU 时间',
     'links-cut': {
       many: '你断开了 {node} 与其他节点的连接',
       named: '你断开了 {node} 与 {others} 的连接',

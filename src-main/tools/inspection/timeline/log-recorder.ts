@@ -61,6 +61,8 @@ export class LogRecorder {
         return this.#onLeadersChange(sourceId, event.changes)
       case 'disks':
         return this.#onDisksChange(event.slow)
+      case 'stall':
+        return this.#onStall(sourceId, event.durationMs)
       case 'engine-job': {
         const { job: engineJob } = event
         const { endedAtMs: atMs } = engineJob
@@ -93,6 +95,25 @@ export class LogRecorder {
     // A node that has ended leads no regions. That includes a failed node, which has usually crashed.
     if (state === 'killed' || state === 'stopped' || state === 'failed')
       this.#recordLostLeadership(nodeId, [...this.#leaders.keys()])
+  }
+
+  #onStall(nodeId: number, durationMs: number): void {
+    // Round down, because the sentence gives a lower bound.
+    const stalledMs = Math.floor(durationMs / 100) * 100
+    const recent = this.#timeline.events.filter(({ atMs }) => atMs >= this.#atMs - MERGE_WINDOW_MS - durationMs)
+    // A node that the user has paused notices a stall, too.
+    const isResumed = recent.some(({ kind, nodeIds }) => kind === 'node-resumed' && nodeIds.includes(nodeId))
+    if (isResumed || this.#nodeStates.get(nodeId) === 'paused') return
+    // Nodes that share a thread or a machine stall together.
+    const together = recent.findLast(
+      ({ kind, atMs, nodeIds }) =>
+        kind === 'stalled' && atMs >= this.#atMs - MERGE_WINDOW_MS && !nodeIds.includes(nodeId),
+    )
+    if (together === undefined) return this.#add('stalled', { nodeIds: [nodeId], stalledMs })
+    const nodeIds = [...together.nodeIds, nodeId].sort((left, right) => left - right)
+    const merged = { ...together, nodeIds, stalledMs: Math.min(stalledMs, together.stalledMs ?? Infinity) }
+    this.#timeline.replace(merged)
+    this.#news.push(merged)
   }
 
   #onLinksChange(changedLinks: readonly LinkState[]): void {

@@ -27,6 +27,7 @@ const fileSchema = z.object({
       terms: z.optional(z.record(z.string(), id)),
       links: z.optional(z.array(z.object({ from: id, to: id, delayMs: z.number(), isCut: z.boolean() }))),
       warning: z.optional(z.object({ message: z.string(), text: sentences, advice: sentences })),
+      stalledMs: z.optional(id),
       engineJob: z.optional(
         z.object({
           kind: z.enum(['flush', 'compaction', 'move']),

@@ -31,6 +31,24 @@ describe('the log of a cluster in its timeline', () => {
     ])
   })
 
+  it('joins the stalls of nodes that share a thread, and leaves out that of a node that the user has paused', () => {
+    const timeline = new Timeline(new AbortController().signal)
+    const recorder = new LogRecorder(timeline)
+    const record = (nodeId: number, atMs: number, body: object) =>
+      recorder.record({ id: { nodeId }, atMs, body } as never)
+    record(0, 0, { kind: 'progress', progress: { phase: 'ready' } })
+    record(20_002, 10_000, { kind: 'stall', durationMs: 2_380 })
+    record(20_001, 10_002, { kind: 'stall', durationMs: 2_790 })
+    record(0, 20_000, { kind: 'node', node: { nodeId: 20_003, state: 'paused' } })
+    record(0, 25_000, { kind: 'node', node: { nodeId: 20_003, state: 'running' } })
+    record(20_003, 25_001, { kind: 'stall', durationMs: 4_900 })
+    expect(timeline.events).toMatchObject([
+      { kind: 'stalled', nodeIds: [20_001, 20_002], stalledMs: 2_300 },
+      { kind: 'node-paused' },
+      { kind: 'node-resumed' },
+    ])
+  })
+
   it('reports no lost leader for a region that was deleted before', async () => {
     const { leaderId, regionId } = cluster
     let isRemoved = false

@@ -38,6 +38,7 @@ export function eventText(event: NewEvent, shownRegionId?: number): Text {
     term: terms?.[region] ?? 0,
     key: text.key(keyLabel),
     delay: links.length === 0 ? '' : delayText(delayMs),
+    stall: event.stalledMs === undefined ? '' : delayText(event.stalledMs),
     warning: warningText(event),
   }
   return { id: id as Text['id'], parameters }

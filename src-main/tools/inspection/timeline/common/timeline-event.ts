@@ -54,6 +54,7 @@ const ownClusterKinds = [
   'node-paused',
   'node-resumed',
   'node-failed',
+  'stalled',
   'links-cut',
   'links-slowed',
   'links-repaired',
@@ -101,6 +102,8 @@ export interface TimelineEvent {
   readonly key?: string | undefined
   /** The key as users read it. It is added when the event is read, because its table may be unknown at first. */
   readonly keyLabel?: string | undefined
+  /** The least time for which the threads of stalled nodes have done nothing, until `atMs`. */
+  readonly stalledMs?: number | undefined
   /** The flush or compaction. An event that sums up several has none. */
   readonly engineJob?: EngineJob | undefined
   readonly job?: EventJob | undefined
