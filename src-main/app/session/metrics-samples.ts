@@ -123,6 +123,7 @@ export function storeSample(
   return {
     storeId,
     methods: baseline === undefined ? [] : methodRates(baseline, after, intervalMs),
+    writtenRowsPerSecond: baseline && perSecond(after.writtenRows - baseline.writtenRows, intervalMs),
     raft: {
       committedPerSecond:
         baseline === undefined ? undefined : perSecond(after.committedEntries - baseline.committedEntries, intervalMs),

@@ -77,8 +77,8 @@ export const en = {
   },
   noWrites: 'No writes',
   noWritesWithFault: 'No writes. {note}',
-  steady: '{writes} writes per second, no errors',
-  steadyErrors: '{writes} writes per second, {errors} error | {writes} writes per second, {errors} errors',
+  steady: '{writes} rows written per second, no errors',
+  steadyErrors: '{writes} rows written per second, {errors} error | {writes} rows written per second, {errors} errors',
   seconds: '{seconds} second | {seconds} seconds',
   during: {
     split: '{figures} during a split',
@@ -126,7 +126,7 @@ export const en = {
     afterRepair: 'After the repair',
   },
   phaseRow: {
-    writes: 'Writes per second, all regions',
+    writes: 'Rows written per second, all regions',
     errors: 'Errors from stores',
     slowest: 'Response time (median of p99)',
   },
@@ -140,6 +140,7 @@ export const en = {
     restarted: '{node} back',
     'node-paused': '{node} paused',
     'node-resumed': '{node} resumed',
+    stalled: '{node} stalled',
     'node-failed': '{node} failed',
     'links-cut': 'Links cut',
     'links-slowed': 'Links slowed',
@@ -167,7 +168,7 @@ export const en = {
   showNow: 'Return to now',
   interval:
     'There are four samples per second of the last minute, and one every 10 s before. Each value is an average since the last sample.',
-  cursor: 'Time cursor; Shift selects a period',
+  cursor: 'Time cursor; Shift selects a period, and Enter shows its slow requests',
   cursorAt: 'Values at {time}',
   cursorNewest: 'Newest values, {time}',
   range: '{from} to {to}',
@@ -190,7 +191,7 @@ export const en = {
     program: 'the process that runs the cluster and this window',
   },
   figure: {
-    writes: 'Writes',
+    writes: 'Rows written',
     response: 'Response time',
     allErrors: 'Errors',
     behind: 'Entries behind the leader',

@@ -21,6 +21,7 @@ export function sampleOfRequests(nodes: readonly NodeRequestMetrics[], overview:
       return {
         storeId,
         methods: node.methods.filter(isRequest).map((method) => ({ ...method, p95Ms: undefined })),
+        writtenRowsPerSecond: undefined,
         raft: { committedPerSecond: undefined, regionCount, leaderCount, largestLag: undefined },
         engine: { diskBytes: undefined, memtableBytes: undefined, pendingCompactionBytes: undefined },
         eventLoopMeanMs: undefined,

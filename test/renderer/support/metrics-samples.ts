@@ -6,11 +6,15 @@ export function someMethod(method: string, perSecond: number, more: Partial<Meth
   return { method, perSecond, p50Ms: 0.4, p95Ms: 1, p99Ms: 1.5, errorsPerSecond: 0, ...more }
 }
 
-/** Without heap size. */
+/** Without heap size. Each put writes one row. */
 export function someStoreSample(storeId: number, methods: readonly MethodSample[]): StoreSample {
   return {
     storeId,
     methods,
+    writtenRowsPerSecond: methods.reduce(
+      (sum, { method, perSecond, errorsPerSecond }) => sum + (/put/i.test(method) ? perSecond - errorsPerSecond : 0),
+      0,
+    ),
     raft: { committedPerSecond: 12, leaderCount: 1, largestLag: 0 },
     engine: { diskBytes: 1_000_000, memtableBytes: 65_536, pendingCompactionBytes: 0 },
     eventLoopMeanMs: 0.1,

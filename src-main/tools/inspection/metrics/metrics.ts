@@ -22,6 +22,8 @@ export interface StoreSample {
     readonly p99Ms: number | undefined
     readonly errorsPerSecond: number
   }>
+  /** The rows that requests have written per second. A batch counts with all its rows. */
+  readonly writtenRowsPerSecond: number | undefined
   readonly raft: {
     /** The entries committed per second in the groups that this store leads. */
     readonly committedPerSecond: number | undefined
