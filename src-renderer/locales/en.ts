@@ -14,6 +14,7 @@ import { en as openFolders } from './open-folders/en'
 import { en as regions } from './regions/en'
 import { en as savedCluster } from './saved-cluster/en'
 import { en as shell } from './shell/en'
+import { en as slowRequests } from './slow-requests/en'
 import { en as stageCode } from './stage-code/en'
 import { en as stageSentence } from './stage-sentences/en'
 import { en as storage } from './storage/en'
@@ -100,6 +101,7 @@ export const en = {
   stores,
   metrics,
   heatMap,
+  slowRequests,
   workbench,
   heatSummary,
   changePicture,

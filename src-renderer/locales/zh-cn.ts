@@ -68,6 +68,7 @@ import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
 import { zhCN as savedCluster } from './saved-cluster/zh-cn'
 import { zhCN as shell } from './shell/zh-cn'
+import { zhCN as slowRequests } from './slow-requests/zh-cn'
 import { zhCN as stageCode } from './stage-code/zh-cn'
 import { zhCN as stageSentence } from './stage-sentences/zh-cn'
 import { zhCN as storage } from './storage/zh-cn'
@@ -202,6 +203,7 @@ export const zhCN: Messages = {
   stores,
   metrics,
   heatMap,
+  slowRequests,
   tracing,
   violations,
   workbench,

@@ -96,6 +96,14 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./doctor/doctor-command')).doctorCommand,
   },
   {
+    path: ['slow'],
+    task: 'examine',
+    words: '',
+    summary: 'list the slowest requests, and what they waited for',
+    page: 'docs/reference/inspection.md',
+    load: async () => (await import('./cluster/slow-command')).slowCommand,
+  },
+  {
     path: ['store', 'show'],
     task: 'operate',
     words: 'STORE',

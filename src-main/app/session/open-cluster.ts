@@ -5,6 +5,7 @@ import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
+import { OwnCalls } from '#tools/inspection/slow-requests/own-calls'
 import { EventLister } from '#tools/inspection/timeline/event-lister'
 import { LogRecorder } from '#tools/inspection/timeline/log-recorder'
 import { PollRecorder } from '#tools/inspection/timeline/poll-recorder'
@@ -48,6 +49,8 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   readonly polls: PollRecorder | undefined
   readonly events: EventLister
   readonly heat: ClusterHeat
+  /** This program's calls to a DingoDB, whose stores keep no list of slow requests. */
+  readonly ownCalls: OwnCalls | undefined
   readonly regionRows: RegionRowsReader
   readonly tableJobs: TableJobs
   readonly regionChanges: RegionChanges
@@ -78,6 +81,7 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
     connection?.onChange(() => connection.connectionError && polls?.recordNoResponse())
     this.events = new EventLister(this.timeline, reader)
     this.heat = new ClusterHeat({ reader, metrics: local?.metrics, events: this.events, growth: polls?.growth })
+    this.ownCalls = connection && new OwnCalls(reader.client)
     this.regionRows = new RegionRowsReader(clock)
     this.tableJobs = new TableJobs(clock)
     this.regionChanges = new RegionChanges(reader)

@@ -18,6 +18,7 @@ import { changeDuringErrors, metricsOfPeriod } from './fault-cost'
 import { clusterCharts, type ChartedStore } from './metric-charts'
 import { useMetricsWindow } from './metrics-window'
 import type { WindowMinutes } from './sample-window'
+import { useSlowRequestsRoute } from './slow-requests/slow-requests-route'
 import TimeCursor from './TimeCursor.vue'
 import { useCostMessages } from './use-cost-messages'
 import { useShortfall } from './use-shortfall'
@@ -35,6 +36,7 @@ const { samples, at, shownPeriod, measuredPeriod, range, cost, selectedPeriod, c
 const messages = useCostMessages()
 const describeEvent = useEventMessages()
 const writeLoad = useWriteLoad()
+const slowRequests = useSlowRequestsRoute()
 const shortfall = useShortfall()
 const session = useSessionStore()
 const overview = useOverviewStore()
@@ -112,6 +114,9 @@ const outageNote = computed(() => {
           <ActionButton v-if="selectedPeriod" class="back" quiet @click="selectedPeriod = undefined">
             {{ t('metrics.showNow') }}
           </ActionButton>
+          <ActionButton v-if="selectedPeriod" class="back" quiet @click="slowRequests.show(selectedPeriod)">
+            {{ t('slowRequests.ofPeriod') }}
+          </ActionButton>
         </p>
         <!-- Other headlines change all the time. -->
         <h2 class="headline" :aria-live="cost?.leaderless?.isOver ? 'polite' : 'off'">
@@ -154,6 +159,7 @@ const outageNote = computed(() => {
         :summary="summaryOf(chart.id)"
       />
     </div>
+    <p class="small quiet pt-2">{{ t('slowRequests.chartHint') }}</p>
   </div>
 </template>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-// The Metrics screen: the cost of the last fault, the charts of all metrics, or the heat map of keys.
+// The Metrics screen: the cost of the last fault, the charts of all metrics, the heat map of keys, or the slow requests.
 
 import { useMediaQuery } from '@vueuse/core'
 import { computed, defineAsyncComponent, onBeforeUnmount, watch } from 'vue'
@@ -26,6 +26,7 @@ import ReportedStats from './ReportedStats.vue'
 import { WINDOW_MINUTES } from './sample-window'
 
 const HeatMapView = defineAsyncComponent(() => import('./heat-map/HeatMapView.vue'))
+const SlowRequestsView = defineAsyncComponent(() => import('./slow-requests/SlowRequestsView.vue'))
 
 const { t } = useI18n()
 const route = useRoute()
@@ -42,26 +43,32 @@ onBeforeUnmount(() => (metrics.isDrawn = false))
 void metrics.load()
 
 const showsHeatMap = computed(() => route.query['view'] === 'keys')
+const showsSlowRequests = computed(() => route.query['view'] === 'slow' && session.capabilities.live)
+const showsCharts = computed(() => !showsHeatMap.value && !showsSlowRequests.value)
 // In the heat map of a large remote cluster, one column is five minutes wide.
-const defaultMinutes = computed(() => (showsHeatMap.value && session.remote ? 60 : 1))
+const defaultMinutes = computed(() => (showsSlowRequests.value || (showsHeatMap.value && session.remote) ? 60 : 1))
 const minutes = computed(
   () => WINDOW_MINUTES.find((windowMinutes) => String(windowMinutes) === route.query['window']) ?? defaultMinutes.value,
 )
 const windowParam = computed({
   get: () => String(minutes.value),
-  set: (param) => void router.replace({ query: { ...route.query, window: param, span: undefined, until: undefined } }),
+  set(param) {
+    const zoom = { span: undefined, until: undefined, from: undefined, to: undefined }
+    void router.replace({ query: { ...route.query, window: param, ...zoom } })
+  },
 })
 const windowOptions = computed(() =>
   WINDOW_MINUTES.map((each) => ({ value: String(each), label: t(`metrics.window.${each}`) })),
 )
 const view = computed({
-  get: () => (showsHeatMap.value ? 'keys' : 'cost'),
+  get: () => (showsHeatMap.value ? 'keys' : showsSlowRequests.value ? 'slow' : 'cost'),
   set: (newView) =>
-    void router.push({ query: { window: route.query['window'], view: newView === 'keys' ? newView : undefined } }),
+    void router.push({ query: { window: route.query['window'], view: newView === 'cost' ? undefined : newView } }),
 })
-const viewOptions = computed(() =>
-  (['cost', 'keys'] as const).map((value) => ({ value, label: t(`heatMap.views.${value}`) })),
-)
+const viewOptions = computed(() => [
+  ...(['cost', 'keys'] as const).map((value) => ({ value, label: t(`heatMap.views.${value}`) })),
+  ...(session.capabilities.live ? [{ value: 'slow', label: t('slowRequests.title') } as const] : []),
+])
 const showsAll = computed(() => route.query['view'] === 'all')
 const { samples } = provideMetricsWindow(() => minutes.value)
 
@@ -85,8 +92,8 @@ const toggleAll = () => router.push({ query: { ...route.query, view: showsAll.va
     <template v-if="!session.capabilities.recorded && !isPhone" #about>
       <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="viewOptions" />
     </template>
-    <template v-if="showsHeatMap || !session.remote || session.remote.readsRequests" #commands>
-      <ActionButton v-if="!session.remote && !showsHeatMap" quiet @click="toggleAll">{{
+    <template v-if="!showsCharts || !session.remote || session.remote.readsRequests" #commands>
+      <ActionButton v-if="!session.remote && showsCharts" quiet @click="toggleAll">{{
         t(showsAll ? 'metrics.summary' : 'metrics.all')
       }}</ActionButton>
       <SegmentedControl v-model="windowParam" :label="t('metrics.window.label')" :options="windowOptions" />
@@ -95,6 +102,7 @@ const toggleAll = () => router.push({ query: { ...route.query, view: showsAll.va
       <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="viewOptions" />
     </div>
     <HeatMapView v-if="showsHeatMap" :minutes />
+    <SlowRequestsView v-else-if="showsSlowRequests" :minutes />
     <template v-else-if="session.remote">
       <RemoteRequests v-if="session.remote.readsRequests !== undefined && !session.capabilities.inspect" />
       <ReportedStats />

@@ -3,6 +3,7 @@ import { useMutationObserver, useResizeObserver } from '@vueuse/core'
 import uPlot from 'uplot'
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatTime } from '#renderer/ui/format'
 import { axisSteps, emptyAxisMax } from './axis-steps'
 import ChartMarks from './ChartMarks.vue'
@@ -10,6 +11,7 @@ import { formatMetricShort } from './format-metric'
 import { isolatedPointIndexes } from './isolated-points'
 import type { MetricChart } from './metric-charts'
 import { useMetricsWindow } from './metrics-window'
+import { useSlowRequestsRoute } from './slow-requests/slow-requests-route'
 import 'uplot/dist/uPlot.min.css'
 
 /** A time-series chart of one metric, drawn with uPlot. It fills its parent element. */
@@ -20,6 +22,7 @@ const { chart, hasLabels = true } = defineProps<{
 
 const { t, locale } = useI18n()
 const {
+  samples,
   timesMs,
   shownPeriod: shown,
   range,
@@ -29,6 +32,10 @@ const {
   events,
   cost,
 } = useMetricsWindow()
+const slowRequests = useSlowRequestsRoute()
+const session = useSessionStore()
+/** The distance within which a click counts as one on a spike. It is also the length from which a drag selects. */
+const CLICK_PX = 4
 const X_AXIS_PX = 24
 const RIGHT_PX = 4
 const HALF_TIME_LABEL_PX = 26
@@ -69,7 +76,7 @@ function plotOptions(width: number, height: number): uPlot.Options {
     legend: { show: false },
     cursor: {
       y: false,
-      drag: { x: true, y: false, setScale: false, dist: 4 },
+      drag: { x: true, y: false, setScale: false, dist: CLICK_PX },
       points: { size: 6 },
     },
     scales: {
@@ -151,9 +158,22 @@ function placeCursor(): void {
   plot.setCursor({ left, top: 0 }, false)
 }
 
-function beginSelection(): void {
+/** The place at which the mouse was pressed, unless that press has only cleared a selection. */
+let pressedAtPx: number | undefined
+
+function beginSelection({ clientX }: MouseEvent): void {
+  pressedAtPx = selected.value === undefined ? clientX : undefined
   isSelecting.value = true
   selected.value = undefined
+}
+
+/** Opens the slow requests of the samples under a click. The charts of a remote cluster count requests that no list has. */
+function showRequests({ clientX }: MouseEvent): void {
+  if (plot === undefined || session.remote || Math.abs(clientX - (pressedAtPx ?? Infinity)) >= CLICK_PX) return
+  const leftPx = clientX - plot.over.getBoundingClientRect().left
+  const [first, last] = [leftPx - CLICK_PX, leftPx + CLICK_PX].map((px) => plot && samples.value[plot.posToIdx(px)])
+  if (first === undefined || last === undefined || leftPx < 0) return
+  slowRequests.show({ fromMs: first.atMs - first.intervalMs, toMs: last.atMs }, /errors$/i.test(chart.id))
 }
 
 onMounted(createPlot)
@@ -176,7 +196,13 @@ watch(cursorAtMs, placeCursor)
 </script>
 
 <template>
-  <div class="relative shrinkable full-height" role="img" :aria-label="label" @mousedown="beginSelection">
+  <div
+    class="relative shrinkable full-height"
+    role="img"
+    :aria-label="label"
+    @mousedown="beginSelection"
+    @click="showRequests"
+  >
     <div ref="host" class="plot clipped overlay" />
     <ChartMarks
       :events

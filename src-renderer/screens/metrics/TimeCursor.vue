@@ -3,10 +3,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatTime } from '#renderer/ui/format'
 import { useMetricsWindow } from './metrics-window'
+import { useSlowRequestsRoute } from './slow-requests/slow-requests-route'
 
-/** Keyboard control for the charts' cursor: arrow keys move it, and with Shift they select a period. */
+/** Keyboard control for the charts' cursor: arrow keys move it, with Shift they select a period, and Enter opens its slow requests. */
 const { t, locale } = useI18n()
 const { samples, at, cursorAtMs, selectedPeriod } = useMetricsWindow()
+const slowRequests = useSlowRequestsRoute()
 /** The time at which the selection begins. */
 let anchorMs: number | undefined
 
@@ -20,6 +22,10 @@ function beginSelection(): void {
 }
 function endSelection(): void {
   anchorMs = undefined
+}
+function showRequests(): void {
+  const sample = samples.value[at.value]
+  slowRequests.show(selectedPeriod.value ?? (sample && { fromMs: sample.atMs - sample.intervalMs, toMs: sample.atMs }))
 }
 function onInput(event: Event): void {
   const sampleIndex = (event.target as HTMLInputElement).valueAsNumber
@@ -42,6 +48,7 @@ function onInput(event: Event): void {
     :aria-valuetext="text"
     @input="onInput"
     @keydown.shift="beginSelection"
+    @keydown.enter="showRequests"
     @keyup.exact="endSelection"
   />
 </template>

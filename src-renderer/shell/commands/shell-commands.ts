@@ -104,7 +104,13 @@ function provideScreenCommands(t: Translate): void {
     group: 'view',
     run: () => void router.push('/metrics?view=keys'),
   }
-  provideCommands([heatMap], () => session.capabilities.live)
+  const slowRequests: PageCommand = {
+    id: 'view.slowRequests',
+    title: () => t('slowRequests.command'),
+    group: 'view',
+    run: () => void router.push('/metrics?view=slow'),
+  }
+  provideCommands([heatMap, slowRequests], () => session.capabilities.live)
   const locks: PageCommand = {
     id: 'view.locks',
     title: () => t('command.locks'),

@@ -104,6 +104,7 @@ export class FakeNode {
       this.callsInFlight += 1
       this.mostCallsInFlight = Math.max(this.mostCallsInFlight, this.callsInFlight)
       try {
+        const startMs = this.#clock.monotonicMs()
         if (this.delayMs > 0) await this.#clock.sleep(this.delayMs)
         // The caller gives up.
         if (this.behaviour === 'silent') await new Promise(() => undefined)
@@ -113,7 +114,6 @@ export class FakeNode {
           this.refusals -= 1
           throw dingoError(Errno.EREQUEST_FULL, 'Too many requests.')
         }
-        const startMs = this.#clock.monotonicMs()
         const answer = await (this.answers[method.name] ?? handlers[method.localName])?.(request, call)
         const responseInfo = responseInfoOf(method, this.#clock.monotonicMs() - startMs)
         return isMessage(answer) ? answer : { responseInfo, ...answer }
@@ -126,7 +126,7 @@ export class FakeNode {
   }
 }
 
-/** In the recordings, a read reports its total and about 35 µs in the queue. The client uses only the times of stores. */
+/** In the recordings, a read reports its total and about 35 µs in the queue. Only the times of stores are shown. */
 function responseInfoOf({ parent }: DescMethodUnary, tookMs: number) {
   if (parent.name !== 'StoreService' && parent.name !== 'IndexService') return {}
   const totalNs = Math.round(tookMs * 1e6)

@@ -1,3 +1,4 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { KeyValue } from '#base/bytes/bytes'
 import { encodeRange } from '#database/engine/mvcc/version-codec'
 import { transactionFamilies } from '#database/engine/transactions/transaction-records'
@@ -6,7 +7,7 @@ import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { ClusterRole, StoreRegionState } from '#proto/dingodb/common_pb'
 import type { RegionCmd } from '#proto/dingodb/coordinator_pb'
-import { DebugService, DebugType } from '#proto/dingodb/debug_pb'
+import { DebugService, DebugType, type DebugResponse_GCMetricsSchema } from '#proto/dingodb/debug_pb'
 import { DocumentService } from '#proto/dingodb/document_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
@@ -50,6 +51,8 @@ export class FakeStore extends FakeNode {
   /** The commands and change records that the store remembers. Only tests fill them. */
   commands: RegionCmd[] = []
   changeRecords: RegionChangeRecord[] = []
+  /** Only builds after 4.0.0 have them. 4.0.0 answers without them, and without an error. */
+  gcMetrics: MessageInitShape<typeof DebugResponse_GCMetricsSchema> | undefined
   /** The resource that the store is short of, which makes the whole cluster refuse writes. */
   shortage: keyof typeof shortages | undefined
   /** The key whose block in an SST file is damaged. */
@@ -308,6 +311,8 @@ export class FakeStore extends FakeNode {
           }
           case DebugType.INDEX_VECTOR_INDEX_METRICS:
             return { vectorIndexMetrics: { entries: readyIndexesOf(regions, this.id) } }
+          case DebugType.GC_METRICS:
+            return { gcMetrics: this.gcMetrics }
           default:
             return {}
         }

@@ -15,6 +15,8 @@ import { readJob } from '#tools/inspection/regions/read-job'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 import { jobDetail } from '#tools/inspection/regions/region-jobs'
+import { readGarbageProgress } from '#tools/inspection/slow-requests/garbage-progress'
+import { readSlowRequests } from '#tools/inspection/slow-requests/read-slow-requests'
 import { readStoreCommands } from '#tools/inspection/stores/store-commands'
 import { readStoreRecords } from '#tools/inspection/stores/store-records'
 import { readStoreServer } from '#tools/inspection/stores/store-server'
@@ -198,6 +200,20 @@ export const inspectionRouter = router({
    * The topics `metrics` and `fastMetrics` send new samples.
    */
   metrics: clusterProcedure.query(({ ctx }) => ctx.cluster.local?.metrics.samples ?? []),
+  /** Returns the slowest and the failed requests of a period. For a DingoDB, they are only this program's own calls. */
+  slowRequests: clusterProcedure
+    .input(
+      z.strictObject({
+        fromMs: wallTime.optional(),
+        toMs: wallTime.optional(),
+        lastMs: z.number().min(1).max(HOUR_MS).optional(),
+        onlyFailed: z.boolean(),
+        limit: z.int().min(1).max(1000),
+      }),
+    )
+    .query(({ ctx, input }) => readSlowRequests(ctx.reader, ctx.cluster.ownCalls, input)),
+  /** Returns how far each store of a DingoDB has got with garbage collection. */
+  garbageProgress: clusterProcedure.query(({ ctx }) => readGarbageProgress(ctx.reader)),
   /** Returns the load on the keys over time, within a window. No topic sends updates, so pages poll. */
   heatMap: clusterProcedure.input(heatWindow).query(({ ctx, input }) => ctx.cluster.heat.map(input)),
   /** Returns the metrics of one cell of the heat map. */

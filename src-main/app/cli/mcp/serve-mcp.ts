@@ -16,6 +16,7 @@ import { LastHourPoller, lastHourTool } from './last-hour-tool'
 import { withTimeLimit, type McpSettings, type McpTool, type ToolResult } from './mcp-tool'
 import { compareReplicasTool, overviewTool, regionLogTool } from './region-tools'
 import { filterRowsTool } from './rows-tool'
+import { slowRequestsTool } from './slow-requests-tool'
 
 const CLUSTER_LIMIT_SECONDS = 120
 /** The hard time limit of a search, which also ends a compiler that hangs. Searches have shorter limits of their own. */
@@ -34,7 +35,7 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
   const runner = new ToolRunner({ ...commandContext, knownNodes: new Map() }, settings)
   const { engine } = settings
   const tools = [
-    ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool].map((tool) => tool(settings)),
+    ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool, slowRequestsTool].map((tool) => tool(settings)),
     ...(settings.showsRows ? [filterRowsTool(settings)] : []),
     lastHourTool(settings, lastHourPoller),
     labTool(settings),

@@ -34,7 +34,7 @@ describe('mcp', () => {
     const { client, ask, ended } = await connectAssistant(line, '--engine', './my-engine.mjs')
     const { tools } = await client.listTools()
     expect(tools.map(({ name }) => name).join(' ')).toBe(
-      'doctor overview compare_replicas region_log last_hour search_lab test_engine',
+      'doctor overview compare_replicas region_log slow_requests last_hour search_lab test_engine',
     )
     // Assistants call read-only tools without asking, and the user's code can do anything.
     expect(tools.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual([

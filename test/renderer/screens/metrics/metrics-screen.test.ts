@@ -79,7 +79,7 @@ describe('metrics screen', () => {
 
   it('shows a few single writes, and keeps its table only for screen readers', async () => {
     const screen = await open('/metrics', 3, 0.25)
-    expect(screen.get('h2').text()).toBe('0.25 writes per second, no errors')
+    expect(screen.get('h2').text()).toBe('0.25 rows written per second, no errors')
     expect(screen.get('.unseen table').text()).toContain('0.25')
   })
 
@@ -90,7 +90,7 @@ describe('metrics screen', () => {
     useSessionStore().receive({ ...running, writeLoad })
     useMetricsStore().receive(sampleAt(10, 100))
     await flushPromises()
-    expect(screen.get('h2').text()).toBe('100 writes per second, no errors')
+    expect(screen.get('h2').text()).toBe('100 rows written per second, no errors')
     expect(screen.get('header p').text()).toBe('Since the write load started, whole cluster')
     expect(screen.findAll('.phases tbody td').map((cell) => cell.text())).toEqual(['100', '0', '1.50 ms'])
     expect(screen.findAll('.charts strong')[1]?.text()).toBe('1.50 msmedian over time')
@@ -126,7 +126,7 @@ describe('metrics screen', () => {
 
   it('names the last disturbance in the headline', async () => {
     const screen = await open()
-    expect(screen.get('h2').text()).toBe('10 writes per second, no errors')
+    expect(screen.get('h2').text()).toBe('10 rows written per second, no errors')
     record(someFault('node-paused', START_MS + 1000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Pausing S1 did not stop any writes')
@@ -194,7 +194,7 @@ describe('metrics screen', () => {
     const screen = await open()
     record(someFault('node-killed', START_MS + 1000), someFault('reopened', START_MS + 2000, { nodeIds: [] }))
     await flushPromises()
-    expect(screen.get('h2').text()).toBe('10 writes per second, no errors')
+    expect(screen.get('h2').text()).toBe('10 rows written per second, no errors')
   })
 
   it('counts a region without Raft as stopped until its store is back', async () => {
@@ -289,6 +289,29 @@ describe('metrics screen', () => {
     expect(slider.attributes('max')).toBe('2')
     await button(screen, 'Return to now')?.trigger('click')
     expect(slider.attributes('max')).toBe('3')
+  })
+
+  it('opens the slow requests of the sample at the cursor, and says what the slowest waited for', async () => {
+    const waits = [
+      { kind: 'log', ms: 469 },
+      { kind: 'majority', ms: 54 },
+    ]
+    const request = { storeId: 20001, endedAtMs: START_MS, durationMs: 523, method: 'KvPut', regionId: 80_001, waits }
+    const requests = [{ ...request, key: 'ada', keyCount: 1, attempts: 1, outcome: 'served' }]
+    const unreadStores = [{ storeId: 20002, error: { code: 'RPC_UNAVAILABLE', message: 'It is down.', details: {} } }]
+    door.answers.set('inspection.slowRequests', () => ({ source: 'stores', requests, omittedCount: 0, unreadStores }))
+    const screen = await open()
+    await screen.get('input[type=range]').trigger('keydown.enter')
+    await vi.dynamicImportSettled()
+    await vi.waitFor(() => expect(screen.get('.slow h2').text()).toBe('The slowest request took 523 ms'))
+    expect(door.calls.findLast(({ procedure }) => procedure === 'inspection.slowRequests')?.input).toMatchObject({
+      fromMs: START_MS + 2_000,
+      toMs: START_MS + 4_000,
+    })
+    expect(screen.get('.reason').text()).toBe(
+      'Syncing the Raft log took 469 ms of that. The leader waited for its own disk.',
+    )
+    expect(screen.get('.slow [role=status]').text()).toBe('S2 does not answer, so its requests are missing.')
   })
 
   it('keeps the time window in the URL', async () => {
