@@ -1,6 +1,7 @@
 import { appTexts } from '#locales/app/text'
 import { typedParameters } from '#locales/database/parameters'
 import { loadTexts, type IdsIn } from '#locales/text'
+import { labTexts } from '#locales/tools/lab-text'
 import { problemTexts } from '#locales/tools/problem-text'
 import { timelineTexts } from '#locales/tools/timeline-text'
 import { workbenchTexts } from '#locales/tools/workbench-text'
@@ -19,6 +20,7 @@ export { english, readSentences } from '#locales/text'
 /** The English messages that the page can refer to with `text`. Messages that it only translates belong in en.ts. */
 export const pageTexts = {
   ...appTexts,
+  ...labTexts,
   ...workbenchTexts,
   ...problemTexts,
   ...timelineTexts,

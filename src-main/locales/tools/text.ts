@@ -1,12 +1,8 @@
 import { typedParameters } from '../database/parameters'
 import { databaseTexts } from '../database/text'
 import { loadTexts, type IdsIn } from '../text'
-import { en as application } from './application/en'
 import { en as filter } from './filter/en'
 import { en as folders } from './folders/en'
-import { en as labErrors } from './lab-errors/en'
-import { en as labRequests } from './lab-requests/en'
-import { en as lab } from './lab/en'
 import { logEntryMessages } from './log-entries'
 import { en as operations } from './operations/en'
 import { en as overview } from './overview/en'
@@ -14,9 +10,7 @@ import { en as regionMetadata } from './region-metadata/en'
 import { en as rowFiles } from './row-files/en'
 import { en as sessionErrors } from './session-errors/en'
 import { en as storeView } from './store-view/en'
-import { en as story } from './story/en'
 import { en as toolErrors } from './tool-errors/en'
-import { en as violations } from './violations/en'
 
 export { english, readSentences } from '../text'
 
@@ -27,15 +21,9 @@ export const toolsTexts = {
   rowFiles,
   filter,
   folders,
-  labErrors,
   overview,
   regionMetadata,
   storeView,
-  violations,
-  lab,
-  labRequests,
-  application,
-  story,
   logEntry: logEntryMessages.en,
   toolErrors,
   operations,

@@ -6,7 +6,7 @@ import { Emitter } from '#base/emitter'
 import { RealClock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { actionForms, actionRules, type Action } from '../simulation/cluster/actions'
 import { EVENTS_PER_YIELD, EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
 import {

@@ -1,7 +1,7 @@
 import { createRegistry, fromBinary, toBinary, type DescMethodUnary, type Registry } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls, type PostMessage } from '#base/remote-calls'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { file_dingodb_coordinator } from '#proto/dingodb/coordinator_pb'
 import { file_dingodb_debug } from '#proto/dingodb/debug_pb'
 import { file_dingodb_meta } from '#proto/dingodb/meta_pb'

@@ -1,5 +1,5 @@
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { ApplicationCall } from '../simulation/application/call-records'
 import type { Action } from '../simulation/cluster/actions'
 import { splitPath } from '../simulation/cluster/clients/workload-table'

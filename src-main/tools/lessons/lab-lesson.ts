@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { nodeOfMember } from '#database/model/member-id'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { BranchRecording, LabAction, LabBranch, LabPosition, LabRunView } from '../lab/lab-view'
 import type { RecordedReplica, RegionRecording } from '../lab/recording'
 import type { LessonText } from './lesson'

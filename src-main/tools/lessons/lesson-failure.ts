@@ -1,6 +1,6 @@
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 
 /** The reason why a lesson failed, in terms that a student understands. */
 export type LessonFailure =

@@ -5,7 +5,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { SerialQueue } from '#base/queues'
 import { joinDiskPath } from '#database/cluster/workspace/disk-path'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { LabLesson, type LessonLab } from './lab-lesson'
 import {
   lessonParts,

@@ -1,5 +1,5 @@
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { checkHistory } from './linearizability/check'
 import { HistoryRecorder } from './linearizability/history-recorder'
 import {

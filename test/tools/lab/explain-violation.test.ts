@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { TextValue } from '#locales/text'
-import { english, text } from '#locales/tools/text'
+import { english, type TextValue } from '#locales/text'
+import { text } from '#locales/tools/lab-text'
 import { replica } from '#test/renderer/screens/lab/recorded-replica'
 import type { RecordedReplica } from '#tools/lab/recording'
 import { explainViolation, findWriteMissingOnLeader } from '#tools/lab/story/explain-violation'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { involvedTransactions } from '#tools/lab/story/explain-violation'
 import type { StoryRequest } from '#tools/lab/story/explain-wrong-response'
 

@@ -4,6 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { joinDiskPath } from '#database/cluster/workspace/disk-path'
 import { text as words } from '#locales/app/text'
+import { text as labText } from '#locales/tools/lab-text'
 import {
   addressOfRun,
   parseLabLink,
@@ -211,7 +212,7 @@ export class Lab {
     return this.#openQueue.run(async () => {
       const { bug, branches = [] } = this.#view.run ?? {}
       const { violation, actions = [] } = branches.find((each) => each.name === name) ?? {}
-      if (violation === undefined) throw new SandboxError('INVALID_ARGUMENT', words('labErrors.noViolation'))
+      if (violation === undefined) throw new SandboxError('INVALID_ARGUMENT', labText('labErrors.noViolation'))
       const text = await this.#thread.call('branchText', name)
       if (this.#isClosed) throw labClosedError()
       const given = { text, check: violation.check, actions: actions.length }

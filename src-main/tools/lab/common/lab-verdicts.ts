@@ -1,6 +1,6 @@
 import type { Text, TextId, TextValue } from '#locales/text'
+import { text } from '#locales/tools/lab-text'
 import type { verdictsEn } from '#locales/tools/lab/verdicts-en'
-import { text } from '#locales/tools/text'
 import type { CheckName } from '#tools/simulation/common/rules'
 
 /** The name of a verdict. Each check has one of the same name that fits all its messages; the rest are more specific. */

@@ -2,7 +2,7 @@ import { compress, decompress } from '#base/bytes/compression'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { visibleText } from '#base/strings/visible-text'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { MAX_RUN_CHARACTERS } from '#tools/simulation/common/statements'
 import { toBase64 } from '#tools/stepping/common/composed-request'
 

@@ -1,7 +1,7 @@
 import type { Survival } from '#base/env/simulated/crash-options'
 import { shortNodeName } from '#database/model/node-number'
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import {
   typedValuesOf,
   type Action,

@@ -2,7 +2,7 @@
 
 import { formatStoreKey, rowOfKeyText } from '#database/model/keys/store-key'
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { MessageFault, type ApplicationCall } from '#tools/simulation/application/call-records'
 import { formatCall, formatSite } from '#tools/simulation/common/application-calls'
 import { formatDuration } from './story-formatting'

@@ -1,5 +1,5 @@
 import { shortNodeName } from '#database/model/node-number'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { RunAction } from '#tools/simulation/cluster/run-file'
 import { valuesOf } from '#tools/simulation/common/statements'
 import type { StorySentence } from '../lab-view'

@@ -1,6 +1,6 @@
 import { shortNodeName } from '#database/model/node-number'
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
 import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import type { StorySentence } from '../lab-view'

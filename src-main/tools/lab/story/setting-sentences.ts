@@ -1,6 +1,6 @@
 import { visibleText } from '#base/strings/visible-text'
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import type { NetworkSettings, RunSettings } from '#tools/simulation/cluster/run-settings'
 import { commaList, formatLiteral, formatRounded } from './story-formatting'

@@ -1,6 +1,6 @@
 import { visibleText } from '#base/strings/visible-text'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 
 const MAX_LITERAL_LENGTH = 40
 

@@ -1,4 +1,4 @@
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { RunAction } from '#tools/simulation/cluster/run-file'
 import type { RunSettings } from '#tools/simulation/cluster/run-settings'
 import { ruleOf } from '#tools/simulation/common/rules'

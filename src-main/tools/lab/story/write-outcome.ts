@@ -1,5 +1,5 @@
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { StoryRequest } from './explain-wrong-response'
 import { formatLiteral } from './story-formatting'
 

@@ -12,7 +12,7 @@ import { regions, tables, type MetaView } from '#database/coordinator/meta/meta-
 import { rangeContains } from '#database/model/key-range'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { storeIdsOf } from '#database/model/region'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { faultsOf } from '#tools/library-api/cluster-faults'
 import { openLibraryClient } from '#tools/library-api/library-client'
 import { LibraryTable } from '#tools/library-api/library-table'

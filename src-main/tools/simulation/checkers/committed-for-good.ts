@@ -1,5 +1,5 @@
 import type { LogUpdate } from '#database/raft/log/raft-log-store'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
 import type { GroupChecker } from './group-checker'

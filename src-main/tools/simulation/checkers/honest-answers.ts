@@ -1,5 +1,5 @@
 import { areSameBytes } from '#base/bytes/bytes'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
 import type { AcknowledgedCommand, GroupChecker } from './group-checker'

@@ -1,4 +1,4 @@
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
 import type { GroupChecker } from './group-checker'

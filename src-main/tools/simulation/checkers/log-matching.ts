@@ -1,6 +1,6 @@
 import type { Entry } from '#database/raft/core/model/entry'
 import type { LogUpdate } from '#database/raft/log/raft-log-store'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
 import { isSameEntry } from '../same-entry'

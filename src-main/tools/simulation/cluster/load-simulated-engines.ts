@@ -17,7 +17,7 @@ import { loadEngineModule } from '#database/raw-engines/module/load-engine-modul
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { EngineChoice, SimulatedEngines } from './simulated-engines'
 
 /** An import of one of Node's modules for files, processes, networks or timers, or a call of a global that waits. */

@@ -4,7 +4,7 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import type { NodeSettings } from '#database/cluster/node/node-settings'
 import type { MetaView } from '#database/coordinator/meta/meta-table'
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { formatStatement } from '../common/statements'
 import { isFailedAssertion } from '../failed-assertion'
 import type { RunTrace } from '../run-trace'

@@ -4,7 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { visibleText } from '#base/strings/visible-text'
 import { checkTopology, DEFAULT_TOPOLOGY, type ClusterTopology } from '#database/cluster/cluster-topology'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { decodeValue } from '../common/application-calls'
 import {
   MAX_RUN_CHARACTERS,

@@ -3,7 +3,7 @@ import { visibleText } from '#base/strings/visible-text'
 import type { LoadedEngine } from '#database/engine/added/guarded-engine'
 import type { Region } from '#database/model/region'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { EngineNames } from './run-settings'
 
 /** The engines that a user names. Paths are in the system's notation, and may be relative to the working directory. */

@@ -1,5 +1,5 @@
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 
 /** The name of the client that the action `eager-client` adds. */
 export const EXTRA_CLIENT = 'the extra client'

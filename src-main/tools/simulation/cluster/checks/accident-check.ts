@@ -2,7 +2,7 @@
 // after the end of a run. The only rule then is that no row is lost in silence.
 
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { verdictJson, type DoctorFinding } from '#tools/inspection/diagnosis/findings'
 import type { FinalAccident } from '../actions'

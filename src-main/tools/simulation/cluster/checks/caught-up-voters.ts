@@ -1,6 +1,6 @@
 import type { Membership } from '#database/raft/core/model/membership'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { GroupChecker } from '#tools/simulation/checkers/group-checker'
 import type { GroupRecord } from '#tools/simulation/group-record'
 import type { NodeRecord } from '#tools/simulation/node-record'

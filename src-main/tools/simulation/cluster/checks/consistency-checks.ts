@@ -3,7 +3,7 @@ import { markCovered } from '#base/coverage-points'
 import type { RoleNode } from '#database/cluster/node/role-node'
 import { StoreNode } from '#database/store/store-node'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { SkipReason } from '#proto/sandbox/consistency_pb'
 
 /**

@@ -4,7 +4,7 @@ import { describeOutage, outageOf } from '#database/client/common/coordinator-ou
 import { rowLockedError } from '#database/client/transactions/transaction-errors'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { MAX_TSO_LEAD_MS } from '#tools/inspection/diagnosis/checks/timestamps'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { verdictJson, type DoctorFinding } from '#tools/inspection/diagnosis/findings'

@@ -12,7 +12,7 @@ import {
 import { isPlaceholderRange, type KeyRange } from '#database/model/key-range'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { StoreNode } from '#database/store/store-node'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { Op } from '#proto/dingodb/store_pb'
 import type { SimulatedCluster } from '../simulated-cluster'
 import type { ClusterMonitor } from './cluster-monitor'

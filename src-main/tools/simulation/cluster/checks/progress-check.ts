@@ -6,7 +6,7 @@
 
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { RunParts } from '../run-parts'
 import { timeLimitsOf } from '../time-limits'
 import { DoctorCheck } from './doctor-check'

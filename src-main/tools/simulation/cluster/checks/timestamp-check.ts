@@ -3,7 +3,7 @@ import { LOGICAL_BITS } from '#database/model/keys/timestamp'
 import { methodName } from '#database/rpc/errors/call-errors'
 import type { LocalMessage } from '#database/rpc/local/local-message'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { MetaService, TsoResponseSchema } from '#proto/dingodb/meta_pb'
 import type { CheckName } from '#tools/simulation/common/rules'
 

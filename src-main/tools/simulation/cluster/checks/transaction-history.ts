@@ -1,6 +1,6 @@
 import { maxOf } from '#base/collections'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 
 /** A transaction that appended its value to the lists of some keys, or only read them. */
 export interface RecordedTransaction {

@@ -1,5 +1,5 @@
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 
 /** A write of one vector. Times are positions in the history. */
 interface VectorWrite {

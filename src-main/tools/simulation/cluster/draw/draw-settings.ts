@@ -1,7 +1,7 @@
 import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { RunSettings } from '../run-settings'
 import { nodeSettingsOf, overrideRules, type SettingOverrides } from '../setting-overrides'
 import { hasSingleReplicas, type SimulatedEngines } from '../simulated-engines'

@@ -4,7 +4,7 @@ import { isPessimistic } from '#database/engine/transactions/outcomes'
 import { decodeLock, decodeWrite, transactionFamilies } from '#database/engine/transactions/transaction-records'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { Op } from '#proto/dingodb/store_pb'
 
 interface Transaction {

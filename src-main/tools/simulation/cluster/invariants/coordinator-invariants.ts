@@ -3,7 +3,7 @@ import type { MetaStateMachine } from '#database/coordinator/meta/meta-state-mac
 import { counterOf, regions, timestampBounds } from '#database/coordinator/meta/meta-table'
 import { LOGICAL_BITS } from '#database/model/keys/timestamp'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { IdEpochType } from '#proto/dingodb/coordinator_pb'
 import type { OpenLock } from './atomic-commit-checker'
 import type { ReportInvariantViolation } from './internal-invariants'

@@ -3,7 +3,7 @@ import { nodeOfMember } from '#database/model/member-id'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { CoreOptions } from '#database/raft/core/options'
 import { RaftCore, type Tick } from '#database/raft/core/raft-core'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import type { ReportInvariantViolation } from './internal-invariants'
 
 /** The largest deviation of a clock's rate, as a fraction, at which leases are still safe. */

@@ -3,7 +3,7 @@ import type { NodeId } from '#database/raft/core/model/node-id'
 import type { RaftNodeOptions } from '#database/raft/node/raft-node-options'
 import type { StateMachine } from '#database/raft/node/state-machine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/lab-text'
 import { whenDone, type ReportInvariantViolation } from './internal-invariants'
 
 const SNAPSHOT_NAME = /^snapshot_(\d+)_\d+$/
