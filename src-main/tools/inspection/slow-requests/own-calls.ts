@@ -64,7 +64,7 @@ export class OwnCalls {
     const error = refusal === undefined ? thrown : fromErrorMessage(refusal)
     const outcome = response === undefined || error !== undefined ? 'failed' : outcomeOfResponse(request, response)
     const key = firstKeyOf(request)
-    const kept = {
+    const kept: KeptCall = {
       address: call.address,
       endedAtMs: this.#clock.wallTimeMs(),
       durationMs,

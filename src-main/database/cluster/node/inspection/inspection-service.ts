@@ -1,4 +1,5 @@
 import { noBytes } from '#base/bytes/bytes'
+import { omitUndefined } from '#base/collections'
 import type { Clock, Disk } from '#base/env'
 import { decodeLock, lockKey, transactionFamilies } from '#database/engine/transactions/transaction-records'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
@@ -123,7 +124,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
 
     getSlowRequests: () => ({
       requests: (node.slowRequests?.list() ?? []).map(({ error, waits, ...request }) => ({
-        ...request,
+        ...omitUndefined(request),
         waitsMs: waits,
         failure: error && toErrorMessage(error),
       })),
