@@ -12,8 +12,9 @@ const replacements = {
 /** Adds notes to a finding that explain how the program emulates the operations for which the engine has no method. */
 export function explainMissingMethods(
   finding: Finding,
-  { missingMethods, missingSteps = [], basic, supports, declared }: TestedEngineView,
+  { missingMethods, missingSteps = [], basic, supports, declared, upper }: TestedEngineView,
 ): Finding {
+  if (upper !== undefined) return finding
   const { steps = [], details = [] } = finding
   const operations = finding.operations ?? steps.map(({ operation }) => english(operation)).join('\n')
   const notes: Text[] = missingMethods

@@ -158,12 +158,14 @@ function parsePart([keyword = '', ...tokens]: readonly string[]): OperationPart 
   return { kind: 'other', text: [keyword, ...tokens].join(' ') }
 }
 
-const upperOptions = ['atomic', 'ttl', 'ago', 'page', 'bytes', 'versions', 'each', 'keys-only', '&'] as const
+const upperOptions = ['atomic', 'ttl', 'ago', 'page', 'bytes', 'versions', 'each', 'keys-only', 'pause', '&'] as const
 type UpperWord =
   | 'put-if-absent'
   | 'compare-and-set'
   | 'collect'
   | 'recreate'
+  | 'resume'
+  | 'burst'
   | 'wait'
   | 'power-loss'
   | 'disk-full'
@@ -189,7 +191,8 @@ function parseUpperLine([keyword = '', region = '', ...operands]: readonly strin
   const parseRequest = (): readonly OperationPart[] => {
     if (keyword === 'put' || keyword === 'delete') return eachEntry(keyword === 'put' ? 2 : 1, asRaw)
     if (keyword === 'count') return [{ kind: 'count', range: parseRange(operands) }]
-    if (keyword === 'collect' || keyword === 'recreate') return [upper(keyword)]
+    if (keyword === 'collect' || keyword === 'recreate' || keyword === 'resume') return [upper(keyword)]
+    if (keyword === 'burst') return [upper(keyword, ...operands)]
     if (keyword !== 'put-if-absent' && keyword !== 'compare-and-set') return [asRaw(operands)]
     return eachEntry(keyword === 'put-if-absent' ? 2 : 3, (tokens) =>
       upper(keyword, ...tokens.map((token) => parseBytesLiteral(token).text || '""')),

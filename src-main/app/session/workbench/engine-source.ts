@@ -46,6 +46,7 @@ const methodsByOperation: Readonly<Record<string, readonly string[]>> = {
 const upperMethodsByOperation: Readonly<Record<string, readonly string[]>> = {
   get: ['kvGet', 'newReader'],
   scan: ['scan', 'newReader'],
+  resume: ['scan', 'newReader'],
   count: ['measure', 'newReader'],
   collect: ['collector'],
   recreate: ['deleteData'],

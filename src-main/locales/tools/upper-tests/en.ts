@@ -28,6 +28,9 @@ export const en = {
   someOrder: 'answers as if the requests had run one after another',
   theseAnswers: 'the answers below',
   overlap: '{request} ran from moment {began} to {ended}, and answered: {answer}',
+  scanSnapshot: 'A scan must return the rows that its region had when it was opened. Later writes must not show in it.',
+  burst:
+    'A burst sends that many requests at once, for the keys k0001, k0002 and so on. The first burst writes the values 1.1, 1.2, …',
   afterPowerLoss: 'After a power loss, the rows are not those of the answered writes.',
   afterFullDisk: 'After a full disk has refused a batch, the rows are not those of the answered writes.',
   wholeOrNothing: 'An interrupted write may also be missing, but only as a whole.',

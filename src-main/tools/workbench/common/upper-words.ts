@@ -16,7 +16,10 @@ export const requestKinds = [
 ] as const
 export type RequestKind = (typeof requestKinds)[number]
 
-export const eventKinds = ['wait', 'reopen', 'recreate', 'power-loss', 'disk-full'] as const
+export const eventKinds = ['wait', 'reopen', 'recreate', 'power-loss', 'disk-full', 'resume', 'burst'] as const
+
+/** The kinds of request that a burst can consist of. */
+export const burstKinds = ['put', 'put-if-absent', 'compare-and-set', 'delete', 'get', 'scan', 'mixed'] as const
 
 /** The regions of the test: two neighbours, and one with transactions for an engine that has them. */
 export const regionNames = ['region-1', 'region-2', 'txn-region'] as const

@@ -2,6 +2,8 @@
 //
 // Requests run in GROUPS: usually one, or several that `&` joins. Each group must have an order that explains its answers.
 //
+// A BURST is a group of hundreds (burst.ts). A scan with `pause` stays open, and is judged at its `resume`.
+//
 // A power loss is decided afterwards. The group before it runs to its end. The test then picks a moment, keeps the
 // batches that a raw engine could have had then, and starts a new engine on them. The writes that were answered by that
 // moment must be there, and each of the others wholly or not at all. A write that a full disk has refused is judged alike.
@@ -25,8 +27,10 @@ import type { RegionName } from '../common/upper-words'
 import { describeDifference, formatAnswers } from '../operations/format-answers'
 import { compareRows } from '../replay/compare-rows'
 import type { ComparedRows, Failure, ReplayStep } from '../run-events'
+import { applyBurst, requestsOf, withoutLostWrites } from './burst'
 import { findOrder, type SeenRequest } from './find-order'
 import { EMPTY_REGION, execute, isSameAnswer, versionOf, type Answer, type RegionModel } from './region-model'
+import type { RequestTarget } from './send-request'
 import { TestStore, type UpperSubject } from './test-store'
 import {
   canOverlap,
@@ -35,6 +39,7 @@ import {
   isRequest,
   MAX_CONCURRENT_REQUESTS,
   toBytes,
+  type UpperBurst,
   type UpperEvent,
   type UpperList,
   type UpperOperation,
@@ -52,6 +57,8 @@ export interface CheckOptions {
   readonly clock: Clock
   /** Announces each operation, so that a crash can name it. */
   readonly doing: (operation: () => TextValue) => void
+  /** Is called after each answer of a burst, which can take long as a whole. */
+  readonly heartbeat?: (() => void) | undefined
   /** Is called before each variant. */
   readonly beginAttempt?: (() => void) | undefined
   readonly debuggerHooks?: DebuggerHooks | undefined
@@ -63,7 +70,7 @@ export async function checkList(list: UpperList, options: CheckOptions) {
   const entries = operations.filter(isRequest).flatMap((request) => request.entries)
   const cost = entries.reduce(
     (sum, { key, value }) => sum + 0.2 + (key.length + value.length) / 10_000,
-    operations.length,
+    operations.reduce((sum, each) => sum + (each.kind === 'burst' ? each.count : 1), 0),
   )
   const count = operations.some(hasVariants) ? Math.max(MIN_VARIANTS, COST_OF_ALL_VARIANTS / cost) : 1
   for (let variant = 0; ; variant += 1) {
@@ -78,7 +85,7 @@ export async function checkList(list: UpperList, options: CheckOptions) {
 
 /** Whether a list with this operation can run in several ways. */
 export const hasVariants = (operation: UpperOperation): boolean =>
-  isRequest(operation) ? operation['&'] === true : operation.kind === 'disk-full'
+  isRequest(operation) ? operation['&'] === true : operation.kind === 'disk-full' || operation.kind === 'burst'
 
 /** The number of last steps whose stages a finding lists. */
 const MAX_STAGE_NOTES = 8
@@ -88,6 +95,15 @@ interface Group {
   readonly seen: readonly SeenRequest[]
   readonly models: ReadonlyMap<RegionName, RegionModel>
   readonly beganAt: number
+  readonly isBurst?: boolean
+}
+
+/** A scan that waits for its `resume`, and the region and the time at which it was opened. */
+interface PausedScan {
+  readonly model: RegionModel
+  readonly nowMs: number
+  /** Lets the scan read its other pages, or else only closes it. */
+  finish(readsOn: boolean): Promise<SeenRequest>
 }
 
 /** One run of a list in one variant. */
@@ -98,6 +114,10 @@ export class ListCheck {
   readonly #store: TestStore
   #models = new Map<RegionName, RegionModel>()
   #lastGroup: Group | undefined
+  readonly #pausedScans = new Map<RegionName, PausedScan>()
+  /** The scan that the last operation has resumed. */
+  #resumedScan: (PausedScan & { readonly seen: SeenRequest }) | undefined
+  #burstCount = 0
   #isDiskFilling = false
   #hasLostPower = false
   /** The engine's own stages in the last group, with their lines. */
@@ -138,10 +158,14 @@ export class ListCheck {
         failure = {
           ...found,
           at: index - 1,
-          details: [...(found.details ?? []), ...stageNotes.slice(-MAX_STAGE_NOTES)],
+          details: [
+            ...(found.details ?? []),
+            ...describeBursts(this.#operations.slice(0, index)),
+            ...stageNotes.slice(-MAX_STAGE_NOTES),
+          ],
         }
       for (const [position, operation] of operations.entries()) {
-        const seen = this.#lastGroup?.seen[position]
+        const seen = isRequest(operation) ? this.#lastGroup?.seen[position] : this.#resumedScan?.seen
         const ownFailure = position === operations.length - 1 ? failure : undefined
         await onStep?.({ ...showAnswer(operation, seen, ownFailure), stageLine: [...this.#stages.values()][0] }, () =>
           this.#compareRows(operations.length === 1 ? seen : undefined),
@@ -150,6 +174,7 @@ export class ListCheck {
     }
     // A debugger waits before the last operation that was announced, which must be the wrong one.
     if (failure === undefined) this.#options.doing(() => text('engines.itsClosing'))
+    await this.#closePausedScans()
     await store.close().catch(store.noteError)
     return failure ?? (store.violation && { ...store.violation, at: this.#operations.length - 1 })
   }
@@ -157,12 +182,67 @@ export class ListCheck {
   async #runGroupOrEvent(operations: readonly UpperOperation[]): Promise<Failure | undefined> {
     const lastGroup = this.#lastGroup
     this.#lastGroup = undefined
+    this.#resumedScan = undefined
     this.#stages.clear()
     for (const operation of operations) this.#options.doing(() => formatUpperOperation(operation))
     await this.#options.debuggerHooks?.beforeCall()
-    return operations.every(isRequest)
-      ? this.#runGroup(operations)
-      : this.#runEvent(operations[0] as UpperEvent, lastGroup)
+    if (!operations.every(isRequest)) return this.#runEvent(operations[0] as UpperEvent, lastGroup)
+    return operations[0]?.pause === undefined ? this.#runGroup(operations) : this.#runUntilPause(operations[0])
+  }
+
+  /** Runs a scan up to its pause. A scan that ends before that is judged at once. */
+  async #runUntilPause(request: UpperRequest): Promise<Failure | undefined> {
+    await this.#pausedScans.get(request.region)?.finish(false)
+    this.#pausedScans.delete(request.region)
+    const opened = { model: this.#modelOf(request), nowMs: this.#store.nowMs }
+    const ended = await new Promise<SeenRequest | undefined>((resolve) => {
+      const pause = () =>
+        new Promise<boolean>((resume) => {
+          const finish = (readsOn: boolean) => {
+            resume(readsOn)
+            return sent
+          }
+          this.#pausedScans.set(request.region, { ...opened, finish })
+          resolve(undefined)
+        })
+      const sent = this.#send(request, pause)
+      void sent.then(resolve)
+    })
+    return ended && this.#judgeAnswers([ended])
+  }
+
+  async #resumeScan(region: RegionName): Promise<Failure | undefined> {
+    const paused = this.#pausedScans.get(region)
+    if (paused === undefined) return undefined
+    this.#pausedScans.delete(region)
+    const { model, nowMs } = paused
+    const seen = await paused.finish(true)
+    this.#resumedScan = { ...paused, seen }
+    if (findOrder(model, [seen], nowMs) !== undefined) return undefined
+    const failure = wrongAnswer(model, seen, nowMs)
+    return { ...failure, details: [text('upperTests.scanSnapshot'), ...(failure.details ?? [])] }
+  }
+
+  /** Closes the open scans, as a store does before it removes a region or stops. */
+  async #closePausedScans(): Promise<void> {
+    for (const paused of this.#pausedScans.values()) await paused.finish(false)
+    this.#pausedScans.clear()
+  }
+
+  async #runBurst(burst: UpperBurst): Promise<Failure | undefined> {
+    const store = this.#store
+    const before = { models: new Map(this.#models), beganAt: store.tick(), isBurst: true }
+    this.#burstCount += 1
+    const requests = requestsOf(burst, this.#modelOf(burst), this.#burstCount)
+    // Each request waits for a delay before it begins. Without one, all are in flight before the first has an answer.
+    const sent = requests.map((request) => this.#send(request).finally(this.#options.heartbeat))
+    store.delays = this.#random('delays')
+    const seen = await Promise.all(sent)
+    store.delays = undefined
+    this.#lastGroup = { ...before, seen }
+    const { model, wrong } = applyBurst(this.#modelOf(burst), seen, store.nowMs)
+    this.#models.set(burst.region, model)
+    return wrong && explainAnswers(model, wrong, store.nowMs, this.#hasLostPower)
   }
 
   async #runGroup(requests: readonly UpperRequest[]): Promise<Failure | undefined> {
@@ -187,13 +267,13 @@ export class ListCheck {
     return wasFull ? this.#judgeFault(seen, text('upperTests.afterFullDisk')) : this.#judgeAnswers(seen)
   }
 
-  async #send(request: UpperRequest): Promise<SeenRequest> {
+  async #send(request: UpperRequest, pause?: RequestTarget['pause']): Promise<SeenRequest> {
     const store = this.#store
     const ago = request.kind === 'collect' ? (request.ago ?? 0) : request.ago
     await store.delay()
     const beganAt = store.tick()
     const ts = versionOf(this.#modelOf(request), ago)?.ts
-    const reply = await store.send(request, ts, this.#trace()).catch((thrown: unknown) => {
+    const reply = await store.send(request, ts, this.#trace(), pause).catch((thrown: unknown) => {
       if (store.batchesUntilFull >= 0 || shortageOf(thrown) === undefined) store.noteError(thrown)
       return undefined
     })
@@ -201,6 +281,9 @@ export class ListCheck {
   }
 
   async #runEvent(event: UpperEvent, lastGroup: Group | undefined): Promise<Failure | undefined> {
+    if (event.kind === 'burst') return this.#runBurst(event)
+    if (event.kind === 'resume') return this.#resumeScan(event.region)
+    if (event.kind !== 'wait' && event.kind !== 'disk-full') await this.#closePausedScans()
     if (event.kind === 'wait') this.#store.nowMs += 1000 * event.seconds
     else if (event.kind === 'disk-full') this.#isDiskFilling = true
     else if (event.kind === 'recreate') {
@@ -228,7 +311,7 @@ export class ListCheck {
     const writes = (interrupted?.seen ?? [])
       .filter(({ request }) => !isRead(request))
       .map((write) => (write.endedAt <= lostAt ? write : { ...write, reply: undefined }))
-    const failure = await this.#judgeFault(writes, text('upperTests.afterPowerLoss'))
+    const failure = await this.#judgeFault(writes, text('upperTests.afterPowerLoss'), interrupted?.isBurst)
     this.#hasLostPower = true
     const batches = text('upperTests.keptBatches', { written: writtenCount, synced: syncedCount, kept: keptCount })
     return failure && { ...failure, details: [...(failure.details ?? []), batches] }
@@ -246,21 +329,25 @@ export class ListCheck {
   }
 
   /** Reads all rows after a fault, and looks for an outcome of the interrupted writes that explains them. */
-  async #judgeFault(allSeen: readonly SeenRequest[], title: Text): Promise<Failure | undefined> {
+  async #judgeFault(allSeen: readonly SeenRequest[], title: Text, isBurst = false): Promise<Failure | undefined> {
     const { nowMs } = this.#store
-    for (const [region, model] of this.#models) {
-      const seen = allSeen.filter(({ request }) => request.region === region)
+    for (const [region, before] of this.#models) {
+      const inRegion = allSeen.filter(({ request }) => request.region === region)
+      const isCertain = inRegion.every(({ reply }) => reply !== undefined)
       const scan = await this.#send(fullScan(region))
+      // The rows show which writes of a burst have taken effect, so no search is needed.
+      const burst = isBurst ? withoutLostWrites(before, inRegion, scan.reply?.answer ?? '') : []
+      const { model } = applyBurst(before, burst, nowMs)
+      const seen = isBurst ? [] : inRegion
       const next = findOrder(model, [...seen, scan], nowMs)
       if (next === undefined) {
         const complete = findOrder(model, seen, nowMs)
         if (complete === undefined) return explainAnswers(model, seen, nowMs, this.#hasLostPower)
-        const details = seen.some(({ reply }) => reply === undefined) ? [text('upperTests.wholeOrNothing')] : []
+        const details = isCertain ? [] : [text('upperTests.wholeOrNothing')]
         const compared = compareAnswers(complete, scan, nowMs)
         return { title, ...compared, details: [...(compared.details ?? []), ...details] }
       }
       // Several outcomes can leave the same rows, so the older versions are unknown.
-      const isCertain = seen.every(({ reply }) => reply !== undefined)
       this.#models.set(region, isCertain ? next : [{ rows: next[0].rows, ts: undefined }])
     }
     return undefined
@@ -273,9 +360,10 @@ export class ListCheck {
       // The rows of a failed region are shown as unreadable.
       reads.push({ request, reply: await this.#store.send(request).catch(() => undefined) })
     }
-    const { nowMs } = this.#store
+    const { model, nowMs } = this.#resumedScan ?? { model: undefined, nowMs: this.#store.nowMs }
     const expected = reads.map(
-      ({ request }) => [request.region, pairsOf(execute(this.#modelOf(request), request, nowMs).answer)] as const,
+      ({ request }) =>
+        [request.region, pairsOf(execute(model ?? this.#modelOf(request), request, nowMs).answer)] as const,
     )
     const actual = reads.map(({ request, reply }) => [request.region, pairsOf(reply?.answer ?? '')] as const)
     return compareRows(reads.every(({ reply }) => reply !== undefined) ? new Map(actual) : undefined, new Map(expected))
@@ -299,7 +387,7 @@ export class ListCheck {
     return stages === '' ? [] : [text('upperTests.stages', { step, stages })]
   }
 
-  #modelOf({ region }: UpperRequest): RegionModel {
+  #modelOf({ region }: Pick<UpperRequest, 'region'>): RegionModel {
     return this.#models.get(region) as RegionModel
   }
 
@@ -310,6 +398,10 @@ export class ListCheck {
 }
 
 const fullScan = (region: RegionName): UpperRequest => ({ kind: 'scan', region, entries: [] })
+
+/** Says what a burst is, if a finding has one. */
+const describeBursts = (operations: readonly UpperOperation[]): readonly Text[] =>
+  operations.some(({ kind }) => kind === 'burst') ? [text('upperTests.burst')] : []
 
 /** Returns the operation at an index, with the requests that run at the same time. */
 function groupAt(operations: readonly UpperOperation[], start: number): readonly UpperOperation[] {

@@ -6,7 +6,7 @@ import type { Random } from '#base/env'
 import { rawEngineLimits, LARGE_VALUE_BYTES } from '#database/raw-engines/limits'
 import { batchesOf } from '#database/raw-engines/operations/bulk-operations'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
-import type { RegionName } from '../common/upper-words'
+import { burstKinds, type RegionName } from '../common/upper-words'
 import { drawSize, drawSwarm, drawWeighted, itemOfSeed } from '../operations/swarm'
 import { createWorkload, drawRange, faultWorkloads, type Workload, type WorkloadName } from '../operations/workloads'
 import { MAX_AGO } from './region-model'
@@ -28,8 +28,17 @@ export const upperRunNames = ['differential', 'power-loss', 'disk-faults', 'conc
 export type UpperRunName = (typeof upperRunNames)[number]
 
 /** Returns the workloads for consecutive seeds of a run. The mixed lists of `volume` are long. */
-export const workloadsOf = (run: UpperRunName): readonly WorkloadName[] =>
+const workloadsOf = (run: UpperRunName): readonly WorkloadName[] =>
   run === 'volume' ? ['large-batches', 'long-values', 'long-keys', 'mixed', 'queue'] : faultWorkloads
+
+/** Every eleventh list of `concurrency` has bursts. A prime takes its turns from all workloads alike. */
+const BURST_PERIOD = 11
+/** The requests of a burst are just above powers of two, which are the usual sizes of queues and pools. */
+const burstCounts = [300, 70, 300, 140, 300, 40, 1_100]
+
+/** Returns the number of consecutive seeds that cover all kinds of list of a run. */
+export const seedsPerRoundOf = (run: UpperRunName): number =>
+  run === 'concurrency' ? BURST_PERIOD : workloadsOf(run).length
 
 /** A store accepts 4,096 keys in a request. */
 const largeSizes = { maxBatchOperations: 4_096, maxKeyBytes: 2 ** 15 + 1, maxValueBytes: 2 ** 21 }
@@ -59,6 +68,7 @@ export function generateUpperList(
   seed: number,
   hasTransactions: boolean,
 ): UpperList {
+  if (run === 'concurrency' && seed % BURST_PERIOD === 0) return generateBursts(random, seed / BURST_PERIOD)
   const hasFaults = run === 'power-loss' || run === 'disk-faults'
   const workload = itemOfSeed(workloadsOf(run), seed)
   const hasLargeSizes = hasFaults || run === 'volume'
@@ -104,7 +114,29 @@ export function generateUpperList(
   // An engine rebuilds its filters and indexes when it starts, and that must meet large data, too.
   if (run === 'volume') pushAll(operations, [...generator.finalReads(), { kind: 'reopen' }])
   // Each fault has already compared all rows, and large lists are slow.
-  return { operations: hasFaults && isLarge ? operations : [...operations, ...generator.finalReads()] }
+  if (!hasFaults || !isLarge) pushAll(operations, generator.finalReads())
+  // They come last, because their writes would hide the mistakes of earlier ones.
+  if (run === 'differential' || run === 'volume') pushAll(operations, generator.pausedScans())
+  return { operations }
+}
+
+/** Generates bursts of writes and of reads. Each write is followed by a scan, or by a power loss, which compares all rows. */
+function generateBursts(random: Random, round: number): UpperList {
+  const region = 'region-1'
+  const count = itemOfSeed(burstCounts, round)
+  const kinds = [
+    'put',
+    'get',
+    itemOfSeed(['compare-and-set', 'mixed'] as const, round),
+    random.pick(burstKinds),
+  ] as const
+  const losesPower = random.chance(0.5)
+  const operations = kinds.flatMap((of, at): readonly UpperOperation[] => {
+    const burst = { kind: 'burst', region, count, of } as const
+    if (of === 'get' || of === 'scan') return [burst]
+    return [burst, losesPower && at > 0 ? { kind: 'power-loss' } : { kind: 'scan', region, entries: [] }]
+  })
+  return { operations }
 }
 
 const getOf = (region: RegionName, keys: Iterable<ByteString>): UpperRequest => ({
@@ -176,6 +208,38 @@ class RequestGenerator {
       ...(values.size === 0 ? [] : [getEach(region, values.keys())]),
       { kind: 'scan', region, entries: [] },
     ])
+  }
+
+  /** Returns a scan of each region, during whose pause all rows get new values, new neighbours, or are deleted. */
+  pausedScans(): readonly UpperOperation[] {
+    const random = this.#random
+    return [...this.#values].flatMap(([region, values]): readonly UpperOperation[] => {
+      if (region === 'txn-region') return []
+      // An engine may store long values in another way, so the new ones are long, too.
+      const entries = [...values].slice(-largeSizes.maxBatchOperations).map(([key, old]) => ({
+        key,
+        expected: '',
+        value: (old.startsWith('n') ? 'o' : 'n') + old.slice(1, smallSizes.maxValueBytes),
+      }))
+      const neighbours = entries.map(({ key }) => ({ key: `${key.slice(0, 300)}n`, expected: '', value: 'new' }))
+      const other = random.pick<UpperRequest>([
+        { kind: 'put', region, entries: neighbours },
+        {
+          ...getOf(
+            region,
+            entries.map(({ key }) => key),
+          ),
+          kind: 'delete',
+        },
+        { kind: 'delete-range', region, entries: [] },
+      ])
+      return [{ kind: 'put', region, entries } as const, other].flatMap((write) => {
+        const scan = { ...this.#withOptions({ kind: 'scan', region, entries: [] }), versions: false }
+        const pause = scan.page === undefined && scan.bytes === undefined ? 0 : random.integer(0, 2)
+        const collect = random.chance(0.3) ? [{ kind: 'collect', region, entries: [] } as const] : []
+        return [{ ...scan, pause }, write, ...collect, { kind: 'resume', region } as const]
+      })
+    })
   }
 
   /** Turns a batch into requests for one region: one for its puts, one for its deletes, and one for each range. */

@@ -31,6 +31,8 @@ export interface RequestTarget {
   /** The timestamp of a read or the safe point of a collection, if it has one. */
   readonly ts: bigint | undefined
   readonly freshTimestamp: () => bigint
+  /** Is called when a scan has reached its `pause`. The scan waits for it, and is closed at once if it resolves to false. */
+  readonly pause?: (() => Promise<boolean>) | undefined
 }
 
 /** An engine's answer, with the timestamp if it was a write. */
@@ -108,7 +110,8 @@ async function scan(reader: EngineReader, request: UpperRequest, target: Request
   const cursor = reader.scan({ range: rangeOf(request, target), ts: target.ts, keysOnly: request['keys-only'] })
   const rows: AnsweredRow[] = []
   try {
-    while (rows.length < limit) {
+    for (let pages = 0; rows.length < limit; pages += 1) {
+      if (pages === request.pause && (await target.pause?.()) === false) break
       const page = await cursor.next(maxCount, maxBytes)
       if (page.length === 0) break
       if (page.length > maxCount) return `page ${page.length}`

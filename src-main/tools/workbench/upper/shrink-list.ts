@@ -43,7 +43,11 @@ export async function shrinkUpperList(
   } while (await omitOperations())
   await shrinker.apply([
     (best) =>
-      mapRequests(best, (request) => (request.region === 'region-2' ? { ...request, region: 'region-1' } : request)),
+      best.map((each) =>
+        (isRequest(each) || each.kind === 'resume') && each.region === 'region-2'
+          ? { ...each, region: 'region-1' }
+          : each,
+      ),
     withPlainKeys,
     withPlainValues,
     withRepeatedValues,
@@ -60,7 +64,12 @@ export async function shrinkUpperList(
 }
 
 async function simplifyRequest(shrinker: Shrinker<Operations>, index: number): Promise<void> {
-  if (!isRequest(shrinker.best[index] as UpperOperation)) return
+  const operation = shrinker.best[index] as UpperOperation
+  if (operation.kind === 'burst') {
+    const resized = (best: Operations, count: number) => best.with(index, { ...operation, count })
+    await bisect(shrinker, operation.count, resized)
+  }
+  if (!isRequest(operation)) return
   const current = () => shrinker.best[index] as UpperRequest
   const changed = (change: Partial<UpperRequest>) => shrinker.best.with(index, { ...current(), ...change })
   await bisect(shrinker, current().entries.length, (_best, length) =>

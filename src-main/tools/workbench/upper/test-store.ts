@@ -21,7 +21,7 @@ import { drawSize } from '../operations/swarm'
 import type { Failure } from '../run-events'
 import { checkRecord } from './check-record'
 import { JournalDriver, type JournalEntry, type JournalHooks } from './journal-driver'
-import { sendRequest, type Reply } from './send-request'
+import { sendRequest, type Reply, type RequestTarget } from './send-request'
 import { toBytes, toByteString, type UpperRequest } from './upper-operation'
 
 /** The wall time at which each list begins: 2030-01-01. */
@@ -180,7 +180,7 @@ export class TestStore implements JournalHooks {
   }
 
   /** Sends a request, at the timestamp `ts` if it is a read. @throws the engine's errors */
-  send(request: UpperRequest, ts?: bigint, trace?: RequestTrace): Promise<Reply> {
+  send(request: UpperRequest, ts?: bigint, trace?: RequestTrace, pause?: RequestTarget['pause']): Promise<Reply> {
     const { id: regionId, epoch, range } = this.#regions.get(request.region) as Replica
     const { engine, nowMs } = this
     return sendRequest(request, {
@@ -189,6 +189,7 @@ export class TestStore implements JournalHooks {
       range,
       nowMs,
       ts,
+      pause,
       freshTimestamp: () => this.#freshTimestamp(),
     })
   }

@@ -9,7 +9,14 @@ import {
   unexpectedToken,
 } from '#database/raw-engines/operations/line-tokens'
 import { bytesLiteral, formatRange } from '#database/raw-engines/operations/operation-text'
-import { eventKinds, regionNames, requestKinds, type RegionName, type RequestKind } from '../common/upper-words'
+import {
+  burstKinds,
+  eventKinds,
+  regionNames,
+  requestKinds,
+  type RegionName,
+  type RequestKind,
+} from '../common/upper-words'
 
 /** Bytes as a string with one character for each, which sorts like them and can be the key of a Map. */
 export type ByteString = string
@@ -44,6 +51,8 @@ export interface UpperRequest {
   readonly bytes?: number | undefined
   /** The number of rows after which a scan is closed. */
   readonly limit?: number | undefined
+  /** The number of pages after which a scan waits for `resume`, while the next operations run. */
+  readonly pause?: number | undefined
   /** Whether a scan finds its rows among the stored `versions`. */
   readonly versions?: boolean | undefined
   readonly atomic?: boolean | undefined
@@ -58,7 +67,16 @@ export interface UpperRequest {
 export type UpperEvent =
   | { readonly kind: 'reopen' | 'power-loss' | 'disk-full' }
   | { readonly kind: 'wait'; readonly seconds: number }
-  | { readonly kind: 'recreate'; readonly region: RegionName }
+  | { readonly kind: 'recreate' | 'resume'; readonly region: RegionName }
+  | UpperBurst
+
+/** Many requests that all begin at once, for different keys. */
+export interface UpperBurst {
+  readonly kind: 'burst'
+  readonly region: RegionName
+  readonly count: number
+  readonly of: (typeof burstKinds)[number]
+}
 
 export type UpperOperation = UpperRequest | UpperEvent
 
@@ -70,8 +88,11 @@ export interface UpperList {
 export const isRequest = (operation: UpperOperation): operation is UpperRequest => 'entries' in operation
 export const isRead = ({ kind }: UpperRequest): boolean => kind === 'get' || kind === 'scan' || kind === 'count'
 
-/** The most requests that run at the same time. The test tries all their orders. */
+/** The most requests that `&` joins. The test tries all their orders. */
 export const MAX_CONCURRENT_REQUESTS = 6
+
+/** The most requests of a burst. */
+const MAX_BURST_REQUESTS = 4_096
 
 /** Whether a request takes effect at one moment, which does not depend on the writes that run with it. */
 export const canOverlap = (operation: UpperOperation | undefined): operation is UpperRequest =>
@@ -81,9 +102,10 @@ export const canOverlap = (operation: UpperOperation | undefined): operation is 
   operation.kind !== 'count' &&
   operation.each !== true &&
   operation.versions !== true &&
+  operation.pause === undefined &&
   operation.ago === undefined
 
-const numberOptions = ['ttl', 'ago', 'page', 'bytes', 'limit'] as const
+const numberOptions = ['ttl', 'ago', 'page', 'bytes', 'limit', 'pause'] as const
 type Option = (typeof numberOptions)[number] | 'atomic' | 'each' | 'versions' | 'keys-only' | '&'
 
 /** The fields of each entry, or `range`, and the options of each kind of request, in the order of its line. */
@@ -99,7 +121,7 @@ export const requestSyntax: Readonly<
   delete: { fields: ['key'], options: ['&'] },
   'delete-range': { fields: 'range', options: ['&'] },
   get: { fields: ['key'], options: ['each', 'ago', '&'] },
-  scan: { fields: 'range', options: ['page', 'bytes', 'limit', 'versions', 'keys-only', 'ago', '&'] },
+  scan: { fields: 'range', options: ['page', 'bytes', 'limit', 'versions', 'keys-only', 'ago', 'pause', '&'] },
   count: { fields: 'range', options: ['bytes'] },
   collect: { fields: [], options: ['ago', '&'] },
 }
@@ -110,7 +132,8 @@ const transactionalKinds: readonly RequestKind[] = ['put', 'delete', 'get', 'sca
 /** Formats an operation as one line. */
 export function formatUpperOperation(operation: UpperOperation): string {
   if (operation.kind === 'wait') return `wait ${operation.seconds}`
-  if (operation.kind === 'recreate') return `recreate ${operation.region}`
+  if (operation.kind === 'recreate' || operation.kind === 'resume') return `${operation.kind} ${operation.region}`
+  if (operation.kind === 'burst') return `burst ${operation.region} ${operation.count} ${operation.of}`
   if (!isRequest(operation)) return operation.kind
   const { kind, region, entries, start, end } = operation
   const { fields, options } = requestSyntax[kind]
@@ -157,8 +180,14 @@ function parseOperation(tokens: LineTokens): UpperOperation {
   if (kind === 'reopen' || kind === 'power-loss' || kind === 'disk-full') return { kind }
   const region = parseWord(tokens, regionNames)
   if (kind === 'recreate') return { kind, region }
-  if (region === 'txn-region' && !transactionalKinds.includes(kind)) {
+  if (region === 'txn-region' && !transactionalKinds.some((each) => each === kind)) {
     throw tokens.syntaxError(unexpectedToken(kind, transactionalKinds.join(', ')))
+  }
+  if (kind === 'resume') return { kind, region }
+  if (kind === 'burst') {
+    const count = tokens.parseNumber()
+    if (count >= 1 && count <= MAX_BURST_REQUESTS) return { kind, region, count, of: parseWord(tokens, burstKinds) }
+    throw tokens.syntaxError(unexpectedToken(String(count), `1..${MAX_BURST_REQUESTS}`))
   }
   const { fields, options } = requestSyntax[kind]
   let request: UpperRequest =

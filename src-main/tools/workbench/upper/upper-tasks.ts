@@ -17,7 +17,7 @@ import { skipUpperRun } from '../runs/applicable-runs'
 import { searchLists, type ListLanguage } from '../runs/search'
 import type { Task, TaskContext } from '../task'
 import { checkList, hasVariants, ListCheck, type CheckOptions } from './check-list'
-import { generateUpperList, workloadsOf, type UpperRunName } from './generate-list'
+import { generateUpperList, seedsPerRoundOf, type UpperRunName } from './generate-list'
 import { shrinkUpperList } from './shrink-list'
 import { testedRawSupport, TestStore, type UpperSubject } from './test-store'
 import { formatUpperList, parseUpperList, type UpperList } from './upper-operation'
@@ -129,6 +129,7 @@ const checkOptions = (context: TaskContext, subject: UpperSubject): CheckOptions
   subject,
   clock: context.env.clock,
   doing: context.doing,
+  heartbeat: context.heartbeat,
   beginAttempt: context.beginAttempt,
   debuggerHooks: context.debuggerHooks,
 })
@@ -142,7 +143,7 @@ const search =
     if (hasTransactions && name === 'concurrency') context.note(text('upperTests.singleTransactions'))
     return searchLists(context, upperLanguage, replayedList, {
       name,
-      seedsPerRound: workloadsOf(name).length,
+      seedsPerRound: seedsPerRoundOf(name),
       generate: (random, seed) => generateUpperList(name, random, seed, hasTransactions),
       restoreTimeLimit: () => subject.restoreTimeLimit(),
       attempt: (list) => checkList(list, checkOptions(context, subject)),

@@ -64,6 +64,8 @@ export interface PlantedEngine {
   readonly maxOperations: number
   readonly edits: Edits
   readonly engine?: EngineName
+  /** The seed at which the search begins, to save the time of lists that cannot find it. Default: 1. */
+  readonly firstSeed?: number
 }
 
 const planted = (
@@ -81,7 +83,112 @@ const plantedIn = (engine: EngineName, rule: number, name: string, title: string
   engine,
 })
 
+/** Gives the scans of the template a mistake. `page` is the code of `next`, which has the right rows in `page`. */
+const liveScan = (name: string, page: string, run: UpperRunName = 'differential'): PlantedEngine => ({
+  ...planted(1, `scans live: ${name}`, run, 'wrong answer', 5, [
+    '...rows,',
+    `...rows,
+    scan(options) {
+      const scan = rows.scan(options)
+      const live = async (row) => options.keysOnly ? row : { ...row, value: (await rows.kvGet(row.key, options.ts)) ?? row.value }
+      let count = 0
+      let start = options.range.start
+      return {
+        close: () => scan.close(),
+        async next(maxCount, maxBytes) {
+          const page = await scan.next(maxCount, maxBytes)
+          const before = count
+          count += page.length
+          ${page}
+        },
+      }
+    },`,
+  ]),
+  engine: 'template',
+})
+
+/** Gives the template a mistake that needs more than `limit` calls in flight. `isBusy` tells the code in `mistake` so. */
+const whenBusy = (limit: number, name: string, method: 'write' | 'get', mistake: string): PlantedEngine => ({
+  ...planted(1, `above ${limit} calls ${name}`, 'concurrency', '', 3, [
+    'export default',
+    `const right = CachedRegion.prototype.${method}
+    CachedRegion.prototype.${method} = async function (...parameters) {
+      const isBusy = (this.inFlight = (this.inFlight ?? 0) + 1) > ${limit}
+      const call = (...others) => right.apply(this, others.length > 0 ? others : parameters)
+      const [context, datum] = parameters
+      try { ${mistake} } finally { this.inFlight -= 1 }
+    }
+    $&`,
+  ]),
+  engine: 'template',
+  firstSeed: 11,
+})
+
 export const plantedEngines: readonly PlantedEngine[] = [
+  liveScan('its values', 'return Promise.all(page.map(live))'),
+  liveScan('the values of later pages', 'return before === 0 ? page : Promise.all(page.map(live))'),
+  liveScan('the values after 500 rows', 'return before < 500 ? page : Promise.all(page.map(live))', 'volume'),
+  liveScan(
+    'the last row of a short page',
+    'return page.length % maxCount === 0 ? page : page.with(-1, await live(page.at(-1)))',
+  ),
+  liveScan(
+    'each page',
+    `const again = rows.scan({ ...options, range: { ...options.range, start } })
+    const found = await again.next(maxCount, maxBytes).finally(() => again.close())
+    if (found.length > 0) start = Buffer.concat([found.at(-1).key, Buffer.of(0)])
+    return found`,
+  ),
+  liveScan(
+    'whether a row is deleted',
+    `const values = await rows.kvBatchGet(page.map(({ key }) => key), options.ts)
+    const kept = page.filter((_, at) => values[at] !== undefined)
+    return kept.length > 0 || page.length === 0 ? kept : this.next(maxCount, maxBytes)`,
+  ),
+  liveScan(
+    'the rows after its last one',
+    `if (page.length > 0) start = Buffer.concat([page.at(-1).key, Buffer.of(0)])
+    if (page.length > 0 || Buffer.compare(start, options.range.end) >= 0) return page
+    const again = rows.scan({ ...options, range: { ...options.range, start } })
+    start = options.range.end
+    return again.next(maxCount, maxBytes).finally(() => again.close())`,
+  ),
+  whenBusy(
+    16,
+    'loses a write',
+    'write',
+    `return isBusy && datum.kind === 'put'
+      ? await call(context, { ...datum, entries: datum.entries.map(({ key }) => ({ key, value: new Uint8Array(0) })) })
+      : await call()`,
+  ),
+  whenBusy(
+    32,
+    'swaps values',
+    'write',
+    `const last = this.last
+    this.last = datum.entries?.[0].value
+    return isBusy && last && this.last
+      ? await call(context, { ...datum, entries: [{ ...datum.entries[0], value: last }] })
+      : await call()`,
+  ),
+  whenBusy(64, 'answers a read as the one before', 'get', 'return await (isBusy ? this.last : (this.last = call()))'),
+  whenBusy(
+    100,
+    'says that each condition was met',
+    'write',
+    'const result = await call(); return isBusy ? { ...result, keyStates: result.keyStates.map(() => true) } : result',
+  ),
+  whenBusy(256, 'drops a write', 'write', 'return await (isBusy ? this.last : (this.last = call()))'),
+  whenBusy(256, 'finds nothing', 'get', 'return isBusy ? undefined : await call()'),
+  planted(
+    5,
+    'above 32 calls answers without a sync',
+    'concurrency',
+    'power loss',
+    2,
+    ['const { mvcc, rawEngine, stage, timestamps } = this.host', '$&; this.waiting = (this.waiting ?? 0) + 1'],
+    ['sync: rawEngine.supports.syncWrites', 'sync: this.waiting-- <= 32 && rawEngine.supports.syncWrites'],
+  ),
   plantedIn('packing', 1, 'stores a value wrongly if it cannot be compressed', 'wrong answer', [
     'UNPACKED, value)',
     'UNPACKED, packed)',

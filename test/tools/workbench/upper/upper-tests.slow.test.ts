@@ -12,6 +12,7 @@ import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { english } from '#locales/tools/text'
 import { acceptRealTime } from '#test/support/real-time'
 import { isThorough } from '#test/support/thorough'
+import { burstKinds } from '#tools/workbench/common/upper-words'
 import { checkList } from '#tools/workbench/upper/check-list'
 import { generateUpperList, upperRunNames, type UpperRunName } from '#tools/workbench/upper/generate-list'
 import { shrinkUpperList } from '#tools/workbench/upper/shrink-list'
@@ -28,8 +29,8 @@ const check = async (subject: UpperSubject, list: UpperList) =>
   (await checkList(list, { subject, clock, doing: () => undefined })).failure
 
 /** Returns the first failure of some seeds, shrunk, and read again from its text. */
-async function search(subject: UpperSubject, run: UpperRunName, seeds: number, hasTransactions = false) {
-  for (let seed = 1; seed <= seeds; seed += 1) {
+async function search(subject: UpperSubject, run: UpperRunName, seeds: number, hasTransactions = false, firstSeed = 1) {
+  for (let seed = firstSeed; seed <= seeds; seed += 1) {
     let list = generateUpperList(run, new SeededRandom(seed), seed, hasTransactions)
     if ((await check(subject, list)) === undefined) continue
     const fails = async (candidate: UpperList) => {
@@ -51,8 +52,8 @@ async function search(subject: UpperSubject, run: UpperRunName, seeds: number, h
 }
 
 describe('the test of an Engine', () => {
-  it.each(plantedEngines)('finds that one $name', async ({ edits, engine, run, title, maxOperations }) => {
-    const found = await search(subjectOf(await loadTemplate(edits, engine)), run, 300)
+  it.each(plantedEngines)('finds that one $name', async ({ edits, engine, run, title, maxOperations, firstSeed }) => {
+    const found = await search(subjectOf(await loadTemplate(edits, engine)), run, 300, false, firstSeed)
     expect(found?.title).toContain(title)
     expect(found?.title).not.toBe('passes as text')
     expect(found?.length, found?.text).toBeLessThanOrEqual(maxOperations)
@@ -76,7 +77,7 @@ describe('the test of an Engine', () => {
   it('reads all keys of each large list after a restart', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const kinds = generateUpperList('volume', new SeededRandom(seed), seed, false).operations.map(({ kind }) => kind)
-      expect(kinds.slice(kinds.lastIndexOf('reopen')).join(' ')).toMatch(/^reopen( get scan)+$/)
+      expect(kinds.slice(kinds.lastIndexOf('reopen')).join(' ')).toMatch(/^reopen( get scan)+ scan put /)
     }
   })
 
@@ -91,6 +92,8 @@ describe('the test of an Engine', () => {
     ["put region-1 'a'", 'ends'],
     ["put default 'a' '1'", 'region-1'],
     ["scan region-1 'b'..'a'", "'a'..'f'"],
+    ['burst region-1 5000 put', '1..4096'],
+    ['burst txn-region 20 put', 'put, delete'],
     ['count txn-region', 'put, delete'],
   ])('refuses the line %s', (line, reason) => {
     expect(() => parseUpperList(`# dingo-sandbox operations 1\n${line}`)).toThrow(reason)
@@ -162,6 +165,14 @@ const correctEngines: ReadonlyArray<readonly [string, UpperSubject, readonly Upp
 ]
 
 describe.each(correctEngines)('%s', (name, subject, runs) => {
+  it('passes bursts of each kind, also if the power fails during them', async () => {
+    const bursts = burstKinds.map(
+      (kind) => `burst region-1 40 ${kind}\n${runs.includes('power-loss') ? 'power-loss' : ''}`,
+    )
+    const list = parseUpperList(['# dingo-sandbox operations 1', ...bursts, 'scan region-1'].join('\n'))
+    expect(await check(subject, list)).toBeUndefined()
+  })
+
   it.each(runs)('passes %s', async (run) => {
     const seeds = { differential: 30, 'power-loss': 3, 'disk-faults': 3, concurrency: 6, volume: 3 }[run]
     expect(await search(subject, run, isThorough ? seeds : seeds / 3, name.endsWith('Engine'))).toBeUndefined()
