@@ -54,7 +54,7 @@ export async function serve(machine: Machine, options: ServeOptions, stopSignal:
   options.onLog(sandbox.log)
   for (const engine of options.testEngines) sandbox.ownEngines.add(engine)
   const [firstEngine] = options.testEngines
-  if (firstEngine !== undefined) await sandbox.workbench.chooseOwn(firstEngine)
+  if (firstEngine !== undefined) sandbox.workbench.preselect(firstEngine)
   const assets = assetsOnDisk(env.disk, toDiskPath(options.rendererDirectory))
   const api = createApi({
     sandbox,

@@ -133,6 +133,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     clock,
     disk: env.disk,
     runner: machine.createEngineRunner(shutdown.signal),
+    processors: machine.host === 'browser' ? 1 : machine.freeThreads,
     builtInEngines: machine.engines.map(({ name }) => name),
     isInTab: machine.host === 'browser',
     trustedEngines: ownEngines,

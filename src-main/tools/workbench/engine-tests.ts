@@ -8,6 +8,7 @@ import { isCompleteRun, runVerdict } from './common/run-verdict'
 import { conformanceRuleOf, countBulkKeys, fileSystemOf, repeatTask } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
 import { readOriginalList } from './original-list'
+import { ParallelRuns } from './parallel-runs'
 import type { EngineRunner, EngineWork } from './process/engine-runner'
 import { rankFindings, findingSize } from './rank-findings'
 import { isInconclusive, reproduce } from './reproduce'
@@ -20,6 +21,7 @@ import {
   type TestedEngineView,
 } from './run-events'
 import { skipIfInapplicable } from './runs/applicable-runs'
+import type { SkippedRun } from './runs/run'
 import { canBeCause, explainsRule } from './same-defect'
 import { readEngineName, replaySavedFailure, type SavedFailure } from './saved-failures'
 
@@ -66,6 +68,8 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined
+  /** The number of processes that may test at the same time. Default: 1. */
+  readonly processors?: number | undefined
   /** Whether findings include the engine's full output, so that it can be saved. */
   readonly keepsAllOutput?: boolean | undefined
   /** Lets the caller store a finding. It is called for each defect, and again when its output or files have changed. */
@@ -81,6 +85,10 @@ export class EngineTests<Kept extends Finding> {
   /** Whether {@link observe} has probed the engine since the last test. */
   #isObserved = false
   #firstSeed = 1
+  /** The runs of the present test that have begun ahead of their turn. */
+  #parallelRuns: ParallelRuns | undefined
+  /** The run whose result is the next. Only its progress is reported. */
+  #awaitedRun: RunName | undefined
   /** The statements that no process of the present test has reached. */
   #unreached: UnreachedStatements = {}
   /** The saved failures that have not passed yet. */
@@ -113,6 +121,18 @@ export class EngineTests<Kept extends Finding> {
    * @throws SandboxError CANCELLED, or the error of an engine that does not load
    */
   async run(signal: AbortSignal | undefined, runsAll = false): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
+    try {
+      return await this.#runInOrder(signal, runsAll)
+    } finally {
+      await this.#parallelRuns?.stop()
+      this.#parallelRuns = undefined
+    }
+  }
+
+  async #runInOrder(
+    signal: AbortSignal | undefined,
+    runsAll: boolean,
+  ): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
     const { runs, onEvent } = this.#options
     const hasFailed = (run: RunName) =>
       !this.#skippedResults.has(run) && (this.#results.get(run)?.findings.length ?? 0) > 0
@@ -128,14 +148,17 @@ export class EngineTests<Kept extends Finding> {
     if (this.#engineView === undefined) await probeOnce()
     if (this.#options.seed === undefined) await onEvent({ kind: 'seeded', firstSeed: this.#firstSeed })
     const replays = await this.#replaySavedFailures(signal, runsAll, probeOnce)
-    for (const run of [...runs.filter(hasFailed), ...runs.filter((candidate) => !hasFailed(candidate))]) {
+    const order = [...runs.filter(hasFailed), ...runs.filter((candidate) => !hasFailed(candidate))]
+    /** Whether a run has no finding to try again, which could make its search unnecessary. */
+    const searchesAtOnce = (run: RunName) =>
+      [this.#results.get(run), ...(replays.get(run) ?? [])].every((result) => (result?.findings.length ?? 0) === 0)
+    for (const [position, run] of order.entries()) {
       const earlierBasicRuns = basicRuns.slice(0, runNames.indexOf(run))
       const waitsFor = runsAll ? undefined : earlierBasicRuns.find(hasFailed)
       if (waitsFor !== undefined) {
+        await this.#parallelRuns?.stop()
         // The last known capabilities decide. Probing a broken engine would fail, and hide the finding.
-        const { engine } = this.#options
-        const isExecutable = typeof engine === 'object' && 'command' in engine
-        const inapplicable = this.#engineView && skipIfInapplicable(run, this.#engineView, isExecutable)
+        const inapplicable = this.#skipIfInapplicable(run)
         const skip = inapplicable ?? { skipped: text('engines.waitsFor', { run: waitsFor }), waitsFor }
         const result = { findings: [], checks: 0, notes: [], ...skip, tookMs: 0 }
         this.#skippedResults.set(run, result)
@@ -154,12 +177,10 @@ export class EngineTests<Kept extends Finding> {
       if (result === undefined || result.findings.length === 0) {
         // The code may have changed what the engine can do.
         await probeOnce()
-        result = await this.#keepFindings(
-          run,
-          await this.#runTask(run, run, signal),
-          signal,
-          !runsAll && basicRuns.includes(run),
-        )
+        this.#parallelRuns ??= this.#startInParallel([run, ...order.slice(position + 1).filter(searchesAtOnce)], signal)
+        this.#awaitedRun = run
+        const searched = await (this.#parallelRuns?.resultOf(run) ?? this.#runTask(run, run, signal))
+        result = await this.#keepFindings(run, searched, signal, !runsAll && basicRuns.includes(run))
         result = { ...result, gaps: [result, repeated, ...replaysOfRun].flatMap((each) => each?.gaps ?? []) }
       }
       this.#skippedResults.delete(run)
@@ -170,6 +191,27 @@ export class EngineTests<Kept extends Finding> {
     if (!runs.some(hasFailed))
       await onEvent({ kind: 'no-defect', neverRan: isMeasured ? placesOf(this.#unreached) : undefined })
     return this.#orderedResults()
+  }
+
+  #skipIfInapplicable(run: RunName): SkippedRun | undefined {
+    const { engine } = this.#options
+    const isExecutable = typeof engine === 'object' && 'command' in engine
+    return this.#engineView && skipIfInapplicable(run, this.#engineView, isExecutable)
+  }
+
+  /** Starts runs on all processors, unless the engine could use something that its processes share, such as a port or a file. */
+  #startInParallel(runs: readonly RunName[], signal: AbortSignal | undefined): ParallelRuns | undefined {
+    const { engine, seed, processors = 1 } = this.#options
+    const isIsolated = typeof engine === 'string' || ('module' in engine && (engine.allowed ?? []).length === 0)
+    if (processors === 1 || !isIsolated || this.#engineView?.usesDisk !== true) return undefined
+    // `resources` measures times and memory, so it gets the machine to itself.
+    const started = runs.filter((run) => run !== 'resources' && this.#skipIfInapplicable(run) === undefined)
+    // The runs of a raw engine do more than try seeds.
+    const sharesSeeds = this.#engineView.upper !== undefined && seed === undefined
+    return new ParallelRuns(started, { processors, sharesSeeds, signal }, (run, share, runSignal) => {
+      const isShown = () => this.#awaitedRun === run && (share?.index ?? 0) === 0
+      return this.#runTask(run, run, runSignal, seed, { share, isShown })
+    })
   }
 
   /**
@@ -381,15 +423,17 @@ export class EngineTests<Kept extends Finding> {
     run: EngineWork['run'],
     signal: AbortSignal | undefined,
     seed = this.#options.seed,
+    parallel?: { readonly share: EngineWork['share']; readonly isShown: () => boolean },
   ): Promise<RunResult> {
     const { engine, timeMs, keepsAllOutput, fileSystem } = this.#options
-    const onEvent = this.#progressListener(runName)
+    const onEvent = this.#progressListener(runName, parallel?.isShown)
     const observed = this.#engineView
     const result = await this.#runner.runEngine({
       engine,
       run,
       seed,
       firstSeed: this.#firstSeed,
+      share: parallel?.share,
       timeMs,
       keepsAllOutput,
       fileSystem,
@@ -402,10 +446,10 @@ export class EngineTests<Kept extends Finding> {
     return { ...result, findings: result.findings.map((finding) => ({ ...finding, fileSystem })) }
   }
 
-  #progressListener(run: RunName | 'capabilities') {
+  #progressListener(run: RunName | 'capabilities', isShown = () => true) {
     return (event: ProcessEvent) => {
       if (event.kind === 'coverage') this.#unreached = unreachedInBoth(this.#unreached, event.unreached)
-      if (event.kind === 'progress') void this.#options.onEvent({ kind: 'progress', run, progress: event })
+      if (event.kind === 'progress' && isShown()) void this.#options.onEvent({ kind: 'progress', run, progress: event })
     }
   }
 }

@@ -146,6 +146,12 @@ async function chooseEngine(engineId: string): Promise<void> {
   await runAction(t('screen.workbench'), () => workbench.choose(engineId))
 }
 
+watch(
+  () => view.value?.isDeferred === true && view.value.engine?.engineId,
+  (engineId) => engineId && void runAction(t('screen.workbench'), () => workbench.choose(engineId)),
+  { immediate: true },
+)
+
 // Code that the user has opened needs the editor, which only the example engine has.
 watch(
   () => openedCode.value !== undefined && view.value !== undefined && engine.value?.kind !== 'example',

@@ -7,6 +7,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { english } from '#locales/tools/text'
 import { explainFinding } from '#tools/workbench/common/finding-steps'
 import { replayFileTask } from '#tools/workbench/finding-file'
+import { explainPoison } from '#tools/workbench/operations/poison'
 import { replay } from '#tools/workbench/replay/replay'
 import type { Finding } from '#tools/workbench/run-events'
 import type { TestedEngine } from '#tools/workbench/runs/run'
@@ -22,6 +23,25 @@ async function changedExample(before: string, after: string): Promise<TestedEngi
 
 const printed = (findings: readonly Finding[]) =>
   findings.flatMap((finding) => formatFinding(finding).split('\n')).flatMap((line) => line.trim() || [])
+
+it('says that 0xee comes from the test, unless the operations have written it', async () => {
+  const engine = await changedExample('copy(found.value)', 'found.value')
+  const operations = parseOperations(
+    "# dingo-sandbox operations 1\nput default 'a' '1'\nget default 'a'\nget default 'a'",
+  )
+  const [finding] = (await runOn(engine, 'differential', [1], { operations })).findings as [Finding]
+  expect(printed([explainPoison(finding)]).join(' ')).toMatch(/got +0xee 0xee comes from the test, which overwrites/)
+  const written = { ...finding, operations: "put default 'a' 0xee" }
+  expect(explainPoison(written)).toEqual(written)
+})
+
+it('names the call during which a disk operation has failed, and what it returned', async () => {
+  const engine = await changedExample('if (sync) await save(changed)', '$&.catch(() => undefined)')
+  const operations = parseOperations("# dingo-sandbox operations 1\nget default 'a'\nput default 'a' '1'; sync")
+  expect(printed((await runOn(engine, 'disk-faults', [1], { operations })).findings).join('\n')).toMatch(
+    /^3\. The disk operation "write .*" had failed during write in step 2, which returned without an error$/m,
+  )
+})
 
 describe('an engine that saves on sync only if the batch has a put', () => {
   const engine = () => changedExample('if (sync) await', "if (sync && batch.some(({ kind }) => kind === 'put')) await")

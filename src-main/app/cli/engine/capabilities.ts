@@ -1,3 +1,4 @@
+import { capabilityFlags } from '#database/raw-engines/common/capability-names'
 import { english, text } from '#locales/tools/workbench-text'
 import { declaredWithSteps } from '#tools/workbench/common/tested-steps'
 import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
@@ -11,9 +12,25 @@ type Capabilities = TestedEngineView['declared']
 export const describeIgnoredCapabilities = (names: readonly string[]): string =>
   english(text('engines.ignoredCapabilities', { names: names.join(', ') }))
 
+/**
+ * Formats the warnings about an engine, which may be none. Its declarations come first if they are requested, or if one
+ * of its promises was seen to be broken.
+ */
+export function formatCapabilities(engine: TestedEngineView, width: number | undefined, isRequested: boolean): string {
+  const { declared, ignoredCapabilities = [], observed, notReopened, unconfined } = engine
+  const broken = capabilityFlags.filter((flag) => declared[flag] === true && observed[flag] === false)
+  return [
+    ...(isRequested || broken.length > 0 ? formatDeclarations(engine, width) : []),
+    ...(broken.length === 0 ? [] : [`The engine declares ${broken.join(', ')}, but the opposite was observed.`]),
+    ...(ignoredCapabilities.length === 0 ? [] : [describeIgnoredCapabilities(ignoredCapabilities)]),
+    ...(notReopened === undefined ? [] : [english(notReopened)]),
+    ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),
+  ].join('\n')
+}
+
 /** Formats a table of an engine's declared and observed capabilities, beside those that a cluster needs. */
-export function formatCapabilities(engine: TestedEngineView, width: number | undefined): string {
-  const { name, declared, ignoredCapabilities = [], observed, notReopened, unconfined } = engine
+function formatDeclarations(engine: TestedEngineView, width: number | undefined): readonly string[] {
+  const { name, declared, observed } = engine
   const sources = [declaredWithSteps(engine), observed, neededByCluster]
   const row = (title: string, valueOf: (source: Capabilities) => string | undefined) => [
     title,
@@ -49,11 +66,8 @@ export function formatCapabilities(engine: TestedEngineView, width: number | und
   const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
   return [
     ...(engine.upper === undefined ? [table] : describeUpperEngine(name, engine.upper).map(english)),
-    ...(ignoredCapabilities.length === 0 ? [] : [describeIgnoredCapabilities(ignoredCapabilities)]),
     ...(varied.length === 0 ? [] : ['The tests vary these settings, unless you pass them with --set:', ...varied]),
-    ...(notReopened === undefined ? [] : [english(notReopened)]),
-    ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),
-  ].join('\n')
+  ]
 }
 
 /** Returns the line of a verdict that names the calls which no run makes, if there are any. */

@@ -84,6 +84,7 @@ export const testCommand = engineCommand({
     },
     ...setOption,
     ...allowOption,
+    declarations: { help: 'first print what the engine declares, what was observed, and what a cluster needs' },
     json: { help: 'print a line of JSON for each run' },
     'keep-going': { help: 'start the other runs even if a basic one has failed' },
   },
@@ -107,6 +108,7 @@ export const testCommand = engineCommand({
       timeMs,
       fileSystem,
       json: options.json,
+      printsDeclarations: options.declarations,
     })
     const test = (signal?: AbortSignal) => runner.run(signal)
     if (!options.watch) return test()
@@ -136,6 +138,7 @@ interface TestOptions {
   readonly timeMs: number | undefined
   readonly fileSystem: FileSystem | undefined
   readonly json: boolean
+  readonly printsDeclarations: boolean
   /** Whether to start the other runs even if a basic one has failed. */
   readonly runsAll: boolean
 }
@@ -157,6 +160,7 @@ class ConsoleTestRunner {
       engine: options.engine.spec,
       firstSeed: () => options.firstSeed ?? chooseFirstSeed(context.environment, context.env.random),
       readSavedFailures: options.seed === undefined ? () => readSavedFailures(context) : undefined,
+      processors: context.processors,
       keepsAllOutput: true,
       keep: (run, finding) => this.#save(run, finding),
       onEvent: (event) => this.#printEvent(event),
@@ -224,16 +228,15 @@ class ConsoleTestRunner {
 
   async #printEvent(event: TestEvent<SavedFinding>): Promise<void> {
     const { output } = this.#context
-    const { json } = this.#options
+    const { json, printsDeclarations } = this.#options
     switch (event.kind) {
-      case 'observed':
+      case 'observed': {
         this.#observedEngine = event.engine
-        await output.write(
-          json
-            ? jsonLine({ engine: event.engine })
-            : `${formatCapabilities(event.engine, this.#context.terminalColumns())}\n\n`,
-        )
+        const preamble = formatCapabilities(event.engine, this.#context.terminalColumns(), printsDeclarations)
+        if (json) await output.write(jsonLine({ engine: event.engine }))
+        else if (preamble !== '') await output.write(`${preamble}\n\n`)
         return
+      }
       case 'seeded':
         this.#firstSeed = event.firstSeed
         if (!json)

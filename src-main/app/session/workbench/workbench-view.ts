@@ -39,6 +39,8 @@ export interface RunView {
 export interface WorkbenchView {
   readonly engines: readonly EngineChoice[]
   readonly engine: EngineChoice | undefined
+  /** Whether the engine was named at the program's start, and is not tested until the screen opens and chooses it. */
+  readonly isDeferred?: boolean
   /** The simulated file system, which decides what a power loss can destroy in the tests. */
   readonly fileSystem: FileSystem
   /** The engine's capabilities, as they were last observed. */

@@ -45,6 +45,8 @@ const MAX_REPRODUCTION_MS = 30_000
 export interface WorkbenchParts extends ExampleCopyParts {
   readonly runner: EngineRunner
   readonly clock: Clock
+  /** The number of processes that may test at the same time. Default: 1. */
+  readonly processors?: number
   readonly builtInEngines: readonly RawEngineName[]
   readonly trustedEngines: TrustedCode
   /** Returns the seed at which the runs of the next test begin. */
@@ -74,6 +76,7 @@ export class Workbench {
   /** The paths that the user has allowed since the program started, by the id of the engine. */
   readonly #allowedPaths = new Map<string, readonly string[]>()
   #isClosed = false
+  #isDeferred = false
   /** Whether the user wants all tests of this engine, even while a basic one fails. */
   #runsAll = false
   #fileSystem: FileSystem = 'ext4'
@@ -94,6 +97,7 @@ export class Workbench {
     return {
       engines,
       engine,
+      isDeferred: this.#isDeferred,
       fileSystem: this.#fileSystem,
       needed: neededByCluster,
       file: this.#operationsFile?.view,
@@ -113,6 +117,7 @@ export class Workbench {
       this.#checkOpen()
       this.#runsAll &&= engineId === this.#engineId
       this.#engineId = engineId
+      this.#isDeferred = false
       this.#state = untestedState
       this.#startTestLoop(engine)
     })
@@ -143,6 +148,12 @@ export class Workbench {
   /** Selects a user's engine, after asking for permission if it is new. `engine` must never come from a page. */
   async chooseOwn(engine: UserEngine): Promise<void> {
     if (await this.#parts.trustedEngines.allow(engine)) await this.choose(this.#idOf(engine))
+  }
+
+  /** Selects a trusted engine at the program's start. Its tests take all processors, so they wait until a page chooses it. */
+  preselect(engine: UserEngine): void {
+    this.#engineId = this.#idOf(engine)
+    this.#isDeferred = true
   }
 
   /**
@@ -378,6 +389,7 @@ export class Workbench {
       runs: runNames,
       fileSystem: this.#fileSystem,
       firstSeed: this.#parts.firstSeed,
+      processors: this.#parts.processors,
       readSavedFailures: () => this.#readSavedFailures(engine),
       keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {

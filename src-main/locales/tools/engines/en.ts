@@ -151,7 +151,16 @@ export const en = {
   diskErrorOpening: 'After a disk error, the engine no longer opens: {reason}',
   diskErrorAndPowerLoss: 'After a disk error and a power loss: {reason}',
   alsoPowerLoss: '{what}, after a disk error and a power loss',
-  failedDiskOperation: 'This disk operation had failed: {operation}',
+  failedDiskOperation: 'The disk operation "{operation}" had failed during {call}, which {outcome}',
+  callOfStep: '{method} in step {step}',
+  callAfterSteps: '{method} after the last step',
+  callBeforeSteps: '{method} before the first step',
+  callSucceeded: 'returned without an error',
+  callAnswered: 'returned {answer}',
+  callFailed: 'failed with: {reason}',
+  callInFault: 'The call of the engine that met this fault {outcome}',
+  poisoned:
+    '0xee comes from the test, which overwrites each array that the engine has returned, and each array of a finished write.\nThe engine still uses such an array. Return copies, and copy what you keep.',
   failedCall: 'The system call {call} on {file} had failed with EIO, during: {doing}',
   failedCalls: 'The disk was full: the system call {call} on {file} had failed with ENOSPC, first during: {doing}',
   failedAppend:

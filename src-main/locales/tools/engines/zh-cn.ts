@@ -143,7 +143,16 @@ export const zhCN: Texts<typeof en> = {
   diskErrorOpening: '磁盘出错之后，引擎无法再打开：{reason}',
   diskErrorAndPowerLoss: '磁盘出错并断电之后：{reason}',
   alsoPowerLoss: '磁盘出错并断电之后：{what}',
-  failedDiskOperation: '此前失败的磁盘操作：{operation}',
+  failedDiskOperation: '磁盘操作“{operation}”此前在{call} 期间失败，该调用{outcome}',
+  callOfStep: '第 {step} 步的 {method}',
+  callAfterSteps: '最后一步之后的 {method}',
+  callBeforeSteps: '第一步之前的 {method}',
+  callSucceeded: '正常返回，没有报错',
+  callAnswered: '返回了 {answer}',
+  callFailed: '失败了：{reason}',
+  callInFault: '遇到此故障的引擎调用{outcome}',
+  poisoned:
+    '0xee 来自测试：测试会覆写引擎返回的每个数组，以及传给 write 的每个数组。\n引擎仍在使用这样的数组。请返回副本，并复制需要保留的内容。',
   failedCall: '此前对 {file} 的系统调用 {call} 失败（EIO），当时正在执行：{doing}',
   failedCalls: '磁盘已满：此前对 {file} 的系统调用 {call} 失败（ENOSPC），首次失败时正在执行：{doing}',
   failedAppend:

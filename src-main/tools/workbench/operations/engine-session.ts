@@ -13,6 +13,7 @@ import type { RawEngine, RawReader, RawSnapshot } from '#database/raw-engines/ra
 import { RawWriteBatch, type RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import { text } from '#locales/tools/workbench-text'
 import type { EngineLauncher } from './engine-launcher'
+import { poisonChange } from './poison'
 import { scanDuringCompaction } from './scan-during-compaction'
 
 /** Runs operations on an engine, across reopenings. */
@@ -113,7 +114,7 @@ export class EngineSession {
     const { syncWrites } = this.#engine.supports
     await this.#engine.write(batch, { sync: sync && syncWrites })
     // Callers may reuse their buffers, so overwrite them to expose an engine that keeps them without copying.
-    for (const change of batch.operations) poisonBuffers(change)
+    for (const change of batch.operations) poisonChange(change)
     // Without synchronous writes, only a flush makes a write durable.
     if (sync && !syncWrites) await this.#engine.flush()
   }
@@ -146,9 +147,4 @@ function copyToBatch(changes: readonly RawWriteOperation[]): RawWriteBatch {
     else batch.deleteRange(copyRange(change.range), columnFamily)
   }
   return batch
-}
-
-function poisonBuffers(change: RawWriteOperation): void {
-  const arrays = change.kind === 'delete-range' ? [change.range.start, change.range.end] : [change.key]
-  for (const array of [...arrays, ...(change.kind === 'put' ? [change.value] : [])]) array?.fill(0xee)
 }

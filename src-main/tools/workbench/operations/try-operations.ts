@@ -1,4 +1,3 @@
-import type { KeyValue } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import type { OperationResult, OperationList } from '#database/raw-engines/operations/operation'
 import { formatOperation } from '#database/raw-engines/operations/operation-text'
@@ -11,6 +10,7 @@ import { withEngineTimeout, type EngineLauncher } from './engine-launcher'
 import { EngineSession } from './engine-session'
 import { describeDifference, formatAnswers, formatBeginning } from './format-answers'
 import { ModelEngine } from './model'
+import { poisonAnswer } from './poison'
 import { isSameAnswer } from './same-answer'
 
 /**
@@ -68,11 +68,3 @@ export async function tryOperations(
     else await session.close({ flush: false }).catch(() => undefined)
   }
 }
-
-/** Overwrites the arrays of an answer. They belong to the caller, so this exposes an engine that still uses them. */
-export function poisonAnswer(answer: OperationResult): void {
-  for (const item of answer ?? []) for (const array of arraysOf(item)) array.fill(0xee)
-}
-
-const arraysOf = (item: Uint8Array | KeyValue | undefined): readonly Uint8Array[] =>
-  item === undefined ? [] : 'key' in item ? [item.key, item.value] : [item]

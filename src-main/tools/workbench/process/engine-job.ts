@@ -14,6 +14,8 @@ export interface EngineJob {
   readonly seed?: number | undefined
   /** The seed at which a run begins. Default: 1. */
   readonly firstSeed?: number | undefined
+  /** The part of the seeds that this job tries, in that part of the default time. Default: all. */
+  readonly share?: SeedShare | undefined
   /** The time limit. Default: 10 or 20 s for random operations, otherwise no limit. */
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
@@ -31,6 +33,12 @@ export interface EngineJob {
    * An engine without scans also needs the `operations`, to learn which keys its files may have.
    */
   readonly traced?: { readonly columnFamilies: readonly string[]; readonly operations?: string | undefined } | undefined
+}
+
+/** One of `count` parts of the seeds of a run. `index` counts from 0. */
+export interface SeedShare {
+  readonly index: number
+  readonly count: number
 }
 
 /** The options of a job that is being debugged. Such a job reports its operations and the engine's processes. */

@@ -10,7 +10,10 @@ import * as engineProcess from './run-engine'
 /** A request to run a job on an engine, with the listeners for its events. */
 export interface EngineWork
   extends
-    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'firstSeed' | 'timeMs' | 'observed' | 'debugging' | 'fileSystem'>,
+    Pick<
+      EngineJob,
+      'engine' | 'run' | 'seed' | 'firstSeed' | 'share' | 'timeMs' | 'observed' | 'debugging' | 'fileSystem'
+    >,
     Pick<AttemptOptions, 'onEvent' | 'onPause' | 'onOutput' | 'keepsAllOutput'> {
   /** A signal that cancels only this job. */
   readonly signal?: AbortSignal | undefined
@@ -49,9 +52,9 @@ export const createEngineRunner = (program: string, interruptSignal: AbortSignal
         signal: jobSignal,
       }),
     ),
-  runEngine: ({ engine, run, seed, firstSeed, timeMs, observed, debugging, fileSystem, signal, ...listeners }) =>
+  runEngine: ({ engine, run, seed, firstSeed, share, timeMs, observed, debugging, fileSystem, signal, ...listeners }) =>
     withTemporaryDirectory([interruptSignal, signal], (directory, jobSignal) => {
-      const job = { engine, run, seed, firstSeed, timeMs, observed, debugging, fileSystem, directory }
+      const job = { engine, run, seed, firstSeed, share, timeMs, observed, debugging, fileSystem, directory }
       return engineProcess.runEngine({ ...listeners, program, clock: hostEnv().clock, job, signal: jobSignal })
     }),
 })

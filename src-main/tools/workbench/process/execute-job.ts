@@ -17,6 +17,7 @@ import { observeEngine, type OpenTestedEngine } from '../observe-engine'
 import { describeEngineError, engineErrorReason, isEngineError } from '../operations/engine-error'
 import type { EngineLauncher } from '../operations/engine-launcher'
 import { PendingCalls } from '../operations/pending-calls'
+import { explainPoison } from '../operations/poison'
 import { runRecorded } from '../recording/recorded-run'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent } from '../run-events'
@@ -274,7 +275,8 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
     return
   }
   const startedAtMs = clock.monotonicMs()
-  let timeLimitMs = job.timeMs ?? (longRuns.includes(job.run) ? DEFAULT_LONG_RUN_MS : DEFAULT_RUN_MS)
+  const { share = { index: 0, count: 1 } } = job
+  let timeLimitMs = job.timeMs ?? (longRuns.includes(job.run) ? DEFAULT_LONG_RUN_MS : DEFAULT_RUN_MS) / share.count
   const remainingMs = () => (job.seed === undefined ? startedAtMs + timeLimitMs - clock.monotonicMs() : Infinity)
   const chooseSettings = (seed: number) => {
     varied.choose(seed)
@@ -289,11 +291,13 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
       for (
         let seed = Math.ceil(((job.firstSeed ?? 1) - 1) / roundLength) * roundLength + 1;
         remainingMs() > 0 || (count < minCount && job.timeMs === undefined);
-        seed += 1
+        seed += 1, count += 1
       ) {
+        // The kinds of list repeat in rounds. Each round is shifted by one, so that each share gets all kinds.
+        const round = Math.max(1, minCount)
+        if (((count % round) + Math.floor(count / round)) % share.count !== share.index) continue
         chooseSettings(seed)
         yield seed
-        count += 1
       }
       if (count < minCount) post({ kind: 'gap', gap: text('engines.listsLeft', { done: count, all: minCount }) })
     }
@@ -303,7 +307,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
       JSON.stringify([finding.title, finding.actual]),
     )
     const details = isSilent && code.longLoops ? [...(finding.details ?? []), ...code.longLoops] : finding.details
-    const explained = explainMissingMethods(explainRefusedBatch({ ...finding, details }), engine)
+    const explained = explainMissingMethods(explainRefusedBatch(explainPoison({ ...finding, details })), engine)
     post({ kind: 'finding', finding: varied.addTo(explained) })
   }
   for (const note of varied.notes) post({ kind: 'note', note })

@@ -125,8 +125,17 @@ describe('engine test', () => {
   it('omits capabilities of which nothing is known', async () => {
     const { commands } = commandLine(() => [])
     commands.observed = { ...commands.observed, observed: { persistent: true, syncWrites: false } }
-    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs', '--declarations')
     expect(stdout).toMatch(/^keeps data when closed +yes +yes\nsynchronous writes +no\nbytes of a key/m)
+  })
+
+  it('prints the declarations unasked only if one is contradicted', async () => {
+    const { commands } = commandLine(() => [])
+    commands.observed = { ...commands.observed, declared: { syncWrites: true }, observed: { syncWrites: true } }
+    expect((await commands.run('engine', 'test', './mine.mjs')).stdout).toMatch(/^To repeat this test/)
+    commands.observed = { ...commands.observed, observed: { syncWrites: false } }
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toMatch(/^synchronous writes +yes +no$[^]*^The engine declares syncWrites, but the opposite/m)
   })
 
   it('ends with status 0 and the next command if there is no defect', async () => {
@@ -429,7 +438,7 @@ describe('engine test', () => {
     }
     const runs = 'differential,conformance,power-loss'
     const ended = commands.run('engine', 'test', './mine.mjs', '--only', runs, '--watch')
-    await expect.poll(() => outputs).toBe(6)
+    await expect.poll(() => outputs).toBe(5)
     // The replay shows that the power loss is not the cause.
     expect(names().join()).toBe(`${runs},replay`)
     // The user corrects the defect.
@@ -438,7 +447,7 @@ describe('engine test', () => {
       return Promise.resolve(result())
     }
     commands.changeCode()
-    await expect.poll(() => outputs).toBe(12)
+    await expect.poll(() => outputs).toBe(11)
     expect(names().slice(4)).toEqual([...Array<string>(10).fill('replay'), 'differential', 'power-loss', 'conformance'])
     commands.interrupt.abort()
     const { status, stdout } = await ended

@@ -113,6 +113,17 @@ describe('workbench', () => {
     expect(titles).toEqual(['mine.mjs'])
   })
 
+  it('does not test the engine of the command line until a page chooses it', async () => {
+    const ownEngines = await openOwnEngines()
+    ownEngines.add(mine)
+    const workbench = await openWorkbench(false, ownEngines)
+    workbench.preselect(mine)
+    expect(workbench.view).toMatchObject({ engine: { engineId: 'own-0' }, isDeferred: true })
+    expect(workbench.view.testing).toBeUndefined()
+    await workbench.choose('own-0')
+    expect(workbench.view).toMatchObject({ isDeferred: false, testing: { endedRuns: 0 } })
+  })
+
   it('replays the failures that are saved beside a module, and then begins at the seed that it shows', async () => {
     await disk.makeDirectory('/home/me/engine-failures')
     await disk.replaceFile('/home/me/engine-failures/a.ops', new TextEncoder().encode(lostRow.operations))

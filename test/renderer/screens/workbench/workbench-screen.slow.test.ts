@@ -123,6 +123,11 @@ describe('workbench screen', () => {
     expect(called('workbench.testAgain')).toHaveLength(1)
   })
 
+  it('starts the tests of the engine of the command line when it opens', async () => {
+    await open({ ...empty, engine: own, isDeferred: true })
+    expect(called('workbench.choose')).toEqual([{ engineId: own.engineId }])
+  })
+
   it('names the varied settings with which a bug was found', async () => {
     const screen = await open(withFindings({ ...lostRow, settings: { blockBytes: '64', compaction: 'tiered' } }))
     expect(screen.text()).toContain('Found with the settings blockBytes=64 compaction=tiered')

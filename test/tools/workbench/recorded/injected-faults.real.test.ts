@@ -45,6 +45,7 @@ describe('disk faults of an engine that accesses its files directly', await need
       { title: 'The engine has lost data that was durable, after a disk error and a power loss' },
     ])
     expect(findings[0]?.details?.[0]).toMatch(/call fsync on data\/log had failed with EIO/)
+    expect(findings[0]?.details?.[1]).toBe('The call of the engine that met this fault returned without an error')
     expect(findings[0]?.output).toEqual([
       { during: "put default 'k' '1'; sync", printed: expect.stringMatching(/^fsync [^\n]+\n?$/) },
     ])

@@ -9,6 +9,7 @@ import {
   fullScans,
 } from '#database/raw-engines/operations/operation'
 import { formatOperationResult, formatOperation } from '#database/raw-engines/operations/operation-text'
+import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import { readContent, type EngineContent } from '#tools/workbench/operations/content'
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
@@ -20,7 +21,9 @@ import {
   type SimulatedLauncher,
 } from '#tools/workbench/operations/engine-launcher'
 import { EngineSession } from '#tools/workbench/operations/engine-session'
+import { formatBeginning } from '#tools/workbench/operations/format-answers'
 import { generateOperations } from '#tools/workbench/operations/generate-operations'
+import type { Outcome } from '#tools/workbench/operations/outcome'
 import { itemOfSeed } from '#tools/workbench/operations/swarm'
 import { faultWorkloads, type WorkloadName } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
@@ -118,9 +121,12 @@ class FaultTest {
   #durableWrites = 0
   #powerLossCount = 0
   #failedOperation: DiskEvent | undefined
+  /** The call of the engine during which that operation has failed, and how the call ended. */
+  #failedDuring: { readonly call: Text; readonly outcome: Text } | undefined
   /** Whether the fault is over. From then on, the engine must work again. */
   #isFaultOver = false
   #operationIndex = 0
+  #hasOpened = false
 
   constructor(context: RunContext, list: OperationList, rule: DiskFaultRule, seed: number) {
     this.#context = context
@@ -152,9 +158,9 @@ class FaultTest {
       if (!(thrown instanceof TestFailure)) throw thrown
       const failedOperation = this.#failedOperation
       const details = [...(thrown.failure.details ?? [])]
-      if (failedOperation !== undefined) {
+      if (failedOperation !== undefined && this.#failedDuring !== undefined) {
         const operation = `${failedOperation.operation} ${failedOperation.path}`
-        details.unshift(text('engines.failedDiskOperation', { operation }))
+        details.unshift(text('engines.failedDiskOperation', { operation, ...this.#failedDuring }))
       }
       return failUnlessEmpty(this.#context, thrown.isDataLoss, { ...thrown.failure, at: this.#operationIndex, details })
     }
@@ -162,6 +168,7 @@ class FaultTest {
 
   async #runScenario(): Promise<void> {
     const session = await this.#openWithRetry(() => EngineSession.start(this.#launcher))
+    this.#hasOpened = true
     for (const operation of this.#list.operations) {
       this.#context.doing(() => formatOperation(operation))
       await (operation.kind === 'reopen' ? this.#reopen(session) : this.#runOperation(session, operation))
@@ -176,7 +183,7 @@ class FaultTest {
     this.#isFaultOver = true
     await this.#runOperation(session, lastWrite)
     await this.#checkAllData(session)
-    await this.#withTimeout(session.close({ flush: false })).catch((thrown: unknown) => {
+    await this.#call('close', session.close({ flush: false })).catch((thrown: unknown) => {
       this.#failUnlessCausedByFault(thrown)
     })
   }
@@ -185,7 +192,7 @@ class FaultTest {
     if (operation.kind === 'write') this.#history.write(operation.changes)
     let answer: OperationResult
     try {
-      answer = await this.#withTimeout(session.run(operation))
+      answer = await this.#call(operation.kind, session.run(operation))
     } catch (thrown) {
       this.#failUnlessCausedByFault(thrown)
       if (operation.kind !== 'write') return
@@ -212,7 +219,7 @@ class FaultTest {
 
   async #reopen(session: EngineSession): Promise<void> {
     try {
-      await this.#withTimeout(session.close())
+      await this.#call('close', session.close())
       this.#durableWrites = this.#history.length
     } catch (thrown) {
       this.#failUnlessCausedByFault(thrown)
@@ -222,7 +229,7 @@ class FaultTest {
     const areAllWritesDurable = this.#durableWrites === this.#history.length
     if (!areAllWritesDurable && !this.#context.engine.supports.survivesProcessDeath) {
       // The close has failed, so a caller knows that the writes which were not durable may be gone.
-      const content = await this.#withTimeout(readContent(session.engine)).catch((thrown: unknown) => {
+      const content = await this.#call('scan', readContent(session.engine)).catch((thrown: unknown) => {
         this.#failUnlessCausedByFault(thrown)
       })
       const survivingWrites = content && this.#history.matchingPrefixLength(content, this.#durableWrites)
@@ -255,14 +262,14 @@ class FaultTest {
   /** Opens the engine. If the fault prevents that, it retries in a new process on a working disk, which must succeed. */
   async #openWithRetry<T>(open: () => Promise<T>): Promise<T> {
     try {
-      return await this.#withTimeout(open())
+      return await this.#call('open', open())
     } catch (thrown) {
       this.#failUnlessCausedByFault(thrown)
     }
     this.#disk.faults.clear()
     this.#launcher.kill()
     try {
-      return await this.#withTimeout(open())
+      return await this.#call('open', open())
     } catch (thrown) {
       const kept = this.#context.engine.supports.survivesProcessDeath ? this.#history.length : this.#durableWrites
       const title = text('engines.diskErrorOpening', { reason: engineErrorReason(thrown) })
@@ -280,9 +287,37 @@ class FaultTest {
     return launcherOn(disk, this.#context.engine, this.#list.columnFamilies)
   }
 
+  /** Waits for a call of the engine. If it is the first to end after the fault, a finding names it and its outcome. */
+  async #call<T>(method: string, call: Promise<T>): Promise<T> {
+    try {
+      const result = await this.#withTimeout(call)
+      this.#noteOutcome(method, { answer: Array.isArray(result) ? (result as OperationResult) : undefined })
+      return result
+    } catch (thrown) {
+      this.#noteOutcome(method, { error: engineErrorReason(thrown) })
+      throw thrown
+    }
+  }
+
+  #noteOutcome(method: string, outcome: Outcome): void {
+    if (!this.hasFaultStruck || this.#failedDuring !== undefined) return
+    const step = this.#operationIndex + 1
+    let call = text('engines.callOfStep', { method, step })
+    if (!this.#hasOpened) call = text('engines.callBeforeSteps', { method })
+    else if (step > this.#list.operations.length) call = text('engines.callAfterSteps', { method })
+    this.#failedDuring = { call, outcome: describeOutcome(outcome) }
+  }
+
   #withTimeout<T>(call: Promise<T>): Promise<T> {
     return withEngineTimeout(this.#context.env.clock, call, this.#context.engine.calls)
   }
+}
+
+/** Says how a call has ended, as the end of a sentence about it. */
+export function describeOutcome(outcome: Outcome): Text {
+  if ('error' in outcome) return text('engines.callFailed', { reason: outcome.error })
+  const answer = formatBeginning(outcome.answer)
+  return answer === '' ? text('engines.callSucceeded') : text('engines.callAnswered', { answer })
 }
 
 /** A final write that shows whether the engine works again once the disk does. */

@@ -31,7 +31,7 @@ import { withoutUnsyncedBytes } from '#tools/workbench/recording/unsynced-loss'
 import type { Failure } from '#tools/workbench/run-events'
 import type { RunContext } from '../run'
 import { failUnlessEmpty } from './crash-point'
-import { lastWrite, MAX_FAILED_WRITES } from './disk-faults'
+import { describeOutcome, lastWrite, MAX_FAILED_WRITES } from './disk-faults'
 
 /** The time limit for an answer after a fault. An engine may wait for free space, or retry forever. */
 const TIMEOUT_AFTER_FAULT_MS = 1_000
@@ -79,6 +79,8 @@ export class InjectedFaultTest {
   #currentOperation: TextValue = text('engines.itsStart')
   /** The operation during which the injected fault happened. */
   #failedDuring: TextValue | undefined
+  /** The outcome of the first call that has ended after the fault. */
+  #outcomeInFault: Outcome | undefined
   /** The index of the current operation. */
   operationIndex: number
   trace = ''
@@ -224,6 +226,7 @@ export class InjectedFaultTest {
         if (!(thrown instanceof EngineTimeoutError)) throw thrown
       })
       await this.#readTrace()
+      if (outcome !== undefined && this.#hasFaultStruck) this.#outcomeInFault ??= outcome
       if (outcome !== undefined) return outcome
       if (!this.#hasFaultStruck) continue
       this.#context.note(text('engines.waitsAfterFault'))
@@ -356,10 +359,13 @@ export class InjectedFaultTest {
     if (fault === undefined || path === undefined || this.#failedDuring === undefined) return []
     const nameOf = (filePath: string) => relativeEnginePath(this.#segment.workDirectory, filePath) ?? filePath
     const failedCall = { call: fault.name, file: nameOf(path), doing: this.#failedDuring }
-    if (fault.error === 'EFBIG') return [text('engines.failedAppend', failedCall)]
+    const outcome = this.#outcomeInFault && describeOutcome(this.#outcomeInFault)
+    const outcomeNote = outcome === undefined ? [] : [text('engines.callInFault', { outcome })]
+    if (fault.error === 'EFBIG') return [text('engines.failedAppend', failedCall), ...outcomeNote]
     const paths = fault.paths.map((filePath) => `-P DIR/${nameOf(filePath)}`).join(' ')
     return [
       text(fault.error === 'EIO' ? 'engines.failedCall' : 'engines.failedCalls', failedCall),
+      ...outcomeNote,
       text('engines.sameFault', { command: `strace -f ${paths} -e ${injectionOf(fault)}` }),
     ]
   }
