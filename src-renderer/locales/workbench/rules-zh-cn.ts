@@ -2,6 +2,8 @@
 export const rulesZhCN: Readonly<Record<string, string>> = {
   'keeps all data after it was closed and reopened': '关闭并重新打开后保留全部数据',
   'keeps flushed data after a close without flush': '关闭时不刷盘，也会保留已刷盘的数据',
+  'describes its files before and after it was reopened, if it has describeFiles':
+    '如果有 describeFiles 方法，则在重新打开前后都能描述其文件',
   'closes the engine while iterators and snapshots are open, even during reads':
     '即使迭代器和快照未关闭、读取尚未结束，也能关闭',
   'completes running calls before the engine closes': '关闭之前完成正在进行的调用',

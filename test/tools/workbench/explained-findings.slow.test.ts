@@ -35,6 +35,14 @@ it('says that 0xee comes from the test, unless the operations have written it', 
   expect(explainPoison(written)).toEqual(written)
 })
 
+it('breaks a rule with an answer of describeFiles that cannot be drawn', async () => {
+  const engine = await changedExample('level: 0', 'level: -1')
+  const rule = 'closing and reopening: describes its files before and after it was reopened, if it has describeFiles'
+  expect(printed((await runOn(engine, 'conformance', [], { rule })).findings).join('\n')).toMatch(
+    /\d\. describeFiles\n[^]*level must be a whole number/,
+  )
+})
+
 it('names the call during which a disk operation has failed, and what it returned', async () => {
   const engine = await changedExample('if (sync) await save(changed)', '$&.catch(() => undefined)')
   const operations = parseOperations("# dingo-sandbox operations 1\nget default 'a'\nput default 'a' '1'; sync")

@@ -35,6 +35,18 @@ export function describeLifecycle({ describe, test, testIf, open, expect }: Conf
       expect(keys).toEqual(reopenedEngine.supports.survivesProcessDeath || keys.length > 1 ? ['a', 'b'] : ['a'])
     })
 
+    test('describes its files before and after it was reopened, if it has describeFiles', async (engine) => {
+      if (engine.supports.userMethods?.describeFiles !== true) return
+      // `inspect` throws if the answer cannot be drawn.
+      await engine.inspect()
+      await fillEngine(engine, 1000, 100)
+      await putAll(engine, { a: '1' }, 'alpha')
+      await engine.flush()
+      await engine.inspect()
+      await engine.close()
+      if (engine.supports.persistent) await (await open()).inspect()
+    })
+
     test('closes the engine while iterators and snapshots are open, even during reads', async (engine) => {
       await fillEngine(engine, 2000, 100)
       const iterators = [engine.iterate(), engine.iterate({ reverse: true }), engine.snapshot().iterate()]

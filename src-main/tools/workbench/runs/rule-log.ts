@@ -59,6 +59,7 @@ export class RuleLog {
           () => engine.approximateSize(range, options),
           (count) => text('engines.bytesOfRange', { count }),
         ),
+      inspect: () => this.#runLogged('describeFiles', () => engine.inspect()),
       properties: () =>
         this.#runLogged(
           text('engineErrors.readProperties'),

@@ -55,7 +55,7 @@ describe('engine test', () => {
       "if (batch.some(({ key, value }) => key.length > 1000 || value?.length > 2000)) throw new Error('Too long')"
     const change = `const { write } = engine; engine.write = async (batch, options) => { ${refuse}; await write(batch, options) }`
     const path = await changedExample('short-keys.mjs', change)
-    const { status, stdout } = await commands.run('engine', 'test', path, ...oneSeed)
+    const { status, stdout } = await commands.run('engine', 'test', path, ...oneSeed, '--declarations')
     expect(stdout).toMatch(/bytes of a key +1,000 +100\nbytes of a value +2,000 +65,536\n/)
     expect(status).toBe(0)
     expect((await commands.run('engine', 'test', path, '--only', 'power-loss', '--seed', '1')).status).toBe(0)
