@@ -38,7 +38,7 @@ export const en = {
     region: 'Region',
   },
   moreKeys: '{key} and {count} more',
-  attempts: 'The client asked this store {count} times.',
+  attempts: 'The client needed {count} attempts at this store.',
   noPhases: 'The store has not reported its phases.',
   outcome: {
     served: 'Done',
