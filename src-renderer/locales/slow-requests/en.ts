@@ -11,6 +11,8 @@ export const en = {
     all: 'The slowest request took {total}',
     failed: 'The slowest failed request took {total}',
   },
+  ownPeriod: 'Only this program’s own calls, {period}',
+  last: { '1': 'last minute', '5': 'last 5 minutes', '60': 'last hour' },
   reason: '{wait} took {time} of that. {meaning}',
   none: {
     all: 'No requests of this period are kept.',

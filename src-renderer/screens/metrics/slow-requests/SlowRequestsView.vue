@@ -46,11 +46,12 @@ const shown = computed(() => chosen.value ?? slowest.value)
 const positionOf = (request: SlowRequest) => list.value?.requests.indexOf(request) ?? -1
 
 const timeText = (atMs: number) => formatTime(atMs, locale.value)
-const periodText = computed(() =>
-  period.value === undefined
-    ? t(`metrics.last.${minutes}`)
-    : t('metrics.range', { from: timeText(period.value.fromMs), to: timeText(period.value.toMs) }),
-)
+const periodText = computed(() => {
+  const range =
+    period.value && t('metrics.range', { from: timeText(period.value.fromMs), to: timeText(period.value.toMs) })
+  if (list.value?.source !== 'own-calls') return range ?? t(`metrics.last.${minutes}`)
+  return t('slowRequests.ownPeriod', { period: range ?? t(`slowRequests.last.${minutes}`) })
+})
 const headline = computed(() =>
   slowest.value === undefined
     ? t(`slowRequests.none.${filter.value}`)

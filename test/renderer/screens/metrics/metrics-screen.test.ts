@@ -314,6 +314,29 @@ describe('metrics screen', () => {
     expect(screen.get('.slow [role=status]').text()).toBe('S2 does not answer, so its requests are missing.')
   })
 
+  it('says that the requests of a DingoDB are only its own calls, and how far garbage collection has got', async () => {
+    door.answers.set('inspection.slowRequests', () => ({
+      source: 'own-calls',
+      requests: [],
+      omittedCount: 0,
+      unreadStores: [],
+    }))
+    const runs = { runCount: 12, lastRunAtMs: START_MS, scannedCount: 5_000, deletedCount: 1_200, regionCount: 2 }
+    door.answers.set('inspection.garbageProgress', () => [
+      { storeId: 20001, state: 'reported', ...runs, collectedUpToMs: START_MS },
+      { storeId: 20002, state: 'unsupported' },
+    ])
+    const screen = await open('/metrics?view=slow')
+    await vi.waitFor(() => expect(screen.findAll('.slow dd')).toHaveLength(2))
+    expect(screen.get('.slow .say p').text()).toBe('Only this program’s own calls, last hour')
+    expect(screen.findAll('.slow dd').map((each) => each.text())).toEqual([
+      expect.stringMatching(
+        /^12 runs, the last at .* deleted 1,200 of 5,000 scanned records. 2 regions are collected up to /,
+      ),
+      'Not reported by its version.',
+    ])
+  })
+
   it('keeps the time window in the URL', async () => {
     const screen = await open('/metrics?window=1', 100)
     expect(screen.get('input[type=range]').attributes('max')).toBe('29')
