@@ -81,7 +81,8 @@ export async function main(): Promise<number> {
     })
     let row = 0
     const putMicroseconds = async (inFlight: number) => {
-      const [firstRow, endMs] = [row, clock.monotonicMs() + MEASURE_MS]
+      const firstRow = row
+      const endMs = clock.monotonicMs() + MEASURE_MS
       const write = async () => {
         while (clock.monotonicMs() < endMs) await client.kv.put(keyOf(row++), value)
       }

@@ -57,7 +57,7 @@ async function askStores({ client }: ClusterReader, { stores }: ClusterMaps, sig
       try {
         const node = client.inspection.node(formatLocation(serverLocation))
         const messages = await node.slowRequests({ timeoutMs: CALL_TIMEOUT_MS, budget, signal })
-        requests.push(...messages.map((message) => requestOf(storeId, message)))
+        for (const message of messages) requests.push(requestOf(storeId, message))
       } catch (thrown) {
         ignoreCallFailure(thrown)
         unreadStores.push({ storeId, error: SandboxError.from(thrown).serialize() })
