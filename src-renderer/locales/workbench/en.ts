@@ -51,7 +51,7 @@ export const en = {
     'disk-faults': { name: 'Disk errors', text: 'The disk is full, or writes fail' },
     corruption: { name: 'Damaged files', text: 'Bits flip in its files; the engine must notice if it promises to' },
     concurrency: { name: 'Parallel access', text: 'Many reads and writes at the same time' },
-    resources: { name: 'Wasted space', text: 'Old files remain, or reads become slow' },
+    resources: { name: 'Wasted space', text: 'Old files remain, or memory keeps growing' },
   },
   state: {
     stopped: 'no result',

@@ -50,7 +50,7 @@ export const zhCN: Texts<typeof en> = {
     'disk-faults': { name: '磁盘出错', text: '磁盘已满，或写入失败' },
     corruption: { name: '文件损坏', text: '文件中的某些位翻转，底层引擎若有承诺就必须察觉' },
     concurrency: { name: '并发访问', text: '同时进行大量读写' },
-    resources: { name: '空间浪费', text: '旧文件残留，或读取变慢' },
+    resources: { name: '空间浪费', text: '旧文件残留，或内存持续增长' },
   },
   state: {
     stopped: '无结果',

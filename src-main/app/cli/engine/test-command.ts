@@ -48,7 +48,7 @@ const runSummaries: Readonly<Record<RunName, string>> = {
   'disk-faults': 'a full or failing disk',
   corruption: 'damaged files',
   concurrency: 'many calls at the same time',
-  resources: 'leaks and slow reads',
+  resources: 'leaks of files, space and memory',
 }
 
 /** The number of operations in a finding above which the summary suggests `engine shrink`. */

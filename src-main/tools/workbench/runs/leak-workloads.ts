@@ -74,6 +74,21 @@ export const leakWorkloads = {
 
 export type LeakWorkloadName = keyof typeof leakWorkloads
 
+const DELETED_KEYS = 300
+
+/** Writes and deletes keys that were never used before. They are long, so that their tombstones soon take much space. */
+export const deleteNewKeys: WorkloadRound = async ({ engine }, round) => {
+  const keys = Array.from({ length: DELETED_KEYS }, (_, number) => {
+    const key = new Uint8Array(100).fill(round)
+    key.set(keyOf(number))
+    return key
+  })
+  await engine.write(keys.reduce((batch, key) => batch.put(key, noBytes), new RawWriteBatch()))
+  await engine.write(keys.reduce((batch, key) => batch.delete(key), new RawWriteBatch()))
+  await engine.flush()
+  await engine.compact()
+}
+
 const failingOperations = ['write', 'sync', 'create', 'rename', 'remove'] as const
 
 /** Returns a workload in which one disk operation fails in each round. The next process must clean up after the failed one. */

@@ -4,8 +4,7 @@ import { descendantUsage } from '#base/env/real'
 
 /** Measures the disk space, files and disk operations that an engine uses. */
 export interface ResourceMeter {
-  /** The number of disk reads so far, or 0 if disk operations are not counted. */
-  readonly reads: number
+  /** The number of disk operations so far, or 0 if they are not counted. */
   readonly operationCount: number
   /** Returns the engine's current number of files, their size, and its number of open files. */
   usage(): Promise<{ readonly files: number; readonly usedBytes: number; readonly openFiles: number }>
@@ -18,7 +17,6 @@ const INFO_LOG_PATTERN = /^LOG(?:\.old.*)?$/
 
 /** A meter for an engine that accesses its files directly. */
 export class MachineMeter implements ResourceMeter {
-  readonly reads = 0
   readonly operationCount = 0
   readonly #disk: Disk
   readonly #directory: string

@@ -2,10 +2,8 @@ import type { Disk } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk, type DiskEvent } from '#base/env/simulated'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
-import { hasStep } from '../common/tested-steps'
 import { engineErrorReason } from '../operations/engine-error'
 import { isEngineFile, launcherOn, type EngineLauncher } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
@@ -15,6 +13,7 @@ import { hasCompaction, findGrowth } from './find-growth'
 import { findUnreclaimedRecords, findUnreclaimedSpace } from './find-unreclaimed-space'
 import {
   continueAfterErrors,
+  deleteNewKeys,
   overwriteBatch,
   leakWorkloads,
   type LeakWorkloadName,
@@ -34,12 +33,6 @@ const MAX_NEW_FILES = 20
 /** The growth in the disk operations of an opening that counts as a leak. An opening can need several for each file. */
 const MAX_NEW_OPERATIONS = 40
 
-const TOMBSTONE_COUNT = 3_600
-const MAX_EXTRA_READS = 30
-const MAX_SLOWDOWN = 20
-/** The shortest read time that can count as slow. Shorter times vary too much to be compared. */
-const NOTICEABLE_MS = 0.2
-
 type LeakCheck = (meter: ResourceMeter, session: EngineSession, context: RunContext) => Promise<Finding | undefined>
 
 /** The measurements that need the real machine, because a simulated disk cannot provide them. */
@@ -52,7 +45,7 @@ export interface MachineMeasurements {
 }
 
 /**
- * Returns the run that looks for leaks: files, space, memory or read costs that grow although the data does not.
+ * Returns the run that looks for leaks: files, space or memory that grow although the data does not.
  * @param machine undefined in a browser, where only the simulated disk can be measured
  */
 export const resourcesRun =
@@ -65,17 +58,17 @@ export const resourcesRun =
     const checks: ReadonlyArray<readonly [Text, LeakCheck]> = [
       [text('engines.overwriteKeys'), findFileLeaks],
       [text('engines.overwriteLarge'), findUnreclaimedSpace],
-      [text('engines.readBesideDeleted'), findSlowReads],
       ...Object.entries(leakWorkloads).map(([name, createWorkload]) =>
         growthCheck(text(`engines.${name as LeakWorkloadName}`), createWorkload),
       ),
       [text('engines.writeEmpty'), findUnreclaimedRecords],
+      ...(engine.usesDisk ? [[text('engines.deleteNewKeys'), findKeptTombstones] as const] : []),
       ...(engine.usesDisk ? [[text('engines.continueAfterErrors'), findGrowthAfterErrors] as const] : []),
     ]
     let hasFinding = false
     for (const [index, [description, check]] of checks.entries()) {
       // The later checks would only find the same defect again.
-      if (hasFinding && index > checks.findIndex(([, candidate]) => candidate === findSlowReads)) break
+      if (hasFinding && index > checks.findIndex(([, candidate]) => candidate === findUnreclaimedSpace)) break
       progress(index, checks.length + 1)
       doing(() => description)
       const checkFinding = await runCheck(context, machine, description, check)
@@ -109,10 +102,8 @@ async function runCheck(
     const finding = await check(meter, session, context)
     await session.close()
     const leakedHandles = meter instanceof MeteredDisk && check !== findGrowthAfterErrors ? meter.openFiles : 0
-    const roundSteps = check === findSlowReads ? [text('engines.writeAndDelete')] : describeRound(description)
-    if (finding !== undefined) {
-      return withRoundSteps(finding, roundSteps, check === findSlowReads ? description : text('engines.step.measure'))
-    }
+    const roundSteps = describeRound(description)
+    if (finding !== undefined) return withRoundSteps(finding, roundSteps, text('engines.step.measure'))
     if (leakedHandles <= 0) return undefined
     const leak = {
       title: text('engines.leavesOpen', { count: leakedHandles }),
@@ -157,6 +148,12 @@ const findGrowthAfterErrors: LeakCheck = async (meter, session, context) => {
   return findGrowth(meter, session, context, continueAfterErrors(meter), name, ['files', 'usedBytes'])
 }
 
+/** Checks that compaction drops tombstones. It is only for engines on `disk`, because a library may leave its last level as it is. */
+const findKeptTombstones: LeakCheck = async (meter, session, context) =>
+  (await hasCompaction(meter, session.engine))
+    ? findGrowth(meter, session, context, deleteNewKeys, text('engines.deleteNewKeys'), ['usedBytes'])
+    : undefined
+
 /** Prefers a simulated disk, whose operation counts do not depend on the machine. */
 async function meteredLauncher(
   { engine, env: { disk }, directory }: RunContext,
@@ -172,14 +169,12 @@ async function meteredLauncher(
 
 class MeteredDisk extends SimulatedDisk implements ResourceMeter {
   openFiles = 0
-  reads = 0
 
   constructor() {
     const countEvent = ({ operation, error }: DiskEvent) => {
       if (error !== undefined) return
       if (operation === 'open' || operation === 'create') this.openFiles += 1
       if (operation === 'close') this.openFiles -= 1
-      if (operation === 'read') this.reads += 1
     }
     super({ random: new SeededRandom(0), trace: countEvent })
   }
@@ -237,66 +232,6 @@ async function findFileLeaks(
     growthFinding('files', baseline.files, finalUsage.files, MAX_NEW_FILES) ??
     growthFinding('openingOperations', baseline.operations, finalUsage.operations, MAX_NEW_OPERATIONS)
   )
-}
-
-/** Reports an engine whose reads become much more expensive next to many tombstones. */
-async function findSlowReads(
-  meter: ResourceMeter,
-  { engine }: EngineSession,
-  { stopwatch, doing, engine: tested }: RunContext,
-): Promise<Finding | undefined> {
-  const key = Uint8Array.of(0x61)
-  await engine.write(new RawWriteBatch().put(key, key).put(Uint8Array.of(0x63), key))
-  await engine.flush()
-  const readCalls = { get: () => engine.get(key), scan: () => readFirstAfter(engine, key) }
-  const costOf = async (call: () => Promise<unknown>) => {
-    let reads = Infinity
-    let ms = Infinity
-    // Take the minimum, because other programs can only make a call slower.
-    for (let attempt = 0; attempt < 40; attempt += 1) {
-      const readsBefore = meter.reads
-      const startedMs = stopwatch.monotonicMs()
-      await call()
-      reads = Math.min(reads, meter.reads - readsBefore)
-      ms = Math.min(ms, stopwatch.monotonicMs() - startedMs)
-    }
-    return { reads, ms }
-  }
-  const baselineCosts = { get: await costOf(readCalls.get), scan: await costOf(readCalls.scan) }
-  for (let number = 0; number < TOMBSTONE_COUNT; number += 60) {
-    doing(() => text('engines.writeAndDelete'))
-    const batch = new RawWriteBatch()
-    for (let index = number; index < number + 60; index += 1) batch.put(deletedKey(index), key)
-    await engine.write(batch)
-    batch.clear()
-    for (let index = number; index < number + 60; index += 2) {
-      batch.delete(deletedKey(index)).deleteRange({ start: deletedKey(index + 1), end: deletedKey(index + 2) })
-    }
-    await engine.write(batch)
-  }
-  await engine.flush()
-  const canCompact = await hasCompaction(meter, engine)
-  for (const kind of canCompact && hasStep(tested, 'scans') ? (['get', 'scan'] as const) : (['get'] as const)) {
-    const baselineCost = baselineCosts[kind]
-    const finalCost = await costOf(readCalls[kind])
-    const hasExtraReads = finalCost.reads > baselineCost.reads + MAX_EXTRA_READS
-    if (!hasExtraReads && (finalCost.ms < baselineCost.ms * MAX_SLOWDOWN || finalCost.ms < NOTICEABLE_MS)) continue
-    const format = ({ reads, ms }: typeof baselineCost) =>
-      hasExtraReads ? text('engines.reads', { count: reads }) : `${ms.toFixed(3)} ms`
-    return {
-      title: text('engines.slow', { method: kind, count: TOMBSTONE_COUNT.toLocaleString('en') }),
-      expected: text('engines.asBefore', { cost: format(baselineCost) }),
-      actual: format(finalCost),
-    }
-  }
-  return undefined
-}
-
-/** Returns a key between the two keys that remain. It is long, so that many blocks are full of such keys. */
-function deletedKey(number: number): Uint8Array {
-  const key = new Uint8Array(100)
-  key.set([0x62, number >> 8, number & 0xff])
-  return key
 }
 
 async function readFirstAfter(engine: RawEngine, key: Uint8Array): Promise<void> {

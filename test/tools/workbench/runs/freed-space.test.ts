@@ -6,7 +6,6 @@ import type { ResourceMeter } from '#tools/workbench/runs/machine-meter'
 function watch(sizeAfter: (round: number) => number): Promise<number | undefined> {
   let usedBytes = 0
   const meter: ResourceMeter = {
-    reads: 0,
     operationCount: 0,
     usage: () => Promise.resolve({ files: 1, openFiles: 1, usedBytes }),
     fingerprint: () => Promise.resolve(usedBytes),
