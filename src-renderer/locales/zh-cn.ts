@@ -27,6 +27,7 @@ import { zhCN as traceErrors } from '#locales/database/trace-errors/zh-cn'
 import { zhCN as vectorRequests } from '#locales/database/vector-requests/zh-cn'
 import { zhCN as vectorTables } from '#locales/database/vector-tables/zh-cn'
 import { zhCN as application } from '#locales/tools/application/zh-cn'
+import { zhCN as bench } from '#locales/tools/bench/zh-cn'
 import { zhCN as engines } from '#locales/tools/engines/zh-cn'
 import { zhCN as filter } from '#locales/tools/filter/zh-cn'
 import { zhCN as folders } from '#locales/tools/folders/zh-cn'
@@ -164,6 +165,7 @@ export const zhCN: Messages = {
   traceErrors,
   addedEngines,
   upperTests,
+  bench,
   timeline,
   toolErrors,
   operations,

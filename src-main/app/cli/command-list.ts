@@ -427,6 +427,14 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./engine/test-command')).testCommand,
   },
   {
+    path: ['engine', 'bench'],
+    task: 'engine',
+    words: '[ENGINE]',
+    summary: 'measure what a raw engine costs, beside RocksDB',
+    printsData: true,
+    load: async () => (await import('./engine/bench-command')).benchCommand,
+  },
+  {
     path: ['engine', 'replay'],
     task: 'engine',
     words: 'FILE',

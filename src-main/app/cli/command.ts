@@ -1,4 +1,4 @@
-import type { Clock, RemoteAccess } from '#base/env'
+import type { Clock, Disk, RemoteAccess } from '#base/env'
 import { untilAborted } from '#base/env/until-aborted'
 import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import type { InputKind } from '#base/input-limits'
@@ -66,6 +66,8 @@ export interface CommandContext extends EngineRunner {
   openWriter(path: string): Promise<FileWriter>
   /** The environment for reading saved clusters. */
   readonly env: SavedClusterEnv
+  /** Returns the user's data folder, which the window uses, too. */
+  userData(): { readonly disk: Disk; readonly path: string }
   /** Opens the folders of stopped nodes. @throws the errors of `openFolders` */
   openFolders(paths: readonly string[]): ReturnType<typeof openFolders>
   /** Starts the program with its screens, and resolves with its exit status. */

@@ -75,6 +75,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     regularFileSize,
     openWriter: async (path) => (await import('../files/file-writer')).openWriter(path, signal),
     env: hostEnv(),
+    userData: () => ({ disk: hostEnv().disk, path: userDataPath() }),
     openFolders: async (paths) => {
       const { realFolderAccess: access } = await import('#base/env/real/real-folder-access')
       return (await import('#tools/folders/open-folders')).openFolders(paths, { ...hostEnv(), access })

@@ -140,6 +140,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     // The website is a demonstration, which should show each visitor the same finding.
     firstSeed: () => (machine.host === 'browser' ? 1 : chooseFirstSeed(process.env, random)),
     readExample: (name) => resources.disk.readFile(joinDiskPath(resources.enginesDirectory, name)),
+    userDataPath,
     remainsPath: joinDiskPath(userDataPath, 'last-power-loss'),
     exampleCopy: await exampleEnginePath(env.disk, joinDiskPath(userDataPath, 'engines'), machine.host === 'browser'),
     watchCode: machine.watchCode,

@@ -1,6 +1,7 @@
 import type { Disk } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk } from '#base/env/simulated'
+import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
 import { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineCapabilities } from '#database/raw-engines/module/storage-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
@@ -12,6 +13,7 @@ export type OpenTestedEngine = (options: {
   readonly directory: string
   readonly columnFamilies?: readonly string[] | undefined
   readonly disk?: Disk | undefined
+  readonly onProcess?: EngineWatcher['onProcess']
   /** The observed values for capabilities that the engine does not declare. */
   readonly observed?: Partial<EngineCapabilities>
 }) => Promise<RawEngine>

@@ -6,6 +6,7 @@ import type { EngineOperation, OperationList } from '#database/raw-engines/opera
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { Text, TextValue } from '#locales/text'
 import { english } from '#locales/tools/workbench-text'
+import type { Measurement } from './bench/common/bench-report'
 import type { EngineOutput } from './common/engine-output'
 import type { FailureRate } from './common/failure-rate'
 import type { FindingStep } from './common/finding-steps'
@@ -153,6 +154,7 @@ export type ProcessEvent =
   | { readonly kind: 'note'; readonly note: Text }
   | { readonly kind: 'gap'; readonly gap: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
+  | { readonly kind: 'measured'; readonly measurement: Measurement }
   | { readonly kind: 'printed'; readonly output: EngineOutput }
   /** Sent before each operation, if the job reports all of them. */
   | { readonly kind: 'calling'; readonly operation: TextValue }

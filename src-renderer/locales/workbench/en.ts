@@ -17,6 +17,31 @@ export const en = {
   tryLevel: 'Try LevelDB',
   explanation: 'Files',
 
+  bench: {
+    title: 'Costs',
+    question: 'What does {name} cost?',
+    introduction:
+      'The benchmark writes, reads and scans a small database and one that is ten times as large, first with this engine and then with RocksDB. It counts bytes and syncs, and checks every answer. It stops the tests, and takes about half a minute.',
+    start: 'Measure the costs',
+    again: 'Measure again',
+    stop: 'Stop measuring',
+    running: 'Measuring {name} …',
+    measured: 'The costs of {name}',
+    growing: '1 cost grows with the database | {count} costs grow with the database',
+    onlyNotes: 'These are not defects: a first engine may be slow on purpose.',
+    allRight: 'Measured on {time}. No answer was wrong.',
+    outdated: 'The code has changed since this result. Measure again to see the effect.',
+    failed: '{name} failed in the benchmark',
+    expected: 'Expected: {answer}',
+    actual: 'Got: {answer}',
+    workload: 'Workload',
+    size: 'Database',
+    rows: '{rows} rows',
+    previous: 'Previous run',
+    logarithmic: '(logarithmic bars)',
+    sincePrevious: 'The change since the previous run',
+  },
+
   choose: {
     title: 'Test your own raw engine',
     text: 'The program looks for the shortest list of steps that breaks it, also after a crash, a power loss or a disk error.',

@@ -20,6 +20,31 @@ export const zhCN: Texts<typeof en> = {
   tryLevel: '试试 LevelDB',
   explanation: '文件',
 
+  bench: {
+    title: '开销',
+    question: '{name} 的开销有多大？',
+    introduction:
+      '基准测试先用这个引擎、再用 RocksDB，对一个小数据库和一个十倍大的数据库进行写入、读取和扫描。它统计字节数和 sync 次数，并检查每个应答。它会停止正在运行的测试，约需半分钟。',
+    start: '测量开销',
+    again: '重新测量',
+    stop: '停止测量',
+    running: '正在测量 {name} …',
+    measured: '{name} 的开销',
+    growing: '{count} 项开销随数据库增大而增长',
+    onlyNotes: '这些不是缺陷：第一个引擎可以有意写得简单而缓慢。',
+    allRight: '测量于 {time}。没有错误的应答。',
+    outdated: '得到此结果之后代码已更改。重新测量即可看到效果。',
+    failed: '{name} 未通过基准测试',
+    expected: '预期：{answer}',
+    actual: '实际：{answer}',
+    workload: '负载',
+    size: '数据库',
+    rows: '{rows} 行',
+    previous: '上一次',
+    logarithmic: '（条形为对数刻度）',
+    sincePrevious: '与上一次相比的变化',
+  },
+
   choose: {
     title: '测试你自己的底层引擎',
     text: '程序会找出能让底层引擎出错的最短步骤，包括崩溃、断电和磁盘出错之后的问题。',

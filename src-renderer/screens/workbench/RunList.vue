@@ -1,7 +1,7 @@
 <script setup lang="ts">
 // Lists an engine's test runs with their progress or verdict, and lets the user choose one.
 
-import { Activity } from '@lucide/vue'
+import { Activity, Gauge } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -15,12 +15,14 @@ import { runVerdict } from '#tools/workbench/common/run-verdict'
 import type { RunName } from '#tools/workbench/run-events'
 import TestRow from './TestRow.vue'
 
-const { runs, isStopped } = defineProps<{
+const { runs, isStopped, hasBench } = defineProps<{
   runs: readonly RunView[]
   isStopped: boolean
-  chosen: RunName | 'calls' | undefined
+  /** Whether the engine's costs can be measured. */
+  hasBench: boolean
+  chosen: RunName | 'calls' | 'bench' | undefined
 }>()
-const emit = defineEmits<{ choose: [run: RunName | 'calls'] }>()
+const emit = defineEmits<{ choose: [run: RunName | 'calls' | 'bench'] }>()
 
 const { t, locale } = useI18n()
 const list = useTemplateRef<HTMLElement>('list')
@@ -72,6 +74,7 @@ const items = computed<readonly MenuItem[]>(() => [
     run: () => emit('choose', run),
   })),
   { id: 'calls', label: t('workbench.calls.title'), separated: true, run: () => emit('choose', 'calls') },
+  ...(hasBench ? [{ id: 'bench', label: t('workbench.bench.title'), run: () => emit('choose', 'bench') }] : []),
 ])
 </script>
 
@@ -93,6 +96,11 @@ const items = computed<readonly MenuItem[]>(() => [
       <li class="other">
         <TestRow :icon="Activity" :is-chosen="chosen === 'calls'" @click="emit('choose', 'calls')">
           {{ t('workbench.calls.title') }}
+        </TestRow>
+      </li>
+      <li v-if="hasBench">
+        <TestRow :icon="Gauge" :is-chosen="chosen === 'bench'" @click="emit('choose', 'bench')">
+          {{ t('workbench.bench.title') }}
         </TestRow>
       </li>
     </ul>

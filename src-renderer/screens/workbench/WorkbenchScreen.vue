@@ -30,6 +30,7 @@ import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { describeNeverRan } from '#tools/workbench/common/never-ran'
 import type { RunName } from '#tools/workbench/run-events'
 import AccessDenied from './AccessDenied.vue'
+import BenchView from './bench/BenchView.vue'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
 import KeyCallsView from './calls/KeyCallsView.vue'
@@ -52,7 +53,7 @@ import { useLinkedOperations } from './use-linked-operations'
 
 /**
  * The Workbench screen, which tests a storage engine. The URL holds the selection: `?run=differential&bug=2&step=3`,
- * `?view=file` or `?view=calls&node=30001`.
+ * `?view=file`, `?view=bench` or `?view=calls&node=30001`.
  */
 const { t } = useI18n()
 const route = useRoute()
@@ -83,6 +84,9 @@ const engineOfTest = computed(() => {
 const runs = computed(() => view.value?.runs ?? [])
 const hasBugs = computed(() => runs.value.some(({ result }) => (result?.findings.length ?? 0) > 0))
 const isShowingCalls = computed(() => route.query['view'] === 'calls')
+/** Whether the costs can be measured, which needs a raw engine and the machine's disk. */
+const hasBench = computed(() => !onWebsite() && view.value?.observed?.upper === undefined)
+const isShowingBench = computed(() => hasBench.value && route.query['view'] === 'bench' && !view.value?.error)
 /** The key whose calls are shown; see `keyCallsLink`. */
 const storedKey = computed(() => {
   const { node, family: columnFamily = 'default', key: keyHex } = route.query
@@ -130,14 +134,14 @@ function nextStep(): void {
   updateQuery({ step: String(isFirstMove || step.value === steps.value.length - 1 ? 1 : step.value + 2) })
 }
 
-function showRun(runName: RunName | 'calls'): void {
-  const isCallsView = runName === 'calls'
+function showRun(runName: RunName | 'calls' | 'bench'): void {
+  const isView = runName === 'calls' || runName === 'bench'
   updateQuery({
-    run: isCallsView ? undefined : runName,
+    run: isView ? undefined : runName,
     bug: undefined,
     step: undefined,
     trace: undefined,
-    view: isCallsView ? runName : undefined,
+    view: isView ? runName : undefined,
   })
 }
 
@@ -288,7 +292,10 @@ provideCommands(
         v-if="engine && !withheld"
         :runs
         :is-stopped="view.isStopped === true"
-        :chosen="isShowingCalls ? 'calls' : isShowingAll || view.error ? undefined : run?.run"
+        :has-bench
+        :chosen="
+          isShowingCalls ? 'calls' : isShowingBench ? 'bench' : isShowingAll || view.error ? undefined : run?.run
+        "
         @choose="showRun"
       />
       <div class="middle shrinkable">
@@ -302,6 +309,7 @@ provideCommands(
           @all="updateQuery({ trace: undefined })"
           @node="updateQuery({ node: String($event) })"
         />
+        <BenchView v-else-if="isShowingBench" :name :benchmark="view.benchmark" />
         <template v-else-if="engine">
           <ExampleEditor v-if="onWebsite() && engine.kind === 'example'" ref="editor" :name="engine.title" />
           <UnfinishedTest v-if="withheld" @run="testWithheld" />
@@ -406,7 +414,7 @@ provideCommands(
     </div>
 
     <template v-if="isShowingCalls && !storedKey" #aside><CallAside :call /></template>
-    <template v-else-if="engine && hasFiles && !view?.observed?.upper && !file && !storedKey" #aside>
+    <template v-else-if="engine && hasFiles && !view?.observed?.upper && !file && !storedKey && !isShowingBench" #aside>
       <div class="aside stack">
         <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
         <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />

@@ -78,6 +78,8 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     chooseFileSystem: (fileSystem: FileSystem) => client.workbench.chooseFileSystem.mutate({ fileSystem }),
     allowAccess: (stopped: 'tests' | 'file', scope: 'path' | 'all') =>
       client.workbench.allowAccess.mutate({ stopped, scope }),
+    startBench: () => client.workbench.startBench.mutate(),
+    stopBench: () => client.workbench.stopBench.mutate(),
     testAll: () => client.workbench.testAll.mutate(),
     stopTesting: () => client.workbench.stopTesting.mutate(),
     testAgain: () => client.workbench.testAgain.mutate(),

@@ -11,6 +11,7 @@ import type { ShellTerminal } from '#app/cli/shell/shell-context'
 import type { KnownConnection } from '#app/session/connections/saved-connections'
 import { SeededRandom, type Clock } from '#base/env'
 import { realFolderAccess } from '#base/env/real/real-folder-access'
+import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, ClusterClientOptions } from '#database/client/cluster-client'
 import { rawEngineLimits } from '#database/raw-engines/limits'
@@ -59,6 +60,7 @@ export class CommandLine {
   program = 'dingo-sandbox'
   readonly environment: Record<string, string> = { DINGO_SANDBOX_FIRST_SEED: '1' }
   readonly connections: ConnectionOptions[] = []
+  readonly userDataDisk = new SimulatedDisk({ random: new SeededRandom(1) })
   savedConnections: readonly KnownConnection[] = []
   access: CommandContext['access']
   folderAccess = realFolderAccess
@@ -170,6 +172,7 @@ export class CommandLine {
         return Promise.resolve(this.cluster.client({ readOnly, retryUnknown, timeoutMs, ...this.clientOptions }))
       },
       access: this.access,
+      userData: () => ({ disk: this.userDataDisk, path: '/user-data' }),
       savedConnections: () => Promise.resolve(this.savedConnections),
       openStepping: this.openStepping,
       replaceFolder: (path, tree) => {

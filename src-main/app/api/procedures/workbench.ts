@@ -70,6 +70,13 @@ export const workbenchRouter = router({
   testAll: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAll()
   }),
+  /** Stops the tests, and measures what the chosen engine costs, beside RocksDB. */
+  startBench: procedure.mutation(({ ctx }) => {
+    ctx.workbench.startBench()
+  }),
+  stopBench: procedure.mutation(({ ctx }) => {
+    ctx.workbench.stopBench()
+  }),
   /** Replays the operations of a finding. Returns their results, and the files after each operation. */
   replay: procedure.input(findingInput).mutation(({ ctx, input }) => ctx.workbench.replay(input.run, input.finding)),
   /** Runs the operations of the opened file. Call it only after the user has clicked: the file may come from a stranger. */

@@ -65,9 +65,9 @@ function withoutWorkflowCommands(output: Output, json: boolean): Output {
 /** Wraps a command that runs an engine, to map its errors to exit statuses. */
 export const engineCommand = <const Table extends OptionTable>(command: CommandDefinition<Table>): Command =>
   defineCommand<Table>({
-    ...command,
     exitStatusHelp:
       '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load or needs --allow, 6 the test is incomplete, 130 interrupted.',
+    ...command,
     endsWithOutput: (options) => 'watch' in options && options.watch === true,
     async run(options, context) {
       const isJson = 'json' in options && options.json === true

@@ -2,6 +2,7 @@ import type { FileSystem } from '#base/env/common/file-systems'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { CodePlace } from '#tools/workbench/common/never-ran'
 import type { ReplayStep, RunName, RunResult, TestedEngineView } from '#tools/workbench/run-events'
+import type { BenchmarkView } from './benchmark'
 import type { CalledSource } from './engine-source'
 import type { OperationsFileView } from './operations-file'
 
@@ -58,6 +59,7 @@ export interface WorkbenchView {
   readonly firstSeed?: number | undefined
   /** Why the engine cannot be tested, such as a syntax error. */
   readonly error: SerializedSandboxError | undefined
+  readonly benchmark?: BenchmarkView | undefined
   /** The file of operations that the user opened last. */
   readonly file: OperationsFileView | undefined
 }

@@ -32,6 +32,7 @@ import {
   type RunResult,
 } from '#tools/workbench/run-events'
 import { readSavedFailures, type SavedFailure } from '#tools/workbench/saved-failures'
+import { Benchmark } from './benchmark'
 import { findSource, type EngineCode } from './engine-source'
 import { ExampleCopy, type ExampleCopyParts } from './example-copy'
 import { OperationsFile } from './operations-file'
@@ -53,6 +54,8 @@ export interface WorkbenchParts extends ExampleCopyParts {
   readonly firstSeed: () => number
   /** The folder for the files that survived the last power loss that showed a defect. */
   readonly remainsPath: string
+  /** The user's data folder, which keeps the previous benchmark of each engine. */
+  readonly userDataPath: string
   /** Calls back when one of the files or other code in their folders changes. Returns a function that stops watching. */
   watchCode(files: readonly string[], onChange: () => void): () => void
 }
@@ -61,6 +64,7 @@ export interface WorkbenchParts extends ExampleCopyParts {
 export class Workbench {
   readonly #parts: WorkbenchParts
   readonly #example: ExampleCopy
+  readonly #benchmark: Benchmark
   readonly #changes = new Emitter<WorkbenchView>()
   /** Fires with the new view after each change. */
   readonly onChange = this.#changes.event
@@ -86,6 +90,10 @@ export class Workbench {
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
     this.#example = new ExampleCopy(parts)
+    const userData = { disk: parts.disk, path: parts.userDataPath }
+    this.#benchmark = new Benchmark({ ...parts, userData }, () => {
+      this.#updateState({})
+    })
     parts.trustedEngines.onAdd(() => {
       this.#updateState({})
     })
@@ -101,6 +109,7 @@ export class Workbench {
       fileSystem: this.#fileSystem,
       needed: neededByCluster,
       file: this.#operationsFile?.view,
+      benchmark: this.#benchmark.view,
       ...this.#state,
     }
   }
@@ -115,6 +124,7 @@ export class Workbench {
       if (engineId === EXAMPLE_ENGINE_ID) await this.#example.ensureExists()
       await this.#stopTestLoop()
       this.#checkOpen()
+      this.#benchmark.stop(engineId === this.#engineId ? {} : { report: undefined })
       this.#runsAll &&= engineId === this.#engineId
       this.#engineId = engineId
       this.#isDeferred = false
@@ -178,6 +188,21 @@ export class Workbench {
     if (engineId === undefined || error?.code !== 'ENGINE_ACCESS_DENIED' || typeof path !== 'string') return
     this.#allowedPaths.set(engineId, [...(this.#allowedPaths.get(engineId) ?? []), path])
     await (stopped === 'file' ? this.runFile(engineId) : this.choose(engineId))
+  }
+
+  /**
+   * Measures the costs of the chosen engine. It stops the tests, which would take its processors.
+   * @throws SandboxError INVALID_ARGUMENT if no engine is chosen; CANCELLED once the workbench is closed
+   */
+  startBench(): void {
+    this.#checkOpen()
+    const engine = this.#testedSpecOf(this.#engineId ?? '')
+    this.stopTesting()
+    void this.#benchmark.run(engine)
+  }
+
+  stopBench(): void {
+    this.#benchmark.stop()
   }
 
   /** Interrupts the tests, and runs them again. */
@@ -326,6 +351,7 @@ export class Workbench {
   /** Stops all tests and replays. It may be called twice. */
   close(): Promise<void> {
     this.#isClosed = true
+    this.stopBench()
     this.stopFile()
     for (const replay of this.#replayControllers.values()) replay.abort()
     return this.#selectionQueue.run(() => this.#stopTestLoop())
@@ -406,6 +432,7 @@ export class Workbench {
       })
     }
     const ended = rerunOnChange(watch, stop.signal, async (changeSignal) => {
+      this.stopBench()
       const interruptController = new LinkedAbortController(changeSignal, stop.signal)
       this.#interruptController = interruptController
       const testing = { startedAtMs: this.#parts.clock.wallTimeMs(), endedRuns: 0 }
@@ -484,6 +511,7 @@ export class Workbench {
 
   /** Resets all runs after a change of the code. Only results with bugs stay visible, until their run has ended again. */
   #markOutdated(): void {
+    this.#benchmark.stop({ isOutdated: true })
     const runs = this.#state.runs.map(({ run, result }): RunView => {
       const isOutdated = result !== undefined && result.findings.length > 0
       return { run, state: 'waiting', progress: undefined, result: isOutdated ? result : undefined, isOutdated }

@@ -9,7 +9,7 @@ import { outputExcerpt } from '#base/strings/output-excerpt'
 import { truncateUtf8, textOfBytes } from '#base/strings/visible-text'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
-import type { EngineWatcher } from '../module/engine-watcher'
+import type { EngineWatcher, WatchedProcess } from '../module/engine-watcher'
 import { engineMalfunction } from '../native-errors'
 import { FrameSplitter, FrameWriter, type FrameReader } from './frames'
 
@@ -42,7 +42,8 @@ interface PendingCall {
 }
 
 /** Calls an executable over its standard input and output. Any number of calls can be in flight. */
-export class EngineProcess {
+export class EngineProcess implements WatchedProcess {
+  readonly traffic = { requests: 0, sentBytes: 0, receivedBytes: 0 }
   readonly #name: string
   readonly #child: ChildProcessWithoutNullStreams
   readonly #pendingCalls = new Map<number, PendingCall>()
@@ -69,9 +70,11 @@ export class EngineProcess {
       if (this.#errorOutput.length > 2 * RETAINED_STDERR_CHARACTERS)
         this.#errorOutput = this.#errorOutput.slice(-RETAINED_STDERR_CHARACTERS)
       this.#errorOutput += text
+      this.traffic.receivedBytes += Buffer.byteLength(text)
       watcher?.onOutput(text)
     })
     child.stdout.on('data', (chunk: Buffer) => {
+      this.traffic.receivedBytes += chunk.length
       if (watcher === undefined) this.#receive(chunk)
       // Output that was printed before an answer must arrive before the next operation begins.
       else atNextTurn(() => this.#receive(chunk))
@@ -91,6 +94,7 @@ export class EngineProcess {
         resolve()
       })
     })
+    watcher?.onProcess?.(this)
   }
 
   /** The id of the process, or undefined if it did not start. */
@@ -108,8 +112,15 @@ export class EngineProcess {
     const id = this.#lastCallId
     return new Promise((resolve, reject) => {
       this.#pendingCalls.set(id, { resolve, reject })
-      this.#child.stdin.write(fields.finish(id, methodCodes[method]))
+      const frame = fields.finish(id, methodCodes[method])
+      this.traffic.requests += 1
+      this.traffic.sentBytes += frame.length
+      this.#child.stdin.write(frame)
     })
+  }
+
+  async ping(): Promise<void> {
+    await this.call('get', new FrameWriter().number(0).text('default').number(0))
   }
 
   /** Closes standard input and waits for the process to exit. It is killed after a grace period, unless it is being debugged. */

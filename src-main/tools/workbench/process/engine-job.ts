@@ -56,6 +56,8 @@ export interface DebuggingOptions {
 export type EngineTask =
   /** Operations as text. `stepping` pauses after each one. */
   | { readonly kind: 'replay'; readonly operations: string; readonly stepping: boolean }
+  /** The workloads of `engine bench`, with this many rows in the large database. */
+  | { readonly kind: 'bench'; readonly rows: number }
   /** A run with the operations or the rule of a finding. Without both, the whole run. */
   | {
       readonly kind: 'repeat'
@@ -71,6 +73,9 @@ export type EngineTask =
       /** Whether to shrink without a time limit, and to report each shorter list. */
       readonly isThorough?: boolean
     }
+
+/** Whether a job measures costs, so that nothing of this program may slow its engine down or spare it work. */
+export const isBenchJob = ({ run }: Pick<EngineJob, 'run'>): boolean => typeof run === 'object' && run.kind === 'bench'
 
 /**
  * A step in finding out what an engine can do. `write-and-die` writes a key, and its process is killed. `observe` then

@@ -10,10 +10,11 @@ import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
 import { isUpperExport } from '#database/raw-engines/module/import-engine-module'
 import { loadDefaultExport } from '#database/raw-engines/module/load-engine-module'
+import { benchTask } from '../bench/bench-task'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
 import { accessDeniedError, isConfined, watchConfinement, whyUnconfined } from './confinement'
-import type { EngineJob } from './engine-job'
+import { isBenchJob, type EngineJob } from './engine-job'
 import { executeJob } from './execute-job'
 import { recordEngine } from './record-engine'
 import { replaceSyncs } from './replace-syncs'
@@ -38,7 +39,7 @@ serveHost(async (job, untilProceed) => {
     throw thrown
   }
   if (isConfined()) {
-    await replaceSyncs(isUnderStrace)
+    await replaceSyncs(isUnderStrace || isBenchJob(job))
     watchConfinement(stop)
   }
   // A child under strace needs no watch on the host: it ends with its parent, or with the parent's process group.
@@ -48,8 +49,10 @@ serveHost(async (job, untilProceed) => {
   await executeJob(job, {
     countStatements: (onLongLoops) => new StatementCounters(realEnv().clock, onLongLoops),
     lineOfMethod: (method) => source?.lineOfMethod(method),
-    env: { ...realEnv(), clock: new WorkClock() },
+    // The other clocks read /proc, which a benchmark would count as reads of the engine.
+    env: isBenchJob(job) ? realEnv() : { ...realEnv(), clock: new WorkClock() },
     runs,
+    benchTask,
     openRawEngine: (...args) => openRawEngine(...args).catch(stopIfDenied),
     loadUserEngine: (engine) => loadUserEngine(engine).catch(stopIfDenied),
     loadIfUpper: async (path, clock, settings) => {
@@ -61,7 +64,7 @@ serveHost(async (job, untilProceed) => {
     recordEngine,
     traceEngine,
     answerTracedRequests,
-    stopwatch: new ProcessClock(),
+    stopwatch: isBenchJob(job) ? realEnv().clock : new ProcessClock(),
     post: (event) => {
       // A traced child posts no events, because its parent does that for it.
       if (job.traced !== undefined) return

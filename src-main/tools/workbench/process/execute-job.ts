@@ -22,10 +22,10 @@ import { runRecorded } from '../recording/recorded-run'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent } from '../run-events'
 import type { RunOutcome, Runs, TestedEngine } from '../runs/run'
-import type { TaskContext } from '../task'
+import type { Task, TaskContext } from '../task'
 import type { TestedUpperEngine } from '../upper/upper-tasks'
 import { VariedSettings } from '../varied-settings'
-import type { EngineJob } from './engine-job'
+import { isBenchJob, type EngineJob } from './engine-job'
 import { JobBreakpoints, type JobBreakpointsDependencies } from './job-breakpoints'
 import { prepareTask } from './prepare-task'
 
@@ -45,6 +45,8 @@ export interface JobEnvironment {
   readonly env: TaskContext['env']
   readonly stopwatch: TaskContext['stopwatch']
   readonly runs: Runs
+  /** Returns the task of `engine bench`. A browser has none, because it has no real disk and no RocksDB. */
+  readonly benchTask?: (rows: number) => Task
   readonly openRawEngine: typeof openRawEngine
   loadUserEngine(engine: UserEngine): Promise<EngineModule>
   /** Loads a module, and returns it if it is an Engine of the upper layer. A browser tests only raw engines. */
@@ -80,8 +82,9 @@ export interface JobEnvironment {
 export async function executeJob(job: EngineJob, environment: JobEnvironment): Promise<void> {
   const { post } = environment
   const code: UserCode = {}
-  // The counters would get in the way of a debugger.
-  if (typeof job.engine === 'object' && 'module' in job.engine && job.debugging?.isUnlimited !== true) {
+  // The counters would get in the way of a debugger, and slow down a benchmark.
+  const isCounted = job.debugging?.isUnlimited !== true && !isBenchJob(job)
+  if (typeof job.engine === 'object' && 'module' in job.engine && isCounted) {
     code.coverage = environment.countStatements?.((lines) => {
       code.longLoops = lines.map((line) => text('engines.runningLoop', { line: formatSourceLine(line) }))
       post({ kind: 'looping', loops: code.longLoops })
@@ -164,13 +167,13 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
   }
   // This is replaced once the engine is open and has declared which settings can be varied.
   let varied = new VariedSettings(job)
-  const open: OpenTestedEngine = ({ disk: engineDisk = disk, columnFamilies = [], ...options }) =>
+  const open: OpenTestedEngine = ({ disk: engineDisk = disk, columnFamilies = [], onProcess, ...options }) =>
     openRawEngine(varied.engine, {
       disk: engineDisk,
       columnFamilies,
       observed: job.observed?.observed,
       ...options,
-      watcher: { onOutput, onBrokenProtocol, debuggerHooks },
+      watcher: { onOutput, onBrokenProtocol, debuggerHooks, onProcess },
       callEngine: calls.callEngine,
       writtenKeys,
     }).then((openedEngine) => {
@@ -269,7 +272,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment, code: UserCod
   const lacksScans = engine.missingSteps?.includes('scans') === true
   varied = new VariedSettings(job, engine.declared.vary)
   if (varied.chosen !== undefined) reportProgress(true)
-  const task = upper === undefined ? prepareTask(job.run, runs) : upper.prepareTask(job.run)
+  const task = upper === undefined ? prepareTask(job.run, runs, environment.benchTask) : upper.prepareTask(job.run)
   if (task === undefined) {
     post({ kind: 'skipped', reason: text('engines.noRun') })
     return

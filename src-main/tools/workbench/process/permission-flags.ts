@@ -18,6 +18,9 @@ const systemFiles = [
   process.execPath,
   // The run `resources` counts the open files.
   '/proc/self/fd',
+  // A benchmark counts the bytes that are read and written, and looks for mapped files.
+  '/proc/self/io',
+  '/proc/self/maps',
   // Packages with native code read these files to choose the build for the system's C library.
   '/etc/alpine-release',
   '/proc/self/exe',

@@ -14,8 +14,13 @@ import type { EngineTask } from './engine-job'
  * Turns the name of a run or the description of a task into a runnable task. Returns undefined for an unknown run.
  * @throws SandboxError RUN_FILE_INVALID
  */
-export function prepareTask(task: RunName | EngineTask, runs: Runs): Task | undefined {
+export function prepareTask(
+  task: RunName | EngineTask,
+  runs: Runs,
+  benchTask?: (rows: number) => Task,
+): Task | undefined {
   if (typeof task === 'string') return task in runs ? withExt4Comparison(runs[task]) : undefined
+  if (task.kind === 'bench') return benchTask?.(task.rows)
   if (hasUpperOperations(task.operations ?? '')) return async () => ({ skipped: text('upperTests.notForRaw') })
   switch (task.kind) {
     case 'replay':

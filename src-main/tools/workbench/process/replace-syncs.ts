@@ -16,10 +16,10 @@ interface Syncer {
 /**
  * Replaces the file syncs of a confined process, because newer releases of Node refuse them there. They usually do
  * nothing, as the machine does not really lose power.
- * @param isTraced whether strace must see the syncs, so that they have to be real
+ * @param areReal whether the syncs have to be real, because strace must see them or a benchmark times them
  */
-export async function replaceSyncs(isTraced: boolean): Promise<void> {
-  const syncer: Syncer = isTraced
+export async function replaceSyncs(areReal: boolean): Promise<void> {
+  const syncer: Syncer = areReal
     ? await startSyncThread()
     : { blocking: () => undefined, inBackground: () => Promise.resolve() }
   Object.assign(fs, {
@@ -32,7 +32,7 @@ export async function replaceSyncs(isTraced: boolean): Promise<void> {
   const method = (call: SyncCall) =>
     function (this: fs.promises.FileHandle) {
       const synced = syncer.inBackground(call, this.fd)
-      if (isTraced) {
+      if (areReal) {
         // Node's `close` waits for the calls in flight.
         const close = this.close.bind(this)
         this.close = () => synced.then(close, close)

@@ -3,7 +3,7 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/tools/workbench-text'
 import type { RunResult, TestedEngineView } from '../run-events'
 import { attemptJob, observedEngineOf, toRunResult, type AttemptOptions, type JobAttempt } from './attempt-job'
-import type { EngineJob, ObservationStep } from './engine-job'
+import { isBenchJob, type EngineJob, type ObservationStep } from './engine-job'
 import { permissionFlags, realPathOf } from './permission-flags'
 import { startUserCodeProcess } from './start-process'
 
@@ -40,8 +40,9 @@ export async function runEngine(options: RunEngineOptions): Promise<RunResult> {
   // A job with pauses is not repeated after a crash, so it reports every operation the first time.
   const isStepping = options.onPause !== undefined
   const attempt = await runOnce(options, isStepping)
-  const rerun = () => runOnce(options, true, '/again')
-  return { ...(await toRunResult(attempt, isStepping ? undefined : rerun)), tookMs: clock.monotonicMs() - startedAtMs }
+  // A benchmark would take twice as long, and report its measurements twice.
+  const rerun = isStepping || isBenchJob(options.job) ? undefined : () => runOnce(options, true, '/again')
+  return { ...(await toRunResult(attempt, rerun)), tookMs: clock.monotonicMs() - startedAtMs }
 }
 
 /** Returns the Node flags that confine the module of a job. Only the user's choice leaves a module without them. */
@@ -51,7 +52,8 @@ function confinementOf({ engine, run, observed, debugging, directory }: EngineJo
   if (debugging?.stop !== undefined) return []
   const name = typeof run === 'object' && run.kind === 'repeat' ? run.run : run
   // The processes under strace inherit these flags.
-  const startsStrace = (name === 'power-loss' || name === 'disk-faults') && observed?.usesDisk !== true
+  const startsStrace =
+    (name === 'power-loss' || name === 'disk-faults' || isBenchJob({ run })) && observed?.usesDisk !== true
   return [
     ...permissionFlags(engine.module, program, directory, engine.allowed),
     ...(startsStrace ? ['--allow-child-process'] : []),

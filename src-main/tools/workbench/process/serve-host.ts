@@ -36,8 +36,16 @@ export function serveHost(
     })
 }
 
+/** The events that this process has sent, which a benchmark must not count as writes of the engine. */
+export const postedToHost = { events: 0, bytes: 0 }
+
 /** Sends an event that reaches the host even if this process blocks or crashes right afterwards. */
-export const postToHost = (event: object): void => writeLineTo(EVENT_FD, JSON.stringify(event))
+export function postToHost(event: object): void {
+  const line = JSON.stringify(event)
+  writeLineTo(EVENT_FD, line)
+  postedToHost.events += 1
+  postedToHost.bytes += Buffer.byteLength(line) + 1
+}
 
 /**
  * Kills this process group when the host is gone. A worker thread polls for that, because the user's code may block the

@@ -2,7 +2,11 @@ import type { EngineOperation } from '#database/raw-engines/operations/operation
 import type { Outcome } from '../operations/outcome'
 
 /** A request to a {@link TracedEngine}. The first one must be `open`. */
-export type TracedRequest = EngineOperation | { readonly kind: 'open' } | { readonly kind: 'close' }
+export type TracedRequest =
+  | EngineOperation
+  | { readonly kind: 'open' }
+  | { readonly kind: 'sync' }
+  | { readonly kind: 'close' }
 
 /** An engine in another process, which runs under strace. It takes one request at a time. */
 export interface TracedEngine {

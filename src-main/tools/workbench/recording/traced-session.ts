@@ -18,6 +18,7 @@ export class TracedSession {
     try {
       this.#session ??= await EngineSession.start(this.#launcher)
       if (request.kind === 'close') await this.#session.close()
+      else if (request.kind === 'sync') await this.#session.engine.sync()
       else if (request.kind !== 'open') return { answer: await this.#session.run(request) }
       return { answer: undefined }
     } catch (thrown) {

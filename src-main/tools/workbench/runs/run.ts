@@ -1,6 +1,7 @@
 import type { Clock, Disk, Env } from '#base/env'
 import type { FileSystem } from '#base/env/common/file-systems'
 import type { StatementCoverage } from '#base/user-source'
+import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { Text, TextValue } from '#locales/text'
@@ -21,6 +22,7 @@ export interface TestedEngine extends TestedEngineView {
     readonly directory: string
     readonly columnFamilies?: readonly string[] | undefined
     readonly disk?: Disk | undefined
+    readonly onProcess?: EngineWatcher['onProcess']
   }): Promise<RawEngine>
 }
 

@@ -115,6 +115,7 @@ export async function observeUpperEngine(
 
 function prepareTask(task: RunName | EngineTask, subject: ModuleSubject, hasTransactions: boolean): Task {
   if (typeof task === 'string') return search(task, subject, hasTransactions)
+  if (task.kind === 'bench') return async () => ({ skipped: text('bench.onlyRaw') })
   const list = task.operations === undefined ? undefined : parseUpperList(task.operations)
   if (!hasTransactions && list?.operations.some((each) => 'region' in each && each.region === 'txn-region') === true) {
     return async () => ({ skipped: text('upperTests.needsTransactions') })

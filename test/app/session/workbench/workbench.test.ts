@@ -87,6 +87,7 @@ async function openWorkbench(isInTab = false, trustedEngines?: TrustedCode) {
     },
     trustedEngines: trustedEngines ?? (await openOwnEngines()),
     builtInEngines: ['level'],
+    userDataPath: '/user-data',
     isInTab,
     firstSeed: () => 4711,
     readExample: () => disk.readFile('/example.mjs'),
@@ -133,6 +134,28 @@ describe('workbench', () => {
       .poll(() => works.slice(0, 2))
       .toMatchObject([{ run: { operations: lostRow.operations } }, { run: 'differential', firstSeed: 4711 }])
     expect(workbench.view.firstSeed).toBe(4711)
+  })
+
+  it('stops the tests for a benchmark, and cancels or outdates the benchmark when the code changes', async () => {
+    const workbench = await openWorkbench()
+    const untilInterrupted = ({ signal }: EngineWork) =>
+      new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()))
+    endOf = (work) => (typeof work.run === 'string' ? untilInterrupted(work) : Promise.resolve())
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => works.length).toBeGreaterThan(0)
+    workbench.startBench()
+    expect(works[0]?.signal?.aborted).toBe(true)
+    await expect.poll(() => workbench.view.benchmark).toMatchObject({ report: { rows: 100_000 }, isOutdated: false })
+
+    works = []
+    endOf = untilInterrupted
+    workbench.startBench()
+    await expect.poll(() => works).toMatchObject([{ run: { kind: 'bench' } }])
+    changeCode()
+    expect(works[0]?.signal?.aborted).toBe(true)
+    expect(workbench.view.benchmark).toMatchObject({ running: undefined, report: { rows: 100_000 }, isOutdated: true })
+    await workbench.choose('level')
+    expect(workbench.view.benchmark?.report).toBeUndefined()
   })
 
   it('keeps the finished results when the user stops testing, and gives the interrupted run no verdict', async () => {

@@ -483,3 +483,39 @@ describe('workbench screen', () => {
     screen.unmount()
   })
 })
+
+describe('the costs of an engine', () => {
+  const run = (name: string, small: number | null, large: number) => ({
+    name,
+    atMs: 0,
+    measurements: (['small', 'large'] as const).map((size) => ({
+      workload: 'seekrandom' as const,
+      size,
+      rows: 1,
+      done: 1,
+      planned: 1,
+      metrics: { readAmplification: size === 'small' ? small : large },
+    })),
+  })
+
+  it('starts the benchmark only on request', async () => {
+    let starts = 0
+    api.answers.set('workbench.startBench', () => void (starts += 1))
+    const screen = await open(withFindings())
+    await press(screen, 'Costs')
+    expect(starts).toBe(0)
+    await press(screen, 'Measure the costs')
+    expect(starts).toBe(1)
+  })
+
+  it('shows them beside the previous run and RocksDB, with the change', async () => {
+    const runs = { engine: run('mine', null, 40), previous: run('mine', 80, 800), rocksdb: run('RocksDB', 19, 20) }
+    const report = { rows: 1000, ...runs, growth: [], notes: [], failure: undefined }
+    const screen = await open({ ...withFindings(), benchmark: { report } }, 'en', '?view=bench')
+    expect(screen.findAll('.bench tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))).toEqual([
+      ['Workload', 'Database', 'mine', 'Previous run', 'RocksDB'],
+      ['A scan of one rowseekrandom', '100 rows', 'unknown', '80.0', '19.0'],
+      ['1,000 rows', '40.0÷20.0', '800', '20.0'],
+    ])
+  })
+})

@@ -373,5 +373,6 @@ export class InjectedFaultTest {
 
 function describeRequest(request: TracedRequest): TextValue {
   if (request.kind === 'open') return text('engines.itsStart')
+  if (request.kind === 'sync') return request.kind
   return request.kind === 'close' ? text('engines.itsClosing') : formatOperation(request)
 }

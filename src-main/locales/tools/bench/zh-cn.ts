@@ -1,0 +1,63 @@
+import type { Texts } from '#locales/text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  doing: '{workload}，{rows} 行',
+  during: '当时的负载：{doing}。',
+  onlyRaw: '基准测试只测量 raw engine，而这个模块是上层的 Engine。',
+
+  metric: {
+    writeAmplification: '写放大',
+    readAmplification: '读放大',
+    spaceAmplification: '空间放大',
+    syncsPerWrite: 'sync 次数',
+    rowsPerSecond: '速率',
+    medianMs: '中位数',
+    p99Ms: 'p99',
+    openMs: '打开耗时',
+    protocolShare: '协议占比',
+  },
+  unit: {
+    writeAmplification: '每字节数据写入文件的字节数',
+    readAmplification: '所请求的行每字节从文件读取的字节数',
+    spaceAmplification: '每字节有效数据占用的文件字节数',
+    syncsPerWrite: '每次同步写入的 sync 次数',
+    rowsPerSecond: '每秒行数，调用逐个进行',
+    medianMs: '半数调用在此毫秒数内结束',
+    p99Ms: '99% 的调用在此毫秒数内结束',
+    openMs: '正常关闭后再次打开的毫秒数',
+    protocolShare: '通往引擎的管道至少占用的时间百分比',
+  },
+  unknown: '未知',
+
+  call: {
+    fillseq: '按 key 顺序写入',
+    fillrandom: '按随机顺序写入',
+    overwrite: '覆盖写入',
+    fillsync: '同步写入一行',
+    reopen: '打开数据库',
+    readrandom: '读取一个 key',
+    readmissing: '读取不存在的 key',
+    seekrandom: '扫描一行',
+    deleteseq: '删除',
+    seekdeleted: '删除之后扫描一行',
+  },
+  readsMore: '数据库增大到 {size} 倍时，{call}：读取量变为 {factor} 倍。',
+  writesMore: '数据库增大到 {size} 倍时，{call}：写入量变为 {factor} 倍。',
+  takesMore: '数据库增大到 {size} 倍时，{call}：耗时变为 {factor} 倍。',
+  readsOnlyLarge: '{call}：在小数据库中不读文件，数据库增大到 {size} 倍时却读取 {bytes}。',
+  writesOnlyLarge: '{call}：只有数据库增大到 {size} 倍时才写文件。',
+  besideRocksdb: '{growth}RocksDB 为 {factor} 倍。',
+
+  partial: '星号（*）表示该负载时间用尽，数字只反映已完成的部分。',
+  fewerRows: '引擎在时限内只向大数据库写入了 {rows} 行，之后的负载都在这些行上运行。',
+  outOfTime: '时间用尽，部分负载没有运行。缺少的数字以短横线表示。',
+  bytesNeedLinux: '本系统没有 /proc/PID/io，因此不使用“disk”的引擎的字节数未知。',
+  mappedFiles: '引擎通过 mmap 或 io_uring 访问文件，因此部分字节数未知。',
+  syncsNeedStrace: '不使用“disk”的引擎的 sync 次数未知。统计它需要 Linux 和 strace。',
+  syncsByFlag: '引擎以 O_SYNC 或 O_DSYNC 打开文件，因此 sync 次数未知。',
+  syncsFailed: '引擎在 strace 下出错，因此 sync 次数未知：{reason}',
+  noRocksdb: '没有测量 RocksDB：{reason}',
+  previousUnreadable: '无法读取 {path}，因此不显示上一次的结果。',
+  notKept: '无法保存本次结果供下次比较：{reason}',
+}
