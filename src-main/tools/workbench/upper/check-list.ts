@@ -68,18 +68,18 @@ export interface CheckOptions {
 export async function checkList(list: UpperList, options: CheckOptions) {
   const { operations } = list
   const entries = operations.filter(isRequest).flatMap((request) => request.entries)
-  const cost = entries.reduce(
-    (sum, { key, value }) => sum + 0.2 + (key.length + value.length) / 10_000,
-    operations.reduce((sum, each) => sum + (each.kind === 'burst' ? each.count : 1), 0),
-  )
-  const count = operations.some(hasVariants) ? Math.max(MIN_VARIANTS, COST_OF_ALL_VARIANTS / cost) : 1
+  const checks = operations.reduce((sum, each) => sum + (each.kind === 'burst' ? each.count : 1), 0)
+  const cost = entries.reduce((sum, { key, value }) => sum + 0.2 + (key.length + value.length) / 10_000, checks)
+  // The requests of a burst already have many different delays, but a power loss has only one moment in each variant.
+  const kinds = new Set(operations.map(({ kind }) => kind))
+  const minCount = kinds.has('burst') && !kinds.has('power-loss') ? 1 : MIN_VARIANTS
+  const count = operations.some(hasVariants) ? Math.max(minCount, COST_OF_ALL_VARIANTS / cost) : 1
   for (let variant = 0; ; variant += 1) {
     options.beginAttempt?.()
     const failure = await new ListCheck(list, variant, options).run()
     // Uncaught errors and the engine's timers need a turn of the event loop.
     await endOfTurn(options.clock)
-    if (failure !== undefined || variant + 1 >= count)
-      return { failure, variant, checks: (variant + 1) * operations.length }
+    if (failure !== undefined || variant + 1 >= count) return { failure, variant, checks: (variant + 1) * checks }
   }
 }
 

@@ -130,8 +130,10 @@ function generateBursts(random: Random, round: number): UpperList {
     itemOfSeed(['compare-and-set', 'mixed'] as const, round),
     random.pick(burstKinds),
   ] as const
-  const losesPower = random.chance(0.5)
-  const operations = kinds.flatMap((of, at): readonly UpperOperation[] => {
+  // The largest bursts are slow, so they only put and get.
+  const isLargest = count === Math.max(...burstCounts)
+  const losesPower = random.chance(0.3)
+  const operations = kinds.slice(0, isLargest ? 2 : undefined).flatMap((of, at): readonly UpperOperation[] => {
     const burst = { kind: 'burst', region, count, of } as const
     if (of === 'get' || of === 'scan') return [burst]
     return [burst, losesPower && at > 0 ? { kind: 'power-loss' } : { kind: 'scan', region, entries: [] }]
