@@ -165,10 +165,10 @@ export class ListCheck {
           ],
         }
       for (const [position, operation] of operations.entries()) {
-        const seen = isRequest(operation) ? this.#lastGroup?.seen[position] : this.#resumedScan?.seen
+        const seen = isRequest(operation) ? this.#lastGroup?.seen[position] : undefined
         const ownFailure = position === operations.length - 1 ? failure : undefined
         await onStep?.({ ...showAnswer(operation, seen, ownFailure), stageLine: [...this.#stages.values()][0] }, () =>
-          this.#compareRows(operations.length === 1 ? seen : undefined),
+          this.#compareRows(operations.length === 1 ? (seen ?? this.#resumedScan?.seen) : undefined),
         )
       }
     }

@@ -1,7 +1,7 @@
 // Turns the writes and keys of the generator for both layers (../operations/workloads.ts) into requests for an Engine.
 // Regions take the place of column families. This file adds what only an Engine has: conditions, options and faults.
 
-import { pushAll } from '#base/collections'
+import { maxOf, pushAll } from '#base/collections'
 import type { Random } from '#base/env'
 import { rawEngineLimits, LARGE_VALUE_BYTES } from '#database/raw-engines/limits'
 import { batchesOf } from '#database/raw-engines/operations/bulk-operations'
@@ -131,7 +131,7 @@ function generateBursts(random: Random, round: number): UpperList {
     random.pick(burstKinds),
   ] as const
   // The largest bursts are slow, so they only put and get.
-  const isLargest = count === Math.max(...burstCounts)
+  const isLargest = count === maxOf(burstCounts)
   const losesPower = random.chance(0.3)
   const operations = kinds.slice(0, isLargest ? 2 : undefined).flatMap((of, at): readonly UpperOperation[] => {
     const burst = { kind: 'burst', region, count, of } as const

@@ -58,7 +58,7 @@ describe('an engine with only some steps', () => {
   ])('gets its scans tested through %s', async (_name, member) => {
     const batch =
       'batch(changes) { for (const { key, value } of changes) value ? rows.set(key, value) : rows.delete(key) }'
-    const { status, stdout } = await test(mapEngine(`${member}, ${batch}`))
+    const { status, stdout } = await test(mapEngine(`${member}, ${batch}`), '--only differential --declarations')
     expect([status, stdout]).toEqual([
       0,
       expect.stringMatching(/Tested: puts, gets, deletes, scans\.\nDeclared, but no run .*: atomic batches\./),
@@ -73,7 +73,7 @@ describe('an engine with only some steps', () => {
   })
 
   it('differs from a built-in engine, which has them all', async () => {
-    const { stdout } = await run('', 'engine test memory --only conformance')
+    const { stdout } = await run('', 'engine test memory --only conformance --declarations')
     expect(stdout).toMatch(/^scans ranges +yes +yes\natomic batches +yes +yes$/m)
   })
 
