@@ -3,6 +3,7 @@ import { typedParameters } from '#locales/database/parameters'
 import { loadTexts, type IdsIn } from '#locales/text'
 import { labTexts } from '#locales/tools/lab-text'
 import { problemTexts } from '#locales/tools/problem-text'
+import { readPathTexts } from '#locales/tools/read-path-text'
 import { timelineTexts } from '#locales/tools/timeline-text'
 import { workbenchTexts } from '#locales/tools/workbench-text'
 import { en as data } from './data/en'
@@ -24,6 +25,7 @@ export const pageTexts = {
   ...workbenchTexts,
   ...problemTexts,
   ...timelineTexts,
+  ...readPathTexts,
   data,
   newTable,
   live,

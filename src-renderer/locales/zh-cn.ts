@@ -36,6 +36,7 @@ import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
 import { logEntryMessages } from '#locales/tools/log-entries'
 import { zhCN as operations } from '#locales/tools/operations/zh-cn'
 import { zhCN as problems } from '#locales/tools/problems/zh-cn'
+import { zhCN as readPath } from '#locales/tools/read-path/zh-cn'
 import { zhCN as regionMetadata } from '#locales/tools/region-metadata/zh-cn'
 import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
@@ -167,6 +168,7 @@ export const zhCN: Messages = {
   upperTests,
   bench,
   timeline,
+  readPath,
   toolErrors,
   operations,
   storeRequests,

@@ -1,4 +1,4 @@
-import type { Clock, Disk, RemoteAccess } from '#base/env'
+import type { Clock, Disk, NodeSecrets, RemoteAccess } from '#base/env'
 import { untilAborted } from '#base/env/until-aborted'
 import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import type { InputKind } from '#base/input-limits'
@@ -31,6 +31,8 @@ export interface ConnectionOptions {
   readonly retryUnknown: boolean
   /** The cluster that an earlier command of the same shell has met. */
   readonly identity?: ClusterIdentity
+  /** The secrets of nodes, in place of those that this account has published. */
+  readonly secrets?: Pick<NodeSecrets, 'find'> | undefined
 }
 
 /** A command's access to the outside: terminal, files, network and processes. Tests pass their own. */

@@ -83,7 +83,11 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: (kind) => readToEnd(process.stdin, signal, kind),
     readLines: () => readLines(process.stdin, signal),
-    connect: async (options) => (await import('#database/client/connect')).connectWithGuards(hostEnv(), options),
+    connect: async ({ secrets, ...options }) =>
+      (await import('#database/client/connect')).connectWithGuards(
+        { ...hostEnv(), ...(secrets && { secrets }) },
+        options,
+      ),
     access: hostEnv().remoteAccess,
     savedConnections,
     openStepping: async (options) => {

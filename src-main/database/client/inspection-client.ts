@@ -23,6 +23,7 @@ import {
   type GetEngineResponse,
   type GetMetricsResponse,
   type GetRaftStateResponse,
+  type GetReadPathResponse,
   type GetRegionRecordResponse,
   type GetStoreContentsResponse,
   type HeldRange,
@@ -432,6 +433,11 @@ export class NodeInspection {
   /** Returns the engine calls that the node has recorded for a trace. */
   async tracedCalls(traceId: string, options: OperationOptions = {}): Promise<readonly EngineCall[]> {
     return (await this.#call(InspectionService.method.getTracedCalls, { traceId }, options)).calls
+  }
+
+  /** Returns the way of a traced get through the node's raw engine. */
+  readPath(traceId: string, options: OperationOptions = {}): Promise<GetReadPathResponse> {
+    return this.#call(InspectionService.method.getReadPath, { traceId }, options)
   }
 
   /** Lists the files in which the node records its engine calls. */

@@ -85,6 +85,8 @@ export interface RocksColumnFamilyInspection {
   readonly estimatedEntries?: number
   /** RocksDB's estimate of the size without deleted and overwritten data. */
   readonly estimatedLiveBytes?: number
+  /** Missing if the engine does not count them. */
+  readonly written?: WrittenBytes
 }
 
 export interface WalFile {
@@ -107,24 +109,6 @@ export interface RocksInspection {
  * key, in the order in which a read checks them.
  */
 export type KeyPosition = 'memtable' | number
-
-/** A flush or compaction that has ended. A `move` is a compaction that gives files another level without rewriting them. */
-export interface EngineJob {
-  readonly kind: 'flush' | 'compaction' | 'move'
-  readonly columnFamily: string
-  /** Whether a call of `flush` or `compact` is known to have begun it. */
-  readonly isManual: boolean
-  /** The wall time at which it ended. */
-  readonly endedAtMs: number
-  /** The numbers of the table files that it read. A flush reads only memtables. */
-  readonly inputFiles: readonly number[]
-  readonly outputFiles: readonly number[]
-  readonly outputLevel: number
-  /** The bytes that it wrote. These and the entries are 0 for a move. */
-  readonly outputBytes: number
-  readonly inputEntries: number
-  readonly outputEntries: number
-}
 
 /** The bytes of the table files that a column family has got since the engine was opened. */
 export interface WrittenBytes {

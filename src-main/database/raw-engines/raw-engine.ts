@@ -1,11 +1,12 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
-import type { KeyBounds } from '../model/key-range'
+import type { EngineJob, ReadPath, ReadWay } from '#database/model/raw-engine-work'
+import type { KeyBounds, KeyRange } from '../model/key-range'
 import type { RawEngineLimits } from './limits'
 import type { EngineOperation } from './operations/operation'
 import type { IngestOptions, IngestResult, IncompleteIngest, RangeSource, RangeSelection } from './range-transfer'
-import type { EngineJob, KeyPosition, RawEngineProperties, RocksInspection } from './raw-engine-properties'
+import type { KeyPosition, RawEngineProperties, RocksInspection } from './raw-engine-properties'
 import type { RawWriteBatch } from './raw-write-batch'
 
 /**
@@ -47,6 +48,16 @@ export interface EngineCall extends CallCause {
   readonly endedMs: number
   /** The values of a get, the number of entries of a scan, or why the call failed. */
   readonly result: ReadonlyArray<Uint8Array | undefined> | number | Error | undefined
+}
+
+/** How a traced get has looked for the version of its key, in the family `default`. */
+export interface TracedLookup {
+  readonly traceIds: readonly string[]
+  readonly way: ReadWay
+  /** The stored keys of the versions that the get may see. */
+  readonly range: KeyRange
+  /** The stored key of the version that it has found. */
+  readonly key: Uint8Array | undefined
 }
 
 /** The options of a read from a raw engine. */
@@ -167,6 +178,9 @@ export interface RawEngine extends RawReader {
     onCall(listener: (call: EngineCall) => void): () => void
     /** Subscribes only to the calls that traced requests make. */
     onTracedCall(listener: (call: EngineCall) => void): () => void
+    /** Subscribes to the lookups of traced gets, which their reader passes to `reportLookup`. */
+    onTracedLookup(listener: (lookup: TracedLookup) => void): () => void
+    reportLookup(lookup: TracedLookup): void
   }
 
   /**
@@ -229,6 +243,12 @@ export interface RawEngine extends RawReader {
    * @throws SandboxError ENGINE_NOT_SUPPORTED, and the errors of {@link get}
    */
   findPlace(key: Uint8Array, options?: ReadOptions): Promise<KeyPosition | undefined>
+  /**
+   * Reads the first key of a range in the family `default` several times, and describes the work, for display. The result is
+   * undefined if the engine cannot tell.
+   * @throws SandboxError the errors of {@link get}
+   */
+  explainRead(range: KeyRange): Promise<ReadPath | undefined>
 
   /** Waits for running calls, and flushes. Closes the engine even if the flush fails, and then throws. */
   close(options?: CloseOptions): Promise<void>

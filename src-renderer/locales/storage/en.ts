@@ -104,6 +104,40 @@ export const en = {
   range: '{from} to {to}',
   onDiskAs: 'Name on disk',
 
+  readPath: {
+    open: 'See the get inside the raw engine',
+    ways: 'The two ways to read the row',
+    taken: 'this get',
+    other: 'for comparison',
+  },
+  costs: {
+    title: 'What the column family “{family}” costs',
+    unknown: 'Unknown',
+    notReported: 'This raw engine does not report it',
+    noFlush: 'No flush since the store started',
+    noLiveData: 'No live data in files',
+    write: {
+      name: 'Write amplification',
+      basis: '{written} written for {flushed} flushed',
+      definition:
+        'The bytes that flushes and compactions have written since the store started, for each byte flushed. The write-ahead log and the Raft log are not included.',
+    },
+    read: {
+      name: 'Read amplification',
+      basis: '{memtables} in memory + {firstLevelFiles} in level 0 + {levels} in deeper levels',
+      definition:
+        'The places that a seek may have to look into now. A point read skips most files with their Bloom filters.',
+    },
+    space: {
+      name: 'Space amplification',
+      basis: '{stored} in files for about {live} of live data',
+      definition:
+        'The bytes in files for each byte that the raw engine estimates to be live. Old versions of rows count as live until garbage collection deletes them.',
+    },
+    jobs: 'Flushes and compactions',
+    noJobs: 'None has been recorded yet.',
+  },
+
   figure: {
     title: 'Raw engine',
     library: 'Library',

@@ -103,6 +103,37 @@ export const zhCN: Texts<typeof en> = {
   range: '{from} 至 {to}',
   onDiskAs: '磁盘上的文件名',
 
+  readPath: {
+    open: '查看这次读取在底层引擎里的路径',
+    ways: '读取这行数据的两种方式',
+    taken: '这次读取',
+    other: '用于对比',
+  },
+  costs: {
+    title: '列族“{family}”的开销',
+    unknown: '未知',
+    notReported: '这个底层引擎不报告此项',
+    noFlush: 'Store 启动后还没有刷盘',
+    noLiveData: '文件里没有有效数据',
+    write: {
+      name: '写放大',
+      basis: '刷盘 {flushed}，共写入 {written}',
+      definition: 'Store 启动以来，每刷盘一个字节，刷盘和合并一共写入的字节数。不包括预写日志和 Raft 日志。',
+    },
+    read: {
+      name: '读放大',
+      basis: '内存 {memtables} 处 + 第 0 层 {firstLevelFiles} 处 + 更深的层 {levels} 处',
+      definition: '现在一次 seek 最多要查看几处。点查可以借助布隆过滤器跳过大多数文件。',
+    },
+    space: {
+      name: '空间放大',
+      basis: '文件共 {stored}，有效数据约 {live}',
+      definition: '底层引擎估计的每字节有效数据占用多少字节的文件。行的旧版本在被垃圾回收删除之前也算有效数据。',
+    },
+    jobs: '刷盘与合并',
+    noJobs: '还没有记录。',
+  },
+
   figure: {
     title: '底层引擎',
     library: '引擎库',

@@ -18,6 +18,8 @@ const props = defineProps<{
   regionId?: number | undefined
   tableId?: number | undefined
   nodeId?: number | undefined
+  /** Whether to list only flushes and compactions. */
+  onlyEngineJobs?: boolean | undefined
   /** The wall time before which events are hidden. */
   sinceMs?: number | undefined
   /** The wall time after which events are hidden. */
@@ -71,7 +73,15 @@ const rows = computed(() =>
       {{ t('history.list.unread', { why: describeError(t, error).what }) }}
     </p>
     <p v-else-if="rows.length === 0" class="quiet">
-      {{ t(sinceMs === undefined ? 'history.list.none' : 'history.list.noneThen') }}
+      {{
+        t(
+          onlyEngineJobs
+            ? 'storage.costs.noJobs'
+            : sinceMs === undefined
+              ? 'history.list.none'
+              : 'history.list.noneThen',
+        )
+      }}
     </p>
     <ol :aria-label="t('history.list.title')">
       <li v-for="{ event, sentence, subject, job } in rows" :key="event.id" class="stack" :class="toneOf(event)">

@@ -17,7 +17,7 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
 
   function input(): EventFilter {
     const { regionId, tableId, nodeId, withSteps, onlyEngineJobs } = filter()
-    return { regionId, tableId, nodeId, withSteps, onlyEngineJobs }
+    return { regionId, tableId, nodeId, withSteps, ...(onlyEngineJobs === true && { onlyEngineJobs }) }
   }
 
   /** A fingerprint of everything that announces new events. */

@@ -98,6 +98,12 @@ const liveRequest = useLiveRequest(
 )
 /** The request as it was at the shown moment. */
 const shownRequest = computed(() => live.shown?.request)
+/** The store whose raw engine has read the row of the shown get, once the get has its answer. */
+const readerId = computed(() => {
+  const request = shownRequest.value
+  if (request?.summary.state !== 'done' || !isRead(request.summary.operation)) return undefined
+  return request.stages.findLast(({ stage: name }) => name === 'rawEngine.get')?.nodeId
+})
 const requestNow = computed(() => live.requests.get(traceId.value ?? ''))
 const isTableJob = computed(() => tableJobKindOf(requestNow.value?.stages ?? []) !== undefined)
 const region = useLiveRegion(
@@ -369,7 +375,7 @@ provideCommands([
           {{ t(showsLogs ? 'changePicture.showRanges' : 'changePicture.showLogs') }}
         </button>
       </div>
-      <StagesView v-if="viewMode === 'stages'" @select="isDrawerOpen = true" />
+      <StagesView v-if="viewMode === 'stages'" :reader-id @select="isDrawerOpen = true" />
       <InsideStore v-else-if="viewMode === 'inside'" :class="{ past: !live.isNow && !live.isFollowing }" />
       <TableJobPicture
         v-else-if="job.view.value"
@@ -418,6 +424,14 @@ provideCommands([
       </LiveDiagram>
       <div class="flex gap-4">
         <p v-if="shortExplanation" class="why quiet">{{ shortExplanation }}</p>
+        <button
+          v-if="readerId !== undefined && viewMode !== 'stages' && !shownLesson"
+          class="history small medium accent"
+          type="button"
+          @click="viewMode = 'stages'"
+        >
+          {{ t('storage.readPath.open') }}
+        </button>
         <RouterLink
           v-if="live.regionId && !live.shown?.lesson"
           class="history at-end nowrap small medium accent"

@@ -55,6 +55,20 @@ describe('the flushes and compactions of RocksDB', () => {
     expect(reports.at(-1)?.job).toMatchObject({ inputFiles, ...output, inputEntries: 131, outputEntries: 99 })
   })
 
+  it("counts the bytes that give RocksDB's own write amplification", async () => {
+    for (let round = 0; round < 3; round += 1) {
+      await fillAndFlush(1_000)
+      await engine.compact()
+    }
+    const { flushedBytes = 0, compactedBytes = 0 } = (await engine.inspect()).columnFamilies[0]?.written ?? {}
+    const stats = (await engine.properties()).native['default: rocksdb.cfstats-no-file-histogram'] ?? ''
+    const [heading = [], sum = []] = [/^Level .*/m, /^ Sum .*/m].map((line) => line.exec(stats)?.[0].trim().split(/ +/))
+    // The size takes two words.
+    const own = Number(sum[heading.indexOf('W-Amp') + 1])
+    expect(own).toBeGreaterThan(1.5)
+    expect((flushedBytes + compactedBytes) / flushedBytes).toBeCloseTo(own, 1)
+  })
+
   it('reports a file that only changes its level', async () => {
     await fillAndFlush(100)
     await engine.compact()

@@ -32,6 +32,12 @@ export function someFamily(name: string, files: TableFileView[]): ColumnFamilyVi
       capacityBytes: 16 * 1024 * 1024,
     },
     files,
+    sortedRuns: {
+      firstLevelFiles: files.filter(({ level }) => level === 0).length,
+      levels: new Set(files.flatMap(({ level }) => (level === 0 ? [] : level))).size,
+    },
+    flushedBytes: undefined,
+    compactedBytes: undefined,
     pendingCompactionBytes: 0,
     blockCache: { usedBytes: 1024, capacityBytes: 8_388_608 },
   }

@@ -11,6 +11,8 @@ import { makeEphemeralWorkspace } from '#database/cluster/workspace/ephemeral-wo
 import { builtProgram, until } from '#test/database/cluster/real-cluster'
 import { LessonCheck } from '#test/renderer/claims/live/lesson-check'
 import { requireCapabilityOfAll } from '#test/support/capabilities'
+import { readReadPath } from '#tools/inspection/engines/read-path'
+import { inspectNode } from '#tools/inspection/nodes/inspect-node'
 import { lessons as allLessons } from './classroom'
 import { FileTruth, storageLessonClaims } from './storage-lesson-claims'
 
@@ -41,17 +43,25 @@ describe('lessons on a real cluster with RocksDB', () => {
         for (const lessonId of ['memory-and-disk', 'inside-the-engine', 'choose-a-leader']) {
           const lesson = allLessons.find((each) => each.lessonId === lessonId)!
           await lessons.start(lessonId)
+          const gets = new Set<string>()
           let earlier = truthNow()
           await until(() => {
             const { progress } = lessons
             if (progress?.state === 'waiting') {
               texts.check(lesson, storageLessonClaims[lessonId] ?? {}, [progress], truthNow(earlier), 'with RocksDB')
               earlier = truthNow()
+              if (progress.search !== undefined && progress.traceId !== undefined) gets.add(progress.traceId)
               lessons.next()
             }
             return lessons.progress?.state !== 'working'
           })
           expect(lessons.progress).toMatchObject({ lessonId, state: 'done', error: undefined })
+          if (lessonId !== 'inside-the-engine') continue
+          const { node } = await inspectNode(session.requireShown().reader, 20_001)
+          expect(await Promise.all([...gets].map((traceId) => readReadPath(node, traceId)))).toMatchObject([
+            { way: 'point-read', pointReadBlocks: 1, seekBlocks: 3 },
+            { way: 'seek', pointReadBlocks: undefined, seekBlocks: 3 },
+          ])
         }
         expect([...texts.falsehoods.values()].join('\n\n')).toBe('')
         expect(texts.met.size).toBeGreaterThan(10)

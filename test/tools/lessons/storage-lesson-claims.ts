@@ -29,6 +29,11 @@ export class FileTruth {
     return this.files.filter((path) => isOfStore(path) && path.endsWith(kind)).map((path) => basename(path))
   }
 
+  /** The number of a store's sorted files. */
+  tableCount(store: string | undefined): number {
+    return this.#paths.filter((path) => path.split(/[\\/]/).includes(nameOf(store)) && path.endsWith('.sst')).length
+  }
+
   isRunning(store: string | undefined): boolean {
     return this.#running.includes(nameOf(store))
   }
@@ -66,6 +71,9 @@ export const storageLessonClaims: Readonly<Record<string, LessonClaims<FileTruth
     'The search ended in memory': (_named, truth) => inNoFile(truth),
     'The row is now in file': ({ file, level }, truth) => isIn(truth, file) && level === '0',
     'The compaction merged': ({ file, level }, truth) => isIn(truth, file) && level !== '0',
+    // real-lessons.real.test.ts checks the blocks of both gets.
+    'There are now two newer files': (_named, truth) => truth.tableCount('S1') >= 3,
+    'A point read needs the timestamp': ({ leader }, truth) => truth.tableCount(leader) >= 3,
     'New rows wait': EXPLAINS,
   },
   'memory-and-disk': {

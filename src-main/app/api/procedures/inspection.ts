@@ -4,11 +4,13 @@ import { regionConcerns, regionGroupings, regionSortFields } from '#database/mod
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { compactEngine, flushEngine, readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
 import { readTracedCalls } from '#tools/inspection/engines/engine-call'
+import { readReadPath } from '#tools/inspection/engines/read-path'
 import { readStoreContents } from '#tools/inspection/engines/store-contents'
 import { heatMeasures, MAX_HEAT_COLUMNS, MAX_HEAT_ROWS } from '#tools/inspection/heat-map/common/heat-map'
 import { readKeyVersions } from '#tools/inspection/keys/key-versions'
 import { resolveKeyInput } from '#tools/inspection/keys/keyspace'
 import { readSummary } from '#tools/inspection/nodes/cluster-summary'
+import { inspectNode } from '#tools/inspection/nodes/inspect-node'
 import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readLogEntry, readLogPage } from '#tools/inspection/regions/raft-log'
 import { readJob } from '#tools/inspection/regions/read-job'
@@ -164,6 +166,10 @@ export const inspectionRouter = router({
   tracedCalls: clusterProcedure
     .input(z.strictObject({ ...node, traceId }))
     .query(({ ctx, input }) => readTracedCalls(ctx.reader, input.nodeId, input.traceId)),
+  /** Returns the path of a traced get in the raw engine of the store that has served it. */
+  readPath: clusterProcedure
+    .input(z.strictObject({ ...node, traceId }))
+    .query(async ({ ctx, input }) => readReadPath((await inspectNode(ctx.reader, input.nodeId)).node, input.traceId)),
   flush: clusterProcedure
     .input(z.strictObject(node))
     .mutation(({ ctx, input }) => flushEngine(ctx.reader, input.nodeId)),

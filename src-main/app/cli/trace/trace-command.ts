@@ -25,6 +25,7 @@ import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec
 import { readKeyArguments, readPairArguments } from '../rows/row-arguments'
 import { replicaOptionsOf } from '../tables/creation-options'
 import { newTableOptions, readNewTable } from '../tables/new-table'
+import { formatReadPath, tryReadPath } from './read-path-output'
 import { stepKeysHelp, stepThroughTrace } from './step-through-trace'
 import { traceJson, formatTraceTree } from './trace-output'
 
@@ -178,15 +179,20 @@ function runTraced(
       const view = controller.trace(traceId)
       const hasRead = readKey !== undefined && view.summary.state === 'done'
       const value = hasRead ? await tracedValue(cluster, readKey, view, context.signal) : undefined
+      const readerId = view.stages.findLast(({ stage }) => stage === 'rawEngine.get')?.nodeId
+      const reader = hasRead ? nodes.find(({ nodeId }) => nodeId === readerId) : undefined
+      const readPath = reader && (await tryReadPath(context, { ...connection, secrets }, reader.serverAddress, traceId))
       if (options.json) {
         const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
-        await context.output.write(jsonLine({ ...traceJson(view, nameOf), ...read }))
+        await context.output.write(jsonLine({ ...traceJson(view, nameOf), ...read, ...(readPath && { readPath }) }))
       } else {
         const shown = value === undefined ? undefined : options.hex ? bytesToHex(value) : previewBytes(value)
         const outcomeLine = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
         await context.output.write(
           `${formatTraceTree(view, traceNames, context.terminalColumns(), hasRead ? outcomeLine : undefined)}\n`,
         )
+        if (reader && readPath)
+          await context.output.write(`\n${formatReadPath(readPath, shortNameOf(reader.nodeId))}\n`)
       }
       return hasRead && value === undefined ? exitStatus.notFound : exitStatusOfTrace(view.summary.state)
     } finally {

@@ -1,5 +1,5 @@
+import type { EngineJob } from '#database/model/raw-engine-work'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import type { EngineJob } from '#database/raw-engines/raw-engine-properties'
 
 /** A flush or compaction of a node's raw engine that has ended. */
 export interface EngineJobReport {

@@ -57,6 +57,7 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import { markCovered } from '#base/coverage-points'
 import type { KeyRange } from '#database/model/key-range'
+import type { ReadWay } from '#database/model/raw-engine-work'
 import { defaultColumnFamily } from '#database/raw-engines/column-family'
 import type { CallCause, RawEngine, RawReader, WriteOptions } from '#database/raw-engines/raw-engine'
 import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
@@ -158,7 +159,10 @@ export class MvccStore {
     if (cachedTs !== undefined && (ts === undefined || cachedTs <= ts)) {
       const storedValue = await this.#getBatcher.get(encodeVersionKey(key, cachedTs), cause) // @stage rawEngine.get
       // The version can be missing, because its range may have been deleted in the meantime.
-      if (storedValue !== undefined) return storedValue
+      if (storedValue !== undefined) {
+        if (cause?.traceIds) this.#reportLookup(cause.traceIds, 'point-read', key, ts, encodeVersionKey(key, cachedTs))
+        return storedValue
+      }
       markCovered('a key disappears while it is read')
     }
     const lookup = ts === undefined ? this.timestampCache.beginLookup(mapKey) : undefined
@@ -168,7 +172,12 @@ export class MvccStore {
     } finally {
       if (lookup !== undefined) this.timestampCache.endLookup(mapKey, lookup, found && versionTimestamp(found.key))
     }
+    if (cause?.traceIds) this.#reportLookup(cause.traceIds, 'seek', key, ts, found?.key)
     return found?.value
+  }
+
+  #reportLookup(traceIds: readonly string[], way: ReadWay, key: Uint8Array, ts?: bigint, storedKey?: Uint8Array): void {
+    this.rawEngine.calls.reportLookup({ traceIds, way, range: versionRange(key, ts), key: storedKey })
   }
 
   /**

@@ -54,7 +54,7 @@ export function encodeVersionKey(userKey: Uint8Array, ts: bigint): Uint8Array {
 }
 
 /** Returns the range that holds a key's versions up to `ts`, newest first, or all its versions without `ts`. */
-export function versionRange(userKey: Uint8Array, ts: bigint | undefined): KeyBounds {
+export function versionRange(userKey: Uint8Array, ts: bigint | undefined): KeyRange {
   const length = encodedKeyLength(userKey.length)
   // The end is one byte longer than the oldest possible version, so that the range includes it.
   const end = new Uint8Array(length + TIMESTAMP_BYTES + 1)

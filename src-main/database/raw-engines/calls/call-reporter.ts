@@ -1,7 +1,7 @@
 import { Emitter } from '#base/emitter'
 import type { Clock } from '#base/env'
 import type { EngineOperation } from '../operations/operation'
-import type { CallCause, EngineCall } from '../raw-engine'
+import type { CallCause, EngineCall, TracedLookup } from '../raw-engine'
 
 /** Times engine calls and reports them: all calls while `onCall` has listeners, traced calls always. */
 export class CallReporter {
@@ -11,6 +11,12 @@ export class CallReporter {
   readonly onCall = this.#callEmitter.event
   readonly #tracedCallEmitter = new Emitter<EngineCall>()
   readonly onTracedCall = this.#tracedCallEmitter.event
+  readonly #lookupEmitter = new Emitter<TracedLookup>()
+  readonly onTracedLookup = this.#lookupEmitter.event
+
+  reportLookup(lookup: TracedLookup): void {
+    this.#lookupEmitter.fire(lookup)
+  }
 
   shouldReport({ traceIds }: CallCause = {}): boolean {
     return this.#callEmitter.hasListeners || traceIds !== undefined

@@ -3,7 +3,8 @@ import { pushAll } from '#base/collections'
 import { Emitter } from '#base/emitter'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { KeyBounds } from '#database/model/key-range'
+import type { KeyBounds, KeyRange } from '#database/model/key-range'
+import type { EngineJob, ReadPath } from '#database/model/raw-engine-work'
 import { text } from '#locales/database/text'
 import { CallReporter } from '../calls/call-reporter'
 import { systemColumnFamily, visibleFamilies } from '../column-family'
@@ -21,7 +22,7 @@ import type {
   ReadOptions,
   WriteOptions,
 } from '../raw-engine'
-import type { EngineJob, KeyPosition, RawEngineProperties, RocksInspection } from '../raw-engine-properties'
+import type { KeyPosition, RawEngineProperties, RocksInspection } from '../raw-engine-properties'
 import type { RawWriteBatch, RawWriteOperation } from '../raw-write-batch'
 import { ManagedReader, ManagedSnapshot } from './managed-reader'
 import type { RawDriver } from './raw-driver'
@@ -177,6 +178,10 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     checkKey(key, 'key', this.limits)
     if (!this.supports.inspection) throw this.#notSupportedError('inspection', 'readInstead')
     return this.callDriver(async () => this.driver.findPlace?.(family, key))
+  }
+
+  explainRead(range: KeyRange): Promise<ReadPath | undefined> {
+    return this.callDriver(async () => this.driver.explainRead?.(range))
   }
 
   close(options: CloseOptions = {}): Promise<void> {

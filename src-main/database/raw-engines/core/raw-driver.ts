@@ -1,6 +1,8 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { Disk } from '#base/env'
-import type { ColumnFamilyProperties, EngineJob, KeyPosition, RocksInspection } from '../raw-engine-properties'
+import type { KeyRange } from '#database/model/key-range'
+import type { EngineJob, ReadPath } from '#database/model/raw-engine-work'
+import type { ColumnFamilyProperties, KeyPosition, RocksInspection } from '../raw-engine-properties'
 import type { RawWriteOperation } from '../raw-write-batch'
 
 /** The parameters of a new cursor. Its bounds do not change during the iteration. */
@@ -72,6 +74,8 @@ export interface RawDriver<TSnapshot> {
   inspect?(): Promise<RocksInspection>
   /** Finds where the engine stores a key. Only drivers with `supports.inspection` have this. */
   findPlace?(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined>
+  /** Describes the work of a read; see `RawEngine.explainRead`. */
+  explainRead?(range: KeyRange): Promise<ReadPath | undefined>
   close(): Promise<void>
 }
 

@@ -71,7 +71,7 @@ export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
       columnFamilies: families.filter((name) => name !== 'default'),
       keyEncoding: hexKeys,
       maxBackgroundJobs: 2,
-      // At level 0, the statistics count nothing. The level is raised only to locate a key.
+      // At level 0, the statistics count nothing. The level is raised only to locate a key or explain a read.
       enableStatistics: true,
       statsLevel: 0,
       maxOpenFiles: options.maxOpenFiles ?? -1,

@@ -5,6 +5,9 @@ import { pushAll } from '#base/collections'
 import type { Disk } from '#base/env'
 import { assert } from '#base/errors/assert'
 import { BatchingQueue, SerialQueue } from '#base/queues'
+import type { KeyRange } from '#database/model/key-range'
+import type { EngineJob, ReadPath } from '#database/model/raw-engine-work'
+import { defaultColumnFamily } from '../column-family'
 import {
   directoryBytes,
   plainBytes,
@@ -15,7 +18,7 @@ import {
 } from '../core/raw-driver'
 import { rawEngineLimits } from '../limits'
 import { fromRocksError } from '../native-errors'
-import type { EngineJob, KeyPosition, RocksInspection } from '../raw-engine-properties'
+import type { KeyPosition, RocksInspection } from '../raw-engine-properties'
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { LargeValueIndex } from './large-value-index'
 import { locateKey } from './locate-key'
@@ -77,7 +80,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   #backgroundErrorCount = 0
   #walBytes = 0
   #walFlush: Promise<void> | undefined
-  #lastSearch: Promise<unknown> = Promise.resolve()
+  readonly #searchQueue = new SerialQueue()
 
   constructor(
     root: RocksDB,
@@ -263,16 +266,28 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     return { columnFamilies, diskBytes: await directoryBytes(this.#disk, this.directory), native }
   }
 
-  inspect(): Promise<RocksInspection> {
-    return inspectRocks(this.#sessions, this.#disk, this.directory)
+  async inspect(): Promise<RocksInspection> {
+    return inspectRocks(this.#sessions, this.#disk, this.directory, await this.#jobLog.written())
   }
 
-  async findPlace(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined> {
-    // Searches run one at a time, or they would count each other's reads.
-    const search = this.#lastSearch.then(() => locateKey(this.#sessionFor(columnFamily, undefined), key))
-    this.#lastSearch = search.catch(() => undefined)
+  findPlace(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined> {
+    return this.#search(() => locateKey(this.#sessionFor(columnFamily, undefined), key))
+  }
+
+  async explainRead(range: KeyRange): Promise<ReadPath | undefined> {
+    // The reader of table files brings its decompressors, which a node otherwise may never need.
+    const { explainRead } = await import('./explain-read')
+    const session = this.#sessionFor(defaultColumnFamily, undefined)
+    const path = await this.#search(() => explainRead(session, range, this.#disk, this.directory))
+    // The caller learns from the jobs whether the files have changed.
+    await this.#jobLog.poll()
+    return path
+  }
+
+  /** Runs one search at a time, or they would count each other's reads. */
+  async #search<Result>(search: () => Promise<Result>): Promise<Result> {
     try {
-      return await search
+      return await this.#searchQueue.run(search)
     } catch (thrown) {
       throw fromRocksError(thrown, 'readKey', this.directory)
     }

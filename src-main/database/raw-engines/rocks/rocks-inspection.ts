@@ -13,6 +13,7 @@ import type {
   RocksMemtables,
   SstFile,
   WalFile,
+  WrittenBytes,
 } from '../raw-engine-properties'
 
 /**
@@ -26,10 +27,12 @@ export async function inspectRocks(
   sessions: ReadonlyMap<string, RocksDB>,
   disk: Disk,
   directory: string,
+  writtenByFamily: ReadonlyMap<string, WrittenBytes> | undefined,
 ): Promise<RocksInspection> {
   const columnFamilies: RocksColumnFamilyInspection[] = []
   for (const [name, session] of sessions) {
-    columnFamilies.push(await inspectFamily(name, session))
+    const written = writtenByFamily && (writtenByFamily.get(name) ?? { flushedBytes: 0, compactedBytes: 0 })
+    columnFamilies.push({ ...(await inspectFamily(name, session)), ...(written && { written }) })
   }
   columnFamilies.sort(
     (left, right) => Number(left.name === systemColumnFamily) - Number(right.name === systemColumnFamily),

@@ -5,7 +5,8 @@ import * as z from 'zod/mini'
 import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
 import { SerialQueue } from '#base/queues'
-import type { EngineJob, WrittenBytes } from '../raw-engine-properties'
+import type { EngineJob } from '#database/model/raw-engine-work'
+import type { WrittenBytes } from '../raw-engine-properties'
 
 const READ_BYTES = 256 * 1024
 const NEWLINE = 0x0a

@@ -163,6 +163,7 @@ export const en = {
     compaction: '{node} compacted {input} of “{family}” into {output} ({size}) in level {level}, and {dropped}',
     emptyCompaction: '{node} compacted {input} of “{family}”, wrote no file, and {dropped}',
     move: '{node} moved {input} of “{family}” to level {level} without rewriting anything',
+    asked: 'At your request, {what}',
     files: 'file {numbers} | files {numbers}',
     fileCount: '{count} file | {count} files',
     dropped: 'dropped {dropped} of {all} versions',

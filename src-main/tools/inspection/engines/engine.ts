@@ -62,6 +62,11 @@ export interface ColumnFamilyView {
   }
   /** The files by level, the oldest first in level 0. */
   readonly files: TableFileView[]
+  /** The number of files in level 0, and of deeper levels that have files. `files` may be cut short. */
+  readonly sortedRuns: { readonly firstLevelFiles: number; readonly levels: number }
+  /** The size of the files that flushes and compactions have written since the node started. */
+  readonly flushedBytes: number | undefined
+  readonly compactedBytes: number | undefined
   readonly pendingCompactionBytes: number | undefined
   readonly blockCache: { readonly usedBytes: number | undefined; readonly capacityBytes: number | undefined }
 }
@@ -210,6 +215,12 @@ function familyView(family: ColumnFamily, names: TableNames): ColumnFamilyView {
       capacityBytes: memtable?.capacityBytes,
     },
     files: family.files.map((file) => fileView(file, names)),
+    sortedRuns: {
+      firstLevelFiles: family.levels.find(({ level }) => level === 0)?.files ?? 0,
+      levels: family.levels.filter(({ level, files }) => level > 0 && files > 0).length,
+    },
+    flushedBytes: family.flushedBytes,
+    compactedBytes: family.compactedBytes,
     pendingCompactionBytes: family.pendingCompactionBytes,
     blockCache: {
       usedBytes: family.blockCacheUsedBytes,

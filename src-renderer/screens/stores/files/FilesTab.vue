@@ -2,6 +2,7 @@
 import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
+import ReadPathPicture from '#renderer/parts/engines/ReadPathPicture.vue'
 import { useEngineNodes, type EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
@@ -20,6 +21,7 @@ import { pauseWhenHidden, useLastInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { createEscapeHandler } from '#renderer/ui/overlays/escape'
 import { useEngineStore } from './engine-store'
+import EngineCosts from './EngineCosts.vue'
 import EngineProperties from './EngineProperties.vue'
 import FileAside from './FileAside.vue'
 import { tableStarts } from './key-axis'
@@ -228,6 +230,14 @@ provideCommands(
         @choose-family="show({ family: $event, file: undefined })"
         @choose-file="show({ file: $event })"
       />
+      <template v-else-if="lesson.onStorage?.traceId && lesson.onStorage.search">
+        <!-- While the lesson works, its get may not have ended. -->
+        <ReadPathPicture
+          v-if="lesson.onStorage.state !== 'working'"
+          :node-id="lesson.onStorage.search.storeId"
+          :trace-id="lesson.onStorage.traceId"
+        />
+      </template>
       <template v-else>
         <KeySearch
           :text="search.text.value"
@@ -252,6 +262,7 @@ provideCommands(
           @flush="flush"
           @compact="compact"
         />
+        <EngineCosts v-if="!lesson.onStorage && !isDown && whyNoFiles(view) !== 'memory'" :view :family />
       </template>
     </template>
     <Teleport v-if="aside && view" :to="aside">

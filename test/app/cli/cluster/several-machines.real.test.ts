@@ -75,7 +75,9 @@ describe('nodes on several machines', () => {
       ['coordinator-1', 'store-1'].map((name) => readFile(join(root, name, 'secret'), 'utf8')),
     )
     await writeFile(join(root, 'secrets'), secrets.join(''))
-    expect((await run(...trace, '--secret-file', join(root, 'secrets'))).stdout).toContain('The value is one')
+    expect((await run(...trace, '--secret-file', join(root, 'secrets'))).stdout).toMatch(
+      /The value is one[^]*This get was a/,
+    )
     vi.unstubAllEnvs()
 
     const channels = new GrpcChannels({ env: hostEnv() })

@@ -134,6 +134,7 @@ describe('command trace get', () => {
     for (const stage of ['client.kvGet', 'engine.newReader', 'rawEngine.get', 'client.result']) {
       expect(stdout).toContain(` ${stage} `)
     }
+    expect(stdout).toMatch(/Inside memory on S\d\nThis get was a point read.*\nNothing is known of what memory did/)
   })
 
   it('prints a read value as JSON, even if it is empty or longer than a trace keeps', async () => {

@@ -9,8 +9,11 @@ import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someEngine, someFamily, someFile, somePlace } from '#test/renderer/support/engine-views'
 import { closedSession, apiError, FakeApi } from '#test/renderer/support/fake-api'
+import { fakeTimeline } from '#test/renderer/support/fake-timeline'
 import { someSample } from '#test/renderer/support/metrics-samples'
+import { someEngineJob } from '#test/support/timeline-events'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
+import { newEvent } from '#tools/inspection/timeline/common/timeline-event'
 import type { LessonProgress } from '#tools/lessons/lesson'
 
 let api: FakeApi
@@ -67,6 +70,23 @@ describe('the tab Files of Stores', () => {
     await flushPromises()
     expect(query()['store']).toBe('20002')
     expect(asked().at(-1)).toEqual({ nodeId: 20002 })
+  })
+
+  it('shows the three amplifications, and unknown for what the engine does not count', async () => {
+    const values = (screen: Screen) => screen.findAll('.figure .value').map((each) => each.text())
+    const counted = { ...family, flushedBytes: 1_000, compactedBytes: 1_500, liveBytes: 1_024 }
+    api.answers.set('inspection.engine', ({ nodeId }: { nodeId: number }) =>
+      nodeId === 20001
+        ? someEngine([counted], nodeId)
+        : { ...someEngine([{ ...meta, liveBytes: undefined }], nodeId), writeAheadLog: undefined },
+    )
+    fakeTimeline(api, [newEvent('compacted', 1, { nodeIds: [20001], engineJob: someEngineJob() })])
+    const screen = await open('/stores?view=files')
+    expect(values(screen)).toEqual(['2.5 ×', '3', '2.0 ×'])
+    expect(screen.get('.event-list').text()).toContain('compacted files 18 and 20')
+    await screen.findAll('nav a')[1]?.trigger('click')
+    await flushPromises()
+    expect(values(screen)).toEqual(['Unknown', 'Unknown', 'Unknown'])
   })
 
   it('names a file of a deleted table in words', async () => {

@@ -36,7 +36,7 @@ it("sums up the flushes and compactions between two other events, except for a u
     'S1 ran 2 compactions',
     'You killed S3',
     'S1 flushed the memtable of “default” to file 21 (2.00 KiB), and dropped no version',
-    'S1 flushed the memtable of “default” to file 21 (2.00 KiB), and dropped no version, as you asked',
+    'At your request, S1 flushed the memtable of “default” to file 21 (2.00 KiB), and dropped no version',
   ])
   expect(listed(events, { nodeId: 20_001, onlyEngineJobs: true })).toHaveLength(5)
 })

@@ -113,6 +113,7 @@ function familyMessage(
       blockCacheUsedBytes: rounded(blockCache?.usedBytes),
       blockCacheCapacityBytes: rounded(blockCache?.capacityBytes),
     }),
+    ...inspection?.written,
     memtable: omitUndefined({
       activeBytes: rounded(memtables?.activeBytes),
       activeEntries: rounded(memtables?.activeEntries),

@@ -23,6 +23,7 @@ import type { NodeMetrics } from './node-metrics'
 import { RaftInspection } from './raft-inspection'
 import { countReplicaRows, inspectStore, type InspectedStore } from './store-inspection'
 import type { TracedCalls } from './traced-calls'
+import type { TracedLookups } from './traced-lookups'
 
 const CALL_FILE_CHUNK_BYTES = 512 * 1024
 
@@ -38,6 +39,7 @@ export interface InspectedNode {
   /** Returns the raw engine that stores a key, which differs from `rawEngine` for the rows of MemEngine. */
   readonly rawEngineOfKey: (key: Uint8Array) => RawEngine
   readonly tracedCalls: TracedCalls
+  readonly tracedLookups: TracedLookups
   readonly engineJobs: EngineJobReporter
   /** The recording of the raw engine's calls, or undefined if they are not recorded. */
   readonly callLog: CallLog | undefined
@@ -101,6 +103,8 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     },
 
     getTracedCalls: ({ traceId }) => ({ calls: node.tracedCalls.forTrace(traceId) }),
+
+    getReadPath: ({ traceId }) => node.tracedLookups.explain(traceId),
 
     async listCallFiles() {
       return { files: [...((await node.callLog?.files()) ?? [])], columnFamilies: [...rawEngine.columnFamilies] }

@@ -13,6 +13,7 @@ import { watchEngineCalls } from './engine-call-watch'
 import { inspectionHandlers } from './inspection-service'
 import { NodeMetrics } from './node-metrics'
 import { TracedCalls } from './traced-calls'
+import { TracedLookups } from './traced-lookups'
 import type { WatchStreams } from './watch-streams'
 
 export interface ServedNode extends Omit<OpenNode, 'rawEngine'> {
@@ -45,6 +46,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       callLog: node.callLog,
       engineJobs: node.engineJobs,
       tracedCalls: new TracedCalls(engineWatchParts),
+      tracedLookups: new TracedLookups(rawEngine, clock),
       metrics,
       garbage: role.garbage,
       lockWaits: role.lockWaits,

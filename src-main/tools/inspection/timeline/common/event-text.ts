@@ -64,7 +64,7 @@ function engineJobText({ nodeIds, by }: NewEvent, job: NonNullable<NewEvent['eng
             size: formatBytes(job.outputBytes, 'en'),
             dropped,
           })
-  return by === 'user' ? text('timeline.asked', { what }) : what
+  return by === 'user' ? text('timeline.engineJob.asked', { what }) : what
 }
 
 function filesText(numbers: readonly number[]): Text {

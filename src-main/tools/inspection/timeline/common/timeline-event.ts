@@ -1,6 +1,6 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { DecisionView } from '#database/model/decision-view'
-import type { EngineJob } from '#database/raw-engines/raw-engine-properties'
+import type { EngineJob } from '#database/model/raw-engine-work'
 import type { Sentences } from '#locales/text'
 
 /** The id under which the coordinators' own Raft group reports its elections. */
