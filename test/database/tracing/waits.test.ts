@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { StallWatch } from '#base/env/time/stall-watch'
-import { SlowestList } from '#database/tracing/slowest-list'
+import { SlowestList } from '#database/tracing/common/slowest-list'
 import { WaitTimer } from '#database/tracing/wait-timer'
 
 /** A clock whose one timer fires only while the thread runs. */

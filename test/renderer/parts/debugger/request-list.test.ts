@@ -2,7 +2,6 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { summaryOf, TraceStore } from '#database/tracing/controller/trace-store'
 import RequestList from '#renderer/parts/debugger/RequestList.vue'
-import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 import { stageEvent } from '#test/database/tracing/stage-event'
 import { FakeApi } from '#test/renderer/support/fake-api'
 
@@ -26,7 +25,7 @@ it("shows each request's key, hides the schedulers' jobs until asked, and sorts 
   })
   await flushPromises()
   const titles = () => {
-    const { rows } = list.getComponent(DataGrid as never).props() as { rows: typeof traces }
+    const { rows } = list.getComponent({ name: 'DataGrid' }).props() as { rows: typeof traces }
     return rows.map(({ operation, key }) => `${operation} ${key}`.trim())
   }
   expect(titles()).toEqual(['SplitRegion', 'KvPut people/quick', 'KvPut people/slow'])
