@@ -256,7 +256,10 @@ class BenchDatabase implements MeteredEngine {
     if (meter instanceof DiskMeter) syncsPerWrite = (meter.syncs - syncsBefore) / done
     else {
       await this.close()
-      syncsPerWrite = await countSyncsPerWrite(context, this.directory, Math.min(done, TRACED_WRITES), nextBatch)
+      const batches = Array.from({ length: Math.min(done, TRACED_WRITES) }, nextBatch)
+      syncsPerWrite = await countSyncsPerWrite(context, this.directory, batches)
+      // The later reads expect these rows, even if they could not be written under strace.
+      if (syncsPerWrite === null) for (const batch of batches) await (await this.#open()).write(batch)
     }
     const writeAmplification = ratio(written, done * ROW_BYTES)
     return { rows: this.#filled.length, done, planned, metrics: { writeAmplification, syncsPerWrite, ...metrics } }

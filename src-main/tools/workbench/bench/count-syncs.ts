@@ -10,14 +10,13 @@ const TRACED_CALLS = 'trace=fsync,fdatasync,msync,sync,syncfs,?open,openat'
  * Counts the syncs of an engine that does not use `disk`, by making synced writes in another process, under strace. The
  * timed workloads run without strace, which would slow them down.
  * @param directory the directory of the engine, which must be closed
- * @param nextBatch returns the batch of each write
+ * @param batches the batch of each write
  * @returns the syncs for each write, or null after a note that says why they are unknown
  */
 export async function countSyncsPerWrite(
   context: RunContext,
   directory: string,
-  writes: number,
-  nextBatch: () => RawWriteBatch,
+  batches: readonly RawWriteBatch[],
 ): Promise<number | null> {
   const { disk } = context.env
   const { syncWrites } = context.engine.supports
@@ -32,9 +31,10 @@ export async function countSyncsPerWrite(
   try {
     let outcome = await engine.send({ kind: 'open' })
     const openingLength = 'error' in outcome ? 0 : (await readTrace()).length
-    for (let done = 0; done < writes && !('error' in outcome); done += 1) {
+    for (const { operations } of batches) {
+      if ('error' in outcome) break
       context.heartbeat?.()
-      outcome = await engine.send({ kind: 'write', changes: nextBatch().operations, sync: syncWrites })
+      outcome = await engine.send({ kind: 'write', changes: operations, sync: syncWrites })
       if (!syncWrites && !('error' in outcome)) outcome = await engine.send({ kind: 'sync' })
     }
     if ('error' in outcome) {
@@ -42,7 +42,9 @@ export async function countSyncsPerWrite(
       return null
     }
     const trace = await readTrace()
-    if (!/\bO_D?SYNC\b/.test(trace)) return (trace.slice(openingLength).match(SYNC_CALL)?.length ?? 0) / writes
+    // After a kill, the next workload would time a recovery.
+    await engine.send({ kind: 'close' })
+    if (!/\bO_D?SYNC\b/.test(trace)) return (trace.slice(openingLength).match(SYNC_CALL)?.length ?? 0) / batches.length
     context.note(text('bench.syncsByFlag'))
     return null
   } finally {

@@ -104,6 +104,16 @@ it('shows the reads of LevelDB as unknown, because it maps its files', needsLinu
   expect(notes).toContainEqual(expect.stringContaining('mmap'))
 })
 
+it(
+  'closes the engine after counting its syncs, so that the next opening is no recovery',
+  await needs('strace'),
+  async () => {
+    const { findings, metric } = await bench(plain({ files: 'node', lock: 'file' }))
+    expect(findings).toEqual([])
+    expect(metric('fillsync', 'syncsPerWrite')).toBe(1)
+  },
+)
+
 it('ends at a wrong answer, and names the workload', async () => {
   const [stale] = (await bench(plain({ get: 'stale' }))).findings
   expect([stale?.title, ...(stale?.details ?? [])].map((each) => english(each ?? ''))).toEqual([

@@ -1,6 +1,6 @@
 // An engine whose costs can be calculated. A record is its key (16 bytes), a flag (1 byte) and its value (100 bytes).
 // Settings: `files=node` uses node:fs instead of `disk`; `write=rewrite` replaces the whole file at each write instead
-// of appending; `scan=file` reads the whole file for each scan; `get=stale` ignores overwrites.
+// of appending; `scan=file` reads the whole file for each scan; `get=stale` ignores overwrites; `lock=file` refuses to open after a crash.
 import * as fs from 'node:fs/promises'
 
 const RECORD_BYTES = 117
@@ -24,6 +24,9 @@ export default {
   async open({ directory, disk, settings }) {
     const path = `${directory}/log`
     const file = await (settings.files === 'node' ? nodeFile(path) : disk.open(path, { mode: 'open-or-create' }))
+    // With few rows it does open, because the probes of its capabilities kill it.
+    const flag = (await file.size()) > 10_000 ? 'wx' : 'w'
+    if (settings.lock === 'file') await fs.writeFile(`${directory}/lock`, '', { flag })
     const rows = new Map()
     const apply = ([key, value]) => {
       if (!value) rows.delete(key)
@@ -53,7 +56,10 @@ export default {
         size += bytes.length
         if (sync) await file.sync()
       },
-      close: () => file.close(),
+      async close() {
+        await file.close()
+        if (settings.lock === 'file') await fs.rm(`${directory}/lock`)
+      },
     }
   },
 }
