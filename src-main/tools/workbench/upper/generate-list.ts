@@ -33,8 +33,8 @@ const workloadsOf = (run: UpperRunName): readonly WorkloadName[] =>
 
 /** Every eleventh list of `concurrency` has bursts. A prime takes its turns from all workloads alike. */
 const BURST_PERIOD = 11
-/** The requests of a burst are just above powers of two, which are the usual sizes of queues and pools. */
-const burstCounts = [300, 70, 300, 140, 300, 40, 1_100]
+/** The requests of a burst are just above powers of two, which are the usual sizes of queues and pools. A store admits 1,024. */
+const burstCounts = [300, 70, 300, 140, 300, 40, 1_024]
 
 /** Returns the number of consecutive seeds that cover all kinds of list of a run. */
 export const seedsPerRoundOf = (run: UpperRunName): number =>
