@@ -16,7 +16,8 @@ export interface Amplifications {
 export function amplificationsOf(family: ColumnFamilyView, reportsFiles: boolean): Amplifications {
   const { flushedBytes = 0, compactedBytes = 0, storedBytes = 0, liveBytes = 0, sortedRuns } = family
   const writtenBytes = flushedBytes + compactedBytes
-  const memtables = 1 + (family.memtable.immutableCount ?? 0)
+  const { activeBytes, immutableCount = 0 } = family.memtable
+  const memtables = Number(activeBytes !== undefined) + immutableCount
   const { firstLevelFiles, levels } = sortedRuns
   return {
     write: flushedBytes > 0 ? { factor: writtenBytes / flushedBytes, writtenBytes, flushedBytes } : undefined,
