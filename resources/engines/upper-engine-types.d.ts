@@ -205,6 +205,8 @@ export interface EngineContext {
   readonly trace?: RequestTrace | undefined
   /** An object in which the engine records its timings. */
   readonly times?: EngineTimes | undefined
+  /** The timer of the request's waits, for the list of slow requests. It runs for `engine` until another wait begins. */
+  readonly timer?: WaitTimer | undefined
 }
 
 /** The events of a store's RaftKvEngine that a replicated engine can receive. */
@@ -478,6 +480,14 @@ export interface RequestTrace {
 export interface EngineTimes {
   /** The timings of the request's last log entry. They are undefined for reads, and for an engine without a log. */
   write: WriteTimings | undefined
+}
+
+/**
+ * Divides the duration of one request among its waits, like a chess clock: it always runs for exactly one of them. So a
+ * request that fails halfway has its times, too. Every request has one, traced or not.
+ */
+export interface WaitTimer {
+  readonly opaque: 'WaitTimer'
 }
 
 /**

@@ -18,7 +18,7 @@ const layers = [
     types: 'resources/engines/upper-engine-types.d.ts',
     contract: 'src-main/database/engine/added/upper-engine-module.ts',
     names: ['UpperEngineModule'],
-    opaque: ['Replication', 'EngineTransactions', 'RequestTrace', 'VectorIndexDefinition', 'OnNodeStep'],
+    opaque: ['Replication', 'EngineTransactions', 'RequestTrace', 'WaitTimer', 'VectorIndexDefinition', 'OnNodeStep'],
   })),
 ]
 

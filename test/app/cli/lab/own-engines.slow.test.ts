@@ -68,7 +68,7 @@ describe('an engine that cannot be simulated', () => {
     ['a module that waits', withLine(`await crypto.subtle.digest('SHA-1', new Uint8Array())`), /waits for something/],
     [
       'a module without files',
-      () => engineFile('my-engine', ['return disk.replaceFile', 'void Array']),
+      () => engineFile('my-engine', ['await disk.replaceFile', 'void Array']),
       /saved nothing/,
     ],
   ])('is refused with the reason: %s', async (_name, engine, reason) => {
