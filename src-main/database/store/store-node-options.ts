@@ -94,6 +94,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly probe?: TraceProbe | undefined
   /** The watch of the node's thread. Without it, a blocked thread counts as the wait that it interrupts. */
   readonly stalls?: StallWatch | undefined
+  /** Whether the raw engine is a user's, or a user has added an Engine. */
+  readonly hasUserEngine?: boolean | undefined
   /** Called when a part of the node has failed until a restart. The error's details name the region. */
   readonly onFailure: (error: SandboxError) => void
   /** Reports a problem that does not stop the node. */

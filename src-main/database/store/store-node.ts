@@ -226,6 +226,7 @@ export class StoreNode {
       lockWaits: this.lockWaits,
       slowRequests: this.slowRequests,
       stalls: this.options.stalls,
+      hasUserEngine: this.options.hasUserEngine,
       report: this.#reporter,
       timestamps: this.#timestamps,
       settings: { ...defaultServiceSettings },

@@ -10,13 +10,23 @@ export class WaitTimer {
   readonly waits: Waits = { leader: 0, lock: 0, timestamp: 0, log: 0, majority: 0, engine: 0, thread: 0 }
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #stalls: Pick<StallWatch, 'stalledMs'> | undefined
+  readonly #hasUserEngine: boolean
   /** The current wait, or undefined after the request's end. */
   #kind: WaitKind | undefined = 'thread'
   #sinceMs: number
   #stalledMs: number
 
-  /** Starts the timer at the monotonic time `nowMs`. Without `stalls`, a blocked thread counts as the current wait. */
-  constructor(clock: Pick<Clock, 'monotonicMs'>, stalls: Pick<StallWatch, 'stalledMs'> | undefined, nowMs: number) {
+  /**
+   * Starts the timer at the monotonic time `nowMs`. Without `stalls`, a blocked thread counts as the current wait.
+   * @param hasUserEngine whether the store runs a user's engine, which may do its work on this thread
+   */
+  constructor(
+    clock: Pick<Clock, 'monotonicMs'>,
+    stalls: Pick<StallWatch, 'stalledMs'> | undefined,
+    nowMs: number,
+    hasUserEngine = false,
+  ) {
+    this.#hasUserEngine = hasUserEngine
     this.#clock = clock
     this.#stalls = stalls
     this.#sinceMs = nowMs
@@ -30,7 +40,8 @@ export class WaitTimer {
     const elapsedMs = nowMs - this.#sinceMs
     const stalledMs = this.#stalls?.stalledMs(nowMs) ?? 0
     // A blocked thread cannot notice the end of a sync or a reply, so that time says nothing about the disk or the network.
-    const blockedMs = Math.min(elapsedMs, stalledMs - this.#stalledMs)
+    const isOwnWork = this.#kind === 'engine' && this.#hasUserEngine
+    const blockedMs = isOwnWork ? 0 : Math.min(elapsedMs, stalledMs - this.#stalledMs)
     this.waits.thread += blockedMs
     this.waits[this.#kind] += elapsedMs - blockedMs
     this.#kind = kind

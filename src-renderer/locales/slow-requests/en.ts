@@ -47,6 +47,7 @@ export const en = {
     failed: 'Failed',
     locked: 'Met a lock',
     conflict: 'Write conflict',
+    refused: 'Transaction refused',
     abandoned: 'The client had given up',
   },
   wait: {
@@ -66,13 +67,13 @@ export const en = {
     network: 'Network and this program',
   },
   meaning: {
-    leader: 'The region had no leader that could serve it, as during an election.',
+    leader: 'The client could not reach a leader, because of an election, a handover or a lost connection.',
     lock: 'Another transaction had locked the key, so the client asked again and again.',
     timestamp: 'The store had to fetch timestamps from the coordinators.',
     log: 'The leader waited for its own disk.',
     majority: 'The leader waited for its followers: for the links to them, their disks or their threads.',
     engine:
-      'The raw engine read or wrote, for this request or those before it. An added Engine’s work counts here, too.',
+      'The raw engine read or wrote, for this request or those before it. The work of your own engine counts here, too.',
     thread: 'The store’s thread did other work, was blocked, or got no processor time.',
     queue: 'No worker thread of the store was free.',
     prepare: 'The store checked the write, waited for other writes to its keys, and got a timestamp.',

@@ -57,6 +57,19 @@ describe('the timer of a request', () => {
     expect(timer.waits.thread + timer.waits.log).toBe(471 + runMs)
   })
 
+  it.each([
+    [true, 'engine'],
+    [false, 'thread'],
+  ] as const)("with a user's engine %s, counts a thread that is blocked during a read as %s", (hasUserEngine, kind) => {
+    const { clock, stalls } = start()
+    stalls.beginWork()
+    const timer = new WaitTimer(clock, stalls, clock.nowMs, hasUserEngine)
+    timer.begin('engine')
+    clock.block(600)
+    timer.stop(clock.nowMs)
+    expect(timer.waits[kind]).toBeGreaterThanOrEqual(570)
+  })
+
   it('blames the disk if the thread was free, and ignores later waits', () => {
     const { clock, stalls } = start()
     stalls.beginWork()

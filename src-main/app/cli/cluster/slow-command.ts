@@ -148,6 +148,7 @@ const outcomeTexts: Readonly<Record<SlowRequest['outcome'], string>> = {
   failed: 'failed',
   locked: 'met a lock',
   conflict: 'write conflict',
+  refused: 'transaction refused',
   abandoned: 'the client had given up',
 }
 

@@ -132,6 +132,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     },
     hostMetrics: () => hostMetrics(env, config.directory),
     stalls: parts.stalls,
+    hasUserEngine: rawEngine.supports.userMethods !== undefined || config.addedEngines !== undefined,
     diskHangs: () => parts.diskWatchdog.hangs,
     probe,
     faults: () => currentFaults(parts),

@@ -11,15 +11,19 @@ export function conflictsOf(response: object): readonly Conflict[] {
   return txnResult === undefined ? NO_CONFLICTS : [txnResult].flat()
 }
 
-/** Returns whether a response without an error has served its request, or another transaction was in the way. */
+/** Returns whether a response without an error has served its request, or the rules of transactions have refused it. */
 export function outcomeOfResponse(
   { startTs }: { readonly startTs?: bigint },
   response: object,
-): 'served' | 'locked' | 'conflict' {
-  for (const { locked, writeConflict } of conflictsOf(response)) {
-    // A transaction can meet its own locks, and a check of a transaction's status asks for the lock.
-    if (locked !== undefined && startTs !== undefined && locked.lockTs !== startTs) return 'locked'
+): 'served' | 'locked' | 'conflict' | 'refused' {
+  // A check of a transaction's status has no `start_ts`. A lock or a missing transaction is the answer to its question.
+  if (startTs === undefined) return 'served'
+  for (const { locked, writeConflict, txnNotFound, primaryMismatch, commitTsExpired } of conflictsOf(response)) {
+    // A transaction can meet its own locks.
+    if (locked !== undefined && locked.lockTs !== startTs) return 'locked'
     if (writeConflict !== undefined) return 'conflict'
+    if ((txnNotFound ?? primaryMismatch ?? commitTsExpired) !== undefined) return 'refused'
   }
-  return 'served'
+  const { keysAlreadyExist = [] } = response as { readonly keysAlreadyExist?: readonly unknown[] }
+  return keysAlreadyExist.length > 0 ? 'refused' : 'served'
 }

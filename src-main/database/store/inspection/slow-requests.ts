@@ -56,6 +56,8 @@ export interface KeptRequest {
 /** A request whose client will probably ask again. */
 interface Retried extends Pick<KeptRequest, 'attempts' | 'waits'> {
   readonly waitsFor: 'leader' | 'lock'
+  /** Whether a follower has only named the leader once. The client has then probably been served there. */
+  readonly isFirstRedirect: boolean
   readonly endedMs: number
   /** Its entry among the failed requests, which the next attempt replaces. */
   readonly kept: KeptRequest | undefined
@@ -85,7 +87,7 @@ export class SlowRequests {
     const outcome = outcomeOf(attempt)
     const waitsFor = outcome === 'locked' ? 'lock' : lacksLeader(thrown) ? 'leader' : undefined
     const identity = waitsFor !== undefined || this.#retried.size > 0 ? identityOf(attempt) : undefined
-    const earlier = identity === undefined ? undefined : this.#takeEarlier(identity, attempt)
+    const earlier = identity === undefined ? undefined : this.#takeEarlier(identity, attempt, waitsFor)
     const attempts = (earlier?.attempts ?? 0) + 1
     const joinedWaits = joinWaits(earlier, attempt)
     // The leader that a follower names may be dead or alive. So this time is a wait only once the follower knows more.
@@ -114,12 +116,17 @@ export class SlowRequests {
       }
       list.add(kept, rankMs, endedMs)
     }
+    const isFirstRedirect = isRedirect && attempts === 1
     if (identity !== undefined && waitsFor !== undefined && this.#retried.size < MAX_RETRIED)
-      this.#retried.set(identity, { waitsFor, attempts, waits: joinedWaits, endedMs, kept })
+      this.#retried.set(identity, { waitsFor, isFirstRedirect, attempts, waits: joinedWaits, endedMs, kept })
   }
 
   /** Removes and returns the earlier attempts of a request, and forgets the requests whose clients have given up. */
-  #takeEarlier(identity: string, { arrivedMs }: Attempt): Retried | undefined {
+  #takeEarlier(
+    identity: string,
+    { arrivedMs }: Attempt,
+    waitsFor: Retried['waitsFor'] | undefined,
+  ): Retried | undefined {
     for (const [other, { endedMs }] of this.#retried) {
       if (arrivedMs - endedMs <= MAX_RETRY_GAP_MS) break
       this.#retried.delete(other)
@@ -128,6 +135,7 @@ export class SlowRequests {
     this.#retried.delete(identity)
     // Calls that overlap are two requests.
     if (earlier === undefined || earlier.endedMs > arrivedMs) return undefined
+    if (earlier.isFirstRedirect && waitsFor !== 'leader') return undefined
     if (earlier.kept !== undefined) this.#failed.delete(earlier.kept)
     return earlier
   }

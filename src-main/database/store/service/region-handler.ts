@@ -33,7 +33,7 @@ import { usedKeysCounter } from './used-keys'
 /** The parts of a store that its services use. */
 export interface StoreServiceContext extends Pick<
   StoreNodeOptions,
-  'faults' | 'onDataError' | 'hasLostKeys' | 'stalls'
+  'faults' | 'onDataError' | 'hasLostKeys' | 'stalls' | 'hasUserEngine'
 > {
   readonly clock: Clock
   readonly regions: StoreReplicas
@@ -135,12 +135,12 @@ export function methodHandler<Method extends DescMethodUnary>(
   const findRegion = withRegion(handleInRegion, store, served)
   const handleInStore = storeWrappers.reduceRight((next, wrap) => wrap(next, store, served), findRegion)
 
-  const { probe, clock, stalls } = store
+  const { probe, clock, stalls, hasUserEngine } = store
   return function handle(request, rpc) {
     const isTraced = probe.isOn || rpc.traceId !== undefined
     const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, rpc, options.checks) : undefined
     const arrivedMs = clock.monotonicMs()
-    const timer = new WaitTimer(clock, stalls, arrivedMs)
+    const timer = new WaitTimer(clock, stalls, arrivedMs, hasUserEngine)
     return handleInStore(request, { rpc, serviceTrace, arrivedMs, startedMs: arrivedMs, timer }) as Promise<
       Response<Method>
     >

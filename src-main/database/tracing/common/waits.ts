@@ -1,7 +1,7 @@
 /**
  * The things for which a request can wait in a store, in the order of a write:
  *
- * - `leader`: the region has no leader, or a new one still applies the entries of its predecessors.
+ * - `leader`: the client cannot reach a leader, or a new one still applies the entries of its predecessors.
  * - `lock`: another transaction has locked a key.
  * - `timestamp`: the store fetches timestamps from the coordinators.
  * - `log`: the store syncs its own Raft log.
@@ -17,7 +17,8 @@ export type Waits = Record<WaitKind, number>
 
 /**
  * How a request has ended. `locked` and `conflict` are answers of a transaction's request that has met another
- * transaction. `abandoned` was served after its client had stopped waiting.
+ * transaction. `refused` is any other refusal of a transaction, such as a commit without its lock. `abandoned` was
+ * served after its client had stopped waiting.
  */
-export const requestOutcomes = ['served', 'failed', 'locked', 'conflict', 'abandoned'] as const
+export const requestOutcomes = ['served', 'failed', 'locked', 'conflict', 'refused', 'abandoned'] as const
 export type RequestOutcome = (typeof requestOutcomes)[number]

@@ -154,6 +154,29 @@ it('does not call it a wait if a client keeps asking a follower of a healthy lea
   expect(requests[0]!.durationMs).toBeLessThan(10)
 })
 
+it('does not join one redirect with a later request to the same store, which has become the leader', async () => {
+  const follower = cluster.host.nodes().find(({ nodeId }) => nodeId === cluster.followers[0])!
+  const request = { context: await cluster.run(cluster.context()), key: keyOf('ada') }
+  const get = () => cluster.run(cluster.channels.to(follower.serverAddress).unary(StoreService.method.kvGet, request))
+  await get()
+  await cluster.run(cluster.client.regions.transferLeadership(cluster.regionId, follower.nodeId))
+  await cluster.run(cluster.env.clock.sleep(500))
+  expect((await get()).error).toBeUndefined()
+  expect((await list()).requests).toMatchObject([{ attempts: 1 }, { attempts: 1 }])
+  expect((await slowest()).durationMs).toBeLessThan(100)
+})
+
+it('lists a commit as failed if the store does not know its transaction', async () => {
+  const range = { start: bytes('t-test--'), end: bytes('t-test-.') }
+  cluster.regionId = await cluster.run(cluster.client.regions.create({ name: 'accounts', range }))
+  await cluster.settle()
+  const { startTs } = await cluster.run(cluster.client.transactions.begin())
+  const context = await cluster.run(cluster.context())
+  const request = { context, startTs, commitTs: startTs + 1n, keys: [bytes('t-test--ada')] }
+  await cluster.run(cluster.leaderChannel.unary(StoreService.method.txnCommit, request))
+  expect((await list({ onlyFailed: true })).requests).toMatchObject([{ method: 'TxnCommit', outcome: 'refused' }])
+})
+
 it('selects the requests that were in flight during a period, and counts those beyond the limit', async () => {
   await cluster.run(cluster.host.faults.slowDisk(cluster.leaderId, DELAY_MS))
   const { clock } = cluster.env
