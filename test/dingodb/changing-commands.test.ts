@@ -22,6 +22,7 @@ const working: ReadonlyArray<readonly [command: string, output: string, input?: 
   ['region transfer 90001 20002', 'leads region 90001'],
   ['region merge 90001', 'Merged region 90001 into region 70002'],
   ['scan --table pairs', 'a\t1\nm\t2\n'],
+  ['slow', 'These are its own reads'],
   ['table fill pairs --rows 2', 'Wrote 2 rows'],
   ['table drop pairs', 'Dropped'],
   ['table create accounts --namespace x --partitions 2', 'Created'],

@@ -17,7 +17,7 @@ class SomeCluster {
   storeIds = [20_001]
   isRemote = false
   readonly clock = new SimulatedClock()
-  readonly calls = new Emitter<Promise<unknown>>()
+  readonly calls = new Emitter<{ readonly response: Promise<unknown> }>()
   readonly activity = new Emitter<never>()
   readonly subscribe = this.activity.event
   readonly client = {
@@ -75,7 +75,7 @@ describe('OverviewPoller', () => {
           ? [clock.sleep(world.timesOutAfterMs).then(() => Promise.reject(new Error('late')))]
           : []),
       ]
-      for (const call of calls) cluster.calls.fire(call)
+      for (const call of calls) cluster.calls.fire({ response: call })
       await Promise.allSettled(calls)
       return picture
     }

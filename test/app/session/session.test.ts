@@ -316,7 +316,7 @@ describe('Session.show', () => {
     } as const
     const cluster = {
       kind: 'remote',
-      client: {} as ClusterClient,
+      client: { onCall: new Emitter().event } as ClusterClient,
       view: { ...view, state: 'connected', error: undefined } as RemoteClusterView,
       answersInspection: false,
       onChange: changes.event,
