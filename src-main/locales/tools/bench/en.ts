@@ -43,14 +43,18 @@ export const en = {
   },
   readsMore: '{call} reads {factor} times as much from a database that is {size} times as large.',
   writesMore: '{call} writes {factor} times as much to a database that is {size} times as large.',
-  takesMore: '{call} takes {factor} times as long in a database that is {size} times as large.',
+  takesMore:
+    '{call} takes {factor} times as long in a database that is {size} times as large, by the median of its calls.',
   readsOnlyLarge: '{call} reads nothing from the small database, but {bytes} from one that is {size} times as large.',
   writesOnlyLarge: '{call} writes to files only in the database that is {size} times as large.',
   besideRocksdb: '{growth} For RocksDB, the factor is {factor}.',
 
   // The limits of a result.
   partial: 'A star (*) marks a workload that ran out of time. Its figures are those of the part that was done.',
-  fewerRows: 'The engine wrote only {rows} rows of the large database in time, so the later workloads ran on these.',
+  partialChanges: 'The write amplification of overwrites and deletions is unknown if they ran out of time.',
+  fewerRows:
+    '† {name}: {workload} wrote only {rows} of {planned} rows in time, so the figures with † are for a smaller database.',
+  previousRun: 'Previous run',
   outOfTime: 'The time ran out before all workloads had run. A dash marks the missing figures.',
   bytesNeedLinux: 'Bytes are unknown for engines that do not use "disk", because this system has no /proc/PID/io.',
   mappedFiles: 'Some bytes are unknown, because the engine accesses its files through mmap or io_uring.',

@@ -18,7 +18,7 @@ import type { Task, TaskContext } from '../task'
 import { BenchRows, KEY_BYTES, keyOf, missingKeyOf, ROW_BYTES } from './bench-rows'
 import {
   benchSizes,
-  SIZE_FACTOR,
+  rowsOfSize,
   workloadNames,
   type BenchSize,
   type Measurement,
@@ -76,7 +76,7 @@ export const benchTask =
     const plan = benchSizes.flatMap((size) => workloadNames.map((workload) => weightOf(size, workload)))
     let step = 0
     for (const size of benchSizes) {
-      const capacity = size === 'large' ? rows : Math.round(rows / SIZE_FACTOR)
+      const capacity = rowsOfSize(rows, size)
       const database = new BenchDatabase(context, capacity)
       for (const workload of workloadNames) {
         const doing = text('bench.doing', { workload, rows: capacity.toLocaleString('en') })
@@ -141,7 +141,7 @@ class BenchDatabase implements MeteredEngine {
       case 'fillrandom':
         return this.#fill(shuffled([...Array(this.#capacity).keys()], this.#random))
       case 'overwrite':
-        return this.#write(filled.length, ROW_BYTES, (batch) => this.#put(batch, this.#random.pick(filled)))
+        return this.#change(filled.length, ROW_BYTES, (batch) => this.#put(batch, this.#random.pick(filled)))
       case 'fillsync':
         return hasStep(engine, 'durable') ? this.#writeSynced() : undefined
       case 'reopen': {
@@ -155,7 +155,7 @@ class BenchDatabase implements MeteredEngine {
       case 'seekrandom':
         return this.#read(ROWS_PER_READ, (index) => this.#prepareScan(spreadOver(filled, index)))
       case 'deleteseq':
-        return this.#write(Math.ceil(filled.length / 2), KEY_BYTES, (batch) => {
+        return this.#change(Math.ceil(filled.length / 2), KEY_BYTES, (batch) => {
           batch.delete(this.#rows.delete(filled[this.#deletedCount++] ?? 0))
         })
       case 'seekdeleted': {
@@ -235,6 +235,14 @@ class BenchDatabase implements MeteredEngine {
       }
     const writeAmplification = ratio(written, done * rowBytes)
     return { rows: this.#filled.length, done, planned, metrics: { writeAmplification, ...space, ...metrics } }
+  }
+
+  /** Changes existing rows. If time runs out, the final flush of the whole database would count for too few of them. */
+  async #change(planned: number, rowBytes: number, add: (batch: RawWriteBatch) => void): Promise<Measured> {
+    const measured = await this.#write(planned, rowBytes, add)
+    if (measured.done === planned) return measured
+    this.context.note(text('bench.partialChanges'))
+    return { ...measured, metrics: { ...measured.metrics, writeAmplification: null } }
   }
 
   /** Overwrites single rows, each durably. */

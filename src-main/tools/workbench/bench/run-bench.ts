@@ -6,7 +6,7 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import type { EngineRunner } from '../process/engine-runner'
-import type { BenchFailure, BenchReport, BenchRun, Measurement } from './common/bench-report'
+import { rowsOfSize, type BenchFailure, type BenchReport, type BenchRun, type Measurement } from './common/bench-report'
 import { findGrowingCosts } from './find-growing-costs'
 import { KeptRun } from './kept-run'
 
@@ -74,10 +74,21 @@ export async function runBench(options: BenchOptions): Promise<BenchReport> {
   })
   const measurements = [run, previous, rocksdb].flatMap((each) => each?.measurements ?? [])
   if (measurements.some(({ done, planned }) => done < planned)) notes.push(text('bench.partial'))
-  const filled = run.measurements.find(({ workload, size }) => workload === 'fillrandom' && size === 'large')?.rows
-  if (filled !== undefined && filled < rows) notes.push(text('bench.fewerRows', { rows: filled.toLocaleString('en') }))
+  pushAll(notes, describeFewerRows(run.name, run, rows))
+  pushAll(notes, describeFewerRows(text('bench.previousRun'), previous, rows))
+  pushAll(notes, describeFewerRows(rocksdb?.name ?? '', rocksdb, rows))
   const distinctNotes = [...new Map(notes.map((note) => [english(note), note])).values()]
   return { rows, engine: run, rocksdb, previous, growth: findGrowingCosts(run, rocksdb), notes: distinctNotes, failure }
+}
+
+/** Returns a note for each fill of a run that has ended early. */
+function describeFewerRows(name: TextValue, run: BenchRun | undefined, largeRows: number): readonly TextValue[] {
+  const fills = (run?.measurements ?? []).filter(({ workload }) => workload === 'fillseq' || workload === 'fillrandom')
+  return fills.flatMap(({ workload, size, rows }) => {
+    const planned = rowsOfSize(largeRows, size)
+    const counts = { rows: rows.toLocaleString('en'), planned: planned.toLocaleString('en') }
+    return rows < planned ? text('bench.fewerRows', { name, workload, ...counts }) : []
+  })
 }
 
 async function measureEngine(options: BenchOptions & { rows: number; timeMs: number }): Promise<EngineResult> {

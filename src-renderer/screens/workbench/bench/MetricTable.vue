@@ -48,6 +48,8 @@ const rows = computed(() =>
     const bars = cells.map((sizeCells, run) =>
       sizeCells.map((cell, size) => ({
         text: formatCell(table.metric, cell, locale.value, t('bench.unknown')),
+        // A bar would invite a comparison with databases of the full size.
+        fewerRows: cell.hasFewerRows && t('workbench.bench.rows', { rows: formatCount(cell.rows ?? 0, locale.value) }),
         width: cell.value ? `max(2px, ${100 * scale.value.shareOf(cell.value)}%)` : '0',
         change: run === 0 ? changeOf(cell, previous?.[size]) : undefined,
       })),
@@ -89,7 +91,10 @@ const rows = computed(() =>
           <td v-for="(run, column) in runs" :key="run" :class="run">
             <span class="cell">
               <span class="value numbers">{{ bars[column]?.[at]?.text }}</span>
-              <span aria-hidden="true"><i :style="{ width: bars[column]?.[at]?.width }" /></span>
+              <span v-if="bars[column]?.[at]?.fewerRows" class="small quiet nowrap">{{
+                bars[column]?.[at]?.fewerRows
+              }}</span>
+              <span v-else aria-hidden="true"><i :style="{ width: bars[column]?.[at]?.width }" /></span>
               <span
                 v-if="bars[column]?.[at]?.change"
                 class="small bold by-user"

@@ -4,11 +4,12 @@ import { SimulatedDisk } from '#base/env/simulated'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { english } from '#locales/tools/workbench-text'
+import { benchTables, formatCell } from '#tools/workbench/bench/common/bench-table'
 import { runBench } from '#tools/workbench/bench/run-bench'
 import type { TestedEngineView } from '#tools/workbench/run-events'
 
 it('kills an engine that answers long after its time, and reports what it has measured', async () => {
-  const measurement = { workload: 'fillseq', size: 'small', rows: 1, done: 1, planned: 1, metrics: {} } as const
+  const measurement = { workload: 'fillseq', size: 'small', rows: 10_000, done: 1, planned: 1, metrics: {} } as const
   let fireTimer = (): void => undefined
   const report = await runBench({
     engine: 'rocksdb',
@@ -33,4 +34,31 @@ it('kills an engine that answers long after its time, and reports what it has me
   })
   expect(report).toMatchObject({ engine: { measurements: [measurement] }, failure: undefined })
   expect(report.notes.map(english)).toEqual([expect.stringContaining('The time ran out')])
+})
+
+it('marks the figures of a database that is smaller than planned, in the new run and later in the previous one', async () => {
+  const userData = { disk: new SimulatedDisk({ random: new SeededRandom(1) }), path: '/data' }
+  const benchWith = (rows: number) =>
+    runBench({
+      engine: 'rocksdb',
+      userData,
+      clock: { wallTimeMs: () => 0, setTimer: () => ({ cancel: () => undefined }) },
+      runner: {
+        observeEngine: () => Promise.resolve({ name: 'slow' } as TestedEngineView),
+        runEngine({ onEvent }) {
+          const large = { size: 'large', rows, done: 1, planned: 1, metrics: { writeAmplification: 3 } } as const
+          for (const workload of ['fillrandom', 'fillsync'] as const)
+            onEvent({ kind: 'measured', measurement: { workload, ...large } })
+          return Promise.resolve({ findings: [], checks: 0, notes: [], skipped: undefined, tookMs: 0 })
+        },
+      },
+      onProgress: () => undefined,
+    })
+  expect((await benchWith(12_000)).notes.map(english)).toEqual([
+    expect.stringContaining('slow: fillrandom wrote only 12,000 of 100,000 rows'),
+  ])
+  const report = await benchWith(100_000)
+  expect(report.notes.map(english)).toEqual([expect.stringContaining('Previous run: fillrandom wrote only 12,000')])
+  const { cells } = benchTables(report)[0]!.rows.at(-1)!
+  expect(cells.map(([, large]) => formatCell('writeAmplification', large!, 'en', '?'))).toEqual(['3.00', '3.00†'])
 })

@@ -93,3 +93,7 @@ export const measurementOf = (
   workload: WorkloadName,
   size: BenchSize,
 ): Measurement | undefined => run?.measurements.find((each) => each.workload === workload && each.size === size)
+
+/** Returns the planned rows of a database, given those of the large one. */
+export const rowsOfSize = (rows: number, size: BenchSize): number =>
+  size === 'large' ? rows : Math.round(rows / SIZE_FACTOR)

@@ -3,6 +3,7 @@ import {
   benchSizes,
   measurementOf,
   metricNames,
+  rowsOfSize,
   workloadNames,
   type BenchReport,
   type MetricName,
@@ -17,6 +18,8 @@ export interface BenchCell {
   readonly isPartial: boolean
   /** The rows that the database had. */
   readonly rows: number | undefined
+  /** Whether they were fewer than planned, because its fill ran out of time. It cannot be compared with other runs then. */
+  readonly hasFewerRows: boolean
 }
 
 /** The table of one metric. Each row has, for each of `runs`, the cells of the small and the large database. */
@@ -39,7 +42,8 @@ export function benchTables(report: BenchReport): readonly BenchTable[] {
     cells: shownRuns(report).map((run) =>
       benchSizes.map((size): BenchCell => {
         const { metrics, rows, done = 0, planned = 0 } = measurementOf(report[run], workload, size) ?? {}
-        return { value: metrics?.[metric], isPartial: done < planned, rows }
+        const hasFewerRows = rows !== undefined && rows < rowsOfSize(report.rows, size)
+        return { value: metrics?.[metric], isPartial: done < planned, rows, hasFewerRows }
       }),
     ),
   })
@@ -54,11 +58,11 @@ export function benchTables(report: BenchReport): readonly BenchTable[] {
     .filter(({ rows }) => rows.length > 0)
 }
 
-/** Formats a cell without its unit. A star marks a workload that ran out of time. */
+/** Formats a cell without its unit. A star marks a workload that ran out of time, and a dagger a database with fewer rows. */
 export function formatCell(metric: MetricName, cell: BenchCell, locale: string, unknown: string): string {
-  const { value, isPartial } = cell
+  const { value, isPartial, hasFewerRows } = cell
   if (value === undefined) return '–'
   if (value === null) return unknown
   const number = metric === 'protocolShare' ? formatCount(100 * value, locale) : formatMeasurement(value, locale)
-  return isPartial ? `${number}*` : number
+  return `${number}${isPartial ? '*' : ''}${hasFewerRows ? '†' : ''}`
 }
