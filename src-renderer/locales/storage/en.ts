@@ -113,7 +113,7 @@ export const en = {
   costs: {
     title: 'What the column family “{family}” costs',
     unknown: 'Unknown',
-    notReported: 'This raw engine does not report it',
+    notReported: 'Not known for this raw engine. Costs on the Workbench measures it.',
     noFlush: 'No flush since the store started',
     noLiveData: 'No live data in files',
     write: {
@@ -124,9 +124,10 @@ export const en = {
     },
     read: {
       name: 'Read amplification',
+      value: '{count} place | {count} places',
       basis: '{memtables} in memory + {firstLevelFiles} in level 0 + {levels} in deeper levels',
       definition:
-        'The places that a seek may have to look into now. A point read skips most files with their Bloom filters.',
+        'The most places that a seek may have to look into now. A point read can skip files if they have Bloom filters, as those of RocksDB do.',
     },
     space: {
       name: 'Space amplification',

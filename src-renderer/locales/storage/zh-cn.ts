@@ -112,7 +112,7 @@ export const zhCN: Texts<typeof en> = {
   costs: {
     title: '列族“{family}”的开销',
     unknown: '未知',
-    notReported: '这个底层引擎不报告此项',
+    notReported: '这个底层引擎的此项数据未知，可用测试台的“开销”来测量。',
     noFlush: 'Store 启动后还没有刷盘',
     noLiveData: '文件里没有有效数据',
     write: {
@@ -122,8 +122,10 @@ export const zhCN: Texts<typeof en> = {
     },
     read: {
       name: '读放大',
+      value: '{count} 处',
       basis: '内存 {memtables} 处 + 第 0 层 {firstLevelFiles} 处 + 更深的层 {levels} 处',
-      definition: '现在一次 seek 最多要查看几处。点查可以借助布隆过滤器跳过大多数文件。',
+      definition:
+        '现在一次 seek 最多要查看几处。如果文件带有布隆过滤器（RocksDB 的文件都有），点查可以跳过其中大多数。',
     },
     space: {
       name: '空间放大',

@@ -35,8 +35,8 @@ it('draws both ways of a get, with the source of each fact', async () => {
     ['Searched: not here', 'measured'],
     ['Skipped by its Bloom filter', 'measured'],
     ['Reads block 3 of 7 in vain', 'from the files'],
-    ['Has the key', 'measured'],
-    ['Has the key in block 3 of 7', 'from the files'],
+    ['Has the newest version', 'measured'],
+    ['Newest version: block 3 of 7', 'from the files'],
   ])
   expect(picture.findAll('.total b').map((each) => each.text())).toEqual(['1', '2'])
 })

@@ -21,7 +21,7 @@ export const en = {
   file: 'File {file}',
   level: 'level {level}',
   outcome: {
-    found: 'Has the key',
+    found: 'Has the newest version',
     absent: 'Searched: not here',
     filtered: 'Skipped by its Bloom filter',
     'false-positive': 'Reads a block in vain: the Bloom filter was wrong',
@@ -31,11 +31,11 @@ export const en = {
     read: 'Reads a block in vain',
     unknown: 'Unknown',
   },
-  foundInBlock: 'Has the key in block {number} of {all}',
+  foundInBlock: 'Newest version: block {number} of {all}',
   readBlock: 'Reads block {number} of {all} in vain',
   total: 'Blocks read',
   uncounted: 'Unknown: other reads disturbed the count',
   source: { measured: 'measured', files: 'from the files' },
   sources:
-    '“Measured” is what the statistics of {engine} counted when the store repeated the read both ways. “From the files” follows from their key ranges, indexes and blocks. RocksDB reads a file in blocks of about 8 KiB, from the disk or from its cache.',
+    'Each write adds a version of the key, with a timestamp; a deletion is a version, too. “Measured” is what the statistics of {engine} counted when the store repeated the read both ways. “From the files” follows from their key ranges, indexes and blocks. RocksDB reads a file in blocks of about 8 KiB, from the disk or from its cache.',
 } as const

@@ -22,7 +22,7 @@ export const zhCN: Texts<typeof en> = {
   file: '文件 {file}',
   level: '第 {level} 层',
   outcome: {
-    found: '有这个 key',
+    found: '有最新版本',
     absent: '已查找：不在这里',
     filtered: '被布隆过滤器跳过',
     'false-positive': '白读一个数据块：布隆过滤器误判',
@@ -32,11 +32,11 @@ export const zhCN: Texts<typeof en> = {
     read: '白读一个数据块',
     unknown: '未知',
   },
-  foundInBlock: 'key 在第 {number} 个数据块里（共 {all} 个）',
+  foundInBlock: '最新版本在第 {number} 个数据块里（共 {all} 个）',
   readBlock: '白读第 {number} 个数据块（共 {all} 个）',
   total: '读取的数据块',
   uncounted: '未知：其他读取干扰了计数',
   source: { measured: '实测', files: '来自文件' },
   sources:
-    '“实测”是 Store 用两种方式重复这次读取时，{engine} 的统计数据记下的结果。“来自文件”由文件的 key 范围、索引和数据块得出。RocksDB 按约 8 KiB 的数据块读取文件，数据块可能来自磁盘或缓存。',
+    '每次写入都会给 key 添加一个带时间戳的版本，删除也是一个版本。“实测”是 Store 用两种方式重复这次读取时，{engine} 的统计数据记下的结果。“来自文件”由文件的 key 范围、索引和数据块得出。RocksDB 按约 8 KiB 的数据块读取文件，数据块可能来自磁盘或缓存。',
 }

@@ -102,7 +102,9 @@ export function abbreviateBytes(value: Uint8Array, otherValue: Uint8Array | unde
   let from = 0
   if (otherValue !== undefined) while (from < value.length && value[from] === otherValue[from]) from += 1
   from = from === value.length ? 0 : from
-  const part = Buffer.from(value.subarray(from, from + EXCERPT_BYTES)).toString('latin1')
-  const excerpt = /^[\w]*$/.test(part) ? part : Buffer.from(part, 'latin1').toString('hex')
+  const excerptOf = (bytes: Uint8Array) => Buffer.from(bytes.subarray(from, from + EXCERPT_BYTES))
+  // Both values get the same notation, so that the reader can compare them.
+  const isText = [value, otherValue ?? value].every((bytes) => /^\w*$/.test(excerptOf(bytes).toString('latin1')))
+  const excerpt = excerptOf(value).toString(isText ? 'latin1' : 'hex')
   return Buffer.from(`${from > 0 ? '...' : ''}${excerpt}...${value.length}-bytes`)
 }

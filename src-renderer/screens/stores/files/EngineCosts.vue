@@ -34,7 +34,10 @@ const figures = computed(() => {
         }
       : unknown(family.flushedBytes === 0, 'noFlush'),
     read: read
-      ? { value: String(read.factor), basis: t('storage.costs.read.basis', { ...read }) }
+      ? {
+          value: t('storage.costs.read.value', { count: read.factor }, read.factor),
+          basis: t('storage.costs.read.basis', { ...read }),
+        }
       : unknown(false, 'noFlush'),
     space: space
       ? {
