@@ -48,7 +48,7 @@ function onInput(event: Event): void {
     :aria-valuetext="text"
     @input="onInput"
     @keydown.shift="beginSelection"
-    @keydown.enter="showRequests"
+    @keydown.enter.exact="showRequests"
     @keyup.exact="endSelection"
   />
 </template>

@@ -260,8 +260,8 @@ defineExpose({
           :table
           :is-filtered
           :whole-keys
-          @select="emit('select', $event)"
           :filter-columns
+          @select="emit('select', $event)"
           @open="emit('open')"
           @filter="addCondition"
         />

@@ -81,6 +81,7 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['shell'],
   ['status'],
   ['doctor'],
+  ['slow'],
   ['schedulers off'],
   ['table create pairs'],
   ['table list'],
@@ -127,6 +128,7 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['lab search --seeds 1'],
   ['engine test ./mine.mjs --only differential', 1],
   ['engine replay defect.ops --engine ./mine.mjs', 1],
+  ['engine bench ./mine.mjs', 1],
   ['lock resolve Cleo --table accounts --yes'],
 ]
 /** They need fixed ports, and print nothing but a line of JSON: see several-machines.real.test.ts. */
