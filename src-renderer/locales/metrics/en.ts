@@ -131,7 +131,7 @@ export const en = {
     slowest: 'Response time (median of p99)',
   },
   onlyAnswers:
-    'Only answers from stores count. Calls without an answer, and a client’s wait for a new leader, are left out.',
+    'Only answers from stores count. A request that waits for a new leader shows in the response time once it is served.',
   slowest: 'p99, the slowest 1 in 100',
   mark: {
     'node-killed': '{node} killed',

@@ -119,7 +119,7 @@ export const zhCN: Texts<typeof en> = {
     afterRepair: '恢复后',
   },
   phaseRow: { writes: '每秒写入的行数，所有 Region', errors: 'Store 返回的错误', slowest: '响应时间（p99 的中位数）' },
-  onlyAnswers: '只统计 Store 的应答，不含没有应答的调用，也不含客户端等待新 leader 的时间。',
+  onlyAnswers: '只统计 Store 的应答。等待新 leader 的请求，要等处理完才会计入响应时间。',
   slowest: 'p99，最慢的 1%',
   mark: {
     'node-killed': '{node} 被终止',

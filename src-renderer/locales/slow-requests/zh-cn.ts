@@ -13,7 +13,7 @@ export const zhCN: Texts<typeof en> = {
   headline: { all: '最慢的请求用了 {total}', failed: '最慢的失败请求用了 {total}' },
   ownPeriod: '仅本程序自己的调用，{period}',
   last: { '1': '最近 1 分钟', '5': '最近 5 分钟', '60': '最近 1 小时' },
-  reason: '其中{wait}用了 {time}。{meaning}',
+  reason: '其中“{wait}”用了 {time}。{meaning}',
   none: { all: '没有保留这段时间的请求。', failed: '没有保留这段时间的失败请求。' },
   about: {
     stores:

@@ -20,7 +20,9 @@ export function totalsOf({ stores }: MetricsSample): ClusterTotals {
   const writes = measuredStores.reduce((sum, { writtenRowsPerSecond = 0 }) => sum + writtenRowsPerSecond, 0)
   let errors = 0
   let slowestMs: number | undefined
-  for (const { perSecond, errorsPerSecond, p99Ms } of measuredStores.flatMap(({ methods }) => methods)) {
+  for (const { method, perSecond, errorsPerSecond, p99Ms } of measuredStores.flatMap(({ methods }) => methods)) {
+    // Collectors and this program's screens look for locks all the time, which would hide the clients' requests.
+    if (/^txnScanLock$/i.test(method)) continue
     calls += perSecond
     errors += errorsPerSecond
     if (p99Ms !== undefined) slowestMs = Math.max(slowestMs ?? 0, p99Ms)

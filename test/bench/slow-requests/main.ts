@@ -5,6 +5,7 @@ import { create } from '@bufbuild/protobuf'
 import { realEnv } from '#base/env/real'
 import { StallWatch } from '#base/env/time/stall-watch'
 import { connectToCluster } from '#database/client/connect'
+import { firstKeyOf } from '#database/rpc/messages/request-keys'
 import { SlowRequests } from '#database/store/inspection/slow-requests'
 import { WaitTimer } from '#database/tracing/wait-timer'
 import { KvPutRequestSchema } from '#proto/dingodb/store_pb'
@@ -41,6 +42,7 @@ function listMicroseconds(): number {
     list.record({
       method: 'KvPut',
       request,
+      firstKeyOf,
       rpc,
       response: {},
       thrown: undefined,

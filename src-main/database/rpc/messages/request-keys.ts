@@ -14,6 +14,10 @@ export interface RequestKeys {
   readonly mutations?: readonly HasKey[]
   readonly primaryKey?: Uint8Array
   readonly range?: RangeWithOptions | undefined
+  /** The rows of IndexService's requests. Their keys depend on the region. */
+  readonly vectors?: ReadonlyArray<{ readonly id: bigint }>
+  readonly ids?: readonly bigint[]
+  readonly vectorIds?: readonly bigint[]
 }
 
 /** Returns the first `limit` keys of a request. */
@@ -28,5 +32,7 @@ export const firstKeyOf = (request: RequestKeys): Uint8Array | undefined =>
   keysOfRequest(request, 1)[0] ?? request.range?.range?.startKey
 
 /** Returns the number of keys that a request names. A range has none. */
-export const keyCountOf = (request: RequestKeys): number =>
-  (request.keys ?? request.kvs ?? request.mutations ?? keysOfRequest(request, 1)).length
+export function keyCountOf(request: RequestKeys): number {
+  const { keys, kvs, mutations, vectors, ids, vectorIds } = request
+  return (keys ?? kvs ?? mutations ?? vectors ?? ids ?? vectorIds ?? keysOfRequest(request, 1)).length
+}

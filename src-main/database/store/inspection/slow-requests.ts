@@ -12,7 +12,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { MAX_SAMPLED_KEY_LENGTH } from '#database/model/key-range'
 import type { CallContext } from '#database/rpc/call'
 import { dingoErrorHints, errnoOf } from '#database/rpc/errors/dingo-error'
-import { firstKeyOf, keyCountOf, type RequestKeys } from '#database/rpc/messages/request-keys'
+import { keyCountOf, type RequestKeys } from '#database/rpc/messages/request-keys'
 import { outcomeOfResponse } from '#database/rpc/messages/request-outcome'
 import { SlowestList } from '#database/tracing/common/slowest-list'
 import { waitKinds, type RequestOutcome, type Waits } from '#database/tracing/common/waits'
@@ -23,11 +23,15 @@ import { MAX_RETRY_GAP_MS } from '../service/lock-waits'
 /** The maximum number of requests whose next attempt is expected. */
 const MAX_RETRIED = 200
 
+/** The duration from which a scan for locks is kept. Collectors and this program's screens send them all the time. */
+const MIN_LOCK_SCAN_MS = 100
+
 /** One call to a store that has ended. Its times are on the monotonic clock. */
 export interface Attempt {
   readonly method: string
   readonly request: RequestKeys & { readonly context?: Context | undefined; readonly startTs?: bigint }
   readonly rpc: Pick<CallContext, 'aborted' | 'peer' | 'userAgent' | 'leaderWaitMs'>
+  readonly firstKeyOf: (request: Attempt['request']) => Uint8Array | undefined
   /** The response, or undefined if the call has failed with `thrown`. */
   readonly response: object | undefined
   readonly thrown: unknown
@@ -81,9 +85,13 @@ export class SlowRequests {
     return [...this.#served.list(nowMs), ...this.#failed.list(nowMs)]
   }
 
-  /** Call it at the end of every request. Most need only a few comparisons. */
-  record(attempt: Attempt): void {
-    const { request, rpc, response, thrown, endedMs } = attempt
+  /**
+   * Call it at the end of every request. Most need only a few comparisons.
+   * @returns the ms for which a request that is now served has waited before this attempt, otherwise 0
+   */
+  record(attempt: Attempt): number {
+    const { request, rpc, response, thrown, arrivedMs, endedMs } = attempt
+    if (attempt.method === 'TxnScanLock' && endedMs - arrivedMs < MIN_LOCK_SCAN_MS) return 0
     const outcome = outcomeOf(attempt)
     const waitsFor = outcome === 'locked' ? 'lock' : lacksLeader(thrown) ? 'leader' : undefined
     const identity = waitsFor !== undefined || this.#retried.size > 0 ? identityOf(attempt) : undefined
@@ -93,13 +101,13 @@ export class SlowRequests {
     // The leader that a follower names may be dead or alive. So this time is a wait only once the follower knows more.
     const isRedirect = waitsFor === 'leader' && dingoErrorHints(thrown).storeId !== undefined
     const waits = isRedirect ? attempt.waits : joinedWaits
-    const durationMs = waits === attempt.waits ? endedMs - attempt.arrivedMs : totalOf(waits)
+    const durationMs = waits === attempt.waits ? endedMs - arrivedMs : totalOf(waits)
     // Quick redirects are routine, and must not push out other errors.
     const rankMs = isRedirect && durationMs < 1 ? -1 : durationMs
     const list = outcome === 'served' ? this.#served : this.#failed
     let kept: KeptRequest | undefined
     if (list.accepts(rankMs, endedMs)) {
-      const key = firstKeyOf(request)
+      const key = attempt.firstKeyOf(request)
       kept = {
         method: attempt.method,
         regionId: Number(request.context?.regionId ?? 0n),
@@ -119,6 +127,7 @@ export class SlowRequests {
     const isFirstRedirect = isRedirect && attempts === 1
     if (identity !== undefined && waitsFor !== undefined && this.#retried.size < MAX_RETRIED)
       this.#retried.set(identity, { waitsFor, isFirstRedirect, attempts, waits: joinedWaits, endedMs, kept })
+    return outcome === 'served' ? Math.max(0, durationMs - (endedMs - arrivedMs)) : 0
   }
 
   /** Removes and returns the earlier attempts of a request, and forgets the requests whose clients have given up. */
@@ -153,7 +162,7 @@ function lacksLeader(thrown: unknown): boolean {
 }
 
 /** Returns what the attempts of one request share. The protocol has no id that clients keep when they retry. */
-function identityOf({ method, request, rpc }: Attempt): string {
+function identityOf({ method, request, rpc, firstKeyOf }: Attempt): string {
   const key = firstKeyOf(request)?.subarray(0, MAX_SAMPLED_KEY_LENGTH)
   return [rpc.peer, method, request.context?.regionId, request.startTs, key && bytesToHex(key)].join(' ')
 }

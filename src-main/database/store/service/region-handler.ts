@@ -8,6 +8,7 @@ import { isIndexRegion } from '#database/model/region'
 import type { Replica } from '#database/model/replica'
 import type { CallContext, UnaryHandler } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { firstKeyOf as firstKeyOfRequest } from '#database/rpc/messages/request-keys'
 import type { TraceProbe } from '#database/tracing/trace-probe'
 import { WaitTimer } from '#database/tracing/wait-timer'
 import { text } from '#locales/database/text'
@@ -15,7 +16,7 @@ import type { TimeInfoSchema } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
 import type { StoreReporter } from '../heartbeat/store-report'
-import type { SlowRequests } from '../inspection/slow-requests'
+import type { Attempt, SlowRequests } from '../inspection/slow-requests'
 import type { StoreMetrics } from '../inspection/store-metrics'
 import type { StoreServerMeta } from '../meta/store-meta-manager'
 import type { StoreReplicas } from '../meta/store-region-meta'
@@ -86,6 +87,8 @@ export interface RegionHandlerOptions<Method extends DescMethodUnary> {
   /** Returns whether a request has nothing to do. As in DingoDB, it then succeeds without the remaining checks. */
   readonly isEmpty?: (request: Request<Method>) => boolean
   readonly execute: (request: Request<Method>, call: RegionRequestContext) => Promise<Response<Method>>
+  /** Returns the key by which traces and the list of slow requests name a request. Methods of StoreService need not set it. */
+  readonly firstKey?: (request: object, region: Replica) => Uint8Array | undefined
   /** The checks that traces list. Methods of StoreService need not set them. */
   readonly checks?: readonly RequestCheck[]
   /**
@@ -129,8 +132,20 @@ export function methodHandler<Method extends DescMethodUnary>(
   // Between the two lists, `withRegion` finds the region.
   const regionWrappers = [withErrorHints, withRegionChecks, withRequestLimit, withTimeInfo, withKeyCounts]
 
+  const { firstKey } = options
+  const firstKeyOf: ServedMethod['firstKeyOf'] = (request) => {
+    if (firstKey === undefined) return firstKeyOfRequest(request)
+    const region = store.regions.find(Number(request.context?.regionId ?? 0n))
+    return region && firstKey(request, region)
+  }
   // The wrappers use only the fields that the messages of all methods share.
-  const served = { ...options, name: method.localName, protocolName: method.name, checkKind } as unknown as ServedMethod
+  const served = {
+    ...options,
+    name: method.localName,
+    protocolName: method.name,
+    checkKind,
+    firstKeyOf,
+  } as unknown as ServedMethod
   const handleInRegion = regionWrappers.reduceRight((next, wrap) => wrap(next, store, served), served.execute)
   const findRegion = withRegion(handleInRegion, store, served)
   const handleInStore = storeWrappers.reduceRight((next, wrap) => wrap(next, store, served), findRegion)
@@ -138,7 +153,9 @@ export function methodHandler<Method extends DescMethodUnary>(
   const { probe, clock, stalls, hasUserEngine } = store
   return function handle(request, rpc) {
     const isTraced = probe.isOn || rpc.traceId !== undefined
-    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, rpc, options.checks) : undefined
+    const serviceTrace = isTraced
+      ? beginRequestTrace(probe, method, request, rpc, firstKeyOf(request as Attempt['request']), options.checks)
+      : undefined
     const arrivedMs = clock.monotonicMs()
     const timer = new WaitTimer(clock, stalls, arrivedMs, hasUserEngine)
     return handleInStore(request, { rpc, serviceTrace, arrivedMs, startedMs: arrivedMs, timer }) as Promise<
@@ -158,6 +175,7 @@ interface ServedMethod extends Omit<RegionHandlerOptions<DescMethodUnary>, 'exec
   /** The name in generated code, such as `kvPut`, and in the protocol, such as `KvPut`. */
   readonly name: string
   readonly protocolName: string
+  readonly firstKeyOf: Attempt['firstKeyOf']
   readonly execute: Handler<RegionRequestContext>
   readonly checkKind: (region: Replica) => void
 }
@@ -176,7 +194,7 @@ const withReadThrottle: Wrapper<RequestContext> = (next, { reads, clock }, { kin
 }
 
 /** Records the method's latency and errors, keeps the request if it is slow or fails, and reports damaged data to the node. */
-const withMetrics: Wrapper<RequestContext> = (next, store, { name, protocolName: method }) => {
+const withMetrics: Wrapper<RequestContext> = (next, store, { name, protocolName: method, firstKeyOf }) => {
   const { metrics, slowRequests, stalls, clock, onDataError } = store
   const methodMetrics = metrics.method(name)
   return async function recordMetrics(request, call) {
@@ -197,10 +215,11 @@ const withMetrics: Wrapper<RequestContext> = (next, store, { name, protocolName:
       const pausedMs = call.serviceTrace?.pausedMs ?? 0
       timer.stop(endedMs)
       stalls?.endWork()
-      methodMetrics.latency.record(endedMs - call.startedMs - pausedMs)
+      const attempt = { method, request, firstKeyOf, rpc, response, thrown, arrivedMs, endedMs, waits: timer.waits }
       // A request that a breakpoint has paused was not slow by itself.
-      if (pausedMs === 0)
-        slowRequests.record({ method, request, rpc, response, thrown, arrivedMs, endedMs, waits: timer.waits })
+      const earlierMs = pausedMs === 0 ? slowRequests.record(attempt) : 0
+      // The wait for a lock or a leader counts, so that the slowest requests are the spikes of the chart.
+      methodMetrics.latency.record(earlierMs + endedMs - call.startedMs - pausedMs)
     }
   }
 }

@@ -7,7 +7,7 @@ import type { Replica } from '#database/model/replica'
 import type { CallContext } from '#database/rpc/call'
 import { toErrorMessage, errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
-import { firstKeyOf, keysOfRequest, type RequestKeys } from '#database/rpc/messages/request-keys'
+import { keysOfRequest, type RequestKeys } from '#database/rpc/messages/request-keys'
 import { operationNames } from '#database/tracing/common/stages'
 import { bytesDatum, jsonDatum } from '#database/tracing/stage-data'
 import type { TraceProbe, OpenStage, RequestTrace } from '#database/tracing/trace-probe'
@@ -28,6 +28,7 @@ export function beginRequestTrace(
   method: DescMethodUnary,
   request: Message,
   rpc: CallContext,
+  key: Uint8Array | undefined,
   checks?: readonly RequestCheck[],
 ): ServiceTrace | undefined {
   const operation = operationNames.find((name) => name === method.name)
@@ -37,7 +38,7 @@ export function beginRequestTrace(
   const trace = probe.begin({
     operation,
     regionId: Number(tracedRequest.context?.regionId ?? 0n),
-    key: firstKeyOf(tracedRequest),
+    key,
     mark: traceId === undefined ? undefined : { traceId },
   })
   return trace && new ServiceTrace(trace, method, tracedRequest, checks ?? checksOf(method))

@@ -81,12 +81,12 @@ const columns = computed(() => [
   numericColumn<SlowRequest>('duration', t('slowRequests.column.duration'), 84, ({ durationMs }) =>
     formatDurationMs(durationMs, locale.value),
   ),
-  column('wait', 176, waitText),
+  column('wait', 172, waitText),
   column('store', 60, ({ storeId }) => (storeId === undefined ? '' : overview.storeName(storeId))),
-  { ...column('method', 124, ({ method }) => method), mono: true },
-  column('table', 92, ({ table = '' }) => table),
-  { ...column('key', 92, ({ key = '' }) => key), mono: true, grow: true },
-  column('result', 92, ({ outcome }) => t(`slowRequests.outcome.${outcome}`)),
+  { ...column('method', 108, ({ method }) => method), mono: true },
+  column('table', 84, ({ table = '' }) => table),
+  { ...column('key', 80, ({ key = '' }) => key), mono: true, grow: true },
+  column('result', 96, ({ outcome }) => t(`slowRequests.outcome.${outcome}`)),
 ])
 </script>
 
@@ -128,7 +128,7 @@ const columns = computed(() => [
           @open="chosen = $event"
         >
           <template #cell-result="{ row }">
-            <span class="one-line" :class="{ alarm: row.outcome !== 'served' }">
+            <span class="as-block one-line" :class="{ alarm: row.outcome !== 'served' }">
               {{ t(`slowRequests.outcome.${row.outcome}`) }}
             </span>
           </template>
@@ -179,7 +179,7 @@ header {
   max-width: 120ch;
 }
 
-@media (max-width: 899px) {
+@media (max-width: 1199px) {
   .requests {
     grid-template-columns: minmax(0, 1fr);
   }

@@ -16,9 +16,16 @@ export function useSlowRequestsRoute() {
 
   function show(shown: Period | undefined, isFailed = false): void {
     const times = shown && { from: String(Math.floor(shown.fromMs)), to: String(Math.ceil(shown.toMs)) }
-    const query = { window: route.query['window'], view: 'slow', ...times, failed: isFailed ? '1' : undefined }
+    const isOpen = route.query['view'] === 'slow'
+    // The charts show one minute by default, and this view an hour.
+    const query = {
+      window: route.query['window'] ?? (isOpen ? undefined : '1'),
+      view: 'slow',
+      ...times,
+      failed: isFailed ? '1' : undefined,
+    }
     // Back leads to the charts.
-    void (route.query['view'] === 'slow' ? router.replace({ query }) : router.push({ query }))
+    void (isOpen ? router.replace({ query }) : router.push({ query }))
   }
 
   return { period, onlyFailed, show }

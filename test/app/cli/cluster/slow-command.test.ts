@@ -44,6 +44,17 @@ describe('command slow, on a cluster of this program', () => {
     })
   })
 
+  it('names the id of a vector, and leaves out quick scans for locks', async () => {
+    const { run } = await start()
+    await run('table create points --vector 2')
+    await run('put {"id":7,"vector":[1,2]} --table points')
+    await run('table create accounts --namespace x')
+    await run('lock list')
+    const { requests } = JSON.parse((await run('slow --json')).stdout) as { requests: Array<{ method: string }> }
+    expect(requests.find(({ method }) => method === 'VectorAdd')).toMatchObject({ table: 'points', key: '7' })
+    expect(requests.map(({ method }) => method)).not.toContain('TxnScanLock')
+  })
+
   it('fails if a store cannot be asked, and does not say that all was well', async () => {
     const { cluster, run } = await start()
     await cluster.run(cluster.host.killNode(20_002))

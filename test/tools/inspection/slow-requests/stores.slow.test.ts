@@ -138,6 +138,10 @@ describe('the wait that a slow request names', () => {
     const request = await slowest()
     expect(request).toMatchObject({ method: 'TxnPessimisticLock', wait: 'lock', outcome: 'served' })
     expect(request.waitMs).toBeGreaterThan(1_900)
+    // Metrics has a spike to click on.
+    const { serverAddress: address } = cluster.host.nodes().find(({ nodeId }) => nodeId === request.storeId)!
+    const { methods } = await cluster.run(cluster.client.inspection.node(address).metrics())
+    expect(methods.find(({ method }) => method === 'txnPessimisticLock')!.boundsMs.at(-1)).toBeGreaterThan(1_900)
     expect((await list({ onlyFailed: true })).requests.filter(({ outcome }) => outcome === 'locked')).toEqual([])
   })
 })
