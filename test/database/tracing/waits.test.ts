@@ -53,7 +53,7 @@ describe('the timer of a request', () => {
     clock.block(469)
     if (runMs > 0) clock.run(runMs)
     timer.stop(clock.nowMs)
-    expect(timer.waits.thread).toBeGreaterThanOrEqual(469 - 30)
+    expect(timer.waits.thread).toBeGreaterThanOrEqual(469 - 40)
     expect(timer.waits.thread + timer.waits.log).toBe(471 + runMs)
   })
 
@@ -67,7 +67,7 @@ describe('the timer of a request', () => {
     timer.begin('engine')
     clock.block(600)
     timer.stop(clock.nowMs)
-    expect(timer.waits[kind]).toBeGreaterThanOrEqual(570)
+    expect(timer.waits[kind]).toBeGreaterThanOrEqual(560)
   })
 
   it('blames the disk if the thread was free, and ignores later waits', () => {

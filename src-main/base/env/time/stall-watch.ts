@@ -1,7 +1,7 @@
 import type { Clock, Timer } from './clock'
 
-/** The interval of the timer while there is work. */
-const BUSY_INTERVAL_MS = 10
+/** The interval of the timer while there is work. At 10 ms, its wake-ups took 2 % of a processor of a virtual machine. */
+const BUSY_INTERVAL_MS = 20
 /** The interval of the timer otherwise. It is long, because each firing wakes the thread. */
 const IDLE_INTERVAL_MS = 500
 /** The lateness that a timer can have on an idle thread. Windows fires timers about every 16 ms. */
@@ -11,7 +11,7 @@ const MIN_REPORTED_MS = 1_000
 
 /**
  * Measures stalls: periods in which a thread runs no timers, because it is blocked, paused or gets no processor. A stall is
- * at least as long as its figure, and during work at most 30 ms longer.
+ * at least as long as its figure, and during work at most 40 ms longer.
  */
 export class StallWatch {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'setTimer'>
