@@ -55,16 +55,22 @@ function listMicroseconds(): number {
   return ((usedMs() - beganMs) * 1_000) / TIMED_PUTS
 }
 
-/** Returns the share of a processor that the watch of a busy store needs. Here, each firing also wakes an idle thread. */
+/**
+ * Returns the share of a processor that the watch of a busy store needs. Here, each firing also wakes an idle thread. It is
+ * the median of eleven seconds, because V8 collects the garbage of the whole program in one of them.
+ */
 async function watchShare(): Promise<number> {
   const stalls = new StallWatch(clock, () => undefined)
   stalls.start()
   stalls.beginWork()
-  await clock.sleep(MEASURE_MS)
-  const beganMs = usedMs()
-  await clock.sleep(MEASURE_MS)
+  const shares: number[] = []
+  while (shares.length < 11) {
+    const beganMs = usedMs()
+    await clock.sleep(1_000)
+    shares.push((usedMs() - beganMs) / 1_000)
+  }
   stalls.stop()
-  return (usedMs() - beganMs) / MEASURE_MS
+  return shares.sort((a, b) => a - b)[5]!
 }
 
 /** Prints the figures. */
@@ -74,7 +80,7 @@ export async function main(): Promise<number> {
   console.log(
     `the list: ${listUs.toFixed(2)} µs a put; the watch of the thread: ${(100 * share).toFixed(2)} % of a processor`,
   )
-  const cluster = await startCluster(['--ephemeral', '--base-port', '0', '--schedulers', 'off'])
+  const cluster = await startCluster(['--ephemeral', '--base-port', '0', '--schedulers', 'off'], process.cwd())
   const client = connectToCluster(env, { coordinators: cluster.ready.coordinators })
   try {
     await client.regions.create({
