@@ -39,6 +39,7 @@ export const en = {
     rows: '{rows} rows',
     previous: 'Previous run',
     logarithmic: '(logarithmic bars)',
+    change: 'Change',
     sincePrevious: 'The change since the previous run',
   },
 

@@ -42,6 +42,7 @@ export const zhCN: Texts<typeof en> = {
     rows: '{rows} 行',
     previous: '上一次',
     logarithmic: '（条形为对数刻度）',
+    change: '变化',
     sincePrevious: '与上一次相比的变化',
   },
 

@@ -51,7 +51,8 @@ export const en = {
 
   // The limits of a result.
   partial: 'A star (*) marks a workload that ran out of time. Its figures are those of the part that was done.',
-  partialChanges: 'The write amplification of overwrites and deletions is unknown if they ran out of time.',
+  partialChanges:
+    '† Overwrites or deletions ran out of time. Their write amplification is unknown, and the later figures with † are for a database that has had fewer writes.',
   fewerRows:
     '† {name}: {workload} wrote only {rows} of {planned} rows in time, so the figures with † are for a smaller database.',
   previousRun: 'Previous run',

@@ -50,7 +50,7 @@ export const zhCN: Texts<typeof en> = {
   besideRocksdb: '{growth}RocksDB 为 {factor} 倍。',
 
   partial: '星号（*）表示该负载时间用尽，数字只反映已完成的部分。',
-  partialChanges: '覆盖写入和删除如果时间用尽，其写放大未知。',
+  partialChanges: '† 覆盖写入或删除的时间用尽了。其写放大未知，之后带 † 的数字来自写入更少的数据库。',
   fewerRows: '† {name}：{workload} 在时限内只写入了 {planned} 行中的 {rows} 行，因此带 † 的数字来自更小的数据库。',
   previousRun: '上一次',
   outOfTime: '时间用尽，部分负载没有运行。缺少的数字以短横线表示。',

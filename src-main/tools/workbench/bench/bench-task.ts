@@ -241,7 +241,6 @@ class BenchDatabase implements MeteredEngine {
   async #change(planned: number, rowBytes: number, add: (batch: RawWriteBatch) => void): Promise<Measured> {
     const measured = await this.#write(planned, rowBytes, add)
     if (measured.done === planned) return measured
-    this.context.note(text('bench.partialChanges'))
     return { ...measured, metrics: { ...measured.metrics, writeAmplification: null } }
   }
 

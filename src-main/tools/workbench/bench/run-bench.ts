@@ -7,6 +7,7 @@ import type { TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import type { EngineRunner } from '../process/engine-runner'
 import { rowsOfSize, type BenchFailure, type BenchReport, type BenchRun, type Measurement } from './common/bench-report'
+import { partialChangesOf } from './common/bench-table'
 import { findGrowingCosts } from './find-growing-costs'
 import { KeptRun } from './kept-run'
 
@@ -74,6 +75,7 @@ export async function runBench(options: BenchOptions): Promise<BenchReport> {
   })
   const measurements = [run, previous, rocksdb].flatMap((each) => each?.measurements ?? [])
   if (measurements.some(({ done, planned }) => done < planned)) notes.push(text('bench.partial'))
+  if ([run, previous, rocksdb].flatMap(partialChangesOf).length > 0) notes.push(text('bench.partialChanges'))
   pushAll(notes, describeFewerRows(run.name, run, rows))
   pushAll(notes, describeFewerRows(text('bench.previousRun'), previous, rows))
   pushAll(notes, describeFewerRows(rocksdb?.name ?? '', rocksdb, rows))

@@ -23,9 +23,12 @@ const sizes = computed(() =>
   ),
 )
 
-/** Returns the factor by which a value has changed since the previous run, if it is notable and the sizes were equal. */
+/** Returns the factor by which a value has changed since the previous run, if it is notable and both databases had the same writes. */
 function changeOf(now: BenchCell, before: BenchCell | undefined): string | undefined {
   if (!now.value || !before?.value || now.rows !== before.rows) return undefined
+  if (now.followsPartialChange || before.followsPartialChange) return undefined
+  // The files that a workload leaves depend on how far it has got.
+  if (table.metric === 'spaceAmplification' && (now.isPartial || before.isPartial)) return undefined
   const factor = now.value / before.value
   const isCount = /Amplification|syncs/.test(table.metric)
   if (Math.max(factor, 1 / factor) < (isCount ? MIN_COUNT_CHANGE : MIN_TIME_CHANGE)) return undefined
@@ -71,15 +74,14 @@ const rows = computed(() =>
         <tr>
           <th scope="col" class="workload">{{ t('workbench.bench.workload') }}</th>
           <th scope="col" class="size">{{ t('workbench.bench.size') }}</th>
-          <th
-            v-for="run in runs"
-            :key="run"
-            :class="run"
-            scope="col"
-            :title="formatDateTime(report[run]?.atMs ?? NaN, locale)"
-          >
-            {{ run === 'previous' ? t('workbench.bench.previous') : report[run]?.name }}
-          </th>
+          <template v-for="run in runs" :key="run">
+            <th v-if="run === 'previous'" scope="col" class="change" :title="t('workbench.bench.sincePrevious')">
+              {{ t('workbench.bench.change') }}
+            </th>
+            <th scope="col" :title="formatDateTime(report[run]?.atMs ?? NaN, locale)">
+              {{ run === 'previous' ? t('workbench.bench.previous') : report[run]?.name }}
+            </th>
+          </template>
         </tr>
       </thead>
       <tbody v-for="{ workload, bars } in rows" :key="workload">
@@ -88,21 +90,20 @@ const rows = computed(() =>
             {{ t(`bench.call.${workload}`) }}<span class="as-block small quiet">{{ workload }}</span>
           </th>
           <th scope="row" class="small quiet nowrap">{{ size }}</th>
-          <td v-for="(run, column) in runs" :key="run" :class="run">
-            <span class="cell">
-              <span class="value numbers">{{ bars[column]?.[at]?.text }}</span>
-              <span v-if="bars[column]?.[at]?.fewerRows" class="small quiet nowrap">{{
-                bars[column]?.[at]?.fewerRows
-              }}</span>
-              <span v-else aria-hidden="true"><i :style="{ width: bars[column]?.[at]?.width }" /></span>
-              <span
-                v-if="bars[column]?.[at]?.change"
-                class="small bold by-user"
-                :title="t('workbench.bench.sincePrevious')"
-                >{{ bars[column]?.[at]?.change }}</span
-              >
-            </span>
-          </td>
+          <template v-for="(run, column) in runs" :key="run">
+            <td v-if="run === 'previous'">
+              <span class="small bold by-user">{{ bars[0]?.[at]?.change }}</span>
+            </td>
+            <td :class="run">
+              <span class="cell">
+                <span class="value numbers">{{ bars[column]?.[at]?.text }}</span>
+                <span v-if="bars[column]?.[at]?.fewerRows" class="small quiet nowrap">{{
+                  bars[column]?.[at]?.fewerRows
+                }}</span>
+                <span v-else aria-hidden="true"><i :style="{ width: bars[column]?.[at]?.width }" /></span>
+              </span>
+            </td>
+          </template>
         </tr>
       </tbody>
     </table>
@@ -119,7 +120,7 @@ h3 span {
 }
 
 table {
-  min-width: 760px;
+  min-width: 800px;
   table-layout: fixed;
 }
 
@@ -138,24 +139,20 @@ tbody {
   width: 190px;
 }
 
-/* Its cells have room for the change, too. */
-th.engine {
-  width: 26%;
+.change {
+  width: 56px;
 }
 
 .size {
   width: 92px;
 }
 
+/* The runs share the remaining width equally, so that their bars have one scale. */
 .cell {
   display: grid;
   grid-template-columns: 62px minmax(0, 1fr);
   gap: var(--space-2);
   align-items: center;
-}
-
-.engine .cell {
-  grid-template-columns: 62px minmax(0, 1fr) 44px;
 }
 
 .value {

@@ -491,7 +491,7 @@ describe('the costs of an engine', () => {
     measurements: (['small', 'large'] as const).map((size) => ({
       workload: 'seekrandom' as const,
       size,
-      rows: 1,
+      rows: size === 'small' ? 100 : 1000,
       done: 1,
       planned: 1,
       metrics: { readAmplification: size === 'small' ? small : large },
@@ -513,9 +513,21 @@ describe('the costs of an engine', () => {
     const report = { rows: 1000, ...runs, growth: [], notes: [], failure: undefined }
     const screen = await open({ ...withFindings(), benchmark: { report } }, 'en', '?view=bench')
     expect(screen.findAll('.bench tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))).toEqual([
-      ['Workload', 'Database', 'mine', 'Previous run', 'RocksDB'],
-      ['A scan of one rowseekrandom', '100 rows', 'unknown', '80.0', '19.0'],
-      ['1,000 rows', '40.0÷20.0', '800', '20.0'],
+      ['Workload', 'Database', 'mine', 'Change', 'Previous run', 'RocksDB'],
+      ['A scan of one rowseekrandom', '100 rows', 'unknown', '', '80.0', '19.0'],
+      ['1,000 rows', '40.0', '÷20.0', '800', '20.0'],
     ])
+  })
+
+  it('points out no change if the databases of the two runs have had different writes', async () => {
+    const afterOverwrite = (done: number, large: number) => {
+      const { measurements, ...rest } = run('mine', 1, large)
+      const overwrite = { workload: 'overwrite', size: 'large', rows: 1000, done, planned: 9, metrics: {} } as const
+      return { ...rest, measurements: [overwrite, ...measurements] }
+    }
+    const runs = { engine: afterOverwrite(3, 40), previous: afterOverwrite(9, 800), rocksdb: undefined }
+    const report = { rows: 1000, ...runs, growth: [], notes: [], failure: undefined }
+    const screen = await open({ ...withFindings(), benchmark: { report } }, 'en', '?view=bench')
+    expect(screen.findAll('.bench .by-user').map((change) => change.text())).toEqual(['', ''])
   })
 })

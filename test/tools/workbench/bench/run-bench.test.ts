@@ -62,3 +62,19 @@ it('marks the figures of a database that is smaller than planned, in the new run
   const { cells } = benchTables(report)[0]!.rows.at(-1)!
   expect(cells.map(([, large]) => formatCell('writeAmplification', large!, 'en', '?'))).toEqual(['3.00', '3.00†'])
 })
+
+it('marks the reads after an overwrite that ended early, since the database then has another shape', () => {
+  const measurements = [
+    { workload: 'fillrandom', done: 1000, planned: 1000, metrics: { rowsPerSecond: 1 } },
+    { workload: 'overwrite', done: 300, planned: 1000, metrics: { rowsPerSecond: 2 } },
+    { workload: 'readrandom', done: 50, planned: 50, metrics: { rowsPerSecond: 3 } },
+  ] as const
+  const engine = {
+    name: 'slow',
+    atMs: 0,
+    measurements: measurements.map((each) => ({ ...each, size: 'large' as const, rows: 1000 })),
+  }
+  const others = { rocksdb: undefined, previous: undefined, growth: [], notes: [], failure: undefined }
+  const cells = benchTables({ rows: 1000, engine, ...others })[0]!.rows.map((row) => row.cells[0]![1]!)
+  expect(cells.map((cell) => formatCell('rowsPerSecond', cell, 'en', '?'))).toEqual(['1.00', '2.00*', '3.00†'])
+})

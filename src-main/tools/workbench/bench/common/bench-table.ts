@@ -6,6 +6,8 @@ import {
   rowsOfSize,
   workloadNames,
   type BenchReport,
+  type BenchRun,
+  type Measurement,
   type MetricName,
   type WorkloadName,
 } from './bench-report'
@@ -20,6 +22,8 @@ export interface BenchCell {
   readonly rows: number | undefined
   /** Whether they were fewer than planned, because its fill ran out of time. It cannot be compared with other runs then. */
   readonly hasFewerRows: boolean
+  /** Whether an earlier `overwrite` or `deleteseq` ran out of time, which leaves the database with other files. */
+  readonly followsPartialChange: boolean
 }
 
 /** The table of one metric. Each row has, for each of `runs`, the cells of the small and the large database. */
@@ -35,6 +39,12 @@ export interface BenchTable {
 export const shownRuns = (report: BenchReport): ReadonlyArray<'engine' | 'previous' | 'rocksdb'> =>
   (['engine', 'previous', 'rocksdb'] as const).filter((run) => report[run] !== undefined)
 
+/** Returns the overwrites and deletions of a run that ran out of time. */
+export const partialChangesOf = (run: BenchRun | undefined): readonly Measurement[] =>
+  (run?.measurements ?? []).filter(
+    ({ workload, done, planned }) => (workload === 'overwrite' || workload === 'deleteseq') && done < planned,
+  )
+
 /** Arranges a report for the terminal and the screen. The median is left out, because the rate says much the same. */
 export function benchTables(report: BenchReport): readonly BenchTable[] {
   const rowOf = (metric: MetricName, workload: WorkloadName) => ({
@@ -43,7 +53,10 @@ export function benchTables(report: BenchReport): readonly BenchTable[] {
       benchSizes.map((size): BenchCell => {
         const { metrics, rows, done = 0, planned = 0 } = measurementOf(report[run], workload, size) ?? {}
         const hasFewerRows = rows !== undefined && rows < rowsOfSize(report.rows, size)
-        return { value: metrics?.[metric], isPartial: done < planned, rows, hasFewerRows }
+        const followsPartialChange = partialChangesOf(report[run]).some(
+          (change) => change.size === size && workloadNames.indexOf(change.workload) < workloadNames.indexOf(workload),
+        )
+        return { value: metrics?.[metric], isPartial: done < planned, rows, hasFewerRows, followsPartialChange }
       }),
     ),
   })
@@ -58,11 +71,11 @@ export function benchTables(report: BenchReport): readonly BenchTable[] {
     .filter(({ rows }) => rows.length > 0)
 }
 
-/** Formats a cell without its unit. A star marks a workload that ran out of time, and a dagger a database with fewer rows. */
+/** Formats a cell without its unit. A star marks a workload that ran out of time, and a dagger a database that lacks some writes. */
 export function formatCell(metric: MetricName, cell: BenchCell, locale: string, unknown: string): string {
-  const { value, isPartial, hasFewerRows } = cell
+  const { value, isPartial, hasFewerRows, followsPartialChange } = cell
   if (value === undefined) return '–'
   if (value === null) return unknown
   const number = metric === 'protocolShare' ? formatCount(100 * value, locale) : formatMeasurement(value, locale)
-  return `${number}${isPartial ? '*' : ''}${hasFewerRows ? '†' : ''}`
+  return `${number}${isPartial ? '*' : ''}${hasFewerRows || followsPartialChange ? '†' : ''}`
 }
