@@ -82,7 +82,7 @@ describe('the tab Files of Stores', () => {
     )
     fakeTimeline(api, [newEvent('compacted', 1, { nodeIds: [20001], engineJob: someEngineJob() })])
     const screen = await open('/stores?view=files')
-    expect(values(screen)).toEqual(['2.5 ×', '3', '2.0 ×'])
+    expect(values(screen)).toEqual(['2.5 ×', '3 places', '2.0 ×'])
     expect(screen.get('.event-list').text()).toContain('compacted files 18 and 20')
     await screen.findAll('nav a')[1]?.trigger('click')
     await flushPromises()
