@@ -59,7 +59,7 @@ it.each([
   ['fails to open', `throw new Error('It was not closed.')`, false, 'It was not closed'],
   ['fails to open on a simulated disk', `throw new Error('It was not closed.')`, true, 'It was not closed'],
   // This changes the first key, which follows the name of its column family and its length.
-  ['has other data', "saved[Buffer.from(saved).indexOf('default') + 'default'.length + 4] ^= 2", false, 'other data'],
+  ['has other data', "pairs[Buffer.from(pairs).indexOf('default') + 'default'.length + 4] ^= 2", false, 'other data'],
 ])('is incomplete if the engine %s after a crash, even without damage', async (_, statement, usesDisk, reason) => {
   const { findings, gaps = [] } = await runCorruption(withRecovery(statement), usesDisk)
   expect(findings).toEqual([])
