@@ -12,13 +12,13 @@ export const zhCN: Texts<typeof en> = {
   changed: '这次读取之后，文件或这行数据已经改变。这里显示的是之后一次读取的路径。',
   moreBlocks: 'Seek 读的数据块比这里列出的多。到达一个数据块的末尾时，它还会加载下一个。',
   noFiles: '还没有文件，所以两种方式都不读数据块。刷盘几次之后才能看出区别。',
-  way: { 'point-read': '点查', seek: 'Seek' },
+  way: { 'point-read': '点查', seek: '定位（seek）' },
   about: {
     'point-read': '查找一个确切的 key：行的 key 加上时间戳。文件的布隆过滤器是它所有 key 的小摘要，可以排除这个 key。',
     seek: '查找从行的 key 开始的第一个 key，不论时间戳是多少。布隆过滤器回答不了这个问题，所以每个可能的文件都要读一个数据块。',
   },
   impossible: '无法进行：这个 key 没有任何版本，也就没有可查的时间戳。',
-  memtable: 'Memtable',
+  memtable: '内存表',
   file: '文件 {file}',
   level: '第 {level} 层',
   outcome: {
