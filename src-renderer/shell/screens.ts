@@ -95,7 +95,7 @@ export const routes: RouteRecordRaw[] = [
   { path: '/stores', name: 'stores', component: () => import('../screens/stores/StoresScreen.vue') },
   { path: '/metrics', name: 'metrics', component: () => import('../screens/metrics/MetricsScreen.vue') },
   { path: '/workbench', name: 'workbench', component: () => import('../screens/workbench/WorkbenchScreen.vue') },
-  // `?run=…&event=830` selects a run and an event. See docs/reference/lab.md#links.
+  // `?run=…&event=830` selects a run and an event. See tools/lab/common/links.ts.
   { path: '/lab', name: 'lab', component: () => import('../screens/lab/LabScreen.vue') },
   { path: '/system', name: 'system', component: () => import('../screens/welcome/WelcomeScreen.vue') },
   // `?connection=` edits a saved connection.

@@ -18,8 +18,8 @@ export const commandGroups = {
 
 const groupPages: Readonly<Record<keyof typeof commandGroups, DocumentPath>> = {
   first: 'docs/reference/command-line.md',
-  rows: 'docs/reference/command-line.md',
-  trace: 'docs/reference/stepping.md',
+  rows: 'docs/use/work-with-tables.md',
+  trace: 'docs/use/learn.md#trace-in-a-terminal',
   regions: 'docs/reference/command-line.md',
   transactions: 'docs/reference/transactions.md',
   examine: 'docs/reference/saved-clusters.md',
@@ -258,7 +258,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'regions',
     words: 'REGION',
     summary: 'rebuild the vector index of a region in DingoDB',
-    page: 'docs/reference/vectors.md',
+    page: 'docs/use/work-with-tables.md#vectors-in-a-real-dingodb',
     load: async () => (await import('./tables/rebuild-index-command')).rebuildIndexCommand,
   },
   {
@@ -311,7 +311,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'rows',
     words: 'TABLE',
     summary: 'find the vectors that are nearest to a given one',
-    page: 'docs/reference/vectors.md',
+    page: 'docs/use/work-with-tables.md#vectors',
     load: async () => (await import('./rows/search-command')).searchCommand,
   },
   {
@@ -386,7 +386,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'lab',
     words: 'FILE',
     summary: 'open a run in the Lab, in the window or a browser',
-    page: 'docs/reference/lab.md',
+    page: 'docs/use/learn.md#go-back-in-time-in-the-lab',
     load: async () => (await import('./lab/lab-commands')).labCommands.open,
   },
   {

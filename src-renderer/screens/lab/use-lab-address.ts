@@ -18,7 +18,7 @@ const URL_DEBOUNCE_MS = 200
 const labPartOf = (query: LocationQuery): string => JSON.stringify(labParameters.map((name) => query[name]))
 
 /**
- * Opens the run in the URL, and keeps the URL a link to the open run and its cursor (docs/reference/lab.md#links).
+ * Opens the run in the URL, and keeps the URL a link to the open run and its cursor.
  * Returns a function that opens a default run if none is open.
  */
 export function useLabAddress(): () => Promise<boolean> {

@@ -3,14 +3,14 @@ import { screenOf, type Screen } from '../screens'
 
 const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
   learn: 'docs/use/learn.md',
-  live: 'docs/reference/stepping.md',
+  live: 'docs/use/learn.md#experiment-on-live',
   overview: 'docs/reference/inspection.md',
-  data: 'docs/reference/rows.md',
+  data: 'docs/use/work-with-tables.md',
   regions: 'docs/guide/07-regions.md',
   stores: 'docs/reference/inspection.md',
   metrics: 'docs/reference/heat-map.md',
   workbench: 'docs/use/test-an-engine.md',
-  lab: 'docs/reference/lab.md',
+  lab: 'docs/use/learn.md#go-back-in-time-in-the-lab',
   system: 'docs/reference/session.md',
   docs: DOCUMENT_INDEX,
   connect: 'docs/use/inspect-a-cluster.md',

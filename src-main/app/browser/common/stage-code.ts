@@ -15,5 +15,5 @@ export interface StageCode {
   readonly line: number
 }
 
-/** The code for each word after `// @stage` in the sources: a stage, or `STAGE:CASE`. See docs/reference/stepping.md. */
+/** The code for each word after `// @stage` in the sources: a stage, or `STAGE:CASE`. See docs/contributing/tracing.md. */
 export type StageCodes = Readonly<Record<string, StageCode>>

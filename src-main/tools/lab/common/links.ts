@@ -17,6 +17,11 @@ const LINK_PREFIX_PATTERN = `(?:#/|${LINK_SCHEME}:/*)`
 const linkPattern = new RegExp(`${LINK_PREFIX_PATTERN}([^\\s?]*)(?:\\?([^\\s<>"]*[\\w-]))?`, 'i')
 const labLinkPattern = new RegExp(`${LINK_PREFIX_PATTERN}lab/?\\?`, 'i')
 
+/**
+ * `run` is the run file, deflated and in base64url. A run that is too long for that has its fingerprint in `long`, which
+ * only a program that has the run can open. `see`, `ms` and `after` are a {@link LinkAnchor}. `example` is the example with
+ * which the run began, for its challenge; without `run`, it opens that example.
+ */
 const labParameterPatterns = {
   run: new RegExp(`^[\\w-]{1,${MAX_LINK_CHARACTERS}}$`),
   long: /^[0-9a-f]{16}$/,
@@ -38,7 +43,7 @@ const documentPathPattern = /^docs\/[\w/-]{1,128}(?:\.zh-CN)?\.md(?:#[\p{L}\w%-]
 /** The beginning of a Workbench address with engine operations, which follow as {@link encodeLinkPayload} encodes them. */
 export const OPERATIONS_ADDRESS = '/workbench?operations='
 
-/** The query parameters of the Lab's address; see docs/reference/lab.md#links. */
+/** The query parameters of the Lab's address. */
 export const labParameters = Object.keys(labParameterPatterns)
 
 /** The screens that links can open, with their parameters. */
