@@ -27,9 +27,12 @@ export const KEEP_LEADERS_UNTIL_SETTING = 'keep_leaders_until_ms'
 /** The smallest difference between the leader or replica counts of two stores that moving one can reduce. */
 export const MIN_IMBALANCE = 2
 
+/** The comment by which the example table is known. A user's table can have the same name. */
+export const EXAMPLE_TABLE_COMMENT = 'The example table of DingoDB Store Sandbox'
+
 /** Presets of the settings that decide when regions are split and merged. */
 export const limitPresets = {
-  /** Limits that are small enough for a user to see a split after adding two megabytes. */
+  /** Limits that are small enough for a user to see a split after adding two megabytes. The example table never has larger ones. */
   sandbox: {
     region_max_size: 1024 * 1024,
     split_keys_number: 5_000,
@@ -37,7 +40,7 @@ export const limitPresets = {
     max_merge_region_keys: 300,
     split_merge_interval: 60,
   },
-  /** The defaults of DingoDB. */
+  /** The defaults, as in DingoDB. With small regions, an ordinary import would be split many times while the user reads it. */
   dingodb: {
     region_max_size: 256 * 1024 * 1024,
     split_keys_number: 100_000,

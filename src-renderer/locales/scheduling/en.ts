@@ -6,7 +6,7 @@ export const scheduling = {
     off: 'Automatic changes are off',
     mixed: 'Some automatic changes are on',
   },
-  text: 'Large regions are split, and small ones merged again. Replicas and leaders are spread evenly over the stores. If a store stays offline, other stores replace its replicas.',
+  text: 'Large regions are split, and small ones merged again. Replicas and leaders are spread evenly over the stores. If a store stays offline, other stores replace its replicas. The example table is always split at 1 MiB, so that you can watch a split.',
   mode: { label: 'Automatic changes', on: 'On', suggest: 'Suggest only', off: 'Off' },
   limits: { label: 'Split regions', sandbox: 'At 1 MiB', dingodb: 'At 256 MiB, as in DingoDB' },
   now: 'Now',

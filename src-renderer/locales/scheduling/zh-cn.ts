@@ -9,7 +9,7 @@ export const scheduling: Texts<typeof en> = {
     off: '自动更改已关闭',
     mixed: '部分自动更改已开启',
   },
-  text: '过大的 Region 会分裂，过小的会重新合并，副本和 leader 均匀分布在各个 Store 上。如果某个 Store 长时间失联，其他 Store 会补齐它的副本。',
+  text: '过大的 Region 会分裂，过小的会重新合并，副本和 leader 均匀分布在各个 Store 上。如果某个 Store 长时间失联，其他 Store 会补齐它的副本。示例表始终在达到 1 MiB 时分裂，方便你观察分裂过程。',
   mode: { label: '自动更改', on: '开启', suggest: '仅建议', off: '关闭' },
   limits: { label: '何时分裂 Region', sandbox: '达到 1 MiB', dingodb: '达到 256 MiB（与 DingoDB 相同）' },
   now: '现在',

@@ -51,12 +51,12 @@ DingoDB cannot drain a store: use "region move" there.`,
 
 const schedulersCommand = defineCommand({
   details: `Schedulers split large regions, merge small ones, balance the stores, and replace the replicas of lost stores. With
-"suggest", they only show what they would do.`,
+"suggest", they only show what they would do. Without arguments, the command lists the settings that --set can change.`,
   options: {
     region: { placeholder: 'REGION', help: 'show only the changes of this region, also those by users' },
     limits: {
       choices: limitPresetNames,
-      help: 'the sizes at which regions are split and merged: small ones, or those of DingoDB',
+      help: 'split regions at 1 MiB (sandbox) or at 256 MiB (dingodb, the default); the example table is always split at 1 MiB',
     },
     set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'change one setting' },
     ...writingOptions,

@@ -1,10 +1,11 @@
 import { commandsOf } from '#database/model/job'
 import { usesRaft, type RegionEntry } from '#database/model/region'
 import { regionIdsOfCommand, type CommandType, type RegionCommand } from '#database/model/region-command'
+import { EXAMPLE_TABLE_COMMENT } from '#database/model/scheduling'
 import type { ControlContext } from '../coordinator-node-options'
 import type { Liveness } from '../liveness/liveness'
 import type { RegionReports } from '../liveness/region-reports'
-import { archivedJobs, decisions, jobs, regions, stores, type MetaView } from '../meta/meta-table'
+import { archivedJobs, decisions, jobs, regions, stores, tables, type MetaView } from '../meta/meta-table'
 import { isPending, remainingCommands } from '../model/jobs'
 import { joiningStore } from '../model/plan-peer-change'
 import { isOnline, onlineLeader } from '../model/region-checks'
@@ -132,6 +133,10 @@ class LazyRegionLoad implements RegionLoad {
     if (stats?.epochVersion !== this.region.epoch.version) return undefined
     // Old versions do not count: they are removed soon, and a split needs several keys.
     return { bytes: stats.currentBytes, keys: stats.keyCount }
+  }
+
+  get isExample(): boolean {
+    return this.#sources.view.get(tables, this.region.tableId)?.definition.comment === EXAMPLE_TABLE_COMMENT
   }
 
   get wasSplit(): boolean {

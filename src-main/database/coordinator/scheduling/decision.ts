@@ -44,6 +44,8 @@ export interface RegionLoad {
   readonly sinceResizeMs: number
   /** The size of the region, or undefined if its current range has not been measured. */
   readonly size: { readonly bytes: number; readonly keys: number } | undefined
+  /** Whether the region belongs to the example table. */
+  readonly isExample: boolean
   /** Whether the region took part in a scheduler's split. */
   readonly wasSplit: boolean
   /** Whether a scheduler chose the region's start key as a split key. */

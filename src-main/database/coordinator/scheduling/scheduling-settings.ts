@@ -7,6 +7,7 @@ import {
   type SchedulerName,
 } from '#database/model/scheduling'
 import { clusterFlags, type MetaView } from '../meta/meta-table'
+import type { RegionLoad } from './decision'
 
 /** The mode for each value of a setting. As in DingoDB's ControlConfig, `true` and `false` are allowed, too. */
 const modeByValue: Readonly<Record<string, SchedulerMode | undefined>> = {
@@ -17,7 +18,10 @@ const modeByValue: Readonly<Record<string, SchedulerMode | undefined>> = {
   suggest: 'suggest',
 }
 
-/** DingoDB's policies for choosing a split key; see docs/reference/scheduling.md. */
+/**
+ * DingoDB's policies for a split. HALF splits at `region_max_size`, in the middle of the bytes. SIZE splits at that size,
+ * too, but after half of it. KEYS splits at `split_keys_number` keys, after half of that number.
+ */
 export const splitPolicies = ['HALF', 'SIZE', 'KEYS'] as const
 
 export interface SchedulingLimits {
@@ -33,16 +37,29 @@ export interface SchedulingLimits {
   readonly repairAfterMs: number
 }
 
-const { sandbox } = limitPresets
+const { dingodb, sandbox } = limitPresets
 
 export const defaultLimits: SchedulingLimits = {
   splitPolicy: 'HALF',
-  regionMaxSize: sandbox.region_max_size,
-  splitKeysNumber: sandbox.split_keys_number,
-  mergeMaxSize: sandbox.max_merge_region_size,
-  mergeMaxKeys: sandbox.max_merge_region_keys,
-  mergeRestMs: sandbox.split_merge_interval * 1_000,
+  regionMaxSize: dingodb.region_max_size,
+  splitKeysNumber: dingodb.split_keys_number,
+  mergeMaxSize: dingodb.max_merge_region_size,
+  mergeMaxKeys: dingodb.max_merge_region_keys,
+  mergeRestMs: dingodb.split_merge_interval * 1_000,
   repairAfterMs: 300_000,
+}
+
+/** Returns the limits for one region. Those of the example table are small, so that a user can watch it split and merge. */
+export function limitsOf({ isExample }: Pick<RegionLoad, 'isExample'>, limits: SchedulingLimits): SchedulingLimits {
+  if (!isExample) return limits
+  return {
+    ...limits,
+    regionMaxSize: Math.min(limits.regionMaxSize, sandbox.region_max_size),
+    splitKeysNumber: Math.min(limits.splitKeysNumber, sandbox.split_keys_number),
+    mergeMaxSize: Math.min(limits.mergeMaxSize, sandbox.max_merge_region_size),
+    mergeMaxKeys: Math.min(limits.mergeMaxKeys, sandbox.max_merge_region_keys),
+    mergeRestMs: Math.min(limits.mergeRestMs, sandbox.split_merge_interval * 1_000),
+  }
 }
 
 type NumericLimit = Exclude<keyof SchedulingLimits, 'splitPolicy'>

@@ -10,7 +10,7 @@ import {
   type Obstacle,
   type RegionLoad,
 } from './decision'
-import type { SchedulingLimits } from './scheduling-settings'
+import { limitsOf, type SchedulingLimits } from './scheduling-settings'
 
 /** The fraction of the split limits that a merged region may reach. A larger one would soon be split again. */
 const MAX_MERGED_FRACTION = 0.2
@@ -30,19 +30,24 @@ export interface SplitCandidate extends Decision {
  */
 export function findOversized(
   { regions }: ClusterLoad,
-  { splitPolicy, regionMaxSize, splitKeysNumber }: SchedulingLimits,
+  limits: SchedulingLimits,
   isIndivisible: (regionId: number) => boolean = () => false,
 ): SplitCandidate | Decision {
+  const { splitPolicy } = limits
   const isByKeys = splitPolicy === 'KEYS'
-  const limit = isByKeys ? splitKeysNumber : regionMaxSize
-  const sizeOf = ({ size }: RegionLoad) => (isByKeys ? size?.keys : size?.bytes) ?? 0
+  const fullnessOf = (load: RegionLoad) => {
+    const { regionMaxSize, splitKeysNumber } = limitsOf(load, limits)
+    const { bytes = 0, keys = 0 } = load.size ?? {}
+    return isByKeys ? keys / splitKeysNumber : bytes / regionMaxSize
+  }
   const large = regions
-    .filter((load) => sizeOf(load) >= limit && !isSqlCatalogueKey(load.region.range.start))
-    .sort((left, right) => sizeOf(right) - sizeOf(left))
+    .filter((load) => fullnessOf(load) >= 1 && !isSqlCatalogueKey(load.region.range.start))
+    .sort((left, right) => fullnessOf(right) - fullnessOf(left))
   const { found, rejections } = findFirstEligible(large, (load) =>
     isIndivisible(load.region.id) ? 'no-split-key' : loadIfHealthy(load),
   )
   if (found === undefined) return large.length === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
+  const { regionMaxSize, splitKeysNumber } = limitsOf(found, limits)
   return {
     regionId: found.region.id,
     reason: isByKeys ? 'too-many-keys' : 'too-large',
@@ -59,20 +64,18 @@ export function findOversized(
 
 /** Proposes to merge a small region into its neighbour. It only undoes a scheduler's splits, never those of users. */
 export function mergeSmall({ regions }: ClusterLoad, limits: SchedulingLimits): Decision {
-  const { regionMaxSize, splitKeysNumber, mergeMaxSize, mergeMaxKeys, mergeRestMs } = limits
   const regionsByKey = regions
     .filter(({ wasSplit }) => wasSplit)
     .sort((left, right) => compareBytes(left.region.range.start, right.region.range.start))
   const targetBySource = new Map<RegionLoad, RegionLoad>()
-  const isSmall = ({ size }: RegionLoad) =>
-    size !== undefined && size.bytes <= mergeMaxSize && size.keys <= mergeMaxKeys
   for (const [position, source] of regionsByKey.entries()) {
+    const { regionMaxSize, splitKeysNumber, mergeMaxSize, mergeMaxKeys } = limitsOf(source, limits)
     const target = [regionsByKey[position - 1], regionsByKey[position + 1]].find((next) => {
       if (next?.size === undefined || source.size === undefined || !areMergeableNeighbours(source, next)) return false
       const fitsTogether =
         source.size.bytes + next.size.bytes <= MAX_MERGED_FRACTION * regionMaxSize &&
         source.size.keys + next.size.keys <= MAX_MERGED_FRACTION * splitKeysNumber
-      return fitsTogether && isSmall(source)
+      return fitsTogether && source.size.bytes <= mergeMaxSize && source.size.keys <= mergeMaxKeys
     })
     if (target !== undefined) targetBySource.set(source, target)
   }
@@ -80,9 +83,11 @@ export function mergeSmall({ regions }: ClusterLoad, limits: SchedulingLimits): 
     const target = targetBySource.get(source) ?? source
     if (target.obstacle !== undefined) return target.obstacle
     if (!source.isHealthy || !target.isHealthy) return 'replica-not-ready'
+    const { mergeRestMs } = limitsOf(source, limits)
     return Math.min(source.sinceResizeMs, target.sinceResizeMs) < mergeRestMs ? 'changed-recently' : { source, target }
   })
   if (found === undefined) return targetBySource.size === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
+  const { mergeMaxSize, mergeMaxKeys } = limitsOf(found.source, limits)
   return {
     reason: 'neighbours-small',
     change: { kind: 'merge', regionId: found.source.region.id, targetRegionId: found.target.region.id },

@@ -1,4 +1,5 @@
 import type { TableDescription } from '#database/model/rows/table-description'
+import { EXAMPLE_TABLE_COMMENT } from '#database/model/scheduling'
 
 /**
  * The example table, with three regions: before g, from g to m, and from m on. Its comment distinguishes it from a
@@ -7,5 +8,5 @@ import type { TableDescription } from '#database/model/rows/table-description'
 export const exampleTable = {
   name: 'people',
   partitions: { boundaries: ['g', 'm'].map((key) => new TextEncoder().encode(key)) },
-  comment: 'The example table of DingoDB Store Sandbox',
+  comment: EXAMPLE_TABLE_COMMENT,
 } satisfies TableDescription

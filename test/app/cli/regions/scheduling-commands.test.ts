@@ -171,12 +171,12 @@ it('switches the schedulers, and says why nothing moves', async () => {
   const { cluster, run } = await start(3)
   await cluster.simulated.simulation.clock.advance(20_000)
   expect((await run('schedulers')).stdout).toMatch(
-    /region_max_size +1048576\n[^]*Nothing to do: no region is too large/,
+    /region_max_size +268435456\n[^]*Nothing to do: no region is too large/,
   )
-  const off = await run('schedulers', 'off', '--limits', 'dingodb', '--set', 'repair_after_s=60')
-  expect(off.stdout).toMatch(/region_max_size +268435456\n[^]*repair_after_s +60\n[^]*The schedulers are off/)
+  const off = await run('schedulers', 'off', '--limits', 'sandbox', '--set', 'repair_after_s=60')
+  expect(off.stdout).toMatch(/region_max_size +1048576\n[^]*repair_after_s +60\n[^]*The schedulers are off/)
   const { stdout } = await run('schedulers', '--json')
-  expect(JSON.parse(stdout)).toMatchObject({ mode: 'off', limits: 'dingodb', decisions: [], isResting: false })
+  expect(JSON.parse(stdout)).toMatchObject({ mode: 'off', limits: 'sandbox', decisions: [], isResting: false })
 })
 
 it('says that a number of keys splits nothing without its policy', async () => {

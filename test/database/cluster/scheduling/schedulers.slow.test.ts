@@ -1,16 +1,19 @@
 import { expect, it } from 'vitest'
 import { storeIdsOf } from '#database/model/region'
+import { schedulingSettings } from '#database/model/scheduling'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { keyOf } from '#test/support/raft-region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { TestCluster } from '#test/support/test-cluster'
+import { exampleTable } from '#tools/inspection/common/example-table'
 
 const value = 'v'.repeat(10_000)
 
-/** Regions with their own keys. */
+/** Regions with their own keys, which are split at 1 MiB. */
 async function start(stores: number, regionCount: number, replicas = 3) {
   const cluster = await TestCluster.start({ coordinators: 1, stores }, { schedulers: 'on' })
   const { client } = cluster
+  await cluster.run(client.scheduling.configure(schedulingSettings({ limits: 'sandbox' })))
   for (let place = 0; place < regionCount; place += 1) {
     const range = { start: keyOf(`${place}/`), end: keyOf(`${place}0`) }
     await cluster.run(client.regions.create({ name: String(place), range, replicas }))
@@ -33,6 +36,24 @@ async function start(stores: number, regionCount: number, replicas = 3) {
   const pass = (ms: number) => cluster.simulated.simulation.clock.advance(ms)
   return { cluster, client, storeIds, loads, readAll, decisions, pass }
 }
+
+it('by default splits the example table at 1 MiB, and leaves a table of the user whole', async () => {
+  const cluster = await TestCluster.start({ coordinators: 1, stores: 3 }, { schedulers: 'on' })
+  const { client } = cluster
+  const fill = async (description) => {
+    const table = await cluster.run(client.tables.create(description))
+    const keys = client.tables.keys(table)
+    const bytes = (text) => new TextEncoder().encode(text)
+    for (let row = 100; row < 250; row += 1)
+      await cluster.run(client.kv.put(keys.encode(bytes(`${row}`)), bytes(value)))
+    return async () => (await client.regions.list()).filter(({ entry }) => entry.tableId === table.tableId).length
+  }
+  const countOwn = await fill({ name: 'orders' })
+  const countExample = await fill({ name: exampleTable.name, comment: exampleTable.comment })
+  await cluster.until(async () => (await countExample()) > 1)
+  await cluster.simulated.simulation.clock.advance(30_000)
+  expect(await cluster.run(countOwn())).toBe(1)
+})
 
 it('splits a region within seconds after more than two megabytes were written', async () => {
   const { cluster, client, decisions } = await start(3, 1)

@@ -37,6 +37,7 @@ function region(id: number, storeIds: readonly number[], changes: Changes = {}):
     sinceMoveMs: Infinity,
     sinceResizeMs: Infinity,
     size: { bytes: 1_000, keys: 10 },
+    isExample: false,
     wasSplit: true,
     startsAtSplit: true,
     ...rest,
@@ -172,8 +173,8 @@ describe('split', () => {
     ['HALF', size - 1, 9_000, undefined],
     ['HALF', size, 10, { reason: 'too-large', afterBytes: 0, afterKeys: 0 }],
     ['SIZE', size, 10, { reason: 'too-large', afterBytes: size / 2, afterKeys: 0 }],
-    ['KEYS', 2 * size, 4_999, undefined],
-    ['KEYS', 10, 5_000, { reason: 'too-many-keys', afterBytes: 0, afterKeys: 2_500 }],
+    ['KEYS', 2 * size, 99_999, undefined],
+    ['KEYS', 10, 100_000, { reason: 'too-many-keys', afterBytes: 0, afterKeys: 50_000 }],
   ] as const)('with the policy %s checks a region of %i bytes and %i keys', (splitPolicy, bytes, keys, expected) => {
     const decision = findOversized(sized(bytes, keys), { ...defaultLimits, splitPolicy })
     if (expected === undefined) expect(decision).toEqual({ reason: 'nothing-to-do' })
@@ -200,13 +201,19 @@ describe('merge', () => {
     ['a neighbour that a user created, and that was split elsewhere', { startsAtSplit: false }, false],
     ['a neighbour of another table', { tableId: 2 }, false],
     ['a neighbour on other stores', { peers: peersOn([1, 2, 4]) }, false],
-    ['a neighbour that was just split', { sinceResizeMs: 59_999 }, false],
+    ['a neighbour that was just split', { sinceResizeMs: 3_599_999 }, false],
     ['a neighbour that is being changed', { obstacle: 'being-changed' }, false],
-    ['a neighbour with many keys', { size: { bytes: 1_000, keys: 1_000 } }, false],
+    ['a neighbour with many keys', { size: { bytes: 1_000, keys: 20_000 } }, false],
     ['a region that is not a neighbour', { range: { start: Uint8Array.of(3), end: Uint8Array.of(4) } }, false],
   ])('considers %s', (_, changes, isMerged) => {
     const { change } = mergeSmall(load([region(1, [1, 2, 3]), region(2, [1, 2, 3], changes)]), defaultLimits)
     expect(change).toEqual(isMerged ? { kind: 'merge', regionId: 1, targetRegionId: 2 } : undefined)
+  })
+
+  it('merges regions of the example table after a minute', () => {
+    const pair = (isExample: boolean) => [1, 2].map((id) => region(id, [1, 2, 3], { isExample, sinceResizeMs: 60_000 }))
+    expect(mergeSmall(load(pair(true)), defaultLimits).reason).toBe('neighbours-small')
+    expect(mergeSmall(load(pair(false)), defaultLimits).reason).toBe('no-region-ready')
   })
 
   it('keeps regions that have few keys or few bytes, but not both', () => {
