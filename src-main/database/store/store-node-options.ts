@@ -76,6 +76,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly hostMetrics?: (() => HostMetrics | Promise<HostMetrics>) | undefined
   /** Returns the faults that the node reports about itself. Default: none. */
   readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
+  /** Returns the monotonic time of the last Raft message from another store. Default: never. */
+  readonly heardAtMs?: ((storeId: number) => number) | undefined
   /** Access to the replicas in the Raft log, set only if the raw engine has lost durable writes and may lack some of them. */
   readonly lostWrites?: { readonly loggedReplicas: () => Promise<readonly StoredReplica[]> } | undefined
   /** The members that wait because the node's folder is older than its last run. It is absent for a current folder. */

@@ -116,7 +116,7 @@ export class StoreNode {
     this.#scans = new ScanSessions({ clock, random: random.fork('scans') })
     this.#streams = new TransactionStreams({ clock, random: random.fork('streams') })
     this.lockWaits = new LockWaits(clock)
-    this.slowRequests = new SlowRequests(clock)
+    this.slowRequests = new SlowRequests(clock, options.heardAtMs)
     this.#elections = new FirstElection(context)
     this.#regionStats = new RegionStatsCollector(context)
     this.garbage = new GarbageCollector(context)

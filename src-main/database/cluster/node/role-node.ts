@@ -136,6 +136,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     diskHangs: () => parts.diskWatchdog.hangs,
     probe,
     faults: () => currentFaults(parts),
+    heardAtMs: (storeId) => raftManager.heardAtMs(storeId),
     lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,
     outdated: parts.outdated,
     diverged: parts.diverged,

@@ -98,6 +98,8 @@ export class RaftNodeManager {
   readonly #openedRegionIds = new Set<number>()
   /** The regions whose node has failed, each with the node that has sent it a leader's message since, if any. */
   readonly #successors = new Map<number, NodeId | undefined>()
+  /** The monotonic time of the last message from each node. */
+  readonly #heardAtMs = new Map<NodeId, number>()
   readonly #files: RaftFiles
   readonly #ticker: Ticker
   readonly #tickSchedule: TickSchedule
@@ -168,6 +170,7 @@ export class RaftNodeManager {
     })
     options.transport.listen((from, message) => {
       this.#ticker.catchUp()
+      this.#heardAtMs.set(from, options.env.clock.monotonicMs())
       if (this.#successors.size > 0) this.#noteSuccessor(from, message)
       if (message.kind === 'heartbeats') {
         this.#heartbeats.receive(from, message)
@@ -190,6 +193,11 @@ export class RaftNodeManager {
   /** Returns the node that leads a region whose node has failed here, or undefined if none is known. */
   successorOf(regionId: number): NodeId | undefined {
     return this.#successors.get(regionId)
+  }
+
+  /** Returns the monotonic time of the last message of any group from another node, or -Infinity if there was none. */
+  heardAtMs(nodeId: NodeId): number {
+    return this.#heardAtMs.get(nodeId) ?? -Infinity
   }
 
   #noteSuccessor(from: NodeId, received: PeerMessage): void {

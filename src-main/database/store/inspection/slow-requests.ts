@@ -4,6 +4,9 @@
 // attempts is quick, although the client waits for seconds. So attempts of the same request are joined into one entry,
 // and the time between them counts as the wait for the lock or the leader. This program's own client looks for a leader
 // without sending its request, and reports that time in a header.
+//
+// A follower never learns what became of a request that it has redirected. If the leader that it named is alive, the
+// client was served there, and its next attempt is a new request. So only redirects to a silent leader are joined.
 
 import { copyBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
@@ -22,6 +25,9 @@ import { MAX_RETRY_GAP_MS } from '../service/lock-waits'
 
 /** The maximum number of requests whose next attempt is expected. */
 const MAX_RETRIED = 200
+
+/** The silence of a leader that no election follows. It is longer than the time between two heartbeats. */
+const NORMAL_SILENCE_MS = 1_000
 
 /** The duration from which a scan for locks is kept. Collectors and this program's screens send them all the time. */
 const MIN_LOCK_SCAN_MS = 100
@@ -60,8 +66,8 @@ export interface KeptRequest {
 /** A request whose client will probably ask again. */
 interface Retried extends Pick<KeptRequest, 'attempts' | 'waits'> {
   readonly waitsFor: 'leader' | 'lock'
-  /** Whether a follower has only named the leader once. The client has then probably been served there. */
-  readonly isFirstRedirect: boolean
+  /** The leader that the last answer has named, if any. */
+  readonly redirectedTo: number | undefined
   readonly endedMs: number
   /** Its entry among the failed requests, which the next attempt replaces. */
   readonly kept: KeptRequest | undefined
@@ -70,13 +76,19 @@ interface Retried extends Pick<KeptRequest, 'attempts' | 'waits'> {
 /** Keeps the slowest served and the slowest failed requests of a store; {@link SlowestList} has the limits. */
 export class SlowRequests {
   readonly #clock: Pick<Clock, 'wallTimeMs' | 'monotonicMs'>
+  readonly #heardAtMs: (storeId: number) => number
   readonly #served = new SlowestList<KeptRequest>()
   readonly #failed = new SlowestList<KeptRequest>()
   /** The requests by {@link identityOf}, least recently tried first. */
   readonly #retried = new Map<string, Retried>()
 
-  constructor(clock: Pick<Clock, 'wallTimeMs' | 'monotonicMs'>) {
+  /** @param heardAtMs returns the monotonic time of the last Raft message from another store */
+  constructor(
+    clock: Pick<Clock, 'wallTimeMs' | 'monotonicMs'>,
+    heardAtMs: (storeId: number) => number = () => -Infinity,
+  ) {
     this.#clock = clock
+    this.#heardAtMs = heardAtMs
   }
 
   /** Returns the kept requests of the last hour. */
@@ -94,12 +106,13 @@ export class SlowRequests {
     if (attempt.method === 'TxnScanLock' && endedMs - arrivedMs < MIN_LOCK_SCAN_MS) return 0
     const outcome = outcomeOf(attempt)
     const waitsFor = outcome === 'locked' ? 'lock' : lacksLeader(thrown) ? 'leader' : undefined
+    const redirectedTo = waitsFor === 'leader' ? namedLeader(thrown) : undefined
     const identity = waitsFor !== undefined || this.#retried.size > 0 ? identityOf(attempt) : undefined
-    const earlier = identity === undefined ? undefined : this.#takeEarlier(identity, attempt, waitsFor)
+    const earlier = identity === undefined ? undefined : this.#takeEarlier(identity, attempt, redirectedTo)
     const attempts = (earlier?.attempts ?? 0) + 1
     const joinedWaits = joinWaits(earlier, attempt)
     // The leader that a follower names may be dead or alive. So this time is a wait only once the follower knows more.
-    const isRedirect = waitsFor === 'leader' && dingoErrorHints(thrown).storeId !== undefined
+    const isRedirect = redirectedTo !== undefined
     const waits = isRedirect ? attempt.waits : joinedWaits
     const durationMs = waits === attempt.waits ? endedMs - arrivedMs : totalOf(waits)
     // Quick redirects are routine, and must not push out other errors.
@@ -124,18 +137,13 @@ export class SlowRequests {
       }
       list.add(kept, rankMs, endedMs)
     }
-    const isFirstRedirect = isRedirect && attempts === 1
     if (identity !== undefined && waitsFor !== undefined && this.#retried.size < MAX_RETRIED)
-      this.#retried.set(identity, { waitsFor, isFirstRedirect, attempts, waits: joinedWaits, endedMs, kept })
+      this.#retried.set(identity, { waitsFor, redirectedTo, attempts, waits: joinedWaits, endedMs, kept })
     return outcome === 'served' ? Math.max(0, durationMs - (endedMs - arrivedMs)) : 0
   }
 
   /** Removes and returns the earlier attempts of a request, and forgets the requests whose clients have given up. */
-  #takeEarlier(
-    identity: string,
-    { arrivedMs }: Attempt,
-    waitsFor: Retried['waitsFor'] | undefined,
-  ): Retried | undefined {
+  #takeEarlier(identity: string, { arrivedMs }: Attempt, redirectedTo: number | undefined): Retried | undefined {
     for (const [other, { endedMs }] of this.#retried) {
       if (arrivedMs - endedMs <= MAX_RETRY_GAP_MS) break
       this.#retried.delete(other)
@@ -144,7 +152,11 @@ export class SlowRequests {
     this.#retried.delete(identity)
     // Calls that overlap are two requests.
     if (earlier === undefined || earlier.endedMs > arrivedMs) return undefined
-    if (earlier.isFirstRedirect && waitsFor !== 'leader') return undefined
+    if (earlier.redirectedTo !== undefined) {
+      const heardAtMs = this.#heardAtMs(earlier.redirectedTo)
+      const hasHandedOver = redirectedTo !== earlier.redirectedTo && arrivedMs - heardAtMs < NORMAL_SILENCE_MS
+      if (heardAtMs > earlier.endedMs || hasHandedOver) return undefined
+    }
     if (earlier.kept !== undefined) this.#failed.delete(earlier.kept)
     return earlier
   }
@@ -159,6 +171,12 @@ function outcomeOf({ request, rpc, response, thrown }: Attempt): RequestOutcome 
 function lacksLeader(thrown: unknown): boolean {
   const errno = errnoOf(thrown)
   return errno === Errno.ERAFT_NOTLEADER || errno === Errno.ERAFT_NOT_CONSISTENT_READ
+}
+
+/** Returns the store to which an error redirects the client. Only a known leader has an address; an id is always there. */
+function namedLeader(thrown: unknown): number | undefined {
+  const { leaderLocation, storeId } = dingoErrorHints(thrown)
+  return leaderLocation && storeId
 }
 
 /** Returns what the attempts of one request share. The protocol has no id that clients keep when they retry. */

@@ -123,6 +123,19 @@ describe('the wait that a slow request names', () => {
     expect((await list()).requests.filter(({ storeId }) => storeId === kept.storeId)).toHaveLength(1)
   })
 
+  it('is the leader for a client that gives up while a region has no majority', async () => {
+    const request = { context: await cluster.run(cluster.context()), key: keyOf('ada') }
+    const [survivor, other] = cluster.followers
+    const channel = cluster.channels.to(cluster.host.nodes().find(({ nodeId }) => nodeId === survivor)!.serverAddress)
+    for (const nodeId of [cluster.leaderId, other!]) await cluster.run(cluster.host.killNode(nodeId))
+    for (let attempt = 0; attempt < 12; attempt++) {
+      await cluster.run(channel.unary(StoreService.method.kvGet, request))
+      await cluster.run(cluster.env.clock.sleep(500))
+    }
+    const [kept] = (await list({ onlyFailed: true })).requests
+    expect(kept).toMatchObject({ attempts: 12, durationMs: expect.closeTo(5_500, -2) })
+  })
+
   it('is the lock while another transaction holds it, and after it has ended', async () => {
     const range = { start: bytes('t-test--'), end: bytes('t-test-.') }
     await cluster.run(cluster.client.regions.create({ name: 'accounts', range }))
@@ -154,9 +167,26 @@ it('does not call it a wait if a client keeps asking a follower of a healthy lea
     await cluster.run(cluster.env.clock.sleep(1_000))
   }
   const { requests } = await list({ onlyFailed: true })
-  expect(requests).toMatchObject([{ attempts: 3, error: { details: { name: 'ERAFT_NOTLEADER' } } }])
+  expect(requests).toMatchObject(Array(3).fill({ attempts: 1, error: { details: { name: 'ERAFT_NOTLEADER' } } }))
   expect(requests[0]!.durationMs).toBeLessThan(10)
 })
+
+it.each([0, 1])(
+  'does not take the redirects of a healthy leader for a wait after a transfer to follower %i',
+  async (target) => {
+    const { leaderId, followers, regionId, env } = cluster
+    const follower = cluster.host.nodes().find(({ nodeId }) => nodeId === followers[0])!
+    const request = { context: await cluster.run(cluster.context()), key: keyOf('ada') }
+    const getWhileRedirected = async () => {
+      const channel = cluster.channels.to(follower.serverAddress)
+      while ((await channel.unary(StoreService.method.kvGet, request)).error?.storeId === BigInt(leaderId));
+    }
+    const asking = getWhileRedirected()
+    await cluster.run(env.clock.sleep(1_200))
+    await cluster.run(Promise.all([asking, cluster.client.regions.transferLeadership(regionId, followers[target]!)]))
+    expect((await list()).requests.filter(({ durationMs }) => durationMs > 50)).toEqual([])
+  },
+)
 
 it('does not join one redirect with a later request to the same store, which has become the leader', async () => {
   const follower = cluster.host.nodes().find(({ nodeId }) => nodeId === cluster.followers[0])!
