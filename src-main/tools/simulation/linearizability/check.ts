@@ -1,3 +1,11 @@
+// Checks whether one order of the operations in a history explains all their answers; chapter 11 of the guide has the idea.
+//
+// Like Porcupine, it uses the algorithm of Wing and Gong with Lowe's cache, and checks each key alone, as Horn and Kroening
+// describe. The problem is NP-complete. A history is hard to check if it has few distinct values and many unknown outcomes
+// on one key. A workload that writes each value only once is easy to check, and finds more errors.
+//
+// The package's entry loads this whole folder for `createHistory`, so the folder must import little.
+
 import { groupBy } from '#base/collections'
 import { assert } from '#base/errors/assert'
 import type { ModelValue, SequentialModel } from './model'

@@ -1,5 +1,6 @@
 // Usage: npm run suite -- histories [DIR]
-// Checks all recorded histories in a folder, and compares the verdicts: see docs/contributing/linearizability.md.
+// Checks all recorded histories in a folder, and compares the verdicts. A folder that is no checkout of Porcupine
+// needs a file verdicts.tsv, whose lines have a path, a tab, and `linearizable` or `not-linearizable`.
 import { resolve } from 'node:path'
 import { defaultDirectory, replayDirectory } from './recorded-histories'
 
