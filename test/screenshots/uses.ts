@@ -35,7 +35,7 @@ export const uses: readonly Use[] = [
   { name: 'learn', isInReadme: true, prepare: withCluster, follow: showLesson },
   { name: 'test-an-engine', isInReadme: true, prepare: writeWrongEngine, follow: showEngineDefect },
   { name: 'inspect-a-cluster', isInReadme: true, prepare: () => ['--no-cluster'], follow: showLostStore },
-  { name: 'develop-against-it', isInReadme: false, prepare: withCluster, follow: showWriteOfClient },
+  { name: 'connect-a-client', isInReadme: false, prepare: withCluster, follow: showWriteOfClient },
 ]
 
 /**

@@ -21,7 +21,7 @@ const groupPages: Readonly<Record<keyof typeof commandGroups, DocumentPath>> = {
   rows: 'docs/use/work-with-tables.md',
   trace: 'docs/use/learn.md#trace-in-a-terminal',
   regions: 'docs/reference/command-line.md',
-  transactions: 'docs/reference/transactions.md',
+  transactions: 'docs/use/work-with-tables.md#transactions',
   examine: 'docs/reference/saved-clusters.md',
   operate: 'docs/reference/cluster-host.md',
   lab: 'docs/reference/simulation.md',
@@ -136,7 +136,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'STORE',
     summary: 'move all replicas away from a store',
-    page: 'docs/reference/scheduling.md',
+    page: 'docs/guide/08-the-coordinator.md#schedulers',
     load: async () => (await import('./regions/scheduling-commands')).schedulingCommands.drain,
   },
   {
@@ -144,7 +144,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: `[${schedulerModes.join('|')}]`,
     summary: 'explain or control automatic region changes',
-    page: 'docs/reference/scheduling.md',
+    page: 'docs/guide/08-the-coordinator.md#schedulers',
     load: async () => (await import('./regions/scheduling-commands')).schedulingCommands.schedulers,
   },
   {
@@ -342,7 +342,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: '',
     summary: "list the coordinators' jobs, and what they wait for",
-    page: 'docs/reference/coordinator.md',
+    page: 'docs/guide/08-the-coordinator.md#jobs',
     load: async () => (await import('./regions/jobs-command')).jobCommands.list,
   },
   {

@@ -69,7 +69,7 @@ const SETTLED_AGE = 10_000n << LOGICAL_BITS
 
 /**
  * Reads any ranges as of one moment, and changes no row. Call {@link verify} before you trust the rows.
- * docs/reference/client.md describes its guarantees.
+ * docs/reference/limits.md#reading-whole-tables describes its guarantees.
  *
  * Every method throws the errors of `TransactionalReads`, and SandboxError CLIENT_INCOMPLETE_READ.
  */

@@ -8,7 +8,7 @@ import type { OperationOptions } from './calls/deadline'
 import type { ClientCore } from './client-core'
 import { InspectionClient, isSandboxVersion } from './inspection-client'
 
-/** Reads and controls how a sandbox cluster splits, merges and moves regions by itself. See docs/reference/scheduling.md. */
+/** Reads and controls how a sandbox cluster splits, merges and moves regions by itself. See docs/guide/08-the-coordinator.md#schedulers. */
 export class SchedulingClient {
   readonly #core: ClientCore
 

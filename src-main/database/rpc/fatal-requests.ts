@@ -15,7 +15,13 @@ import { VECTOR_KEY_BYTES } from '../model/keys/vector-key'
 import type { CallContext, ServiceHandlers } from './call'
 import { dingoError } from './errors/dingo-error'
 
-// The requests that crash a DingoDB node. docs/reference/fatal-requests.md has the evidence for each rule.
+// The requests that crash a DingoDB node, in dingo-store dc8c439c. Each kind has crashed a running node of that version or
+// an earlier one, except for these, which we only found in its sources: an empty value with a `ttl` in KvBatchPut and
+// KvPutIfAbsent, negative timestamps at index and document nodes, TxnScan with the stream of a TxnScanLock, a transfer to
+// a peer without `raft_location`, and DumpRegion at an index node.
+//
+// Our nodes refuse them, so that users find the mistake before their client meets DingoDB. They serve those that DingoDB
+// often survives, because other clients need them.
 
 /** Returns why a request is fatal, or undefined if it is not. */
 type Rule<Request> = (request: Request) => Text | undefined

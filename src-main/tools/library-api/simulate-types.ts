@@ -1,4 +1,4 @@
-// The types of `simulate` that the package exports. docs/use/simulate-your-code.md describes them for users.
+// The types of `simulate` that the package exports. docs/use/test-your-application.md describes them for users.
 
 import type { ClusterOptions, ClusterUnderTest } from './library-types'
 

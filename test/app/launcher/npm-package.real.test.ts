@@ -211,10 +211,13 @@ describe('the npm package', () => {
 describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package from a %s', (source) => {
   requireCapabilityOfAll('rocksdb')
 
-  /** Writes the README's example as a test. A `.js` file gets `require`, as Jest needs without a transform. */
+  /** Writes the manual's example as a test. A `.js` file gets `require`, as Jest needs without a transform. */
   async function writeExample(file: string, runner: string): Promise<void> {
-    const readme = readFileSync(join(projectOf(source), 'node_modules/dingodb-store-sandbox/README.md'), 'utf8')
-    const [, example = ''] = /```js\n([^]*?)```/.exec(readme) ?? []
+    const page = readFileSync(
+      join(projectOf(source), 'node_modules/dingodb-store-sandbox', 'docs/use/test-your-application.md'),
+      'utf8',
+    )
+    const [, example = ''] = /```js\n([^]*?)```/.exec(page) ?? []
     expect(example).toContain("'node:test'")
     const code = example.replace("'node:test'", `'${runner}'`)
     const content = file.endsWith('.js') ? code.replace(/^import (.*) from ('.*?')/gm, 'const $1 = require($2)') : code
@@ -228,13 +231,13 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
     return stdout + stderr
   }
 
-  it("runs the README's example under node:test", async () => {
+  it("runs the manual's example under node:test", async () => {
     await writeExample('example.mjs', 'node:test')
     expect(await node('--test', 'example.mjs')).toContain('pass 1')
   })
 
   it.each(['vmThreads', ...onlyNightly('forks', 'threads', 'vmForks')])(
-    "runs the README's example in the pool %s of vitest",
+    "runs the manual's example in the pool %s of vitest",
     async (pool) => {
       await writeExample('vitest.test.ts', 'vitest')
       const vitest = join(projectDirectory, 'node_modules/vitest/vitest.mjs')
@@ -242,7 +245,7 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
     },
   )
 
-  it.each(['jest', ...onlyNightly('jest-29')])("runs the README's example under %s", async (jest) => {
+  it.each(['jest', ...onlyNightly('jest-29')])("runs the manual's example under %s", async (jest) => {
     await writeExample('jest.test.js', '@jest/globals')
     expect(await node(`node_modules/${jest}/bin/jest.js`, 'jest.test.js')).toContain('1 passed')
   })
@@ -250,7 +253,7 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
   it.each([
     ['mistake.mjs', 'node:test', ['--test']],
     ['mistake.test.js', '@jest/globals', ['node_modules/jest/bin/jest.js']],
-  ])("reports the mistake that the README's example names, in %s", async (file, runner, args) => {
+  ])("reports the mistake that the manual's example names, in %s", async (file, runner, args) => {
     await writeExample(file, runner)
     const path = join(projectOf(source), file)
     await writeFile(path, readFileSync(path, 'utf8').replace('`${producer}-${job}`', 'String(Math.random())'))
@@ -264,7 +267,7 @@ describe.each(['packed file', ...onlyNightly('git URL')] as const)('the package 
   })
 
   // library.real.test.ts replaces the same globals by hand.
-  it("runs the README's example with jsdom and fake timers", nightly, async () => {
+  it("runs the manual's example with jsdom and fake timers", nightly, async () => {
     await writeExample('jest.test.js', '@jest/globals')
     const config = JSON.stringify({ testEnvironment: 'jsdom', fakeTimers: { enableGlobally: true } })
     expect(await node('node_modules/jest-29/bin/jest.js', 'jest.test.js', '--config', config)).toContain('1 passed')

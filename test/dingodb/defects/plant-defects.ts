@@ -1,5 +1,5 @@
 // Our stores answer as DingoDB does, except where that would do harm. This file puts the harm back, so that tests can run
-// our client against it. The numbers are those of docs/reference/client-on-dingodb.md.
+// our client against it. The numbers are those of src-main/database/client/README.md.
 import { create } from '@bufbuild/protobuf'
 import { onTestFinished, vi } from 'vitest'
 import { errorIn } from '#database/client/regions/region-caller'

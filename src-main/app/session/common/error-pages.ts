@@ -25,16 +25,16 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   CLIENT_NEEDS_COORDINATORS: 'docs/reference/inspection.md#without-coordinators',
   SSH_FAILED: 'docs/reference/session.md#remote-clusters',
   CLUSTER_NOT_THE_SAME: 'docs/reference/session.md#remote-clusters',
-  NODE_NOT_THE_SAME: 'docs/reference/client.md#remote-clusters',
+  NODE_NOT_THE_SAME: 'docs/use/inspect-a-cluster.md#addresses-and-ssh',
   CLIENT_READ_ONLY: 'docs/use/inspect-a-cluster.md#what-can-change-your-cluster',
-  CLIENT_UNSAFE_MOVE: 'docs/reference/client.md#changes-in-dingodb',
+  CLIENT_UNSAFE_MOVE: 'docs/reference/differences-from-dingodb.md#changing-regions-on-dingodb',
   RPC_UNAUTHENTICATED: 'docs/reference/several-machines.md#access-from-another-machine',
   NOT_SAVED: 'docs/reference/saved-clusters.md#what-it-contains',
   FOLDER_UNKNOWN: 'docs/reference/folders.md#which-folders',
   FOLDER_ROWS_MISSING: 'docs/reference/folders.md#damage',
 
   CLIENT_OUTCOME_UNKNOWN: 'docs/guide/06-a-put-and-a-get.md#when-a-put-fails',
-  CLIENT_TIMED_OUT: 'docs/reference/client.md#retries',
+  CLIENT_TIMED_OUT: 'docs/reference/library.md#retries',
   CLIENT_CONFLICT: 'docs/guide/10-transactions.md#committing-in-two-phases',
 }
 

@@ -58,7 +58,7 @@ export interface NodeConfig {
   readonly damage?: SerializedSandboxError | undefined
   /**
    * Whether all nodes of the cluster start now. Then no leader can rely on leases that this node has granted
-   * (docs/reference/raft-node.md, Reads). Default false.
+   * (docs/guide/04-raft.md#reads). Default false.
    */
   readonly startsWithAll?: boolean
   /**

@@ -50,7 +50,7 @@
 // SOURCES
 //
 // Job, Task and TaskPreCheck are in DingoDB's coordinator.proto; ProcessJob and DoTaskPreCheck run them, in
-// src/coordinator/coordinator_control_coor.cc. docs/reference/coordinator.md lists our jobs.
+// src/coordinator/coordinator_control_coor.cc.
 
 import { assert } from '#base/errors/assert'
 import type { SandboxError } from '#base/errors/sandbox-error'

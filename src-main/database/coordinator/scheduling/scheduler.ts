@@ -69,7 +69,7 @@ interface SchedulerOptions {
 
 /**
  * Runs the schedulers on the leading coordinator: they repair, drain, split, merge and balance regions, with the same
- * jobs that users can start. See docs/reference/scheduling.md.
+ * jobs that users can start. See docs/guide/08-the-coordinator.md#schedulers.
  */
 export class Scheduler {
   readonly #options: SchedulerOptions

@@ -59,7 +59,25 @@
 //   idle groups                                    roles/quiescence.ts         Quiescence
 //
 // The core has no disk, network or clock. Its driver, in `../node`, reports what has happened, and does the work that
-// `takeWork` returns. docs/reference/raft-core.md has the contract between the two.
+// `takeWork` returns. A leader's inputs only record facts, and `Leader.act` acts on them when the driver asks for work,
+// so inputs that arrive together share messages. The core holds back votes and acknowledgements until they are saved, so
+// the driver may send every message that it gets. The driver must
+//
+//   - answer saves in order, and answer a request to apply even if a snapshot has replaced its entries;
+//   - compact only entries that it has reported as applied, and keep all later ones readable without waiting;
+//   - call `snapshotEnded` after each transfer of a snapshot, whether or not it has succeeded;
+//   - pass times from a clock that keeps running while the process is suspended, because leases rely on them;
+//   - pass no more messages or ticks once `receive` has returned LOGS_DIVERGED.
+//
+// The core differs from the paper in these ways:
+//
+//   - A heartbeat is a message of its own. Its reply need not wait for the disk, and a store combines those of all groups.
+//   - A reply names the index or round that it answers, because messages travel one way.
+//   - InstallSnapshot only names a file, which the driver moves.
+//   - `commitIndex` is saved, so that a restarted member can apply its log before there is a leader.
+//   - A membership counts once it is applied, so it is stored with the region's data, and never has to be undone. The
+//     price: a member that leaves a group of two is needed until the other knows that the change is committed.
+//   - A leader without a quorum waits for its own random election timeout, so a short stall does not depose all leaders.
 //
 // Some terms are not in the paper. A TICK is one step of the driver's clock. To CAMPAIGN is to start an election. The
 // MEMBERSHIP is the paper's configuration: a VOTER counts towards majorities, and a LEARNER only gets the log. A member that

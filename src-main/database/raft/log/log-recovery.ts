@@ -1,5 +1,5 @@
 // Recovery must distinguish a write that a crash interrupted, which was never acknowledged and can be dropped, from
-// damage to durable data, which must stop the log from opening. See docs/reference/raft-log-files.md for the format.
+// damage to durable data, which must stop the log from opening. log-record.ts has the format.
 //
 // 1. Take the last run of segments with consecutive numbers. Older ones were being removed.
 // 2. Replay their records in order. Each must match its checksum and continue the chain of checksums.
@@ -7,6 +7,9 @@
 // 4. Unless the log was closed normally, move those bytes to a file of their own, and write again what no record
 //    proves to be durable.
 // 5. Check that no segment is missing that the replayed records need.
+//
+// Damage to the last synced batch after a crash looks like an interrupted write, and in a reused file so does damage to
+// the last two. The other members of the group still have these entries.
 
 import { markCovered } from '#base/coverage-points'
 import type { DirectoryEntry, Disk } from '#base/env'

@@ -52,8 +52,7 @@
 // SOURCES
 //
 // Figure 2 of the Raft paper says what must be durable, §5.3 when entries are replaced, and §7 when they are compacted.
-// DingoDB's regions also share a log, but in a RocksDB (src/log/rocks_log_storage.cc). Our format is in log-record.ts
-// and docs/reference/raft-log-files.md.
+// DingoDB's regions also share a log, but in a RocksDB (src/log/rocks_log_storage.cc). Our format is in log-record.ts.
 
 import { LRUCache } from 'lru-cache'
 import { minOf } from '#base/collections'
@@ -123,7 +122,7 @@ interface SyncWaiter {
 
 /**
  * The write-ahead log (WAL) of a node: the Raft logs of all its replicas, in shared segment files. Durable bytes never
- * change; see docs/reference/raft-log-files.md. The caller must lock the directory.
+ * change. The caller must lock the directory.
  */
 export class StoreLog implements SharedLog {
   readonly directory: string

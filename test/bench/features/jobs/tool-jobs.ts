@@ -9,7 +9,7 @@ const SIMULATED_SEEDS = 50
 const BUG = 'double-writes'
 
 const labFile = (site: Site) => join(site.program, 'resources/lab/5-split-under-writes.lab')
-/** A queue of ten jobs under `withFaults`, like the README's. It asserts that each job was stored once. */
+/** A queue of ten jobs under `withFaults`, like the manual's. It asserts that each job was stored once. */
 const queueTest = applications.repeatedJob(true)
 
 const jobs: readonly Job[] = [

@@ -1,5 +1,14 @@
 // Usage: npm run suite -- raft-transcripts [DIR]
-// Runs the scenarios of etcd's Raft library on our core, and compares the facts: see docs/reference/raft-core.md.
+// Runs the scenarios of etcd's Raft library on our core, and compares the facts: roles, terms, votes, logs, members
+// and indexes, but not messages or wording. A file that needs a feature which our core lacks is compared only in part.
+//
+// Our core differs on purpose. A removed leader always steps down, because its heartbeats would prevent an election. A
+// member does not campaign while its promise to a leader holds, because leases rely on that. A candidate saves its term
+// before it asks for votes, or it could win a term twice after a crash. A leader probes a follower before it sends lost
+// entries again, because the follower's disk may only be slow. A refused change leaves no entry.
+//
+// The scenarios miss a second vote in one term, and a commit by counting copies of an earlier term's entry. The tests in
+// ../core/paper find both.
 import { readFileSync } from 'node:fs'
 import { basename, relative, resolve } from 'node:path'
 import { compareScenario, listScenarios, type ScenarioReport } from './compare-scenario'

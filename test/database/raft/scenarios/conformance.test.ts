@@ -23,7 +23,7 @@ describe("the scenarios of etcd's Raft", () => {
   }
 
   // A defect could end a scenario early. If the wrong node leads, for example, a proposal seems to need forwarding.
-  it('are compared at least as far as docs/reference/raft-core.md says', () => {
+  it('are compared at least as far as docs/contributing/measurements.md says', () => {
     expect(reports.reduce((sum, { passed }) => sum + passed, 0)).toBeGreaterThanOrEqual(388)
     expect(reports.reduce((sum, { facts }) => sum + facts, 0)).toBeGreaterThanOrEqual(1044)
   })
