@@ -5,6 +5,8 @@ import { programName } from '#app/session/common/program-name'
 it.each([
   ['dingo-sandbox', {}, '/home/ada/sandbox', '/home/ada/sandbox'],
   ['npx .', { npm_command: 'exec' }, '/home/ada/sandbox', '/home/ada/sandbox'],
+  ['npx .', { npm_lifecycle_script: 'node src-main/app/launcher/start.mjs' }, '/home/ada/sandbox', '/home/ada/sandbox'],
+  ['dingo-sandbox', { npm_lifecycle_script: 'dingo-sandbox cluster' }, '/home/ada/sandbox', '/home/ada/app'],
   ['npx /home/ada/sandbox', { npm_command: 'exec' }, '/home/ada/sandbox', '/home/ada/engine'],
   [
     'npx dingodb-store-sandbox',

@@ -10,7 +10,9 @@ export function programName(
   programFolder: string,
   workingDirectory: string,
 ): string {
-  if (environment['npm_command'] !== 'exec') return 'dingo-sandbox'
+  // `npm start` runs only in a clone, where no command is installed.
+  const isNpmStart = environment['npm_lifecycle_script']?.includes('launcher/start.mjs') === true
+  if (environment['npm_command'] !== 'exec' && !isNpmStart) return 'dingo-sandbox'
   if (programFolder.split(/[\\/]/).includes('node_modules')) return `npx ${name}`
   return `npx ${programFolder === workingDirectory ? '.' : shellQuote(programFolder)}`
 }
