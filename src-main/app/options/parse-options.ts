@@ -161,8 +161,16 @@ export function refuseDash(
 function unknownOptionError(typed: string, options: readonly Option[], syntax: Syntax): SandboxError {
   const names = options.map(({ name }) => name)
   // The nearest option of a command that deletes can be --force.
-  if (typed === '--folder' && names.includes('coordinators') && !syntax.startsScreens)
-    return usageError('This command needs a running cluster, so it has no --folder.', text('folders.readOnly'))
+  // Beside --stores, the option --coordinators is a number, and names no cluster.
+  if (names.includes('coordinators') && !names.includes('stores')) {
+    const advice = 'Name a cluster with --coordinators.'
+    if (typed === '--folder' || typed === '--saved') {
+      const problem = `This command needs a running cluster, so it has no ${typed}.`
+      return usageError(problem, typed === '--folder' ? text('folders.readOnly') : advice)
+    }
+    if (typed === '--connection')
+      return usageError('This command can change the cluster, but --connection only reads.', advice)
+  }
   const suggestion = nearestName(typed.replace(/^-+/, ''), names)
   const advice = [
     suggestion === undefined ? [] : `Did you mean --${suggestion}?`,

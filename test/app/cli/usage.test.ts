@@ -136,6 +136,8 @@ describe('invalid command lines', () => {
     [['status', '--jsn'], 'Did you mean --json?'],
     [['status', '-x'], 'Unknown option -x'],
     [['get', '-5'], 'Unknown option -5. See --help. If it is not an option but an argument'],
+    [['put', 'a', '1', '--connection', 'prod'], 'can change the cluster, but --connection only reads'],
+    [['table', 'drop', 't', '--saved', 'a.dingo-cluster'], 'needs a running cluster, so it has no --saved'],
     [['status', 'now'], '"now" is one argument too many'],
     [['status', '--json=yes'], '--json takes no value'],
     [['status', '--json', '--json'], '--json was given twice'],
