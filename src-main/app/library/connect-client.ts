@@ -35,6 +35,7 @@ export async function connectLibraryClient(given: string | readonly string[], op
     addressMap: new AddressMap(rules, { coordinators }),
     timeoutMs,
     readOnly: allowChanges !== true,
+    howToAllowChanges: 'Connect with { allowChanges: true }.',
   }
   const env = hostEnv()
   const client = connectWithGuards(env, connection)

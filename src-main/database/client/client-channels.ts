@@ -35,6 +35,8 @@ export class ClientChannels implements RpcChannels {
    * call. A client that started read-only always refuses harmful reads.
    */
   isReadOnly: boolean
+  /** The advice of CLIENT_READ_ONLY, for callers that have their own way to allow changes. */
+  howToAllowChanges: string | undefined
   /** Set while the client reads from the stores alone. Changes then fail with CLIENT_NEEDS_COORDINATORS. */
   storesAlone: { reachableAddress(announced: string): string } | undefined
   readonly #calls = new Emitter<SentCall>()
@@ -112,6 +114,7 @@ export class ClientChannels implements RpcChannels {
     const fullName = `${method.parent.typeName}.${method.name}`
     const decision = guardRequest(fullName, request, {
       mayChange: !this.isReadOnly,
+      howToAllowChanges: this.howToAllowChanges,
       isRequested: options.isRequested,
       currentTimestamp: this.#currentTimestamp,
       nodeRole: needsNodeRole(fullName) ? await this.#fetchRole(address, options) : undefined,

@@ -42,6 +42,8 @@ export interface ClusterClientOptions {
   readonly addressMap?: Pick<AddressMap, 'resolve'> | undefined
   /** Whether the client starts read-only; see {@link ClusterClient.isReadOnly}. The default is false. */
   readonly readOnly?: boolean | undefined
+  /** The English sentence that tells the user of a read-only client how to allow changes. */
+  readonly howToAllowChanges?: string | undefined
   /** The time limit of each operation. The default is 10 s, and 30 s for reading all regions. */
   readonly timeoutMs?: number | undefined
   /**
@@ -87,6 +89,7 @@ export class ClusterClient {
       options.addressMap ?? new AddressMap(),
       readOnly,
     )
+    channels.howToAllowChanges = options.howToAllowChanges
     this.identity = identity
     this.#channels = channels
     this.onCall = channels.onCall

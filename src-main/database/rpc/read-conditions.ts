@@ -12,6 +12,8 @@ import { CONFIG_QUERY_VALUE, switchFlags } from '../model/switches'
 export interface GuardContext {
   /** Whether the user has allowed changes. Harmful reads stay refused. */
   readonly mayChange?: boolean | undefined
+  /** The sentence that says how to allow changes, if that differs from the window's way. */
+  readonly howToAllowChanges?: string | undefined
   /** Whether the user explicitly asked for this call, which allows it even if it is expensive. */
   readonly isRequested?: boolean | undefined
   /** The newest timestamp that the coordinators reported. Default: none. */

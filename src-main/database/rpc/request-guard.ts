@@ -48,7 +48,8 @@ export function guardRequest<Request extends object>(
   const condition = expensiveReadCondition ?? policy?.readsIf?.[name] ?? changeCondition
   if (condition === undefined) {
     if (context.mayChange !== true) {
-      return refuse(text('requestErrors.mayChange'))
+      const advice = context.howToAllowChanges ?? text('requestErrors.allowWriting')
+      return refuse(text('requestErrors.mayChange', { advice }))
     }
     const isSafeChange = policy?.changes?.includes(name) ?? true
     return isSafeChange ? { isAllowed: true, request } : refuse('It can crash a node.')

@@ -178,7 +178,8 @@ describe('a cluster of the library', () => {
       () => reader.createTable('new'),
       () => reader.transaction((transaction) => transaction.put(table, 'a', '2')),
     ]
-    for (const change of changes) await expect(change()).rejects.toMatchObject({ code: 'CLIENT_READ_ONLY' })
+    const refusal = { code: 'CLIENT_READ_ONLY', message: expect.stringContaining('allowChanges') as string }
+    for (const change of changes) await expect(change()).rejects.toMatchObject(refusal)
     await expect(client.transaction((transaction) => transaction.get(table, 'a'))).rejects.toThrow('same client')
     const writer = await connect(cluster.addresses.coordinators.join(), { allowChanges: true })
     onTestFinished(() => writer.close())
