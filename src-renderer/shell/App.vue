@@ -5,6 +5,8 @@ import { useTitle } from '@vueuse/core'
 import { computed, defineAsyncComponent, provide, ref, watch, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
+import { clusterArgumentsOf } from '#app/session/common/cluster-arguments'
+import { shellJoin } from '#base/strings/shell-words'
 import FailureBoundary from '../parts/frame/FailureBoundary.vue'
 import { useClusterCommands } from '../parts/nodes/cluster-commands'
 import LinkDialog from '../parts/nodes/LinkDialog.vue'
@@ -12,7 +14,7 @@ import RemoveStoreDialog from '../parts/nodes/RemoveStoreDialog.vue'
 import { useKeyboard } from '../services/commands/keyboard'
 import { runCommand } from '../services/commands/run-command'
 import { useConnectionStore } from '../services/connection/connection-store'
-import { programCommand } from '../services/messages/translate-text'
+import { clusterArguments, programCommand } from '../services/messages/translate-text'
 import { useSessionStore } from '../services/stores/session-store'
 import { useSystemStore } from '../services/stores/system-store'
 import { useTourStore } from '../services/stores/tour-store'
@@ -61,6 +63,7 @@ const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
 provide(clusterGenerationKey, () => session.generation)
 watchEffect(() => (programCommand.value = system.info?.runtime.command))
+watchEffect(() => (clusterArguments.value = session.view ? shellJoin(clusterArgumentsOf(session.view)) : ''))
 // The screens of a test begin with its cluster. Their address cannot name a screen, because TAP output escapes `#`.
 watchEffect(() => {
   if (session.isOfTest && route.redirectedFrom?.path === '/') void router.replace('/overview')

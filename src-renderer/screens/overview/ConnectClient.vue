@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { shellQuote } from '#base/strings/shell-words'
+import { shellJoin } from '#base/strings/shell-words'
 import { PROGRAM } from '#locales/text'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { onWebsite } from '#renderer/services/commands/platform'
@@ -59,8 +59,10 @@ const hasLoaded = computed(() => (tableId.value === undefined ? tree.data.value 
 /** The code snippet for the chosen client, split at the places where a line may break. */
 const snippetParts = computed(() => {
   const addressList = addresses.join(',')
+  // The addresses that a remote cluster announces may lead nowhere from here.
+  const route = session.view?.remote?.commandOptions ?? ['--coordinators', addressList]
   const snippetByClient = {
-    terminal: `${programCommand.value ?? PROGRAM} status --coordinators ${shellQuote(addressList)}`,
+    terminal: `${programCommand.value ?? PROGRAM} status ${shellJoin(route)}`,
     python: pythonExample(addressList, prefixes.value ?? []),
     java: `new MetaServiceClient("${addressList}")`,
     addresses: addressList,

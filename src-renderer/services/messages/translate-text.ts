@@ -1,11 +1,13 @@
 import { shallowRef } from 'vue'
 import type { MessageCompiler, MessageContext } from 'vue-i18n'
+import { needsClusterArguments } from '#app/session/common/cluster-arguments'
 import {
   fillParts,
   isList,
   isText,
   parseMessage,
   PLURAL_SEPARATOR,
+  PROGRAM,
   type NodeNamer,
   type Rendering,
   type TextValue,
@@ -17,6 +19,15 @@ type Translate = (key: string, parameters: Readonly<Record<string, unknown>>) =>
 
 /** The command with which the user has started the program, such as `npx .`, once the page knows it. */
 export const programCommand = shallowRef<string>()
+
+/** The arguments that send a command to the open cluster, quoted for a shell. They are empty if it needs none. */
+export const clusterArguments = shallowRef('')
+
+function withClusterArguments(line: string): string {
+  const program = `${programCommand.value ?? PROGRAM} `
+  const needsThem = line.startsWith(program) && needsClusterArguments(line.slice(program.length))
+  return needsThem && clusterArguments.value !== '' ? `${line} ${clusterArguments.value}` : line
+}
 
 /** The hidden parameter in which {@link withRendering} passes a rendering to a message. */
 const RENDERING = '$rendering'
@@ -33,7 +44,8 @@ export const compileMessage: MessageCompiler = (message, { locale }) => {
     if (context.type !== 'text')
       return parts.map((part) => (typeof part === 'object' && 'name' in part ? valueOf(part.name) : part)) as never
     const given = context.named(RENDERING) as Rendering | undefined
-    return fillParts(parts, valueOf, { program: programCommand.value, language: locale, time, list, ...given })
+    const command = (line: string) => given?.command?.(withClusterArguments(line)) ?? withClusterArguments(line)
+    return fillParts(parts, valueOf, { program: programCommand.value, language: locale, time, list, ...given, command })
   }
 }
 

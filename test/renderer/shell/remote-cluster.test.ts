@@ -1,5 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { text } from '#renderer/locales/text'
+import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import { allCommands, findCommand } from '#renderer/services/commands/command-registry'
 import { useConnectionStore } from '#renderer/services/connection/connection-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -43,6 +45,17 @@ describe('remote cluster in the frame', () => {
     expect(screens()).toEqual(['Overview', 'Data', 'Regions', 'Stores', 'Metrics', 'Workbench', 'Lab'])
     expect(api.router.currentRoute.value.path).toBe('/overview')
     expect(page.get('.cluster-menu').text()).toContain('Remote, read-only')
+  })
+
+  it('sends the commands to copy to this cluster', async () => {
+    const commandOptions = ['--coordinators', '10.0.0.5:22001', '--ssh', 'jump']
+    await open('/data', remoteSession({ commandOptions }))
+    const props = { text: text('advice.compareRows', { region: 7 }) }
+    expect(
+      mount(AdviceText, { props, global: { plugins: [api.plugin()] } })
+        .get('code')
+        .text(),
+    ).toBe('dingo-sandbox region compare 7 --rows --coordinators 10.0.0.5:22001 --ssh jump')
   })
 
   it('counts stores and index nodes separately', async () => {
@@ -152,7 +165,7 @@ describe('remote cluster in the frame', () => {
     const error = { code: 'RPC_UNAVAILABLE', message: 'No answer from 10.0.0.5.', details: {} } as const
     const { page } = await open('/data', remoteSession({ state: 'reconnecting', error }))
     expect(page.get('[role=alert]').text()).toBe(
-      'Production no longer answers. Reconnecting … No answer from 10.0.0.5.',
+      'The cluster Production no longer answers. Reconnecting … No answer from 10.0.0.5.',
     )
   })
 

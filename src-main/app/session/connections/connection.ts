@@ -91,6 +91,8 @@ export interface RemoteClusterView {
    * be written to, and has no connection.
    */
   readonly savedAtMs?: number | undefined
+  /** The arguments with which a command reaches this cluster. Only a running one has them. */
+  readonly commandOptions?: readonly string[]
   /** The paths that were opened, if the cluster is the folders of stopped nodes. `savedAtMs` is their last change. */
   readonly folders?: readonly string[] | undefined
   /** The position in the Lab's run that is shown. Only a simulated cluster has one. */

@@ -18,6 +18,7 @@ import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import type { RemoteSource } from '#tools/inspection/cluster-source'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
 import { explainOutage } from '#tools/inspection/nodes/explain-outage'
+import { connectionArguments } from '../common/cluster-arguments'
 import type { ClusterRoute, RouteParts } from './cluster-route'
 import type { ConnectionSettings, RemoteClusterView } from './connection'
 import { differentClusterError } from './explain-no-contact'
@@ -132,6 +133,7 @@ export class RemoteCluster implements RemoteSource {
       name,
       colour,
       timeZone,
+      commandOptions: connectionArguments(this.#settings),
       version: this.#version,
       isReadOnly: this.client.isReadOnly,
       readsRequests: this.#readsRequests,
