@@ -31,7 +31,7 @@ export const en = {
     reconnecting: 'Reconnecting',
     readOnlyHint: 'The program only reads from {name}.',
     makeReadOnly: 'Make read-only again',
-    lost: '{name} no longer answers. Reconnecting …',
+    lost: 'The cluster {name} no longer answers. Reconnecting …',
     lostFor: 'This data is {age} old.',
     colour: {
       red: 'Red',
@@ -328,6 +328,7 @@ export const en = {
       route: '“Edit this connection” in the menu of the cluster',
       locks: '“Locks” on the Data screen',
       drop: 'allow changes, then use the button under “All regions”, with the filter “Find mismatches”',
+      restart: 'Then click “Restart with the new code”, or restart the store.',
       routeOfSaved: 'edit the connection, and save the cluster again',
       cancel: 'If the job cannot succeed, open it and cancel it. A read-only connection must allow changes first.',
     },

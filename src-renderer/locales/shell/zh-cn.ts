@@ -31,7 +31,7 @@ export const zhCN: Texts<typeof en> = {
     reconnecting: '正在重新连接',
     readOnlyHint: '本程序只读取 {name} 的数据。',
     makeReadOnly: '恢复只读',
-    lost: '{name} 不再应答，正在重新连接……',
+    lost: '集群 {name} 不再应答，正在重新连接……',
     lostFor: '当前数据是 {age}前的。',
     colour: {
       red: '红色',
@@ -326,6 +326,7 @@ export const zhCN: Texts<typeof en> = {
       route: '集群菜单中的“编辑此连接”',
       locks: '“数据”页面的“锁”',
       drop: '先允许更改，再在“全部 Region”中选择“查找不一致”，使用那里的按钮',
+      restart: '然后点击“用新代码重启”，或重启该 Store。',
       routeOfSaved: '先修改连接，再重新保存集群',
       cancel: '如果任务无法完成，请打开该任务并取消。只读连接需要先允许更改。',
     },

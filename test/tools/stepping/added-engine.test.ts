@@ -2,6 +2,7 @@ import { beforeEach, expect, it } from 'vitest'
 import { formatStage, formatTraceTree, traceJson } from '#app/cli/trace/trace-output'
 import { simulatedEnv } from '#base/env/simulated'
 import { engineNameOfTable } from '#database/client/cluster-client'
+import { english } from '#locales/text'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { useInlineGzip } from '#test/support/inline-gzip'
 import { QuickOverviews } from '#test/support/quick-overviews'
@@ -65,6 +66,8 @@ it('marks a region whose added Engine has failed, and reports one problem', asyn
     )
   expect(errorsWith(overview.faults)).toMatchObject([{ kind: 'node-engine-failed' }])
   expect(errorsWith([])).toMatchObject([{ kind: 'engine-failed' }])
+  for (const { advice } of [...errorsWith(overview.faults), ...errorsWith([])])
+    expect(english(advice)).toContain('Then restart the store')
 })
 
 it('keeps the name of an added Engine in a saved cluster with hidden keys', async () => {

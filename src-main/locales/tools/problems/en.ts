@@ -1,5 +1,8 @@
 import { en as conditions } from '#locales/database/conditions/en'
 
+const ENGINE_ADVICE =
+  'Correct or restore the file of the Engine. {restart} If the cluster was started without that file, start it again with --add-engine.'
+
 /**
  * The texts of the checks in tools/inspection/diagnosis. They also declare the names of checks, and the kinds of problems.
  *
@@ -103,8 +106,7 @@ export const en = {
     'node-engine-failed': {
       title: 'An added Engine does not work on {nodes} | Added Engines do not work on {nodes}',
       effect: 'Requests fail in the affected regions of that Engine. Their rows are kept, and other tables work.',
-      advice:
-        'Correct or restore the file of the Engine. Then start the cluster again, with --add-engine and that file.',
+      advice: ENGINE_ADVICE,
     },
     'rows-differ': {
       title: 'The replicas of region {region} have different rows',
@@ -308,8 +310,7 @@ export const en = {
       label: 'Engine failed',
       title: 'The added Engine of {count} region does not work | The added Engines of {count} regions do not work',
       effect: 'Reads and writes fail with the reason. The rows are kept.',
-      advice:
-        'Correct or restore the file of the Engine. Then start the cluster again, with --add-engine and that file.',
+      advice: ENGINE_ADVICE,
     },
     'index-failed': {
       label: 'index build failed',

@@ -92,7 +92,7 @@ export const zhCN: Texts<typeof en> = {
     'node-engine-failed': {
       title: '{nodes} 上添加的 Engine 无法工作',
       effect: '该 Engine 受影响的 Region 中的请求会失败。其中的行仍然保留，其他表不受影响。',
-      advice: '请修正或恢复该 Engine 的文件，然后用 --add-engine 指定该文件，重新启动集群。',
+      advice: '请修正或恢复该 Engine 的文件。{restart}如果启动集群时没有指定该文件，请用 --add-engine 重新启动。',
     },
     'rows-differ': {
       title: 'Region {region} 的各副本的行不一致',
@@ -280,7 +280,7 @@ export const zhCN: Texts<typeof en> = {
       label: 'Engine 故障',
       title: '{count} 个 Region 所用的自定义 Engine 无法工作',
       effect: '读写都会失败，并给出原因。数据仍然保留。',
-      advice: '请修正或恢复该 Engine 的文件，然后用 --add-engine 加上该文件重新启动集群。',
+      advice: '请修正或恢复该 Engine 的文件。{restart}如果启动集群时没有指定该文件，请用 --add-engine 重新启动。',
     },
     'index-failed': {
       label: '索引构建失败',

@@ -76,6 +76,7 @@ export const en = {
     routeOfSaved: '--address or --ssh, before you save the cluster again',
     locks: '"{command}"',
     drop: '"{command}"',
+    restart: 'Then restart the store, which a running "cluster" offers when the file changes.',
     cancel: 'If the job cannot succeed, run "{command}".',
   },
   line: {

@@ -70,7 +70,7 @@ function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], evi
   const impact: Impact = hitsLeader ? { state: 'unknown' } : { state: 'weakened', storeIds }
   return createProblem(kind, overview.takenAtMs, {
     severity,
-    parameters: { nodes, count: faults.length },
+    parameters: { nodes, count: faults.length, restart: text('repairs.place.restart') },
     // A saved cluster with hidden keys has no reasons.
     effect: [
       standardText(kind, 'effect'),

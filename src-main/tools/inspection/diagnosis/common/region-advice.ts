@@ -99,6 +99,7 @@ function standardAdvice(kind: RegionProblemKind, { regionId, storeId }: ProblemP
     drop: text('repairs.place.drop', { command }),
     jobs: text('repairs.place.jobs', { command: text.command`dingo-sandbox jobs --finished` }),
     region: String(regionId ?? ''),
+    restart: text('repairs.place.restart'),
     store: text.node(storeId ?? []),
   })
 }
