@@ -113,7 +113,7 @@ export const en = {
   deleteRows: 'Delete {count} rows?',
   deleted: { one: 'Deleted the row {key}.', several: 'Deleted {count} rows.' },
   partlyDeleted: 'Deleted {count} of {all} rows.',
-  notDeleted: { one: '{key} was not deleted', several: '{count} rows were not deleted' },
+  notDeleted: { one: 'The row {key} was not deleted', several: '{count} rows were not deleted' },
   changed: { one: 'Changed the row {key}.', several: 'Changed {count} rows.' },
   partlyChanged: 'Changed {count} of {all} rows.',
   notChanged: { one: 'The row {key} was not changed', several: '{count} rows were not changed' },
@@ -123,7 +123,7 @@ export const en = {
   noChangeToUndo: 'This table has no change of rows to undo.',
   undoLosesExpiry: 'Undo cannot restore a time to live, because DingoDB reports it only in a dump of the whole region.',
   restored: { one: 'Restored the row {key}.', several: 'Restored {count} rows.' },
-  notRestored: { one: '{key} was not restored', several: '{count} rows were not restored' },
+  notRestored: { one: 'The row {key} was not restored', several: '{count} rows were not restored' },
   restore: {
     changed: 'It has been changed or deleted since.',
     rewritten: 'Another client has written it since. | Other clients have written them since.',
@@ -148,7 +148,7 @@ export const en = {
     doesNotFit:
       'The copied cells reach beyond the last column, or the last row that could be read. Pasting adds no rows.',
     clear: 'Clear cells',
-    notNull: '{column} cannot be NULL. To delete the row, select it with Shift+Space and press Delete.',
+    notNull: 'The column {column} cannot be NULL. To delete the row, select it with Shift+Space and press Delete.',
     notScalar: 'The value of {key} is not valid. Enter a number, true, false or a JSON list, or nothing to remove it.',
     changedMeanwhile: 'Another client has changed the row {key} since it was listed.',
     repeatChange: 'That row keeps its value. Check it, and repeat your change.',
@@ -436,7 +436,7 @@ export const en = {
   deleteTable: {
     open: 'Delete table …',
     title: 'Delete {table}?',
-    lead: '{table} and all its rows will be deleted on all stores. This cannot be undone.',
+    lead: 'The table {table} and all its rows will be deleted on all stores. This cannot be undone.',
     regions: 'Regions',
     keys: 'Rows (estimate)',
     bytes: 'Size (estimate)',

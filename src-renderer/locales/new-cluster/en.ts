@@ -31,7 +31,7 @@ export const en = {
   },
   name: 'Name',
   nameHint: 'Its folder has the same name.',
-  closes: '{name} closes first. You can open it again from the menu at the top left.',
+  closes: 'The cluster {name} closes first. You can open it again from the menu at the top left.',
   closesLesson: 'The lesson ends, and your own cluster closes too. If your cluster is temporary, its data is deleted.',
   closesTemporary: 'The open cluster closes first. It is temporary, so its data is deleted.',
   chosenFolder: 'Path of the folder',

@@ -33,7 +33,7 @@ export const zhCN: Texts<typeof en> = {
   },
   name: '名称',
   nameHint: '也是其文件夹的名称。',
-  closes: '{name} 会先关闭，之后可以从左上角的菜单重新打开。',
+  closes: '集群 {name} 会先关闭，之后可以从左上角的菜单重新打开。',
   closesLesson: '课程将结束，你自己的集群也会关闭。如果你的集群是临时集群，其数据将被删除。',
   closesTemporary: '当前集群会先关闭。它是临时集群，数据将被删除。',
   chosenFolder: '文件夹路径',

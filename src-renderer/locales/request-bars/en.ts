@@ -34,7 +34,7 @@ export const en = {
   rows: '{count} row | {count} rows',
   vectors: '{count} vector | {count} vectors',
   row: '{key} = {value}',
-  noRow: '{key} is missing',
+  noRow: 'row {key} is missing',
   outcome: { refused: '{request}: refused', unknown: '{request}: no answer' },
   mark: { wrong: 'Impossible: {request}', missed: 'Confirmed before: {request}' },
   ofClient: '{client}: {request}',

@@ -36,7 +36,7 @@ export const zhCN: Texts<typeof en> = {
   rows: '{count} 行',
   vectors: '{count} 个向量',
   row: '{key} = {value}',
-  noRow: '缺少 {key}',
+  noRow: '缺少行 {key}',
   outcome: { refused: '{request}：被拒绝', unknown: '{request}：没有回答' },
   mark: { wrong: '不可能的结果：{request}', missed: '此前已确认：{request}' },
   ofClient: '{client}：{request}',

@@ -318,7 +318,7 @@ describe('connections of the command line', () => {
     expect(await run('status', '--connection', 'prod')).toMatchObject({ status: 0, stderr: '' })
     line.savedConnections = [{ ...saved, fingerprint: ['20001@1'] }]
     expect((await run('status', '--connection', 'prod')).stderr).toMatch(
-      /^CLUSTER_NOT_THE_SAME: prod had other stores before/,
+      /^CLUSTER_NOT_THE_SAME: The cluster prod had other stores before/,
     )
   })
 

@@ -35,7 +35,7 @@ export const en = {
     'other-protocol': 'Enter the address of a coordinator. Its port is usually 22001.',
   },
 
-  otherStores: '{name} had other stores before.',
+  otherStores: 'The cluster {name} had other stores before.',
   isOwn: '{address} belongs to the cluster that this program runs.',
   coordinatorsDiffer: '{first} and {other} do not know each other.',
   tooOld: 'The server at {address} does not answer like DingoDB 0.8 or later.',

@@ -34,7 +34,7 @@ export const zhCN: Texts<typeof en> = {
     'other-protocol': '请输入 Coordinator 的地址，端口通常为 22001。',
   },
 
-  otherStores: '{name} 的 Store 与上次完全不同。',
+  otherStores: '集群 {name} 的 Store 与上次完全不同。',
   isOwn: '{address} 属于本程序正在运行的集群。',
   coordinatorsDiffer: '{first} 与 {other} 互不认识。',
   tooOld: '{address} 的应答不符合 DingoDB 0.8 或更高版本的协议。',

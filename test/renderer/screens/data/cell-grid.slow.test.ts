@@ -449,7 +449,7 @@ const compareAndSets = () =>
 it.each([
   ['none', null, [{ timeToLiveMs: null }], /^Restored/],
   ['a later one', 4e12, [{ expiresAtMs: 4e12 }], /^Restored/],
-  ['one that has run out', 0, [], /not restored.* would have expired/],
+  ['one that has run out', 0, [], /The row .* was not restored.* would have expired/],
   ['an unknown one', undefined, [{}], /^Restored.* cannot restore a time to live/],
 ])('undoes a new time to live if the row had %s', async (_what, expiresAtMs, undoWrites, message) => {
   if (expiresAtMs !== null) keyspace.expiries.set(bytesToHex(lamp), expiresAtMs)
@@ -507,7 +507,7 @@ it('undoes an edit in the form before an earlier edit of a cell', async () => {
 
 it.each([
   ['deletes a new row', undefined, 'Deleted the row'],
-  ['keeps a new row that has changed since', 'theirs', 'was not deleted'],
+  ['keeps a new row that has changed since', 'theirs', 'The row 2 was not deleted'],
 ])('%s when its addition is undone, and keeps the edit before it', async (_what, theirs, title) => {
   await open()
   await paste('first')
