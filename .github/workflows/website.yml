@@ -1,4 +1,4 @@
-# Publishes the program as a website (docs/reference/website.md). First choose "GitHub Actions" under Settings, Pages, Source.
+# Publishes the program as a website (docs/use/start.md#in-a-browser-tab). First choose "GitHub Actions" under Settings, Pages, Source.
 name: Website
 
 on:

@@ -21,7 +21,7 @@ const samples: ReadonlyArray<readonly [placeholder: RegExp, value: string]> = [
   [/…/g, 'key value'],
   [/ ?\[options\]/g, ''],
   // A number is also a name, a file, an id and a key in hex.
-  [/\{\w+\}|\b(?:ID|KEY|REGION|N)\b/g, '1234'],
+  [/\{\w+\}|\b(?:ID|JOB|KEY|REGION|N)\b/g, '1234'],
 ]
 const filled = (line: string): string => samples.reduce((text, [found, value]) => text.replace(found, value), line)
 

@@ -17,16 +17,16 @@ export const commandGroups = {
 } as const
 
 const groupPages: Readonly<Record<keyof typeof commandGroups, DocumentPath>> = {
-  first: 'docs/reference/command-line.md',
+  first: 'docs/use/start.md#in-a-terminal',
   rows: 'docs/use/work-with-tables.md',
   trace: 'docs/use/learn.md#trace-in-a-terminal',
-  regions: 'docs/reference/command-line.md',
+  regions: 'docs/guide/09-split-merge-move.md',
   transactions: 'docs/use/work-with-tables.md#transactions',
-  examine: 'docs/reference/saved-clusters.md',
-  operate: 'docs/reference/cluster-host.md',
+  examine: 'docs/use/inspect-a-cluster.md#save-a-cluster-for-later',
+  operate: 'docs/use/start.md#add-and-remove-stores',
   lab: 'docs/reference/simulation.md',
   engine: 'docs/use/test-an-engine.md',
-  tools: 'docs/reference/command-line.md',
+  tools: 'docs/reference/commands.md#installing-the-command',
 }
 
 /** Returns the page that explains a command. */
@@ -65,7 +65,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: '',
     summary: 'run one store until interrupted',
-    page: 'docs/reference/several-machines.md',
+    page: 'docs/use/start.md#on-several-machines',
     printsData: true,
     load: async () => (await import('./cluster/cluster-command')).nodeCommand('store'),
   },
@@ -74,7 +74,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: '',
     summary: 'run one coordinator until interrupted',
-    page: 'docs/reference/several-machines.md',
+    page: 'docs/use/start.md#on-several-machines',
     printsData: true,
     load: async () => (await import('./cluster/cluster-command')).nodeCommand('coordinator'),
   },
@@ -83,7 +83,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'tools',
     words: '',
     summary: 'type commands at a prompt that stays connected',
-    page: 'docs/reference/shell.md',
+    page: 'docs/reference/commands.md#the-shell',
     printsData: true,
     load: async () => (await import('./shell/shell-command')).shellCommand,
   },
@@ -92,7 +92,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'examine',
     words: '',
     summary: 'find problems in a cluster, and suggest fixes',
-    page: 'docs/reference/inspection.md',
+    page: 'docs/reference/problems.md',
     load: async () => (await import('./doctor/doctor-command')).doctorCommand,
   },
   {
@@ -100,7 +100,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'examine',
     words: '',
     summary: 'list the slowest requests, and what they waited for',
-    page: 'docs/reference/inspection.md',
+    page: 'docs/use/inspect-a-cluster.md#slow-requests',
     load: async () => (await import('./cluster/slow-command')).slowCommand,
   },
   {
@@ -108,6 +108,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'STORE',
     summary: 'show a store with its regions and commands',
+    page: 'docs/use/inspect-a-cluster.md#look-closer',
     load: async () => (await import('./cluster/store-show-command')).storeShowCommand,
   },
   {
@@ -129,6 +130,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'FAULT',
     summary: 'kill, pause or disconnect nodes of a local cluster',
+    page: 'docs/use/start.md#cause-faults',
     load: async () => (await import('./cluster/fault-command')).faultCommand,
   },
   {
@@ -152,6 +154,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'first',
     words: 'NAME',
     summary: 'create a table and wait until it can be used',
+    page: 'docs/use/work-with-tables.md',
     load: async () => (await import('./tables/table-commands')).tableCommands.create,
   },
   {
@@ -266,7 +269,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'regions',
     words: '[ID]',
     summary: 'list where the coordinators and the stores differ',
-    page: 'docs/reference/inspection.md',
+    page: 'docs/use/inspect-a-cluster.md#compare-replicas',
     load: async () => (await import('./cluster/compare-command')).compareCommand,
   },
   {
@@ -274,6 +277,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'first',
     words: 'KEY VALUE | ROW',
     summary: 'write a value or a row',
+    page: 'docs/reference/commands.md#keys-and-values',
     load: async () => (await import('./rows/kv-commands')).kvCommands.put,
   },
   {
@@ -281,6 +285,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'first',
     words: 'KEY',
     summary: 'read a value or a row',
+    page: 'docs/reference/commands.md#keys-and-values',
     printsData: true,
     load: async () => (await import('./rows/kv-commands')).kvCommands.get,
   },
@@ -334,7 +339,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'transactions',
     words: 'KEY',
     summary: 'end the transaction that has locked a row',
-    page: 'docs/reference/command-line.md',
+    page: 'docs/use/inspect-a-cluster.md#locks',
     load: async () => (await import('./rows/lock-commands')).lockCommands.resolve,
   },
   {
@@ -350,7 +355,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'JOB',
     summary: 'cancel a job of the coordinators',
-    page: 'docs/reference/command-line.md',
+    page: 'docs/guide/09-split-merge-move.md',
     load: async () => (await import('./regions/jobs-command')).jobCommands.cancel,
   },
   {
@@ -463,7 +468,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'tools',
     words: '',
     summary: 'run an MCP server for AI assistants',
-    page: 'docs/reference/assistants.md',
+    page: 'docs/use/inspect-a-cluster.md#ask-an-ai-assistant',
     printsData: true,
     load: async () => (await import('./mcp/mcp-command')).mcpCommand,
   },

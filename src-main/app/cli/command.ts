@@ -216,7 +216,7 @@ export function formatError(thrown: unknown, isJson: boolean, program?: string):
   return isJson ? jsonText({ error: { code, message, details } }) : `${code}: ${message.replaceAll('\n', '\n  ')}`
 }
 
-/** The exit statuses of all commands. Scripts rely on them: see docs/reference/command-line.md. */
+/** The exit statuses of all commands. Scripts rely on them: see docs/reference/commands.md. */
 export const exitStatus = {
   ok: 0,
   failed: 1,

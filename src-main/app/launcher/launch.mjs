@@ -15,7 +15,7 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
 All other options go to the program, such as --ephemeral, --add-engine and --test-engine.
 "npx . --help" lists them. Put --chromium before each switch of Chromium.
 
-More: ${new URL('../../../docs/reference/launcher.md', import.meta.url).href}`
+More: ${new URL('../../../docs/use/start.md', import.meta.url).href}`
 
 const launcherOptions = ['--dev', '--headless']
 /** The options that would be lost without an error. npm takes `--workspace` and `--engine` for its own, which fails. */

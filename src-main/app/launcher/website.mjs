@@ -3,7 +3,7 @@ import './require-node.cjs'
 
 if (process.argv.includes('--help') || process.argv.includes('-h')) {
   console.log(
-    'Usage: npm run website\nBuilds the website and serves it on this machine. It has no options.\nMore: docs/reference/website.md',
+    'Usage: npm run website\nBuilds the website and serves it on this machine. It has no options.\nMore: docs/use/start.md#in-a-browser-tab',
   )
   process.exit(0)
 }

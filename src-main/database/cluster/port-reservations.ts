@@ -2,7 +2,10 @@ import type { NodeLocation } from '#base/strings/host-port'
 import type { ReservedPort } from '../rpc/grpc/reserved-port'
 import type { NodeConfig } from './node/node-config'
 
-/** The reservations of one node's ports, from its first start until the cluster closes. */
+/**
+ * The reservations of one node's ports, from its first start until the cluster closes. While the node is down, the host listens
+ * on them and resets each connection, so that no other program gets them, and clients fail at once.
+ */
 export class PortReservations {
   readonly #reserve: (endpoint: NodeLocation) => ReservedPort
   readonly #ports = new Map<number, ReservedPort>()

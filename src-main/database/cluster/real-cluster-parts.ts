@@ -22,7 +22,7 @@ import { PortReservations } from './port-reservations'
 
 /**
  * Returns the default number of worker threads: one less than the processors, but at least 1. More only cost memory: on
- * two processors, six nodes start twice as fast in one thread as in six (docs/reference/cluster-host.md).
+ * two processors, six nodes start twice as fast in one thread as in six (docs/contributing/measurements.md).
  */
 export function defaultThreads(): number {
   return Math.max(1, availableParallelism() - 1)

@@ -20,7 +20,7 @@ export const nodeFaultKinds = [
   'node-unchecked',
 ] as const
 
-/** A kind of fault; docs/reference/inspection.md describes each. */
+/** A kind of fault; docs/reference/problems.md describes each. */
 export type NodeFaultKind = (typeof nodeFaultKinds)[number]
 
 /** A fault that a node knows of, although it still answers. */

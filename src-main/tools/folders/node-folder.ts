@@ -1,4 +1,4 @@
-// Finds out whose folder a path is, and opens its raw engine. docs/reference/folders.md has the layouts. Nothing that a
+// Finds out whose folder a path is, and opens its raw engine. docs/use/rescue-data.md has the layouts. Nothing that a
 // file says decides which code runs, or which other file is read.
 
 import { concatBytes, type KeyValue } from '#base/bytes/bytes'

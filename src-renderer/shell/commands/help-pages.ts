@@ -4,14 +4,14 @@ import { screenOf, type Screen } from '../screens'
 const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
   learn: 'docs/use/learn.md',
   live: 'docs/use/learn.md#experiment-on-live',
-  overview: 'docs/reference/inspection.md',
+  overview: 'docs/reference/problems.md',
   data: 'docs/use/work-with-tables.md',
   regions: 'docs/guide/07-regions.md',
-  stores: 'docs/reference/inspection.md',
-  metrics: 'docs/reference/heat-map.md',
+  stores: 'docs/use/inspect-a-cluster.md#look-closer',
+  metrics: 'docs/use/inspect-a-cluster.md#slow-requests',
   workbench: 'docs/use/test-an-engine.md',
   lab: 'docs/use/learn.md#go-back-in-time-in-the-lab',
-  system: 'docs/reference/session.md',
+  system: 'docs/use/start.md',
   docs: DOCUMENT_INDEX,
   connect: 'docs/use/inspect-a-cluster.md',
 }

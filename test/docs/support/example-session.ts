@@ -44,6 +44,7 @@ export class ExampleSession {
     } else if (language === 'sh') {
       if (marks.includes('cluster'))
         await this.#run('dingo-sandbox cluster --ephemeral --coordinators 1 --stores 1', '')
+      if (marks.includes('stopped')) await this.#stopAll()
       for (const [, line = '', input = ''] of text.matchAll(/^(.+?)(?: <<END\n([^]*?)^END)?$/gm))
         await this.#run(line, input)
     } else {

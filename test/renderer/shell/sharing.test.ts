@@ -25,9 +25,9 @@ async function openWebsite(): Promise<void> {
 
 it('copies a link that leads back to the same section of a document', async () => {
   await openWebsite()
-  await api.router.push('/docs/reference/regions.md#a-full-disk')
+  await api.router.push('/docs/use/rescue-data.md#a-full-disk')
   await runCommand('view.copyLink')
-  expect(parseLinkAddress(copied.at(-1) ?? '')).toBe('/docs/reference/regions.md#a-full-disk')
+  expect(parseLinkAddress(copied.at(-1) ?? '')).toBe('/docs/use/rescue-data.md#a-full-disk')
   expect(parseLinkAddress('dingodb-sandbox://docs/../connect.md')).toBe('/docs')
 })
 

@@ -17,7 +17,7 @@ import { MIN_COLUMN_WIDTH } from './wrap-lines'
 
 const MAX_SHOWN_KEY_BYTES = 48
 
-// The output of `--json` (docs/reference/command-line.md). Ids and other 64-bit fields are strings there.
+// The output of `--json` (docs/reference/commands.md). Ids and other 64-bit fields are strings there.
 
 export const rangeJson = (range: KeyRange | undefined) =>
   range === undefined ? null : { start: bytesJson(range.start), end: bytesJson(range.end) }

@@ -1,4 +1,4 @@
-// A region in the output of commands. In `--json` (docs/reference/command-line.md), ids and other 64-bit fields are strings.
+// A region in the output of commands. In `--json` (docs/reference/commands.md), ids and other 64-bit fields are strings.
 
 import { formatWallTime } from '#database/model/keys/timestamp'
 import type { MappedRegion } from '#database/model/mapped-region'

@@ -150,7 +150,7 @@ function fieldLines(message: object, indent: string): string[] {
   )
 }
 
-/** Returns the fields that the stores' answers add to the JSON of a region. Documented in docs/reference/command-line.md. */
+/** Returns the fields that the stores' answers add to the JSON of a region. Documented in docs/reference/commands.md. */
 export function replicasJson(detail: RegionDetail, nodeNames: NodeNames, withRecords: boolean) {
   const { agrees, stores, fields } = metadataOf(detail, nodeNames)
   const replicas = detail.replicas.map(

@@ -108,7 +108,7 @@ function nodeDepths(stages: readonly StageEvent[]): ReadonlyMap<number, number> 
 const stageDepth = ({ nodeId, stage }: StageEvent, depths: ReadonlyMap<number, number>) =>
   (depths.get(nodeId) ?? 1) + (SUBSTAGES.test(stage) ? 1 : 0)
 
-/** Returns a trace as `--json` prints it (docs/reference/command-line.md). */
+/** Returns a trace as `--json` prints it (docs/reference/commands.md). */
 export const traceJson = ({ summary, stages, criticalPath }: TraceView, nameOf: NameOf) => ({
   traceId: summary.traceId,
   operation: summary.operation ?? null,

@@ -6,7 +6,7 @@ import type { CommandParameter } from '#locales/text'
 /** The id of a store, or the `host:port` of a coordinator. */
 export type AdvisedNode = number | string
 
-/** Work for which there is no command. docs/reference/inspection.md describes each action. */
+/** Work for which there is no command. docs/reference/problems.md describes each action. */
 export type ManualAction =
   | 'start-node'
   | 'restart-node'

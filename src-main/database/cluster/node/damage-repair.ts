@@ -1,3 +1,12 @@
+// After a wrong checksum in its raw engine or its Raft log, a node takes these steps:
+//
+// 1. It gives up its leaderships, again and again.
+// 2. A store waits until each of its regions has a leader and a majority without it. Then it restarts.
+// 3. Before it opens its files, it asks the others again. It does not answer meanwhile, so two damaged stores cannot rely on each other.
+// 4. It moves its files to `damaged-1`, and copies the data from the others, as after a lost disk.
+//
+// A store whose engine does not open begins with step 3. A coordinator, and a store with the only copy of a region, stay at step 1.
+
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
@@ -35,7 +44,7 @@ export interface DamageRepairParts {
   readonly openNetwork: () => NodeNetwork
 }
 
-/** Replaces a store's damaged files with data from the other stores. See docs/reference/cluster-host.md. */
+/** Replaces a store's damaged files with data from the other stores. */
 export class DamageRepair {
   readonly #parts: DamageRepairParts
   readonly #stopController = new AbortController()

@@ -13,11 +13,11 @@ import type { NodeFault } from '#database/model/node-fault'
 import { english, text } from '#locales/database/text'
 
 /** The age at which an operation counts as slow. A write needs several, so requests may then time out. */
-const SLOW_MS = 2_000
+export const SLOW_MS = 2_000
 /** The time for which a slow operation is still reported after its end. */
 const SLOW_REPORT_MS = 30_000
 /** The age at which an operation counts as hanging. */
-const HANG_MS = 8_000
+export const HANG_MS = 8_000
 /** The time for leadership transfers, before the node falls silent. They spare the others an election timeout. */
 const HAND_OVER_MS = 1_000
 

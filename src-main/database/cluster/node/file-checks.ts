@@ -1,3 +1,14 @@
+// The storage libraries hide some damage, so a node checks their files before it opens them.
+//
+// RocksDB silently stops at a damaged record of its write-ahead log, and LevelDB skips it. A node that cannot get a new copy
+// keeps the log in `damaged-1` and truncates it at the damage, so that the engine has an earlier state without holes. Raft
+// then replays the lost writes. No such state is left if the MANIFEST is damaged, or a log after which a column family has
+// flushed; the node then does not start. The remains of a crash raise no alarm, nor does damage that looks the same.
+//
+// LevelDB's binding verifies no block, and a compaction would give damaged values new checksums. So the node empties the
+// damaged blocks of table files, lists their keys in `known-damage.json`, and refuses to read them. It also accepts no writes
+// from clients, because applying one could need such a key.
+
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
@@ -31,8 +42,7 @@ export interface FileCheckParts {
 }
 
 /**
- * Finds the damage that storage libraries tolerate, and keeps a record of it until the user deletes it. See
- * docs/reference/cluster-host.md.
+ * Finds the damage that storage libraries tolerate, and keeps a record of it until the user deletes it.
  */
 export class FileChecks {
   readonly #parts: FileCheckParts

@@ -11,13 +11,13 @@ import { missingStores } from '../regions/region-jobs'
 import type { ChangeInProgress } from './common/changes'
 
 /** A job counts as stuck once a command has failed this long. This allows for a DingoDB election, about 12 s. */
-const MAX_FAILING_MS = 30_000
+export const MAX_FAILING_MS = 30_000
 /** The interval at which DingoDB repeats a failed command (`job_interval_s`). */
 const RETRY_INTERVAL_MS = 1_000
 /** The age at which a job counts as stuck. Splits and merges take seconds. */
-const MAX_JOB_MS = 10 * 60_000
+export const MAX_JOB_MS = 10 * 60_000
 /** The age at which a job that copies a replica or builds an index counts as stuck. */
-const MAX_COPYING_JOB_MS = 60 * 60_000
+export const MAX_COPYING_JOB_MS = 60 * 60_000
 
 /** A handover takes about a second. After this time, a region without a leader is a problem despite its job. */
 const MAX_HANDOVER_MS = 15_000

@@ -1,3 +1,7 @@
+// DingoDB's coordinators keep naming the last leader of a region that has none, and call every region HEALTHY. So a region
+// counts as working only if a replica confirms that it leads. Each store is asked which regions it leads, and for the Raft
+// state of a sample of them: a leader without a majority steps down only after its election timeout, 15 s or more.
+
 import { Budget, MEBIBYTE, MAX_REGIONS } from '#base/budget'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'

@@ -19,7 +19,7 @@ import { isIncomplete, isPlanned, listedTableIdOf, ownTableIdOf } from './region
 import { lagOf, type ReplicaRaftStatus } from './replica-raft'
 
 /** The age below which a region raises no concerns: it normally still lacks a leader and some replicas. */
-const NEW_REGION_GRACE_MS = 10_000
+export const NEW_REGION_GRACE_MS = 10_000
 
 /** A region of the map, with facts derived from stores, reports and tables. They are cheap to compute. */
 export interface RegionFacts extends MappedRegion, PeerStores {

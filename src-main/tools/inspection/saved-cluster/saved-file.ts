@@ -16,7 +16,7 @@ const LENGTH_OFFSET = 12
 const CHECKSUM_OFFSET = 16
 const HEADER_BYTES = 20
 
-/** Encodes a saved cluster as a file with a header and a checksum (docs/reference/saved-clusters.md). */
+/** Encodes a saved cluster as a file with a header and a checksum (docs/reference/file-formats.md#saved-clusters). */
 export function encodeSavedCluster(cluster: SavedCluster): Uint8Array {
   const message = toBinary(SavedClusterSchema, cluster)
   const file = new Uint8Array(HEADER_BYTES + message.length)

@@ -11,10 +11,10 @@ export const SAFE_POINT_STUCK_MS = 3_600_000
 /** The interval at which DingoDB's SQL layer advances the safe point. */
 const SAFE_POINT_INTERVAL_MS = 600_000
 /** The age from which a lock counts as old. No transaction should take this long. */
-const OLD_LOCK_AGE_MS = 10 * 60_000
+export const OLD_LOCK_AGE_MS = 10 * 60_000
 const MAX_LOCKS = 1_000
 /** The age from which a lock that has not expired is reported. It is between our client's TTL and an outage of 30 s. */
-const BLOCKING_LOCK_AGE_MS = 25_000
+export const BLOCKING_LOCK_AGE_MS = 25_000
 /** A few such locks prove the problem. More could crowd out the old ones. */
 const MAX_BLOCKING_LOCKS = 100
 const MAX_REQUESTED_SEARCH_MS = 60_000

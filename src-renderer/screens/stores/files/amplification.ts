@@ -8,7 +8,10 @@ export interface Amplifications {
   readonly read:
     | { readonly factor: number; readonly memtables: number; readonly firstLevelFiles: number; readonly levels: number }
     | undefined
-  /** The bytes in files for each byte that the engine estimates to be live. */
+  /**
+   * The bytes in files for each byte that the engine estimates to be live. RocksDB takes a file that overlaps a deeper one for
+   * overwrites, so the factor is too high after many new keys in an old range.
+   */
   readonly space: { readonly factor: number; readonly storedBytes: number; readonly liveBytes: number } | undefined
 }
 

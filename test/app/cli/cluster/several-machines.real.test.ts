@@ -23,9 +23,9 @@ afterEach(async () => {
   await rm(root, { recursive: true, force: true })
 })
 
-/** The configurations from docs/reference/several-machines.md, with addresses and ports of this machine. */
+/** The configurations from docs/use/start.md, with addresses and ports of this machine. */
 async function documentedConfigs(): Promise<{ coordinator: string; store: string; addresses: Map<string, string> }> {
-  const page = await readFile(join(projectDirectory, 'docs/reference/several-machines.md'), 'utf8')
+  const page = await readFile(join(projectDirectory, 'docs/use/start.md'), 'utf8')
   const shown = [...page.matchAll(/```json\n(.*?)```/gs)].map(([, json = '']) => json)
   const wanted = ['22001', '22101', '20001', '20101']
   const ports = await freePorts(wanted.length)

@@ -11,7 +11,7 @@ const global = () => ({ plugins: [new FakeApi().plugin()] })
 
 it('links an error to its section of the documents', () => {
   const card = mount(ErrorCard, { props: { error: diskFull }, global: global() })
-  expect(card.get('a').attributes('href')).toBe('/docs/reference/regions.md#a-full-disk')
+  expect(card.get('a').attributes('href')).toBe('/docs/use/rescue-data.md#a-full-disk')
 })
 
 it('names the section of the guide that explains why a store has refused a traced request', () => {

@@ -8,7 +8,7 @@ import { createProblem } from '../common/problem'
 import { storeLine } from './stores'
 
 /** The free space below which a disk is too full for this program's stores, which preallocate log files. */
-const LOW_SPACE_BYTES = 64 * 1024 * 1024
+export const LOW_SPACE_BYTES = 64 * 1024 * 1024
 
 const usedRatioOf = ({ freeBytes = 0, totalBytes = 1 }: StoreStatus): number => 1 - freeBytes / totalBytes
 const shareOf = (store: StoreStatus) => ({ share: Math.floor(100 * usedRatioOf(store)) })

@@ -16,7 +16,7 @@ import { createProblem, type Impact, type Problem } from '../common/problem'
 import { adviceForRegions, type AdviceContext, type RegionProblemKind } from '../common/region-advice'
 
 /** The time for which epochs may differ after a split or merge. DingoDB's stores report the new one by their third heartbeat. */
-const EPOCH_MISMATCH_GRACE_MS = 30_000
+export const EPOCH_MISMATCH_GRACE_MS = 30_000
 /** The number of places for which a problem has steps. */
 const MAX_ADVISED_PLACES = 1_000
 

@@ -6,7 +6,7 @@ import type { Check, Probe } from '../check'
 import { createProblem, standardText } from '../common/problem'
 
 /** The lag at which the TSO counts as stalled. DingoDB advances its timestamps every 50 ms, even without requests. */
-const MAX_TSO_LAG_MS = 30_000
+export const MAX_TSO_LAG_MS = 30_000
 /** The lead at which timestamps count as ahead of the clock. A new leader begins a few seconds ahead. */
 export const MAX_TSO_LEAD_MS = 60_000
 
