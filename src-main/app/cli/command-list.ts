@@ -24,7 +24,7 @@ const groupPages: Readonly<Record<keyof typeof commandGroups, DocumentPath>> = {
   transactions: 'docs/use/work-with-tables.md#transactions',
   examine: 'docs/use/inspect-a-cluster.md#save-a-cluster-for-later',
   operate: 'docs/use/start.md#add-and-remove-stores',
-  lab: 'docs/reference/simulation.md',
+  lab: 'docs/use/learn.md',
   engine: 'docs/use/test-an-engine.md',
   tools: 'docs/reference/commands.md#installing-the-command',
 }
@@ -444,7 +444,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'engine',
     words: 'FILE',
     summary: 'repeat a defect, or run the operations of a file',
-    page: 'docs/reference/engine-operations.md',
+    page: 'docs/reference/file-formats.md',
     load: async () => (await import('./engine/replay-command')).replayCommand,
   },
   {
@@ -460,7 +460,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'engine',
     words: 'STORE KEY_HEX',
     summary: "list the calls of a store's engine that touched a key",
-    page: 'docs/reference/engine-operations.md',
+    page: 'docs/reference/file-formats.md',
     load: async () => (await import('./engine/calls-command')).callsCommand,
   },
   {

@@ -15,7 +15,7 @@ interface DefectSignature {
 /** The kinds of operation that a list can do without. It always needs `put`. */
 const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 'reopen', 'kill']
 
-/** Returns the optional kinds of operation in a text with the format of docs/reference/engine-operations.md. */
+/** Returns the optional kinds of operation in a text with the format of docs/reference/file-formats.md. */
 const kindsInText = (operations: string): readonly string[] =>
   optionalKinds.filter((kind) => new RegExp(`^(?:[a-z].*; )?${kind}\\b`, 'm').test(operations))
 

@@ -41,7 +41,7 @@ export interface Finding {
   readonly seed?: number | undefined
   /** The varied engine settings of the failed run. The user's own settings are never included, as they can hold passwords. */
   readonly settings?: ChosenSettings | undefined
-  /** The operations that show the defect, in the format of docs/reference/engine-operations.md. */
+  /** The operations that show the defect, in the format of docs/reference/file-formats.md. */
   readonly operations?: string | undefined
   /** All operations of a crash that is shown only as `steps`. They are too many to show, and go into the replay file. */
   readonly savedOperations?: string | undefined
@@ -59,7 +59,7 @@ export interface Finding {
   /** The rate at which the finding failed when it was repeated, if that was measured. */
   readonly rate?: FailureRate | undefined
   /**
-   * The expected result. A plain string is an answer as in docs/reference/engine-operations.md, or a message of another
+   * The expected result. A plain string is an answer as in docs/reference/file-formats.md, or a message of another
    * program.
    */
   readonly expected?: TextValue | undefined
@@ -247,7 +247,7 @@ export interface ComparedRows {
   readonly isMoreEqual: boolean
 }
 
-/** A row as the engine has it and as it should be, in the notation of docs/reference/engine-operations.md. */
+/** A row as the engine has it and as it should be, in the notation of docs/reference/file-formats.md. */
 export interface ComparedRow {
   readonly family: string
   readonly key: string

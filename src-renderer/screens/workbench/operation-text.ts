@@ -1,7 +1,7 @@
 import { hexToBytes } from '#base/bytes/hex'
 import { hasUpperOperations } from '#tools/workbench/common/upper-words'
 
-// A lenient parser for the format in docs/reference/engine-operations.md, used only for display. The main program has
+// A lenient parser for the format in docs/reference/file-formats.md, used only for display. The main program has
 // the strict parser.
 
 /** A key or value, as bytes and as display text. */

@@ -7,7 +7,7 @@ import { translateText } from '#renderer/services/messages/translate-text'
 export function useEngineMessages(): (message: TextValue) => string {
   const { t, locale } = useI18n()
   return (message) => {
-    // `nothing` is how docs/reference/engine-operations.md writes a result without rows.
+    // `nothing` is how docs/reference/file-formats.md writes a result without rows.
     if (message === 'nothing') return t('engines.nothing')
     const text = translateText(t, message)
     const rule = text.trimStart()

@@ -23,9 +23,9 @@ it.each(readdirSync('resources/lab'))('the example %s shows what its title says,
   expect(ignored).toEqual([])
 })
 
-it('the run in docs/reference/simulation.md shows its violation', async () => {
+it('the run in docs/reference/file-formats.md shows its violation', async () => {
   const [, text = ''] =
-    /```text\n(dingo-lab 1\n.*?)```/s.exec(readFileSync('docs/reference/simulation.md', 'utf8')) ?? []
+    /```text\n(dingo-lab 1\n.*?)```/s.exec(readFileSync('docs/reference/file-formats.md', 'utf8')) ?? []
   const run = parseRun(text)
   expect(run.violation?.check).toBe('linearizability')
   // The old leader gives the wrong answer while the client is also asking the other nodes for the leader.

@@ -1,5 +1,5 @@
 // Usage: npm run sim -- [options]
-// Simulates a Raft group with faults for each seed, and checks the rules of Raft: see docs/reference/simulation.md.
+// Simulates a Raft group with faults for each seed, and checks the rules of Raft: see src-main/tools/simulation/README.md.
 //
 //   --cluster    simulate whole clusters instead of a single Raft group
 //   --seeds N    number of seeds to run (default 20)

@@ -1,4 +1,4 @@
-// `npm run sim -- --seeds N`: simulates a Raft group through N seeds; see docs/reference/simulation.md.
+// `npm run sim -- --seeds N`: simulates a Raft group through N seeds; see src-main/tools/simulation/README.md.
 import { join } from 'node:path'
 import { runTypeScript } from '../../support/run-typescript.mjs'
 

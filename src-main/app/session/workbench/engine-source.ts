@@ -22,7 +22,7 @@ export interface CalledSource {
 const LINES_BEFORE = 2
 const CONTEXT_LINES = 5
 
-/** The engine's methods that an operation or a rule's step calls, by its first word (docs/reference/engine-operations.md). */
+/** The engine's methods that an operation or a rule's step calls, by its first word (docs/reference/file-formats.md). */
 const methodsByOperation: Readonly<Record<string, readonly string[]>> = {
   put: ['write', 'put'],
   delete: ['write', 'delete'],

@@ -33,7 +33,7 @@ const MAX_SHOWN_OPERATIONS = 200
 const MAX_SHOWN_LENGTH = 1_000
 
 /**
- * An opened, untrusted file of engine operations (docs/reference/engine-operations.md). It runs only on an engine that
+ * An opened, untrusted file of engine operations (docs/reference/file-formats.md). It runs only on an engine that
  * the user chooses for it.
  */
 export class OperationsFile {

@@ -1,4 +1,4 @@
-// The words and literals of docs/reference/engine-operations.md, which the files for both layers of engines share.
+// The words and literals of docs/reference/file-formats.md, which the files for both layers of engines share.
 
 import { MEBIBYTE } from '#base/budget'
 import { hexToBytes } from '#base/bytes/hex'

@@ -15,7 +15,7 @@ import {
 } from './line-tokens'
 import type { OperationResult, ReadPoint, EngineOperation, OperationList } from './operation'
 
-// Formats and parses the files of docs/reference/engine-operations.md: one operation per line, and expected results after `#`.
+// Formats and parses the files of docs/reference/file-formats.md: one operation per line, and expected results after `#`.
 
 export { OPERATIONS_HEADER }
 

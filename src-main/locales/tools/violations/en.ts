@@ -1,4 +1,4 @@
-/** Broken rules of a simulated run (docs/reference/simulation.md). */
+/** Broken rules of a simulated run (src-main/tools/simulation/README.md). */
 export const en = {
   // Of a Raft group. `node` and `peer` are nodes.
   secondLeader: '{Node node} leads term {term}, which {node peer} already led.',

@@ -20,7 +20,7 @@ export interface EngineCallView {
   readonly hasFailed: boolean
   /** The traced requests that needed the call. */
   readonly traceIds: readonly string[]
-  /** The call in the format of docs/reference/engine-operations.md, truncated if it is long. */
+  /** The call in the format of docs/reference/file-formats.md, truncated if it is long. */
   readonly line: string
 }
 

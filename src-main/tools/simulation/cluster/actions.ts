@@ -64,8 +64,9 @@ export const actionForms = [
   'power-loss NODE keeps SURVIVAL',
   /** Cuts the power after COUNT changes of its disk, and before a sync: when the most data can be lost or torn. */
   'power-loss NODE in COUNT writes',
+  /** Wipes the node, unless the others could then not elect a leader, or would lack an entry. */
   'lose-disk NODE',
-  /** Kills a store, and damages a file of its Raft log. */
+  /** Kills a store, and damages a file of its Raft log, on the same condition. */
   'damage-log NODE',
   /** Copies the node's folder. */
   'back-up NODE',

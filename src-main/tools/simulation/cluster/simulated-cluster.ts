@@ -119,7 +119,9 @@ export class SimulatedCluster {
   }
 
   /**
-   * Sends RPCs while the run's clock is stopped; see docs/reference/simulation.md. After side effects, the run must not continue.
+   * Sends RPCs while the run's clock is stopped, so that a screen can show the cluster at any event. The query must use the
+   * clock and the random generator that it is given. If the result has `hasSideEffects`, as after a scan, the run must not
+   * continue: replay it from its seed.
    *
    * @throws the errors of the query
    */

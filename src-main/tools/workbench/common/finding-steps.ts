@@ -3,7 +3,7 @@ import { text } from '#locales/tools/workbench-text'
 
 /** One step of a failed test: an operation on the raw engine, or an injected fault. */
 export interface FindingStep {
-  /** The description of the step. A plain string uses the syntax of docs/reference/engine-operations.md. */
+  /** The description of the step. A plain string uses the syntax of docs/reference/file-formats.md. */
   readonly operation: TextValue
   /** The result of a read, or an error that the test had provoked. */
   readonly answer?: TextValue | undefined

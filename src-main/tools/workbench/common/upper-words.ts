@@ -1,4 +1,4 @@
-// The words of the operations for an Engine (docs/reference/engine-operations.md), which the page also reads.
+// The words of the operations for an Engine (docs/reference/file-formats.md), which the page also reads.
 
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/workbench-text'

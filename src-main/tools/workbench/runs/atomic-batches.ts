@@ -13,8 +13,8 @@ import { ModelEngine } from '../operations/model'
 import { searchForFailure } from './search'
 
 /**
- * Searches like {@link searchForFailure}, but only with writes that reach the engine in one call. The run gets a bulk
- * operation as a plain write, while a finding keeps the short form.
+ * Searches like {@link searchForFailure}, but only with writes that reach the engine in one call. `run.attempt` gets each
+ * `put-many` and `delete-many` expanded into one batch with all its keys. A saved failure keeps them as one short line.
  */
 export const searchAtomicBatches: typeof searchForFailure = (context, run) => {
   const { supports } = context.engine

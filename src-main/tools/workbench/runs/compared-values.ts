@@ -4,7 +4,7 @@ import { formatAnswers, abbreviateBytes } from '../operations/format-answers'
 const MAX_SHOWN_ITEMS = 6
 
 /**
- * Formats the values of a failed assertion in the notation of docs/reference/engine-operations.md. Long lists begin at
+ * Formats the values of a failed assertion in the notation of docs/reference/file-formats.md. Long lists begin at
  * their first difference.
  */
 export function formatComparedValues(

@@ -1,4 +1,4 @@
-// The operations with which an Engine is tested, and their text (docs/reference/engine-operations.md). Faults and
+// The operations with which an Engine is tested, and their text (docs/reference/file-formats.md). Faults and
 // concurrency are lines like any other, so one interpreter serves all runs, shrinking and replays.
 
 import {

@@ -142,7 +142,7 @@ describe('formatRun', () => {
   })
 
   it('writes the example of the documentation', async () => {
-    const page = await readFile(join(projectDirectory, 'docs/reference/simulation.md'), 'utf8')
+    const page = await readFile(join(projectDirectory, 'docs/reference/file-formats.md'), 'utf8')
     const [, documented = ''] = /```text\n(dingo-lab 1\n.*?)```/s.exec(page.replaceAll('\r\n', '\n')) ?? []
     expect(formatRun(parseRun(documented))).toBe(documented)
   })

@@ -20,7 +20,11 @@ export const benchSizes = ['small', 'large'] as const
 export type BenchSize = (typeof benchSizes)[number]
 export const SIZE_FACTOR = 10
 
-/** The metrics of a workload, which docs/reference/workbench.md defines. */
+/**
+ * The metrics of a workload; see docs/use/test-an-engine.md#measure-what-it-costs. `openMs` is the time of `reopen`, with
+ * the start of an executable's process. `protocolShare` is an executable's requests times the round trip of an empty one,
+ * as a share of the rate's time.
+ */
 export const metricNames = [
   'writeAmplification',
   'readAmplification',
