@@ -451,7 +451,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['engine', 'shrink'],
     task: 'engine',
     words: 'FILE',
-    summary: 'shorten the list of operations that shows a defect',
+    summary: 'shorten the sequence of operations that shows a defect',
     printsData: true,
     load: async () => (await import('./engine/shrink-command')).shrinkCommand,
   },

@@ -90,7 +90,7 @@ export const en = {
     deleted: 'Deleted on {time}',
   },
   openRow: 'Open the row',
-  bytesOfFile: 'Bytes of file {number}',
+  showKeyRange: 'Show the first and last key of file {number}',
   asStored: 'Key and value as stored',
   key: 'Key',
   value: 'Value',

@@ -89,7 +89,7 @@ export const zhCN: Texts<typeof en> = {
     deleted: '删除于 {time}',
   },
   openRow: '打开这一行',
-  bytesOfFile: '文件 {number} 的字节',
+  showKeyRange: '查看文件 {number} 的第一个和最后一个 key',
   asStored: '实际存储的 key 和 value',
   key: 'Key',
   value: '值',

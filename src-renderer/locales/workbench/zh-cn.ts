@@ -72,7 +72,7 @@ export const zhCN: Texts<typeof en> = {
     differential: { name: '随机步骤', text: '执行随机步骤，并与始终正确的引擎比较' },
     conformance: { name: '基本规则', text: '顺序、范围、批量写入、快照、打开和关闭' },
     volume: { name: '大量数据', text: '大量的行和很长的值' },
-    'power-loss': { name: '断电', text: '在每个时刻断电或终止进程，已同步的数据必须还在' },
+    'power-loss': { name: '断电', text: '在每次改动磁盘之前断电或终止进程，已同步的数据必须还在' },
     'disk-faults': { name: '磁盘出错', text: '磁盘已满，或写入失败' },
     corruption: { name: '文件损坏', text: '文件中的某些位翻转，底层引擎若有承诺就必须察觉' },
     concurrency: { name: '并发访问', text: '同时进行大量读写' },
@@ -134,8 +134,8 @@ export const zhCN: Texts<typeof en> = {
   sameAs: '很可能与“{run}”发现的是同一个错误，请先修复那一个。',
   outdated: '这是上次修改代码之前发现的错误。',
   bugOf: '第 {at} 处失败，共 {all} 处',
-  previous: '上一个错误',
-  next: '下一个错误',
+  previous: '上一处失败',
+  next: '下一处失败',
   steps: '重现错误的步骤',
   step: '步骤',
   replaying: '正在重复这些步骤，以显示各步的结果……',
@@ -304,7 +304,7 @@ export const zhCN: Texts<typeof en> = {
   },
 
   file: {
-    operations: '底层引擎的操作列表',
+    operations: '底层引擎的操作序列',
     defect: '由“{test}”发现的错误',
     answers: '预期 {expected}，实际 {actual}',
     run: '在底层引擎上运行',

@@ -16,7 +16,7 @@ const CELL_WIDTH = 10
 export const benchCommand = engineCommand({
   details:
     `${ENGINE_ARGUMENT_HELP} It runs the workloads of RocksDB's db_bench at two sizes, ten times apart, and checks every answer. ` +
-    'It counts bytes and syncs, names the costs that grow with the database, and shows RocksDB and your previous run beside them.',
+    'It counts bytes and syncs, names the costs that grow with the database, and shows RocksDB and your previous result beside them.',
   exitStatusHelp:
     '0 measured, 1 a wrong answer, an error or a crash, 2 wrong usage, 3 the engine does not load or needs --allow, 130 interrupted.',
   options: {
@@ -73,7 +73,7 @@ function formatReport(report: BenchReport): string {
   const runs = shownRuns(report)
   const line = (label: string, cells: readonly string[], width = CELL_WIDTH) =>
     label.padEnd(WORKLOAD_WIDTH) + cells.map((cell) => ` ${cell}`.padStart(width)).join('')
-  const names = runs.map((run) => (run === 'previous' ? 'previous run' : (report[run]?.name ?? '')))
+  const names = runs.map((run) => (run === 'previous' ? 'previous result' : (report[run]?.name ?? '')))
   const sizes = [report.rows / SIZE_FACTOR, report.rows].map((rows) => formatCount(rows, 'en'))
   const unknown = english(text('bench.unknown'))
   const tables = benchTables(report).flatMap(({ metric, rows }) => [
@@ -85,7 +85,7 @@ function formatReport(report: BenchReport): string {
     }),
   ])
   const sizeHeadings = runs.flatMap(() => sizes)
-  const previousAt = report.previous && `The previous run began at ${english(text.time(report.previous.atMs))}.`
+  const previousAt = report.previous && `The previous result is from ${english(text.time(report.previous.atMs))}.`
   return [
     line('', names, 2 * CELL_WIDTH),
     line('rows', sizeHeadings),

@@ -28,7 +28,7 @@ export const timeOption = {
   time: {
     placeholder: 'SECONDS',
     range: [1, 1_000_000],
-    help: 'the most for each run, without waits for a processor (default: 10 or 20, or until each workload was tried)',
+    help: 'the time limit of each test, without waits for a processor (default: 10 or 20, or until each kind of workload was tried)',
   },
 } as const satisfies OptionTable
 /** Returns the value of `--time` in ms. */

@@ -131,7 +131,7 @@ const sameAsText = ({ sameAs, file }: SavedFinding): string =>
 function formatFindings(findings: readonly SavedFinding[]): string {
   const blocks = findings.slice(0, MAX_SHOWN_FINDINGS).map(formatFinding)
   const others = findings.length - blocks.length
-  const omissionLines = others > 0 ? [`\n  ${pluralize(others, 'more finding')}: see ${ENGINE_FAILURES_FOLDER}/\n`] : []
+  const omissionLines = others > 0 ? [`\n  ${pluralize(others, 'more failure')}: see ${ENGINE_FAILURES_FOLDER}/\n`] : []
   return [...blocks, ...omissionLines, ...(findings.length > 0 ? ['\n'] : [])].join('')
 }
 

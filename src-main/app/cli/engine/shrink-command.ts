@@ -24,7 +24,7 @@ export const shrinkCommand = {
   ...engineCommand({
     details: (program) =>
       'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
-      'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
+      'limit. Interrupt it to get the shortest sequence so far. The result is saved in engine-failures/, and also printed: ' +
       `"${program} engine shrink long.ops --engine ./my-engine.ts > short.ops". ${ENGINE_ARGUMENT_HELP}`,
     options: {
       engine: { placeholder: 'ENGINE', help: 'the engine that has the defect' },
@@ -57,7 +57,7 @@ export const shrinkCommand = {
           )
         throw usageError(text.inline`${file} cannot be shortened: ${other.title}.`)
       }
-      if (result === undefined) output.note('Interrupted. This is the shortest list so far.')
+      if (result === undefined) output.note('Interrupted. This is the shortest sequence so far.')
       if (other !== undefined) output.note(`Another defect ended the search early: ${english(other.title)}`)
       const savedFinding = await saveFinding(context, run, shortestFinding, (path) =>
         programCommand(context, `engine replay ${path} --engine ${engine.words}`),

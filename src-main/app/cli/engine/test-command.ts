@@ -60,21 +60,25 @@ const MAX_SHOWN_PLACES = 40
 export const testCommand = engineCommand({
   details:
     `${ENGINE_ARGUMENT_HELP} It runs in a process of its own, and a module is confined to its project. Each defect is saved in engine-failures/, and the ` +
-    'last line is a command that repeats it. The next test replays these files first. A replicated Engine runs in simulated clusters instead, with all your permissions.',
+    'last line is a command that repeats it. The next "engine test" replays these files first. A replicated Engine runs in simulated clusters instead, with all your permissions.',
   options: {
     ...execOption,
     watch: { help: 'test again whenever code in the folder of the engine changes, failed tests first' },
-    only: { placeholder: 'RUN,...', suggestions: runNames, help: `only some of: ${runNames.join(', ')}` },
+    only: { placeholder: 'TEST,...', suggestions: runNames, help: `only some of the tests: ${runNames.join(', ')}` },
     skip: {
-      placeholder: 'RUN,...',
+      placeholder: 'TEST,...',
       suggestions: runNames,
-      help: 'leave out these runs, such as those that are incomplete on this machine',
+      help: 'leave out these tests, such as those that are incomplete on this machine',
     },
-    seed: { placeholder: 'N', range: [0, MAX_INTEGER], help: 'only the random operations with this number' },
+    seed: {
+      placeholder: 'N',
+      range: [0, MAX_INTEGER],
+      help: 'only the one sequence of random operations that this seed generates',
+    },
     'first-seed': {
       placeholder: 'N',
       range: [0, MAX_FIRST_SEED],
-      help: `the seed from which each run counts upwards; also: ${FIRST_SEED_VARIABLE} (default: a random one)`,
+      help: `the seed of each test's first sequence of random operations; also: ${FIRST_SEED_VARIABLE} (default: a random one)`,
     },
     ...timeOption,
     'file-system': {
@@ -85,8 +89,8 @@ export const testCommand = engineCommand({
     ...setOption,
     ...allowOption,
     declarations: { help: 'first print what the engine declares, what was observed, and what a cluster needs' },
-    json: { help: 'print a line of JSON for each run' },
-    'keep-going': { help: 'start the other runs even if a basic one has failed' },
+    json: { help: 'print a line of JSON for each test' },
+    'keep-going': { help: 'start the other tests even if differential or conformance has failed' },
   },
   async run(options, context) {
     const runs = readSelectedRuns(options)
@@ -122,11 +126,12 @@ function readSelectedRuns(options: Options<Record<'only' | 'skip', { placeholder
   const [only, skip] = [options.only, options.skip].map((optionValue) => {
     const names = optionValue === undefined ? undefined : splitList(optionValue)
     const unknown = names?.find((name) => !runNames.some((run) => run === name))
-    if (unknown !== undefined) throw usageError(`There is no run "${unknown}".`, `Use some of: ${runNames.join(', ')}.`)
+    if (unknown !== undefined)
+      throw usageError(`There is no test "${unknown}".`, `Use some of: ${runNames.join(', ')}.`)
     return names
   })
   const runs = runNames.filter((run) => only?.includes(run) !== false && skip?.includes(run) !== true)
-  if (runs.length === 0) throw usageError('No run is left to test.', 'Change --only or --skip.')
+  if (runs.length === 0) throw usageError('No test is left.', 'Change --only or --skip.')
   return runs
 }
 
@@ -139,7 +144,7 @@ interface TestOptions {
   readonly fileSystem: FileSystem | undefined
   readonly json: boolean
   readonly printsDeclarations: boolean
-  /** Whether to start the other runs even if a basic one has failed. */
+  /** Whether to start the other tests even if differential or conformance has failed. */
   readonly runsAll: boolean
 }
 
@@ -211,8 +216,8 @@ class ConsoleTestRunner {
   #interruptedText(): string {
     const { runs } = this.#options
     const unfinishedRuns = runs.filter((run) => !this.#endedRuns.has(run))
-    const done = `${runs.length - unfinishedRuns.length} of ${pluralize(runs.length, 'run')}`
-    return `The test was interrupted after ${done}. Not finished: ${unfinishedRuns.join(', ')}.`
+    const done = `${runs.length - unfinishedRuns.length} of ${pluralize(runs.length, 'test')}`
+    return `Interrupted after ${done}. Not finished: ${unfinishedRuns.join(', ')}.`
   }
 
   #save(run: RunName, finding: Finding): Promise<SavedFinding> {
@@ -287,7 +292,7 @@ class ConsoleTestRunner {
       const headline =
         distinctFindings.length === 1
           ? 'One defect was found. Repeat it:'
-          : `There are ${distinctFindings.length} findings, and one mistake can cause them all. Begin with this one:`
+          : `There are ${distinctFindings.length} failures, and one mistake can cause them all. Begin with this one:`
       const shrinkCommand = programCommand(
         this.#context,
         `engine shrink ${clearestFinding.file} --engine ${this.#options.engine.words}`,
@@ -309,7 +314,7 @@ class ConsoleTestRunner {
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)
     const moreAdvice = runNames.every((run) => results.has(run))
       ? 'A longer --time tries more.'
-      : 'To start all runs, leave out --only and --skip.'
+      : 'To run all tests, leave out --only and --skip.'
     const untestedList = [...runNames.filter(isMissing), 'more data', 'hours of use'].join(', ')
     return [
       [`No defect was found in ${pluralize(checks, 'check')}.`, ...volumeNotes].join(' '),
@@ -354,10 +359,10 @@ function incompleteRuns(results: ReadonlyMap<RunName, RunResult>): readonly RunN
 
 function incompleteText(results: ReadonlyMap<RunName, RunResult>): string {
   const runs = incompleteRuns(results)
-  const countText = `${runs.length} of ${pluralize(results.size, 'run')}`
+  const countText = `${runs.length} of ${pluralize(results.size, 'test')}`
   const risk = runs.includes('power-loss') ? ' The engine may still lose data in a power loss.' : ''
   const skipList = runNames.filter((run) => runs.includes(run) || !results.has(run)).join(',')
-  const skipHint = `The other runs found no defect. To test only those, use --skip ${shellQuote(skipList)}\n`
+  const skipHint = `The other tests found no defect. To run only those, use --skip ${shellQuote(skipList)}\n`
   const hasPassedRuns = [...results.values()].some((result) => runVerdict(result) === 'passed')
-  return `The test is incomplete: ${countText} could not test everything (${runs.join(', ')}).${risk}\n${hasPassedRuns ? skipHint : ''}`
+  return `The result is incomplete: ${countText} could not check everything (${runs.join(', ')}).${risk}\n${hasPassedRuns ? skipHint : ''}`
 }

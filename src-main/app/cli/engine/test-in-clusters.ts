@@ -101,7 +101,10 @@ class ClusterTest {
       if (typeof replayed === 'object' && replayed.violation !== undefined) return this.#reportFailure(file, replayed)
     }
     if (!isSingleSeed)
-      await this.#print(undefined, `To repeat this test with the same runs, add --first-seed ${firstSeed}\n`)
+      await this.#print(
+        undefined,
+        `To repeat this test with the same requests and faults, add --first-seed ${firstSeed}\n`,
+      )
     const tried = { seeds: 0, events: 0 }
     let isTimeUp = false
     const timer = timeMs === undefined ? undefined : clock.setTimer(timeMs, () => (isTimeUp = true))

@@ -55,7 +55,7 @@ export const en = {
     '† Overwrites or deletions ran out of time. Their write amplification is unknown, and the later figures with † are for a database that has had fewer writes.',
   fewerRows:
     '† {name}: {workload} wrote only {rows} of {planned} rows in time, so the figures with † are for a smaller database.',
-  previousRun: 'Previous run',
+  previousRun: 'Previous result',
   outOfTime: 'The time ran out before all workloads had run. A dash marks the missing figures.',
   bytesNeedLinux: 'Bytes are unknown for engines that do not use "disk", because this system has no /proc/PID/io.',
   mappedFiles: 'Some bytes are unknown, because the engine accesses its files through mmap or io_uring.',
@@ -63,6 +63,6 @@ export const en = {
   syncsByFlag: 'Syncs are unknown, because the engine opens a file with O_SYNC or O_DSYNC.',
   syncsFailed: 'Syncs are unknown, because the engine failed under strace: {reason}',
   noRocksdb: 'RocksDB was not measured: {reason}',
-  previousUnreadable: 'The previous run is not shown, because {path} could not be read.',
-  notKept: 'This run could not be kept for the next comparison: {reason}',
+  previousUnreadable: 'The previous result is not shown, because {path} could not be read.',
+  notKept: 'This result could not be kept for the next comparison: {reason}',
 } as const

@@ -74,8 +74,8 @@ export const en = {
     passed: 'It passed 1 attempt. A defect that depends on timing may need more. | 0 of {count} attempts failed.',
     passedNow: '0 of {count} attempts failed. When it was found, {failures} of {attempts} did.',
     originalFails:
-      'The short list passed {count} attempts. This failure is from the original list at the end of the file.',
-    originalPasses: 'The original, longer list passed, too.',
+      'The shortened sequence of operations passed {count} attempts. This failure is from the original sequence, which is at the end of the file.',
+    originalPasses: 'The original, longer sequence of operations passed, too.',
     tooFew: 'The earlier defect is too rare for these attempts to show that it is fixed.',
     seeds: 'The operations ran with {count} seeds.',
   },
@@ -179,7 +179,7 @@ export const en = {
   waitsAfterFault:
     'After some faults, the engine did not answer within a second and was killed. It may have been waiting for the disk.',
   noFailedCall:
-    'strace could not make any system call on the files of the engine fail. Writes through mmap or io_uring, and files whose names differ in each run, cannot be tested',
+    'strace could not make any system call on the files of the engine fail. Writes through mmap or io_uring, and files whose names differ each time, cannot be tested',
   notForFaults: 'this test cannot run snapshots, put-many or delete-many',
 
   // When the power was lost.
@@ -260,7 +260,8 @@ export const en = {
   withKeys: 'This needs many keys: here, {count} were written or deleted.',
   upToKeys: 'Tried with up to {count} keys.',
   notMeasuredInTime: 'This measurement had no result after {seconds} seconds: {doing}.',
-  listsLeft: 'The time allowed {done} of the {all} lists that this run needs. A longer --time tries the others.',
+  listsLeft:
+    'The time ran out after {done} of the {all} sequences of operations that this test needs. A longer --time tries the others.',
   rulesAboveLimits: 'Rules that need longer keys or values than the engine accepts were left out ({left} of {all}).',
   rulesLeft: '{count} of {all} rules were not tested, because the time was over.',
   tried: 'Tried {count} of {all} power losses.',
@@ -275,7 +276,7 @@ export const en = {
   nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
   steps: {
     tested: 'Tested: {steps}.',
-    untested: 'Declared, but no run has tested it completely: {steps}.',
+    untested: 'Declared, but no test has checked it completely: {steps}.',
     missing: 'Not declared, and so not tested: {steps}.',
     basics: 'puts, gets, deletes',
     scans: 'scans',
@@ -286,12 +287,13 @@ export const en = {
   linesNeverRan:
     '1 line of your code never ran, so a mistake in it was not looked for: | {count} lines of your code never ran, so a mistake in them was not looked for:',
   allLinesRan: 'Every statement of your code has run.',
-  linesNotMeasured: 'Which lines never ran is not measured here, only for JavaScript and TypeScript outside a browser.',
-  suspects: 'Look here first. This is only a hint: failing lists have run these lines more often than passing ones.',
+  linesNotMeasured: 'Which lines never ran is not measured here, only for JavaScript and TypeScript.',
+  suspects:
+    'Look here first. This is only a hint: failing sequences of operations have run these lines more often than passing ones.',
   tooSlow:
-    'The run was given up, because one list took more than {seconds} seconds. With --time, it waits for each list. The last operation was: {doing}',
+    'The test was given up, because one sequence of operations took more than {seconds} seconds. With --time, it waits for each sequence. The last operation was: {doing}',
   notDurable: 'the engine does not promise that data survives a crash ("flush", "syncWrites")',
-  noBatches: 'the engine has no atomic batches, which this run writes',
+  noBatches: 'the engine has no atomic batches, which this test needs',
   mayGrow: 'the engine has no method "compact", so its files may grow',
   neverCalled: 'Never called, and so not tested: {names}.',
   mayLoseSynced:
@@ -318,11 +320,11 @@ export const en = {
   futileWriteback:
     'The engine called sync_file_range, which makes nothing durable: it flushes neither the metadata of the file nor the cache of the disk. Call fdatasync.',
   changedBootId:
-    'The engine reads the boot id of the kernel, so it gets another one at each opening. This run therefore treats a kill like a power loss.',
+    'The engine reads the boot id of the kernel, so it gets another one at each opening. This test therefore treats a kill like a power loss.',
   sameBootId:
     'the engine reads the boot id of the kernel, which a power loss must change. That needs "unshare" and permission for user namespaces: {reason}',
   faultWithSameBootId:
-    'Not tested: a power loss after a failed sync. The engine reads the boot id of the kernel, which this run does not change.',
+    'Not tested: a power loss after a failed sync. The engine reads the boot id of the kernel, which this test does not change.',
   crashWithoutData: 'This is not a defect, because no data was durable yet.',
   allAllowed: 'you have allowed it',
   denied: {
@@ -336,7 +338,7 @@ export const en = {
   notReplayed: 'The replay of {file} is incomplete: {reason}',
   hasNativeCode: 'it has native code',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
-  severalBatches: 'In this run, "put-many" and "delete-many" must write all their keys in one batch.',
+  severalBatches: 'In this test, "put-many" and "delete-many" must write all their keys in one batch.',
   aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
   declareBatchLimit:
     'If the engine limits its batches, this is not a defect: declare maxBatchBytes and maxBatchOperations, or lower them.',
@@ -344,10 +346,10 @@ export const en = {
     'With some varied settings, the engine declares only {limit} for {name}. Declare the lowest limit for all settings.',
   needsSyncs: 'after each write, this test needs "; sync"',
   needsGroups: 'this test needs writes that change whole groups of keys, as in the saved file',
-  noRun: 'This run does not exist yet.',
+  noRun: 'This test does not exist yet.',
   isExecutable: 'it is an executable',
   noEditor: 'A browser cannot open files of this machine. Open it in your editor.',
   noSources: 'This installation has no source files to open. Start the window from a clone of the repository.',
   noFileDialog: 'A browser cannot choose a file of this machine. Start the program with --test-engine and its path.',
-  unknownEngine: 'There is no engine {engine}. Choose one of the list.',
+  unknownEngine: 'There is no engine {engine}. Choose one from the list.',
 } as const

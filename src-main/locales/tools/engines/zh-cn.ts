@@ -237,7 +237,7 @@ export const zhCN: Texts<typeof en> = {
   withKeys: '需要大量 key 才会出现：这里写入或删除了 {count} 个 key。',
   upToKeys: '最多用 {count} 个 key 进行了尝试。',
   notMeasuredInTime: '这项测量在 {seconds} 秒后仍没有结果：{doing}。',
-  listsLeft: '此测试至少需要 {all} 组操作，时间只够执行 {done} 组。加大 --time 可执行其余各组。',
+  listsLeft: '此测试需要执行 {all} 个操作序列，但执行完 {done} 个后时间就用完了。加大 --time 可执行其余序列。',
   rulesAboveLimits: '有些规则需要的 key 或 value 超过了引擎的长度上限，未予测试（{all} 条中的 {left} 条）。',
   rulesLeft: '时间已到，{all} 条规则中有 {count} 条没有测试。',
   tried: '已尝试 {all} 次可能的断电中的 {count} 次。',
@@ -269,7 +269,7 @@ export const zhCN: Texts<typeof en> = {
   },
   linesNeverRan: '你的代码中有 {count} 行从未运行，因此没有检查其中是否有错：',
   allLinesRan: '你的代码中每条语句都运行过。',
-  linesNotMeasured: '这里不统计哪些行从未运行；只有在浏览器之外运行的 JavaScript 和 TypeScript 才会统计。',
+  linesNotMeasured: '这里不统计哪些行从未运行；只有 JavaScript 和 TypeScript 才会统计。',
   suspects: '先看这里。这只是提示：失败的操作序列比通过的更常运行这些行。',
   tooSlow:
     '一个操作序列用时超过 {seconds} 秒，因此放弃了这项测试。加上 --time 后，它会等待每个序列结束。最后的操作是：{doing}',

@@ -27,7 +27,7 @@ export const en = {
   noOrder: 'No order of the concurrent requests explains their answers.',
   someOrder: 'answers as if the requests had run one after another',
   theseAnswers: 'the answers below',
-  overlap: '{request} ran from moment {began} to {ended}, and answered: {answer}',
+  overlap: '{request} began as event {began} and ended as event {ended}, with the answer: {answer}',
   scanSnapshot: 'A scan must return the rows that its region had when it was opened. Later writes must not show in it.',
   burst:
     'A burst sends that many requests at once, for the keys k0001, k0002 and so on. The first burst writes the values 1.1, 1.2, …',
@@ -40,8 +40,8 @@ export const en = {
   keyExisted: 'key existed: {states}',
   keyWasSet: 'key was set: {states}',
   stages: 'Step {step} passed through {stages}.',
-  rulesEverywhere: 'The other runs check the rules of an Engine at each operation.',
-  onlyRaw: 'This run exists only for raw engines.',
+  rulesEverywhere: 'The other tests check the rules of an Engine at each operation.',
+  onlyRaw: 'This test exists only for raw engines.',
   singleTransactions:
     'Transactions were tested only one at a time, without conflicts, rollbacks or garbage collection.',
   needsTransactions: 'These operations need an Engine with transactions.',

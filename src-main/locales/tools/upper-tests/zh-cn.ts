@@ -28,7 +28,7 @@ export const zhCN: Texts<typeof en> = {
   noOrder: '并发请求的任何先后顺序都无法解释它们的应答。',
   someOrder: '与逐个执行这些请求时相同的应答',
   theseAnswers: '下列应答',
-  overlap: '{request} 从时刻 {began} 运行到时刻 {ended}，应答为：{answer}',
+  overlap: '{request} 的开始是第 {began} 个事件，结束是第 {ended} 个事件，应答为：{answer}',
   scanSnapshot: '扫描必须返回其 Region 在扫描打开时的行，之后的写入不得出现在其中。',
   burst: 'burst 会同时发出所示数量的请求，其 key 为 k0001、k0002 等。第一个 burst 写入的 value 为 1.1、1.2 等。',
   afterPowerLoss: '断电之后，行与已应答的写入不符。',

@@ -90,7 +90,7 @@ const vectorText = computed(() => {
     </ol>
     <RouterLink v-if="rowRoute" :to="rowRoute">{{ t('storage.openRow') }}</RouterLink>
     <button v-if="fileWithKey" type="button" class="link" @click="emit('chooseFile', fileWithKey.name)">
-      {{ t('storage.bytesOfFile', { number: numberOfFile(fileWithKey) }) }}
+      {{ t('storage.showKeyRange', { number: numberOfFile(fileWithKey) }) }}
     </button>
     <details v-if="place">
       <summary class="quiet">{{ t('storage.asStored') }}</summary>

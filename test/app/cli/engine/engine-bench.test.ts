@@ -42,7 +42,7 @@ describe('engine bench', () => {
     measurements = scans(30, 31)
     const { stdout } = await bench()
     expect(stdout).toMatch(/seekrandom +30\.0 +31\.0 +50\.0 +510 +20\.0 +22\.0\n/)
-    expect(stdout).toMatch(/The previous run began at \d{4}-/)
+    expect(stdout).toMatch(/The previous result is from \d{4}-/)
     expect(stdout).not.toContain('Note:')
     expect((await commands.run('engine', 'bench', './other.mjs', '--rows', '1000')).stdout).not.toContain('previous')
     expect((await commands.run('engine', 'bench', './mine.mjs')).stdout).not.toContain('previous')
@@ -53,7 +53,7 @@ describe('engine bench', () => {
     const [file] = await commands.userDataDisk.list('/user-data/engine-benchmarks')
     await commands.userDataDisk.replaceFile(`/user-data/engine-benchmarks/${file?.name}`, Buffer.from(content))
     expect(await bench()).toMatchObject({ status: 0, stdout: expect.stringContaining('could not be read') })
-    expect((await bench()).stdout).toContain('previous run')
+    expect((await bench()).stdout).toContain('previous result')
   })
 
   it('shows what was not counted as unknown, and marks a workload that ran out of time', async () => {

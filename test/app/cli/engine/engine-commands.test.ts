@@ -118,7 +118,7 @@ describe('engine test', () => {
     const { status, stderr } = await commands.run('engine', 'test', './mine.mjs', '--only', only)
     expect([status, stderr]).toEqual([
       130,
-      'CANCELLED: The test was interrupted after 1 of 3 runs. Not finished: power-loss, volume.',
+      'CANCELLED: Interrupted after 1 of 3 tests. Not finished: power-loss, volume.',
     ])
   })
 
@@ -243,7 +243,7 @@ describe('engine test', () => {
     const { stdout } = await commands.run('engine', 'test', './mine.mjs', ...allRuns)
     expect(stdout).toMatch(/disk-faults .*\n +Probably the defect that power-loss has found/)
     const [, file = ''] =
-      /There are 2 findings, and one mistake can cause them all\. Begin with this one:\n.* replay (\S+) /.exec(
+      /There are 2 failures, and one mistake can cause them all\. Begin with this one:\n.* replay (\S+) /.exec(
         stdout,
       ) ?? []
     expect(Buffer.from(commands.files.get(file) ?? []).toString()).toContain('found by power-loss')
@@ -285,7 +285,7 @@ describe('engine test', () => {
         { differential: { ...lostWrite, ...failed('No file') }, conformance: { title: 'a rule', ...failed('Locked') } },
       ],
     ])('%s', async (_, findings) => {
-      expect(await outputWith(findings)).toContain('There are 2 findings')
+      expect(await outputWith(findings)).toContain('There are 2 failures')
     })
 
     it('unless a mere kill tears a batch, which a disk error and a parallel read then see, too', async () => {
@@ -296,7 +296,7 @@ describe('engine test', () => {
         concurrency: { ...lostWrite, details: [text('engines.probed')] },
       }
       expect(await outputWith(findings, torn)).toContain('One defect was found')
-      expect(await outputWith({ ...findings, concurrency: lostWrite }, torn)).toContain('There are 2 findings')
+      expect(await outputWith({ ...findings, concurrency: lostWrite }, torn)).toContain('There are 2 failures')
     })
 
     it('unless a rule shows the same error, or wrong data after the same kinds of operations', async () => {
@@ -473,7 +473,7 @@ describe('engine shrink', () => {
       return Promise.reject(new SandboxError('CANCELLED', 'Interrupted.'))
     })
     expect([status, stdout]).toEqual([130, expect.stringContaining("put default 'a' 'x'\nget default 'a'")])
-    expect(stderr).toMatch(/shortest list so far[^]*3 operations became 2[^]*engine replay engine-failures/)
+    expect(stderr).toMatch(/shortest sequence so far[^]*3 operations became 2[^]*engine replay engine-failures/)
   })
 
   it('refuses a file that does not fail, or that has no operations', async () => {

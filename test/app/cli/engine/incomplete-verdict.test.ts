@@ -25,7 +25,7 @@ describe.each<[string, Partial<RunResult>, string]>([
     const { test } = withResult(result)
     const { status, stdout } = await test()
     expect(status).toBe(6)
-    expect(stdout).toMatch(/^incomplete power-loss[^]*The test is incomplete[^]*--skip power-loss\n$/m)
+    expect(stdout).toMatch(/^incomplete power-loss[^]*The result is incomplete[^]*--skip power-loss\n$/m)
     expect(stdout).not.toContain('No defect was found')
     expect(stdout).toContain(reason)
     expect((await test('--json')).stdout).toContain('{"run":"power-loss","verdict":"incomplete"')

@@ -66,6 +66,8 @@ it('shrinks a defect that fails only sometimes, and saves its rate and its origi
   // With other timing, the short list may always pass. The file still has the original one.
   expect(await run('replay', saved.replace(/^delete .*\n/m, ''))).toMatchObject({
     status: 1,
-    stdout: expect.stringMatching(/3 of 10 attempts failed[^]*The short list passed (?:1[1-9]|2\d) attempts/),
+    stdout: expect.stringMatching(
+      /3 of 10 attempts failed[^]*The shortened sequence of operations passed (?:1[1-9]|2\d) attempts/,
+    ),
   })
 })

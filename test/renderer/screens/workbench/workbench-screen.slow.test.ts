@@ -513,7 +513,7 @@ describe('the costs of an engine', () => {
     const report = { rows: 1000, ...runs, growth: [], notes: [], failure: undefined }
     const screen = await open({ ...withFindings(), benchmark: { report } }, 'en', '?view=bench')
     expect(screen.findAll('.bench tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))).toEqual([
-      ['Workload', 'Database', 'mine', 'Change', 'Previous run', 'RocksDB'],
+      ['Workload', 'Database', 'mine', 'Change', 'Previous result', 'RocksDB'],
       ['A scan of one rowseekrandom', '100 rows', 'unknown', '', '80.0', '19.0'],
       ['1,000 rows', '40.0', '÷20.0', '800', '20.0'],
     ])

@@ -58,7 +58,7 @@ it('marks the figures of a database that is smaller than planned, in the new run
     expect.stringContaining('slow: fillrandom wrote only 12,000 of 100,000 rows'),
   ])
   const report = await benchWith(100_000)
-  expect(report.notes.map(english)).toEqual([expect.stringContaining('Previous run: fillrandom wrote only 12,000')])
+  expect(report.notes.map(english)).toEqual([expect.stringContaining('Previous result: fillrandom wrote only 12,000')])
   const { cells } = benchTables(report)[0]!.rows.at(-1)!
   expect(cells.map(([, large]) => formatCell('writeAmplification', large!, 'en', '?'))).toEqual(['3.00', '3.00†'])
 })
