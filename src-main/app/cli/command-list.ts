@@ -421,7 +421,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['engine', 'new'],
     task: 'engine',
     words: '[FILE]',
-    summary: 'write a small raw engine, or an adapter for one',
+    summary: 'write a small raw engine, an adapter for one, or an Engine',
     load: async () => (await import('./engine/new-command')).newCommand,
   },
   {
@@ -459,7 +459,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['engine', 'calls'],
     task: 'engine',
     words: 'STORE KEY_HEX',
-    summary: "list the calls of a store's engine that touched a key",
+    summary: "list the calls of a store's raw engine that touched a key",
     page: 'docs/reference/file-formats.md',
     load: async () => (await import('./engine/calls-command')).callsCommand,
   },

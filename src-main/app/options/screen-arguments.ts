@@ -1,7 +1,8 @@
-import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 import { isLink } from '#tools/lab/common/links'
+import { checkAddedEngines, refuseEngineName } from './engine-layers'
 import { listOptions, type OptionTable, type OptionValues } from './option-table'
 import { parseOptions, usageError, type Options } from './parse-options'
 import { newClusterOptions, startOptions } from './start-options.mjs'
@@ -49,6 +50,8 @@ export function readStartOptions(options: Options<typeof startOptions>, item: st
   if (options['no-cluster'] && clusterName) throw usageError(`--no-cluster cannot be combined with --${clusterName}.`)
   const { engine, 'add-engine': addedEngines } = options
   const ownEngine = engine !== undefined && isModulePath(engine) ? { name: engine } : undefined
+  if (engine !== undefined) refuseEngineName(engine)
+  checkAddedEngines(addedEngines)
   // A misspelt name must not become a path.
   if (engine !== undefined && ownEngine === undefined && !rawEngineNames.some((name) => name === engine))
     throw usageError(`--engine is ${rawEngineNames.join(', ')} or a path such as ./my-engine.ts, not "${engine}".`)

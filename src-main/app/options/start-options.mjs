@@ -11,12 +11,12 @@ export const newClusterOptions = /** @type {const} */ ({
   stores: { placeholder: 'N', range: [1, 9], help: 'number of stores in a new cluster, 1 to 9 (default: 3)' },
   engine: {
     placeholder: 'rocksdb|level|memory|MODULE',
-    help: 'the raw engine of a new cluster (default: rocksdb). The Lab also uses a module of your own, which runs with your permissions',
+    help: 'the raw engine, which stores the bytes of a new cluster (default: rocksdb). The Lab also uses a module of your own, which runs with your permissions',
   },
   'add-engine': {
     placeholder: 'MODULE',
     repeatable: true,
-    help: 'add an Engine of your own to all stores and to the Lab, which runs with your permissions; repeatable',
+    help: 'add an Engine of your own, the layer that serves regions, to all stores and to the Lab. It runs with your permissions; repeatable',
   },
   'base-port': {
     placeholder: 'PORT',
@@ -63,7 +63,7 @@ export const serverOptions = /** @type {const} */ ({
   'test-engine': {
     placeholder: 'FILE',
     repeatable: true,
-    help: 'in a browser: a raw engine of your own for the Workbench, which runs with your permissions; repeatable',
+    help: 'in a browser: your own raw engine, which stores bytes, or Engine, which serves regions, for the Workbench. It runs with your permissions; repeatable',
   },
 })
 

@@ -38,6 +38,7 @@ import type { Job } from '../model/job'
 import type { KeyRange } from '../model/key-range'
 import { vectorIdRangeOf } from '../model/keys/vector-key'
 import { NodeNames, ownNodeNames } from '../model/node-names'
+import { isRawEngineName } from '../model/raw-engine-names'
 import { ALL_TENANTS, type Region } from '../model/region'
 import { isBuiltInEngine, supportedEngines, tableProblem, type TableProblem } from '../model/rows/table-description'
 import type { Store, StoreRole } from '../model/store'
@@ -161,7 +162,8 @@ export class InspectionClient {
     const engine = added.find((each) => each.name === name)
     if (engine === undefined) {
       const names = new Set([...supportedEngines(isSandbox), ...added.map((each) => each.name)])
-      return tableProblem('engine', 'engineUnknown', { name, names: [...names].join(', ') })
+      const problem = isRawEngineName(name) ? 'engineIsRaw' : 'engineUnknown'
+      return tableProblem('engine', problem, { name, names: [...names].join(', ') })
     }
     return needsTransactions && !engine.hasTransactions
       ? tableProblem('engine', 'engineWithoutTransactions', { name })

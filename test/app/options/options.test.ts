@@ -4,8 +4,8 @@ import { parseOptions } from '#app/options/parse-options'
 import { screenOptions, startOptions } from '#app/options/start-options.mjs'
 import { MAX_BASE_PORT } from '#database/cluster/cluster-ports'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
-import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 
 const table = {
   'no-wait': { help: '' },

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { checkAddedEngines } from '#app/options/engine-layers'
 import type { OptionTable } from '#app/options/option-table'
 import { usageError, type Options } from '#app/options/parse-options'
 import { startOptions } from '#app/options/start-options.mjs'
@@ -10,7 +11,6 @@ import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterEvent, ClusterNodeInfo, ClusterStartReport } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import { timelinePathOf } from '#database/cluster/cluster-record'
-import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { hostEnv, secretsPath } from '#database/cluster/host-env'
 import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
@@ -21,6 +21,7 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
 import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 import { schedulerModes, schedulingSettings, type SchedulerMode } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
 import { text } from '#locales/app/text'
@@ -57,17 +58,17 @@ const commandOptions = {
   stores: { ...startOptions.stores, help: 'number of stores, 1 to 9 (default: 3)' },
   engine: {
     placeholder: `${rawEngineNames.join('|')}|MODULE`,
-    help: 'the raw engine in which the nodes store their data (default: rocksdb), or the path of your own: see "engine new"',
+    help: 'the raw engine, which stores the bytes of each node (default: rocksdb), or the path of your own: see "engine new"',
   },
   'store-engine': {
     placeholder: 'ENGINE',
     repeatable: true,
-    help: 'run only the last store on this raw engine, and compare its rows with the other replicas; repeat it for more stores',
+    help: 'the raw engine that stores the bytes of only the last store, whose rows are then compared with the other replicas; repeat it for more stores',
   },
   'add-engine': {
     placeholder: 'MODULE',
     repeatable: true,
-    help: 'add an Engine of your own to all stores, for "table create TABLE --engine NAME": see "engine new --upper". Name it at each start',
+    help: 'add an Engine of your own, the layer that serves regions, to all stores, for "table create TABLE --engine NAME": see "engine new --upper". Name it at each start',
   },
   set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine or Engine' },
   wait: { help: 'let each node that loads a module of yours wait at its start, so that you can attach a debugger' },
@@ -134,6 +135,7 @@ async function openAndRun(options: Options<typeof commandOptions>, context: Comm
   const engine = engineText === undefined ? undefined : parseRawEngine(engineText, options.set)
   const env = hostEnv()
   const storeEngines = await Promise.all(options['store-engine'].map((text) => resolveStoreEngine(text, options.set)))
+  checkAddedEngines(options['add-engine'])
   const addedEngines = options['add-engine'].map((path) => resolve(path))
   const engines = [engine, ...storeEngines, ...addedEngines.map((module) => ({ module }))]
   refuseUnusedSettings(options, engines)

@@ -1,16 +1,17 @@
 import { resolve } from 'node:path'
+import { refuseEngineName } from '#app/options/engine-layers'
 import type { OptionTable } from '#app/options/option-table'
 import { usageError, type Options } from '#app/options/parse-options'
-import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, parseUserEngine, type RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 
 /** The option `--exec`, which names an engine that is an executable. */
 export const execOption = {
   exec: {
     placeholder: 'COMMAND',
-    help: `instead of ENGINE, an executable with its arguments: "./my-engine --flag"; elsewhere "${EXECUTABLE_PREFIX}./my-engine --flag"`,
+    help: `instead of ENGINE, a raw engine that is an executable, with its arguments: "./my-engine --flag"; elsewhere "${EXECUTABLE_PREFIX}./my-engine --flag"`,
   },
 } as const satisfies OptionTable
 
@@ -44,10 +45,11 @@ export function readRawEngineOption(options: Options<typeof execOption & { engin
 export function parseRawEngine(given: string, settings: readonly string[]): RawEngineSpec {
   const builtInName = rawEngineNames.find((name) => name === given)
   if (builtInName !== undefined) return builtInName
+  refuseEngineName(given)
   // A misspelt name must not become a path.
   if (!given.startsWith(EXECUTABLE_PREFIX) && !/[/\\.]/.test(given)) {
     throw usageError(
-      `There is no engine "${given}".`,
+      `There is no raw engine "${given}".`,
       `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.ts.`,
     )
   }

@@ -46,7 +46,7 @@ const waitNames: Readonly<Record<Wait['kind'], string>> = {
 export const slowCommand = defineCommand({
   details: `Each store keeps the five slowest and five failed requests of every second for a minute, and the slowest of the last hour.
 A request can wait for a leader, another transaction's lock, a timestamp from the coordinators, the sync of the store's own Raft
-log, a majority of the replicas, the engine, or the store's busy thread. A request that has reached no store is missing.
+log, a majority of the replicas, the raw engine, or the store's busy thread. A request that has reached no store is missing.
 
 DingoDB keeps no such list. There, the command reads one key from each store, and prints the phases that the answers report, and
 how far garbage collection has got.`,

@@ -14,12 +14,12 @@ const localOnlyNote = (program: string): string =>
 const addCommand = defineCommand({
   details: (program) => `${localOnlyNote(program)} New regions can use the store at once. If the
 schedulers are on, existing replicas move there, one after the other.
-ENGINE is rocksdb, level, memory, the path of your module, or "exec:COMMAND". Your own engine runs in a child process, with
+ENGINE is rocksdb, level, memory, the path of your module, or "exec:COMMAND". Your own raw engine runs in a child process, with
 your permissions, in the working directory of the cluster. If it does not open, no store is added.`,
   options: {
     engine: {
       placeholder: 'ENGINE',
-      help: 'run the store on this raw engine, and compare its rows with the other replicas (default: the engine of the cluster)',
+      help: 'the raw engine that stores the bytes of this store, whose rows are then compared with the other replicas (default: the raw engine of the cluster)',
     },
     set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     ...writingOptions,

@@ -1,7 +1,7 @@
 import { listOptions, type Option } from '#app/options/option-table'
 import { parseOptions } from '#app/options/parse-options'
 import { printableLine } from '#base/strings/visible-text'
-import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 import { commandFirst, wordIndexes } from '../command-first'
 import { matchCommand, commands, type ListedCommand } from '../command-list'
 import { helpOption, type ReachOptions } from '../options'

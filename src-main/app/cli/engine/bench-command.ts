@@ -1,4 +1,5 @@
 import { formatCount } from '#base/strings/number-format'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 import { english, text } from '#locales/tools/workbench-text'
 import { SIZE_FACTOR, type BenchReport } from '#tools/workbench/bench/common/bench-report'
 import { benchTables, formatCell, shownRuns } from '#tools/workbench/bench/common/bench-table'
@@ -6,7 +7,7 @@ import { DEFAULT_BENCH_MS, DEFAULT_BENCH_ROWS, runBench } from '#tools/workbench
 import { findingInEnglish } from '#tools/workbench/run-events'
 import { execOption, readEngineArgument, refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, jsonLine, programCommand, reportInterruption } from '../command'
-import { allowOption, ENGINE_ARGUMENT_HELP, engineCommand, parseNamedEngine, setOption } from './engine-command'
+import { allowOption, engineCommand, parseNamedEngine, setOption } from './engine-command'
 import { formatFinding } from './findings'
 
 const WORKLOAD_WIDTH = 14
@@ -15,10 +16,10 @@ const CELL_WIDTH = 10
 /** The `engine bench` command, which measures what a raw engine costs. */
 export const benchCommand = engineCommand({
   details:
-    `${ENGINE_ARGUMENT_HELP} It runs the workloads of RocksDB's db_bench at two sizes, ten times apart, and checks every answer. ` +
+    `ENGINE is a raw engine, which stores bytes: the path of your module, such as ./my-engine.ts, or one of ${rawEngineNames.join(', ')}. The command runs the workloads of RocksDB's db_bench at two sizes, ten times apart, and checks every answer. ` +
     'It counts bytes and syncs, names the costs that grow with the database, and shows RocksDB and your previous result beside them.',
   exitStatusHelp:
-    '0 measured, 1 a wrong answer, an error or a crash, 2 wrong usage, 3 the engine does not load or needs --allow, 130 interrupted.',
+    '0 measured, 1 a wrong answer, an error or a crash, 2 wrong usage, 3 your code does not load or needs --allow, 130 interrupted.',
   options: {
     ...execOption,
     rows: {
@@ -29,7 +30,7 @@ export const benchCommand = engineCommand({
     time: {
       placeholder: 'SECONDS',
       range: [1, 1_000_000],
-      help: `the time that the workloads share, for each of the two engines (default: ${DEFAULT_BENCH_MS / 1000})`,
+      help: `the time that the workloads share, for each of the two raw engines (default: ${DEFAULT_BENCH_MS / 1000})`,
     },
     ...setOption,
     ...allowOption,

@@ -14,9 +14,9 @@ import { writingOptions } from '../options'
 
 /** The `engine calls` command, which lists the recorded calls of a store's engine that touched a key. */
 export const callsCommand = defineCommand({
-  details: `STORE is a name or an id, such as S3. KEY_HEX is the key as the engine stores it: "region compare --rows" prints it.
+  details: `STORE is a name or an id, such as S3. KEY_HEX is the key as the raw engine stores it: "region compare --rows" prints it.
 The command lists the writes and gets of the key, and the first sync, flush, compaction and restart after each write.
-A store records its calls if its engine differs from that of the cluster, or with "cluster --record DIR". Otherwise, the exit status is 1.`,
+A store records its calls if its raw engine differs from that of the cluster, or with "cluster --record DIR". Otherwise, the exit status is 1.`,
   options: {
     'column-family': { placeholder: 'NAME', help: 'the column family of the key (default: default)' },
     save: {

@@ -5,15 +5,15 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isPlainCommand } from '#base/strings/command-name'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, type RawEngineSpec } from '#database/cluster/engines/user-engine'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 import { parseRawEngine } from '../cluster/engine-option'
 import { defineCommand, exitStatus, formatError, type Command, type CommandDefinition, type Output } from '../command'
 import { isOutputClosed } from '../output/guarded-output'
 
 /** The option `--set`, which passes a setting to a user's engine. */
 export const setOption = {
-  set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting, passed to your engine when it opens' },
+  set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting, passed to your code when it starts' },
 } as const satisfies OptionTable
 /** The option `--allow`, which widens or ends the confinement of a module. */
 export const allowOption = {
@@ -37,8 +37,8 @@ export function readTimeLimitMs(options: Options<typeof timeOption>): number | u
   return seconds && 1000 * seconds
 }
 
-/** The sentence that explains the argument ENGINE in help texts. */
-export const ENGINE_ARGUMENT_HELP = `ENGINE is the path of your module, such as ./my-engine.ts, or one of: ${rawEngineNames.join(', ')}.`
+/** The sentence that explains the argument ENGINE of a command that takes either layer. */
+export const ENGINE_ARGUMENT_HELP = `ENGINE is the path of your raw engine, which stores bytes, or of your Engine, which serves regions, such as ./my-engine.ts. Or it is a built-in raw engine: ${rawEngineNames.join(', ')}.`
 
 /** The exit status if the user's code does not load. For other commands, 3 means that a key or table does not exist. */
 const LOAD_FAILURE_STATUS = 3
@@ -66,7 +66,7 @@ function withoutWorkflowCommands(output: Output, json: boolean): Output {
 export const engineCommand = <const Table extends OptionTable>(command: CommandDefinition<Table>): Command =>
   defineCommand<Table>({
     exitStatusHelp:
-      '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load or needs --allow, 6 the test is incomplete, 130 interrupted.',
+      '0 no defect, 1 defect found, 2 wrong usage, 3 your code does not load or needs --allow, 6 the test is incomplete, 130 interrupted.',
     ...command,
     endsWithOutput: (options) => 'watch' in options && options.watch === true,
     async run(options, context) {

@@ -10,7 +10,9 @@ const DEFAULT_FILE = 'my-engine.ts'
 export const newCommand = defineCommand({
   details: `FILE ends with ${exampleExtensions.join(', ')} (default: ${DEFAULT_FILE}). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
   options: {
-    upper: { help: 'write an Engine, the layer above the raw engine that serves regions; FILE is then a module' },
+    upper: {
+      help: 'write an Engine, which serves regions, instead of a raw engine, which stores bytes; FILE is then a module',
+    },
     replicated: { help: 'with --upper: write an Engine that wraps RaftKvEngine, so that its tables have replicas' },
     for: {
       placeholder: 'NAME',

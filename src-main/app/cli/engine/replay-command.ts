@@ -18,13 +18,16 @@ import { formatFinding } from './findings'
 import { Replayer } from './replayer'
 
 const replayOptions = {
-  engine: { placeholder: 'ENGINE', help: 'the engine, which starts without data' },
+  engine: {
+    placeholder: 'ENGINE',
+    help: 'the raw engine, which stores bytes, or the Engine, which serves regions; it starts without data',
+  },
   ...execOption,
   step: {
     help: 'stop after each operation, and show its answer and the files that it has changed; there is no time limit',
   },
   wait: {
-    help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process. It implies --allow all",
+    help: 'print the pid of ENGINE, and wait for a debugger before the failing operation; with --step, in each new process. It implies --allow all',
   },
   ...setOption,
   ...allowOption,

@@ -23,11 +23,14 @@ import { explainedFindingFile, formatFinding, saveFinding } from './findings'
 export const shrinkCommand = {
   ...engineCommand({
     details: (program) =>
-      'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
+      'FILE is a defect that "engine test" has saved, or other operations that ENGINE answers wrongly. There is no time ' +
       'limit. Interrupt it to get the shortest sequence so far. The result is saved in engine-failures/, and also printed: ' +
       `"${program} engine shrink long.ops --engine ./my-engine.ts > short.ops". ${ENGINE_ARGUMENT_HELP}`,
     options: {
-      engine: { placeholder: 'ENGINE', help: 'the engine that has the defect' },
+      engine: {
+        placeholder: 'ENGINE',
+        help: 'the raw engine, which stores bytes, or the Engine, which serves regions, that has the defect',
+      },
       ...execOption,
       ...setOption,
       ...allowOption,
@@ -70,7 +73,7 @@ export const shrinkCommand = {
     },
   }),
   exitStatusHelp:
-    '0 done, 2 wrong usage or no defect to shorten, 3 the engine does not load or needs --allow, 130 interrupted.',
+    '0 done, 2 wrong usage or no defect to shorten, 3 your code does not load or needs --allow, 130 interrupted.',
 }
 
 interface ShrinkOutcome {

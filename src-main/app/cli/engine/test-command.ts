@@ -63,7 +63,7 @@ export const testCommand = engineCommand({
     'last line is a command that repeats it. The next "engine test" replays these files first. A replicated Engine runs in simulated clusters instead, with all your permissions.',
   options: {
     ...execOption,
-    watch: { help: 'test again whenever code in the folder of the engine changes, failed tests first' },
+    watch: { help: 'test again whenever code in the folder of ENGINE changes, failed tests first' },
     only: { placeholder: 'TEST,...', suggestions: runNames, help: `only some of the tests: ${runNames.join(', ')}` },
     skip: {
       placeholder: 'TEST,...',
@@ -88,7 +88,7 @@ export const testCommand = engineCommand({
     },
     ...setOption,
     ...allowOption,
-    declarations: { help: 'first print what the engine declares, what was observed, and what a cluster needs' },
+    declarations: { help: 'first print what ENGINE declares, what was observed, and what a cluster needs' },
     json: { help: 'print a line of JSON for each test' },
     'keep-going': { help: 'start the other tests even if differential or conformance has failed' },
   },

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { checkAddedEngines } from '#app/options/engine-layers'
 import { MAX_INTEGER, type OptionTable } from '#app/options/option-table'
 import { usageError, type Options, type ParsedOptions } from '#app/options/parse-options'
 import { exactTextOfFile } from '#app/session/common/file-kind'
@@ -52,11 +53,14 @@ const limitOption = {
 } as const satisfies OptionTable
 
 const engineOptions = {
-  engine: { placeholder: 'MODULE', help: 'your own raw engine, if the run names it; it runs with your permissions' },
+  engine: {
+    placeholder: 'MODULE',
+    help: 'your own raw engine, which stores bytes, if the run names it; it runs with your permissions',
+  },
   'add-engine': {
     placeholder: 'MODULE',
     repeatable: true,
-    help: 'an Engine of your own, if the run names it; repeatable',
+    help: 'an Engine of your own, which serves regions, if the run names it; repeatable',
   },
 } as const satisfies OptionTable
 
@@ -120,11 +124,11 @@ const searchCommand = defineCommand({
     },
     engine: {
       ...engineOptions.engine,
-      help: 'give all nodes your own raw engine, which must use the Disk that it gets',
+      help: 'your own raw engine, which stores the bytes of all nodes; it must use the Disk that it gets',
     },
     'add-engine': {
       ...engineOptions['add-engine'],
-      help: 'create the tables on an Engine of your own; repeat it to let each seed choose one',
+      help: 'an Engine of your own, which serves the regions of all tables; repeat it to let each seed choose one',
     },
     set: { placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine or Engine' },
     details: { help: 'list how often the runs reached each rare place in the code' },
@@ -289,6 +293,7 @@ function limitsOf(options: Options<typeof limitOption>, { signal }: CommandConte
 /** Reads the engines that the user names. @throws SandboxError INVALID_ARGUMENT for a misspelt name */
 function engineChoiceOf({ engine, 'add-engine': addedEngines }: Options<typeof engineOptions>): EngineChoice {
   if (engine !== undefined) parseRawEngine(engine, [])
+  checkAddedEngines(addedEngines)
   return { engine: engine === undefined ? undefined : { name: engine }, addedEngines }
 }
 

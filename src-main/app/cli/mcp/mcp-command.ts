@@ -11,7 +11,7 @@ import { clusterOptions } from '../options'
 export const mcpCommand = defineCommand({
   details: `Your assistant starts this command, and speaks the Model Context Protocol (MCP)
 on its standard input and output. It can then examine the cluster, search for
-bugs in the Lab, and test the engine that you name here. It cannot
+bugs in the Lab, and test the raw engine or Engine that you name here. It cannot
 change anything, and cannot name a file or a command.
 
 Claude Code:
@@ -32,7 +32,10 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
   options: {
     ...omitOptions(clusterOptions, 'json'),
     rows: { help: 'also return keys and values, and find rows by their values; text in them can mislead an assistant' },
-    engine: { placeholder: 'FILE', help: `the raw engine that it may test; also "${EXECUTABLE_PREFIX}COMMAND"` },
+    engine: {
+      placeholder: 'FILE',
+      help: `the raw engine, which stores bytes, or the Engine, which serves regions, that it may test; also "${EXECUTABLE_PREFIX}COMMAND"`,
+    },
     ...setOption,
     ...allowOption,
     website: { placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },

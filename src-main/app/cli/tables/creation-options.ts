@@ -9,14 +9,14 @@ export const replicasOption = {
   replicas: {
     placeholder: 'N',
     range: [1, 9],
-    help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an engine that does not replicate)',
+    help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an Engine that does not replicate)',
   },
 } as const satisfies OptionTable
 
 export const engineOption = {
   engine: {
     placeholder: 'raft|rocks|memory|NAME',
-    help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine FILE"',
+    help: 'the Engine, the layer that serves regions above the raw engine: raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine FILE"',
   },
 } as const satisfies OptionTable
 

@@ -1,8 +1,8 @@
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import type { rawEngineNames } from '#database/model/raw-engine-names'
 import { loadBinding } from '#database/raw-engines/load-binding'
 
-/** The built-in raw engines in display order; the first is the default. */
-export const rawEngineNames = ['rocksdb', 'level', 'memory'] as const
+/** The name of a built-in raw engine. */
 export type RawEngineName = (typeof rawEngineNames)[number]
 
 /** The version of a built-in raw engine, and whether it loads on this machine. */

@@ -4,8 +4,9 @@ import { nameOfCommand } from '#base/strings/command-name'
 import { isWindows, pythonCommand } from '#base/strings/platform'
 import { execLine } from '#base/strings/shell-words'
 import { splitCommandLine } from '#base/strings/split-command-line'
+import { rawEngineNames } from '#database/model/raw-engine-names'
 import { nonEmptyString, stringRecord } from '../validation'
-import { rawEngineNames, type RawEngineName } from './raw-engine-registry'
+import type { RawEngineName } from './raw-engine-registry'
 
 /** A user's engine. It runs with the user's rights: never take it from a page. */
 export type UserEngine = (

@@ -123,6 +123,8 @@ export const en = {
     replicasAboveStores: 'Each replica needs a store of its own, and there are {stores}.',
     replicasWithoutRaft: 'This engine keeps one replica. Enter 1 or nothing, or choose RaftKvEngine.',
     engineRefused: 'DingoDB’s stores have no MemEngine. Choose RaftKvEngine or RocksEngine.',
+    engineIsRaw:
+      '“{name}” names a raw engine, which stores the bytes of a whole store, and not an Engine, which serves a region. Choose one of these: {names}.',
     engineUnknown: 'The stores have no engine “{name}”. Choose one of these: {names}.',
     engineWithoutTransactions: 'The Engine {name} has no transactions. Choose another engine, or a table without them.',
     schemaUnknown: 'There is no such schema.',

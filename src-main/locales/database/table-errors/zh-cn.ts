@@ -116,6 +116,8 @@ export const zhCN: Texts<typeof en> = {
     replicasAboveStores: '每个副本需要单独的 Store，而现在只有 {stores} 个。',
     replicasWithoutRaft: '该引擎只保留一个副本。请输入 1 或留空，或者改用 RaftKvEngine。',
     engineRefused: 'DingoDB 的 Store 没有 MemEngine。请改用 RaftKvEngine 或 RocksEngine。',
+    engineIsRaw:
+      '“{name}”是底层引擎（保存整个 Store 的字节），而不是 Engine（为 Region 提供服务）。请从以下引擎中选择：{names}。',
     engineUnknown: 'Store 没有名为“{name}”的引擎。请从以下引擎中选择：{names}。',
     engineWithoutTransactions: 'Engine {name} 不支持事务。请选择其他引擎，或创建不带事务的表。',
     schemaUnknown: '没有这个 Schema。',
