@@ -1,6 +1,8 @@
 import { RealClock, SeededRandom } from '#base/env'
 import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { addCounters } from '#base/statement-counters/add-counters'
+import { StatementCounters } from '#base/statement-counters/statement-counters'
 import { openMemoryEngine } from '#database/cluster/engines/open-memory-engine'
 import { rawEngineTitle, type UserEngine } from '#database/cluster/engines/user-engine'
 import { importEngineModule, requireRawModule } from '#database/raw-engines/module/import-engine-module'
@@ -36,11 +38,13 @@ export async function serveEngine(port: MessagePort, createScriptUrl: (code: str
   /** Runs the job as if in a new process: with a freshly loaded module and its own mount of the disk. */
   async function actAsProcess(run: typeof job.run): Promise<void> {
     let modulePromise: Promise<EngineModule> | undefined
+    let isCounted = false
     const loadUserEngine = (engine: UserEngine) => {
       if (code === undefined || !('module' in engine))
         throw new SandboxError('INTERNAL', text('programErrors.notInBrowser'))
+      const script = isCounted ? addCounters(code, engine.module, 'module') : code
       // The sourceURL comment makes errors name the line in the user's file.
-      const scriptUrl = createScriptUrl(`${code}\n//# sourceURL=file://${engine.module}`)
+      const scriptUrl = createScriptUrl(`${script}\n//# sourceURL=file://${engine.module}`)
       const name = rawEngineTitle(engine)
       const load = () => import(/* @vite-ignore */ scriptUrl) as Promise<object>
       return (modulePromise ??= importEngineModule(name, scriptUrl, load, async (thrown) => {
@@ -54,6 +58,10 @@ export async function serveEngine(port: MessagePort, createScriptUrl: (code: str
       stopwatch: clock,
       runs,
       loadUserEngine,
+      countStatements: (onLongLoops) => {
+        isCounted = true
+        return new StatementCounters(clock, (path) => ({ path, lines: code?.split('\n') ?? [] }), onLongLoops)
+      },
       openRawEngine: async (engine, options) =>
         typeof engine === 'string'
           ? openMemoryEngine(engine, options)

@@ -145,6 +145,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     exampleCopy: await exampleEnginePath(env.disk, joinDiskPath(userDataPath, 'engines'), machine.host === 'browser'),
     watchCode: machine.watchCode,
   })
+  await workbench.restore()
   const lab = new Lab({
     clock,
     disk: env.disk,

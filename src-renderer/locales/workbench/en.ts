@@ -308,6 +308,9 @@ export const en = {
     copyPath: 'Copy path',
     edit: 'Code of {name}',
     restore: 'Restore the example',
+    restoreQuestion: 'Replace your code with the example?',
+    restoreText: 'Your changes in the editor will be lost.',
+    replace: 'Replace my code',
     syntax: 'This is not correct JavaScript.',
   },
 

@@ -300,6 +300,9 @@ export const zhCN: Texts<typeof en> = {
     copyPath: '复制路径',
     edit: '{name} 的代码',
     restore: '恢复示例代码',
+    restoreQuestion: '用示例替换你的代码？',
+    restoreText: '你在编辑器中所做的修改将会丢失。',
+    replace: '替换我的代码',
     syntax: '此处不是正确的 JavaScript。',
   },
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronDown, RotateCcw } from '@lucide/vue'
+import { ChevronDown } from '@lucide/vue'
 import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -22,8 +22,8 @@ import { useWorkbenchStore } from '#renderer/services/stores/workbench-store'
 import { parseNumberParam } from '#renderer/services/url-params'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import ClusterIcon from '#renderer/ui/ClusterIcon.vue'
-import IconButton from '#renderer/ui/IconButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
+import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
@@ -61,6 +61,7 @@ const router = useRouter()
 const workbench = useWorkbenchStore()
 const engineName = useEngineName()
 const isDrawerOpen = ref(false)
+const isRestoreAsked = ref(false)
 const ExampleEditor = defineAsyncComponent(() => import('./ExampleEditor.vue'))
 const editor = useTemplateRef<{ show(line: number): void; restore(): Promise<void> }>('editor')
 
@@ -270,10 +271,14 @@ provideCommands(
       </DropdownMenu>
     </template>
     <template v-else-if="editor" #commands>
-      <IconButton
-        :label="t('workbench.code.restore')"
-        :icon="RotateCcw"
-        @click="runAction(t('workbench.code.restore'), editor.restore)"
+      <ActionButton quiet @click="isRestoreAsked = true">{{ t('workbench.code.restore') }}</ActionButton>
+      <ConfirmDialog
+        v-model:open="isRestoreAsked"
+        :title="t('workbench.code.restoreQuestion')"
+        :text="t('workbench.code.restoreText')"
+        :confirm-label="t('workbench.code.replace')"
+        danger
+        @confirm="runAction(t('workbench.code.restore'), editor.restore)"
       />
     </template>
 
@@ -379,7 +384,7 @@ provideCommands(
             >
           </RunOutcome>
           <EngineCode
-            v-if="engine.location && (!onWebsite() || codeStepIndex >= 0)"
+            v-if="engine.location && (!onWebsite() || codeStepIndex >= 0 || listedCode)"
             class="code"
             :engine
             :step="codeStepIndex"

@@ -17,10 +17,11 @@ export const useWorkbenchStore = defineStore('workbench', () => {
 
   /** Only the website runs the user's code in the page, which the code can then crash. */
   function isTestingInPage(): boolean {
-    const { engine, error: testError, runs = [] } = view.value ?? {}
+    const { engine, isDeferred, error: testError, runs = [] } = view.value ?? {}
     return (
       onWebsite() &&
       engine?.kind === 'example' &&
+      isDeferred !== true &&
       testError === undefined &&
       runs.some(({ state }) => state !== 'ended')
     )

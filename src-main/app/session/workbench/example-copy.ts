@@ -25,10 +25,15 @@ export class ExampleCopy {
     this.#parts = parts
   }
 
+  /** Whether the user has started from the example before. */
+  async exists(): Promise<boolean> {
+    return (await this.#parts.disk.status(this.#parts.exampleCopy)) !== undefined
+  }
+
   /** Creates the copy unless it exists, so the user's changes stay. Its types are always updated to this version. */
   async ensureExists(): Promise<void> {
     const { disk, readExample, exampleCopy } = this.#parts
-    if ((await disk.status(exampleCopy)) === undefined) await this.#write(await readExample(basename(exampleCopy)))
+    if (!(await this.exists())) await this.#write(await readExample(basename(exampleCopy)))
     if (!isTypeScript(exampleCopy)) return
     const path = joinDiskPath(exampleCopy, '..', ENGINE_TYPES_FILE)
     const types = await readExample(ENGINE_TYPES_FILE)

@@ -167,6 +167,17 @@ export class Workbench {
   }
 
   /**
+   * In a browser tab, selects the example if an earlier visit has left its code. A reload ends this program there, but
+   * should not hide the user's work. As with {@link preselect}, the tests wait for a page.
+   * @throws SandboxError DISK_*
+   */
+  async restore(): Promise<void> {
+    if (!this.#parts.isInTab || !(await this.#example.exists())) return
+    this.#engineId = EXAMPLE_ENGINE_ID
+    this.#isDeferred = true
+  }
+
+  /**
    * Whether a cluster may run a user's engine. It asks the user if the engine is new.
    * @throws SandboxError DISK_*
    */

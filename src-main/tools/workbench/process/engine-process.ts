@@ -1,8 +1,8 @@
 import { Console } from 'node:console'
 import { Writable } from 'node:stream'
 import { inputReaderOf, ProcessClock, realEnv, WorkClock, writeLineTo } from '#base/env/real'
+import { countStatements } from '#base/env/real/user-modules/count-statements'
 import { ModuleSource } from '#base/env/real/user-modules/module-source'
-import { StatementCounters } from '#base/env/real/user-modules/statement-counters'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { messageOfThrown, userLinesOf } from '#base/user-source'
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
@@ -47,7 +47,7 @@ serveHost(async (job, untilProceed) => {
   const modulePath = typeof job.engine === 'object' && 'module' in job.engine ? job.engine.module : undefined
   const source = modulePath === undefined ? undefined : new ModuleSource(modulePath)
   await executeJob(job, {
-    countStatements: (onLongLoops) => new StatementCounters(realEnv().clock, onLongLoops),
+    countStatements: (onLongLoops) => countStatements(realEnv().clock, onLongLoops),
     lineOfMethod: (method) => source?.lineOfMethod(method),
     // The other clocks read /proc, which a benchmark would count as reads of the engine.
     env: isBenchJob(job) ? realEnv() : { ...realEnv(), clock: new WorkClock() },

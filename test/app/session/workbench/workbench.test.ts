@@ -125,6 +125,17 @@ describe('workbench', () => {
     expect(workbench.view).toMatchObject({ isDeferred: false, testing: { endedRuns: 0 } })
   })
 
+  it.each([true, false])('selects the example of an earlier visit only in a tab (in a tab: %s)', async (isInTab) => {
+    const first = await openWorkbench(isInTab)
+    await first.restore()
+    expect(first.view.engine).toBeUndefined()
+    await first.readExample()
+    const second = await openWorkbench(isInTab)
+    await second.restore()
+    expect([second.view.engine?.kind, second.view.isDeferred]).toEqual([isInTab ? 'example' : undefined, isInTab])
+    expect(works).toEqual([])
+  })
+
   it('replays the failures that are saved beside a module, and then begins at the seed that it shows', async () => {
     await disk.makeDirectory('/home/me/engine-failures')
     await disk.replaceFile('/home/me/engine-failures/a.ops', new TextEncoder().encode(lostRow.operations))

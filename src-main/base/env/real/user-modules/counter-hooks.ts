@@ -1,6 +1,6 @@
 import type { LoadFnOutput, LoadHook } from 'node:module'
 import { pathToFileURL } from 'node:url'
-import { addCounters } from './add-counters'
+import { addCounters } from '#base/statement-counters/add-counters'
 
 // Node's module hook that adds counters to a user's ES modules, built as `counter-hooks.cjs`. It runs after the hooks for
 // TypeScript. The next hook answers at once with `registerHooks`, and with a promise in the thread of `register`.

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
-import { addCounters, COUNTERS_GLOBAL, type CountedPlace } from '#base/env/real/user-modules/add-counters'
+import { addCounters, COUNTERS_GLOBAL, type CountedPlace } from '#base/statement-counters/add-counters'
 
 /** Runs code with counters, and returns its `result` and the lines of the places that did not run. */
 function count(code: string) {

@@ -1,41 +1,44 @@
-import Module from 'node:module'
-import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Clock } from '#base/env/time/clock'
 import type { SourceLine, SourceStatement, StatementCoverage } from '#base/user-source'
-import { addCounters, COUNTERS_GLOBAL, type CountedPlace } from './add-counters'
-import * as counterHooks from './counter-hooks'
-import { addModuleHooks, originalPosition } from './import-user-module'
-import { readLines } from './module-source'
+import { COUNTERS_GLOBAL, type CountedPlace } from './add-counters'
 
 /** The time for which a loop must run to be reported. */
 const LONG_LOOP_MS = 1_000
+
+/** A file as the user has written it. */
+export interface OriginalSource {
+  readonly path: string
+  readonly lines: readonly string[]
+  /** Maps a position in compiled code to this file, if it has a source map. Lines and columns begin at 1. */
+  readonly originalPosition?: (line: number, column: number) => { line: number; column: number } | undefined
+}
 
 interface CountedFile {
   readonly counts: Uint32Array
   readonly places: ReadonlyArray<{ readonly statement: SourceStatement; readonly loopOf: number | undefined }>
 }
 
-/** Counts how often each statement of a user's modules runs in this thread. Create it once, before they are imported. */
+/** Counts how often each statement runs in the code that `addCounters` has rewritten. Create it before that code is imported. */
 export class StatementCounters implements StatementCoverage {
   readonly #files: CountedFile[] = []
   readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #sourceOf: (url: string) => OriginalSource
   readonly #onLongLoops: (loops: readonly SourceLine[]) => void
   #lastLook = { atMs: -Infinity, counts: this.#copyCounts() }
 
-  /** @param onLongLoops is called from inside a loop, each second for as long as it runs */
-  constructor(clock: Pick<Clock, 'monotonicMs'>, onLongLoops: (loops: readonly SourceLine[]) => void) {
+  /**
+   * @param sourceOf returns the file for a URL that `addCounters` got
+   * @param onLongLoops is called from inside a loop, each second for as long as it runs
+   */
+  constructor(
+    clock: Pick<Clock, 'monotonicMs'>,
+    sourceOf: (url: string) => OriginalSource,
+    onLongLoops: (loops: readonly SourceLine[]) => void,
+  ) {
     this.#clock = clock
+    this.#sourceOf = sourceOf
     this.#onLongLoops = onLongLoops
     Reflect.set(globalThis, COUNTERS_GLOBAL, { add: this.#add.bind(this), onRounds: this.#lookForLongLoops.bind(this) })
-    addModuleHooks('counter-hooks.cjs', counterHooks)
-    // Before Node 22.15, no hook gets the code of CommonJS files.
-    const prototype = Module.prototype as unknown as { _compile(code: string, path: string, format?: string): unknown }
-    const compile = prototype._compile
-    prototype._compile = function (code, path, format) {
-      const { href } = pathToFileURL(path)
-      const isCounted = format !== 'module' && counterHooks.isOwnCode(href)
-      return compile.call(this, isCounted ? addCounters(code, href, 'commonjs') : code, path, format)
-    }
   }
 
   neverRan(): Readonly<Record<string, readonly SourceStatement[]>> {
@@ -55,10 +58,9 @@ export class StatementCounters implements StatementCoverage {
   }
 
   #add(url: string, json: string): Uint32Array {
-    const path = fileURLToPath(url)
-    const lines = readLines(path)
+    const { path, lines, originalPosition } = this.#sourceOf(url)
     const original = ([line, column]: CountedPlace['start']) =>
-      originalPosition(url, line, column + 1) ?? { line, column: column + 1 }
+      originalPosition?.(line, column + 1) ?? { line, column: column + 1 }
     const places = (JSON.parse(json) as readonly CountedPlace[]).map(({ start, end, functionId, loopOf }) => {
       const { line, column } = original(start)
       const last = original(end)
