@@ -64,8 +64,9 @@ const vectorText = computed(() => {
   <div v-if="!location" class="aside column gap-3">
     <h2 class="headline">{{ t('storage.introduction.title', { node }) }}</h2>
     <p v-if="reason">{{ t(reason === 'memory' ? 'storage.introduction.memory' : `storage.reason.${reason}`) }}</p>
+    <p v-else-if="isUserEngine">{{ t('storage.introduction.described') }}</p>
     <template v-else>
-      <p>{{ t(isUserEngine ? 'storage.introduction.described' : 'storage.introduction.write') }}</p>
+      <p>{{ t('storage.introduction.write') }}</p>
       <p>{{ t('storage.introduction.files') }}</p>
     </template>
     <p>{{ t('storage.introduction.search') }}</p>
