@@ -22,9 +22,10 @@ import { defineCommand, exitStatus, jsonLine, unlessInterrupted, type CommandCon
 import { requireOwnCluster, withClient } from '../connection'
 import { schemaOption, writingOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from '../rows/byte-arguments'
-import { readKeyArguments, readPairArguments } from '../rows/row-arguments'
+import { hasRawKey, readKeyArguments, readPairArguments } from '../rows/row-arguments'
 import { replicaOptionsOf } from '../tables/creation-options'
 import { newTableOptions, readNewTable } from '../tables/new-table'
+import { decodeNamedCells, shortCell, type NamedCells } from '../tables/table-rows'
 import { formatReadPath, tryReadPath } from './read-path-output'
 import { stepKeysHelp, stepThroughTrace } from './step-through-trace'
 import { traceJson, formatTraceTree } from './trace-output'
@@ -105,6 +106,8 @@ interface TracedOperation {
   readonly start: (stepping: ClusterStepping, isStepped: boolean) => Promise<{ readonly traceId: string }>
   /** The key in the store that a read asks for. Other operations have none. */
   readonly readKey?: Uint8Array | undefined
+  /** Returns the columns of a value that was read, or undefined if it is not a row of a table with columns. */
+  readonly decodeRow?: (value: Uint8Array) => NamedCells | undefined
 }
 
 /** Prepares the traced creation or drop of a table. `plan` gets a client whose clock stops while the request is paused. */
@@ -135,8 +138,12 @@ function traceKey(
   return runTraced(options, context, async (cluster) => {
     const codec = await resolveKeyCodec(cluster, options)
     const { key, request } = await plan(codec, cluster)
+    const decodeRow = (value: Uint8Array | undefined) =>
+      codec.table && !hasRawKey(options) ? decodeNamedCells(codec.table, key, value) : undefined
+    const keyCells = decodeRow(undefined)?.map(([, cell]) => shortCell(cell))
     return {
-      subject: previewBytes(codec.decode(key)),
+      subject: keyCells?.join(', ') ?? previewBytes(codec.decode(key)),
+      decodeRow,
       start: (stepping, step) => stepping.run(request, { step }),
       readKey: isRead(request.operation) ? key : undefined,
     }
@@ -155,7 +162,7 @@ function runTraced(
     const file = options['secret-file']
     const secrets = file === undefined ? undefined : secretFile((path, kind) => context.readFile(path, kind), file)
     await requireOwnCluster(client, context.signal)
-    const { subject, start, readKey } = await prepare(cluster)
+    const { subject, start, readKey, decodeRow } = await prepare(cluster)
     const nodes = await listTraceableNodes(client, context.signal)
     const { coordinators, addressMap } = connection
     const nodesWithSecrets = await Promise.all(
@@ -186,8 +193,10 @@ function runTraced(
         const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
         await context.output.write(jsonLine({ ...traceJson(view, nameOf), ...read, ...(readPath && { readPath }) }))
       } else {
-        const shown = value === undefined ? undefined : options.hex ? bytesToHex(value) : previewBytes(value)
-        const outcomeLine = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
+        const outcomeLine =
+          value === undefined
+            ? `The key ${subject} has no value.`
+            : describeValue(value, decodeRow?.(value), options.hex)
         await context.output.write(
           `${formatTraceTree(view, traceNames, context.terminalColumns(), hasRead ? outcomeLine : undefined)}\n`,
         )
@@ -199,6 +208,11 @@ function runTraced(
       await remoteSession.close()
     }
   })
+}
+
+function describeValue(value: Uint8Array, row: NamedCells | undefined, isHex: boolean): string {
+  if (row === undefined) return `The value is ${isHex ? bytesToHex(value) : previewBytes(value)}`
+  return `The row is ${row.map(([name, cell]) => `${name} = ${shortCell(cell)}`).join(', ')}`
 }
 
 function exitStatusOfTrace(state: string): number {

@@ -156,6 +156,13 @@ describe('command trace get', () => {
     expect([status, stdout]).toEqual([0, expect.stringContaining('\nThe value is hi\n')])
   })
 
+  it('prints the key and the row of a table with columns', async () => {
+    await run('table', 'create', 'cities', '--column', 'id:BIGINT', '--column', 'name:VARCHAR', '--replicas', '1')
+    expect(await run('put', '{"id":7,"name":"Ulm"}', '--table', 'cities')).toMatchObject({ status: 0 })
+    const { stdout } = await run('trace', 'get', '7', '--table', 'cities')
+    expect(stdout).toMatch(/^\w+ of 7 in [^\n]*\nThe row is id = 7, name = Ulm\n/)
+  })
+
   it('exits with 3 when the traced key has no value', async () => {
     const { status, stdout } = await run('trace', 'get', 'r-test--absent')
     expect([status, stdout]).toEqual([3, expect.stringContaining('\nThe key r-test--absent has no value.\n')])
