@@ -24,7 +24,7 @@ const groupPages: Readonly<Record<keyof typeof commandGroups, DocumentPath>> = {
   transactions: 'docs/use/work-with-tables.md#transactions',
   examine: 'docs/use/inspect-a-cluster.md#save-a-cluster-for-later',
   operate: 'docs/use/start.md#add-and-remove-stores',
-  lab: 'docs/use/learn.md',
+  lab: 'docs/use/learn.md#search-for-bugs',
   engine: 'docs/use/test-an-engine.md',
   tools: 'docs/reference/commands.md#installing-the-command',
 }
