@@ -131,7 +131,7 @@ function tracedTable(
 
 /** Traces a request for a single key, and returns the exit status. */
 function traceKey(
-  options: Options<typeof traceOptions, typeof keyOptions & typeof hexOption>,
+  options: Options<typeof traceOptions & typeof keyOptions & typeof hexOption>,
   context: CommandContext,
   plan: (codec: UserKeyCodec, cluster: OperatedCluster) => Promise<TracedRowRequest>,
 ): Promise<number> {
@@ -210,7 +210,7 @@ function runTraced(
   })
 }
 
-function describeValue(value: Uint8Array, row: NamedCells | undefined, isHex: boolean): string {
+function describeValue(value: Uint8Array, row: NamedCells | undefined, isHex = false): string {
   if (row === undefined) return `The value is ${isHex ? bytesToHex(value) : previewBytes(value)}`
   return `The row is ${row.map(([name, cell]) => `${name} = ${shortCell(cell)}`).join(', ')}`
 }
