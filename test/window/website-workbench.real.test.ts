@@ -81,7 +81,7 @@ describe('the Workbench of the website', () => {
     await page.getByRole('link', { name: 'Workbench' }).click()
     await page.getByRole('button', { name: 'Start from an example' }).click()
     await expect.poll(text, patiently).toMatch(/Random steps\s+passed/)
-    await write(example.replace('end === undefined ? pairs.length : position(pairs, end)', 'pairs.length'))
+    await write(example.replace('exists ? 1 : 0', "exists && kind === 'put' ? 1 : 0"))
     await page.getByText(/^\d of \d+ steps are enough to show it/).waitFor({ timeout: 60_000 })
     await page.getByText('Look here first').waitFor()
     expect(await page.getByRole('list', { name: 'my-engine.mjs' }).getByRole('button').count()).toBeGreaterThan(0)

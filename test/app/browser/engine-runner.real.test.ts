@@ -64,6 +64,12 @@ describe('the engines of a browser tab', () => {
     expect(findings[0]?.shortened?.left).toBeLessThan(5)
   })
 
+  it('name suspect lines for a wrong answer', async () => {
+    const mistake = "exists && kind === 'put' ? 1 : 0"
+    const { findings } = await runnerOf(example.replace('exists ? 1 : 0', mistake)).runEngine(run)
+    expect(findings[0]?.suspects?.map(({ code }) => code)).toContainEqual(expect.stringContaining(mistake))
+  })
+
   it('name the line of an error in their code, and no folder that the user does not have', async () => {
     const load = (code: string) => runnerOf(code).runEngine(run)
     await expect(load('oops(')).rejects.toThrow('Cannot load the engine my-engine.mjs: “SyntaxError: ')
