@@ -18,7 +18,7 @@ const hue = computed(() => storeHue(ordinal))
   <component
     :is="href === undefined ? 'span' : 'a'"
     :href
-    class="store-mark mono nowrap"
+    class="store-mark mono nowrap rigid"
     :style="{ '--hue': hue.line, '--hue-soft': hue.fill }"
     >{{ label }}</component
   >

@@ -80,7 +80,12 @@ async function moveFocus(targetIndex: number): Promise<void> {
       @click="box[0] && emit('select', box[0].regionId)"
     >
       <template v-if="isLabelled && box[0]">
-        <StoreBadge v-if="box[0].leaderStoreId !== undefined" :store-id="box[0].leaderStoreId" nested />
+        <StoreBadge
+          v-if="box[0].leaderStoreId !== undefined"
+          :store-id="box[0].leaderStoreId"
+          :class="{ long: overview.storeName(box[0].leaderStoreId).length > 3 }"
+          nested
+        />
         <span class="range clipped ellipsis">{{ regions.rangeText(box[0]) }}</span>
       </template>
     </button>
@@ -116,6 +121,13 @@ button {
 /* Only a sliver of a letter would fit. Screen readers still get the text. */
 @container (max-width: 56px) {
   .range {
+    opacity: 0;
+  }
+}
+
+/* A store's id that is cut off would name another store. The box's tooltip has it. */
+@container (max-width: 40px) {
+  .long {
     opacity: 0;
   }
 }

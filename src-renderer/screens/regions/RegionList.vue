@@ -144,7 +144,6 @@ small {
 }
 
 .store-mark {
-  flex: none;
   margin-left: auto;
 }
 </style>
