@@ -104,9 +104,10 @@ const applyWhere = (newWhere: string) => (newWhere === where ? void list.read() 
 const isInMemory = computed(() => node?.engine === 'memory')
 const emptyText = computed(() => {
   if (isInMemory.value) return t('data.noRowsInMemoryText')
-  if (table === undefined) return t('data.noRowsText')
-  const names = table.columns.map(({ name }) => name)
-  return t('data.noRowsWithColumnsText', { columns: formatList(names, locale.value) })
+  if (node?.rowFormat !== 'columns') return t('data.noRowsText')
+  // `table` arrives with the rows, so an empty table has only its definition.
+  const names = filterColumns.value
+  return names.length === 0 ? '' : t('data.noRowsWithColumnsText', { columns: formatList(names, locale.value) })
 })
 const keyColumn = computed(() => table?.columns.find(({ keyPosition }) => keyPosition === 0))
 const keyColumnKind = computed(() => keyColumn.value && columnTypeOf(keyColumn.value)?.kind)

@@ -71,6 +71,8 @@ describe('rows of a table with columns', () => {
   })
 
   it('are described by their columns while the table is empty', async () => {
+    // A page names only the tables of its rows.
+    keyspace.tables.clear()
     await open('/data/1')
     expect(screen.text()).toMatch(/Columns: item, id,? and paid\./)
   })
