@@ -100,7 +100,8 @@ export const en = {
   showAll: 'Show all rows',
 
   detail: 'Row details',
-  selectHint: 'Select a row to see its value and where it is stored. Double-click a value to edit it.',
+  selectHint: 'Select a row to see its value and where it is stored.',
+  editHint: 'Double-click a value to edit it.',
   selectFirst: 'Select a row first.',
   addRow: 'Add row',
   edit: 'Edit row',

@@ -100,7 +100,8 @@ export const zhCN: Texts<typeof en> = {
   showAll: '显示所有行',
 
   detail: '行的详情',
-  selectHint: '选择一行，查看它的值和存储位置。双击值即可编辑。',
+  selectHint: '选择一行，查看它的值和存储位置。',
+  editHint: '双击值即可编辑。',
   selectFirst: '请先选择一行。',
   addRow: '添加行',
   edit: '编辑行',

@@ -105,6 +105,10 @@ const whyReadOnly = computed(() => {
 })
 const canChangeTable = computed(() => canWrite.value && whyReadOnly.value === undefined)
 const canChangeRow = computed(() => canChangeTable.value && !(row.selectedRow && isSqlKey(row.selectedRow.key)))
+const hintText = computed(() => {
+  const first = t('data.selectHint')
+  return canChangeTable.value ? t('sentences', { first, second: t('data.editHint') }) : first
+})
 const hasColumns = computed(() => node.value?.rowFormat === 'columns')
 const rowTable = computed(() => rowsStore.tables.get(tableId.value ?? 0))
 const name = computed(() => (table.value === 'all' ? t('data.allKeys') : node.value ? tableLabel(node.value) : ''))
@@ -397,7 +401,7 @@ provideDataCommands({
           @remove="row.selectedRow && remove([row.selectedRow.key])"
           @close="close"
         />
-        <p v-else-if="!isEmpty" class="hint">{{ t('data.selectHint') }}</p>
+        <p v-else-if="!isEmpty" class="hint">{{ hintText }}</p>
       </div>
     </template>
   </ScreenFrame>

@@ -12,7 +12,7 @@ import { onMac } from '#renderer/services/commands/platform'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { quoteForSpreadsheet } from './use-cell-copy'
 import type { CellEdit, EditedCell } from './use-cell-edit'
-import { parseCellBlock } from './use-cell-fill'
+import { hasSeveralCells, parseCellBlock } from './use-cell-fill'
 
 /** The field that covers a cell while it is edited. It stays in view when its row scrolls away or is deleted. */
 const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = defineProps<{
@@ -25,7 +25,7 @@ const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = de
   rowHeightPx: number
 }>()
 /** `step` is the direction of the next cell to edit, or 0 to edit no other. `arrow` is the key that has left the cell. */
-const emit = defineEmits<{ save: [step: number, arrow?: KeyboardEvent]; cancel: [] }>()
+const emit = defineEmits<{ save: [step: number, arrow?: KeyboardEvent]; cancel: []; pasteBlock: [copied: string] }>()
 
 const MIN_FIELD_PX = 120
 const NULL_KEY = 'Mod+Shift+L'
@@ -82,9 +82,18 @@ function leavesCell({ key, shiftKey, ctrlKey, altKey, metaKey }: KeyboardEvent):
   return cell.isTyped || (/Up|Down/.test(key) && !wraps)
 }
 
-/** Removes the quotes, the apostrophe and the line break that a copy adds to a cell. Tab opens the editor, so users often paste a cell into it. */
+/**
+ * Tab opens the editor, so users often paste cells into it. Several cells go to the grid, unless the user is working within
+ * the text. One cell loses the quotes, the apostrophe and the line break that a copy adds.
+ */
 function onPaste(event: ClipboardEvent): void {
-  const copied = event.clipboardData?.getData('text/plain') ?? ''
+  if (event.clipboardData === null || field.value === null) return
+  const copied = event.clipboardData.getData('text/plain')
+  const replacesAll = field.value.selectionEnd - field.value.selectionStart === field.value.value.length
+  if (replacesAll && !usesCaret.value && hasSeveralCells(event.clipboardData)) {
+    event.preventDefault()
+    return emit('pasteBlock', copied)
+  }
   const value = parseCellBlock(copied)[0]?.[0] ?? ''
   const isOneCell =
     value !== '' && [value, markText(value)].map(quoteForSpreadsheet).includes(copied.replace(/\r?\n$/, ''))

@@ -14,6 +14,11 @@ import type { ListColumn } from './grid-columns'
 export const quoteForSpreadsheet = (text: string) =>
   /^"|[\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 
+let lastCopy: string | undefined
+
+/** Whether the grid has copied this text. The clipboard of Windows changes its line breaks. */
+export const isCopyOfGrid = (text: string): boolean => text.replaceAll('\r', '') === lastCopy?.replaceAll('\r', '')
+
 const exactText = (bytes: Uint8Array) => decodeText(bytes) ?? textOfBytes(bytes)
 
 /** Returns a function that copies cells as tab-separated text. It first loads the values that the list has shortened. */
@@ -49,7 +54,8 @@ export function useCellCopy(showsWholeKeys: () => boolean) {
         if (marked !== undefined) lines.push(marked.map(quoteForSpreadsheet).join('\t'))
       }
       // A paste ignores one line break at the end, as spreadsheets do, so an empty last line needs its own.
-      return lines.join('\n') + (lines.at(-1) === '' ? '\n' : '')
+      lastCopy = lines.join('\n') + (lines.at(-1) === '' ? '\n' : '')
+      return lastCopy
     }
     const count = pairs.length * columns.length
     return copyLoaded(t('data.grid.copy', { count }, count), load, (copied) => [

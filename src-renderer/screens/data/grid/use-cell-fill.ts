@@ -15,6 +15,7 @@ import type { RowTable } from '#tools/inspection/keys/row-view'
 import { conflictError, type RowChanges, type RowOverwrite } from '../rows/row-changes'
 import type { ListColumn } from './grid-columns'
 import type { PendingCell } from './pending-cells'
+import { isCopyOfGrid } from './use-cell-copy'
 import type { CellEdit } from './use-cell-edit'
 
 /** The texts of a rectangle of cells, row by row. */
@@ -28,6 +29,18 @@ export function parseCellBlock(copied: string): CellBlock {
   const { data, errors } = Papa.parse<string[]>(lines, { delimiter: '\t', newline: '\n' })
   const rows = errors.length === 0 && data.length > 0 ? data : source.split(/\r?\n/).map((line) => line.split('\t'))
   return rows.map((texts) => texts.map(unmarkText))
+}
+
+/**
+ * Whether a clipboard has several cells. Lines without tabs may also be one text, such as JSON, so they count only if the
+ * grid or a spreadsheet has copied them. Spreadsheets add an HTML table.
+ */
+export function hasSeveralCells(clipboard: DataTransfer): boolean {
+  const copied = clipboard.getData('text/plain')
+  const block = parseCellBlock(copied)
+  if (block.flat().length < 2) return false
+  if (isCopyOfGrid(copied) || /<table\b/i.test(clipboard.getData('text/html'))) return true
+  return block.every(({ length }) => length > 1 && length === block[0]?.length)
 }
 
 /** Converts pasted text to a value. Only a value that is not text is copied as `\x` and hex. */

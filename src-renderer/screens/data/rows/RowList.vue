@@ -300,6 +300,11 @@ async function readRowsFrom(firstId: string | undefined, count: number) {
   return []
 }
 
+function pasteOverEdit(copied: string): void {
+  cancelEdit()
+  paste(copied)
+}
+
 function onPaste(event: ClipboardEvent): void {
   // A cell's editor takes a paste itself.
   if (edit.cell.value !== undefined) return
@@ -453,6 +458,7 @@ defineExpose({
       :row-height-px="HEIGHTS_PX.row"
       @save="saveCell"
       @cancel="cancelEdit"
+      @paste-block="pasteOverEdit"
     />
   </div>
 </template>

@@ -265,8 +265,9 @@ describe('editing a cell', () => {
   })
 })
 
-async function paste(text: string): Promise<void> {
-  const event = Object.assign(new Event('paste'), { clipboardData: { getData: () => text } })
+async function paste(text: string, html = ''): Promise<void> {
+  const getData = (format: string) => (format === 'text/html' ? html : text)
+  const event = Object.assign(new Event('paste'), { clipboardData: { getData } })
   document.activeElement?.dispatchEvent(event)
   await flushPromises()
 }
@@ -317,6 +318,35 @@ describe('pasting', () => {
     expect(focusedCell()?.textContent).toBe('a\\n"b"')
     await runCommand('data.undo')
     expect(both()).toEqual(['lamp', 2, 'desk', 3])
+  })
+
+  it.each([
+    ['a\t5\nb\t6\n', '', ['a', 5, 'b', 6]],
+    ['a\nb\n', '<table><tr><td>a<tr><td>b</table>', ['a', 2, 'b', 3]],
+  ])('spreads the block %j over the cells, although the editor is open', async (text, html, values) => {
+    await press('Enter')
+    await paste(text, html)
+    expect([both(), field().exists()]).toEqual([values, false])
+  })
+
+  it('spreads a column that the grid has copied, although the editor is open', async () => {
+    const copied = copiedTexts()
+    await press('ArrowRight')
+    await press('ArrowDown', { shiftKey: true })
+    await press('c', { ctrlKey: true })
+    for (const key of ['ArrowUp', 'ArrowLeft', 'Enter']) await press(key)
+    await paste(copied[0] ?? '')
+    expect(both()).toEqual(['2', 2, '3', 3])
+  })
+
+  it.each([
+    ['lines of a text', 'one\ntwo', ['Enter']],
+    ['indented JSON', '[\n\t1]', ['Enter']],
+    ['a block after F2', 'a\t5', ['Enter', 'F2']],
+  ])('leaves %s to the open editor', async (_name, text, keys) => {
+    for (const key of keys) await press(key)
+    await paste(text)
+    expect([both(), field().exists()]).toEqual([['lamp', 2, 'desk', 3], true])
   })
 
   it('writes one value into all selected cells', async () => {
@@ -588,4 +618,13 @@ it('starts a new row in its key, which the value follows directly', async () => 
   await flushPromises()
   const controls = [...document.querySelectorAll('aside :is(input, select, textarea)')]
   expect(controls[controls.findIndex((control) => control === document.activeElement) + 1]?.tagName).toBe('TEXTAREA')
+})
+
+it.each([true, false])('suggests a double click only if the rows can be changed: %s', async (write) => {
+  keyspace.add(pair(200, 'ada', 'one'))
+  await open(2, write)
+  await api.router.push('/data/2')
+  await flushPromises()
+  await screen.get('.opener').trigger('click')
+  expect(screen.get('aside .hint').text().includes('Double-click')).toBe(write)
 })
