@@ -59,6 +59,8 @@ export const change = {
     text: 'Requests wait for a moment, until the new leader has taken over.',
     confirm: 'Transfer',
     force: 'Force it, even if the region is in use',
+    done: 'The leadership was transferred',
+    doneText: '{store} now leads region {region}.',
     unchecked: 'The new leader could lack rows',
     forceHint:
       'DingoDB otherwise refuses until the region has had no request for 6 seconds. Requests in flight may fail. The transfer also goes ahead if the rows of the new leader cannot be counted.',

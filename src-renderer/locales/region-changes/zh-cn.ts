@@ -61,6 +61,8 @@ export const change: Texts<typeof en> = {
     text: '请求会短暂等待，直到新的 leader 接管。',
     confirm: '更换',
     force: '即使 Region 正在使用也强制更换',
+    done: '已更换 leader',
+    doneText: '{store} 现在是 Region {region} 的 leader。',
     unchecked: '新 leader 可能缺少行',
     forceHint:
       '否则，Region 连续 6 秒没有请求后 DingoDB 才允许更换。正在处理的请求可能失败。即使无法统计新 leader 的行数，也会更换。',

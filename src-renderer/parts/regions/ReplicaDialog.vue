@@ -84,13 +84,14 @@ function transferLeader(nodeId: number): Promise<void> {
   const input = { regionId: regionId.value, storeId: nodeId, force: force.value }
   return regionChanges.attempt(t('regions.change.failed.lead'), async (forceOption) => {
     const warnings = await client.regions.transfer.mutate({ ...input, ...forceOption })
-    if (warnings.length > 0)
-      notice.value = {
-        kind: 'reason',
-        isProblem: true,
-        title: t('regions.change.lead.unchecked'),
-        text: translateText(t, warnings),
-      }
+    const done = t('regions.change.lead.doneText', { store: overview.storeName(nodeId), region: input.regionId })
+    const isProblem = warnings.length > 0
+    notice.value = {
+      kind: 'reason',
+      isProblem,
+      title: t(isProblem ? 'regions.change.lead.unchecked' : 'regions.change.lead.done'),
+      text: isProblem ? t('sentences', { first: done, second: translateText(t, warnings) }) : done,
+    }
     void overview.load()
   })
 }

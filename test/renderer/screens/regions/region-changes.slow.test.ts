@@ -283,7 +283,18 @@ it('offers to force a transfer in a remote cluster, and says if its rows were no
   await click('[role=dialog] label', /^\s*Force it/)
   await click('[role=dialog] button', /^Transfer$/)
   expect(lastCall('regions')).toMatchObject({ procedure: 'regions.transfer', input: { force: true } })
-  expect(notice.value).toMatchObject({ text: 'The rows of region 80001 were not checked.' })
+  expect(notice.value).toMatchObject({
+    isProblem: true,
+    text: expect.stringMatching(/ now leads region 80001\. The rows of region 80001 were not checked\.$/) as string,
+  })
+})
+
+it('confirms that the leadership was transferred', async () => {
+  await open()
+  api.answers.set('regions.transfer', () => [])
+  await choose(/^Choose another leader/)
+  await click('[role=dialog] button', /^Transfer$/)
+  expect(notice.value).toMatchObject({ isProblem: false, text: 'S2 now leads region 80001.' })
 })
 
 it('changes a region of an unknown table only after the user has forced it', async () => {
