@@ -4,7 +4,7 @@ import type { Cell } from '#database/model/rows/cells'
 import { decodeRow } from '#database/model/rows/decode-row'
 import { encodeRow } from '#database/model/rows/encode-row'
 import { formatOf, hex } from '#test/database/model/rows/support'
-import { detectDialect } from '#tools/row-files/common/detect-dialect'
+import { detectDialect, readFirstLines } from '#tools/row-files/common/detect-dialect'
 import { cellsOfPair, pairFormat, pairOfCells, type FileTable } from '#tools/row-files/common/file-table'
 import { readRows, type FileRow } from '#tools/row-files/common/read-rows'
 import { createRowWriter } from '#tools/row-files/common/write-rows'
@@ -214,4 +214,17 @@ describe('a file from another program', () => {
   ])('is refused if its columns or its encoding are invalid (%#)', async (file, message) => {
     await expect(read('csv', file)).rejects.toThrow(message)
   })
+})
+
+it.each([undefined, 1])('previews a quoted line break as one row (skipped lines: %s)', async (skippedLines) => {
+  const bytes = new TextEncoder().encode('# "Notes\nid,note\n1,"two\n\nlines"\n2,plain\n')
+  async function* parts() {
+    yield await Promise.resolve(bytes)
+  }
+  const { rows } = (await readFirstLines({ peek: parts, read: parts }, { skippedLines })) ?? {}
+  expect(rows?.slice(1)).toEqual([
+    { linesAbove: 1, fields: ['id', 'note'] },
+    { linesAbove: 2, fields: ['1', 'two\n\nlines'] },
+    { linesAbove: 5, fields: ['2', 'plain'] },
+  ])
 })

@@ -3,6 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/tools/text'
 import { checkGzip } from './check-gzip'
+import type { ScannedRecord } from './csv-scanner'
 import type { Dialect, DialectOverrides } from './dialect'
 import { formatOfFile } from './file-table'
 import { decodeChunks, type PeekableFile } from './file-text'
@@ -76,7 +77,7 @@ async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expe
 }
 
 /**
- * Returns the first lines of a CSV file, and the number of lines above its table, or -1 if that is unclear. Returns undefined for JSON.
+ * Returns the first records of a CSV file, and the number of lines above its table, or -1 if that is unclear. Returns undefined for JSON.
  * @throws SandboxError the errors of {@link detectDialect}
  */
 export async function readFirstLines(
@@ -87,12 +88,19 @@ export async function readFirstLines(
   const { dialect, ambiguity, lines } = await inspectFile(file, overrides, expectedColumns)
   const { format, delimiter, skippedLines } = dialect
   if (format !== 'csv') return undefined
-  // Each line is parsed alone, because an open quote in a title would hide the header.
-  const rows = lines
-    .slice(0, skippedLines + SAMPLE_LINES)
-    .flatMap((line, linesAbove) =>
-      parseSample(line, { ...dialect, skippedLines: 0 }).map(({ fields }) => ({ linesAbove, fields })),
-    )
+  const parseFirst = (source: string) => parseSample(source, { ...dialect, skippedLines: 0 })[0]
+  const shownLines = lines.slice(0, skippedLines + SAMPLE_LINES)
+  const rows: Array<{ linesAbove: number; fields: ScannedRecord['fields'] }> = []
+  for (let linesAbove = 0; linesAbove < shownLines.length;) {
+    let record = parseFirst(shownLines[linesAbove] ?? '')
+    // Only well-formed quotes within the table join lines, because an open quote in a title would hide the header.
+    if (record?.hasWrongQuotes === true && linesAbove >= skippedLines) {
+      const joined = parseFirst(shownLines.slice(linesAbove).join('\n'))
+      if (joined?.line === 1 && !joined.hasWrongQuotes) record = joined
+    }
+    if (record !== undefined) rows.push({ linesAbove, fields: record.fields })
+    linesAbove += record?.lastLine ?? 1
+  }
   const first = ambiguity === undefined ? rows.find(({ linesAbove }) => linesAbove >= skippedLines) : undefined
   return { rows, delimiter, skippedLines: first?.linesAbove ?? -1 }
 }
