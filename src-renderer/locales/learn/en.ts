@@ -4,6 +4,8 @@ export const en = {
   closing: 'Closing your cluster',
   inLesson: 'The lesson has its own cluster',
   inLessonText: 'It is temporary. Your cluster keeps running, and is back when the lesson ends.',
+  lessonEnding: 'Ending the lesson',
+  lessonEndingText: 'Its temporary cluster is closing. You can already choose the next lesson.',
   trouble: 'Your cluster needs attention',
   troubleText: '{trouble}. Overview shows what you can do.',
   closed: 'No cluster is open',

@@ -7,6 +7,8 @@ export const zhCN: Texts<typeof en> = {
   closing: '正在关闭集群',
   inLesson: '课程有自己的集群',
   inLessonText: '它是临时集群。你的集群继续运行，课程结束后会重新显示。',
+  lessonEnding: '正在结束课程',
+  lessonEndingText: '课程的临时集群正在关闭。你现在就可以选择下一课。',
   trouble: '集群需要处理',
   troubleText: '{trouble}。可以在“概览”中查看处理办法。',
   closed: '没有打开的集群',

@@ -2,7 +2,7 @@
 // The Learn screen: a greeting with the next thing to try, the tour of the design document, and the list of lessons.
 
 import { ChevronLeft, Plus, Server } from '@lucide/vue'
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -25,6 +25,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import type { LessonSummary } from '#tools/lessons/lesson'
 import DesignStatements from './DesignStatements.vue'
 import HeroPicture from './HeroPicture.vue'
+import { keepScrollOffset } from './keep-scroll-offset'
 import LessonCards from './LessonCards.vue'
 import TourCard from './TourCard.vue'
 import { useKillLeader } from './use-kill-leader'
@@ -44,6 +45,8 @@ const { isOffered: offersKill, kill } = useKillLeader()
 const switchLesson = useSwitchLesson()
 const startLesson = useStartLesson()
 
+const hero = useTemplateRef<HTMLElement>('hero')
+keepScrollOffset(() => hero.value?.closest<HTMLElement>('.scroll'))
 const isBusy = ref(false)
 const actionError = shallowRef<SerializedSandboxError>()
 
@@ -55,7 +58,12 @@ const trouble = computed(() =>
     ? healthIssues.value.find(({ isFault, tone }) => isFault === true || tone === 'alarm')
     : undefined,
 )
+const title = computed(() => {
+  if (session.isLesson) return t(session.isLessonEnding ? 'learn.lessonEnding' : 'learn.inLesson')
+  return t(trouble.value ? 'learn.trouble' : `learn.${phase.value}`)
+})
 const greetingText = computed(() => {
+  if (session.isLessonEnding) return t('learn.lessonEndingText')
   if (session.isLesson) return t('learn.inLessonText')
   if (phase.value === 'starting') return progressText.value
   if (phase.value !== 'running') return t(lastWorkspace.value ? 'learn.closedText' : 'learn.nothingToOpen')
@@ -78,7 +86,7 @@ const nextLessonCandidate = computed(() => linkedLesson.value ?? lessonStore.les
 /** The lesson that the greeting offers: the linked one or, once any lesson is done, the next one. */
 const nextLesson = computed(() => {
   const isOffered = linkedLesson.value !== undefined || lessonStore.lessons.some(isDone)
-  return phase.value === 'running' && isOffered ? nextLessonCandidate.value : undefined
+  return (phase.value === 'running' || session.isLessonEnding) && isOffered ? nextLessonCandidate.value : undefined
 })
 const nextText = computed(() => {
   const lesson = nextLesson.value && lessonText(nextLesson.value.title)
@@ -127,11 +135,11 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
         <Plus :size="15" aria-hidden="true" />{{ t('learn.newCluster') }}
       </ActionButton>
     </template>
-    <section class="hero relative clipped" :class="{ low: nextLesson }">
+    <section ref="hero" class="hero relative clipped" :class="{ low: nextLesson }">
       <template v-if="phase">
         <!-- Recreated for the startup benchmark, which measures this paint. -->
         <h2 :key="phase" elementtiming="interactive">
-          {{ t(session.isLesson ? 'learn.inLesson' : trouble ? 'learn.trouble' : `learn.${phase}`) }}
+          {{ title }}
         </h2>
         <p role="status">{{ greetingText }}</p>
         <div v-if="phase === 'closed'" class="actions flex gap-2 wrap">
@@ -142,7 +150,7 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
             t('learn.newCluster')
           }}</ActionButton>
         </div>
-        <div v-else-if="session.isLesson" class="actions flex gap-2 wrap">
+        <div v-else-if="session.isLesson && !session.isLessonEnding" class="actions flex gap-2 wrap">
           <ActionButton
             primary
             large

@@ -36,8 +36,9 @@ const chapters = computed(() =>
     .map((id) => ({ id, lessons: lessons.filter(({ chapter }) => chapter === id) }))
     .filter((chapter) => chapter.lessons.length > 0),
 )
-/** Whether a lesson can start. Its cluster cannot start while another one starts or closes. */
-const canStart = ({ lab }: LessonSummary) => session.isRunning || session.view?.phase === 'closed' || lab !== undefined
+/** Whether a lesson can start. Its cluster cannot start while another one starts, or while the user's own closes. */
+const canStart = ({ lab }: LessonSummary) =>
+  session.isRunning || session.isLessonEnding || session.view?.phase === 'closed' || lab !== undefined
 const startText = (lesson: LessonSummary) => t(isDone(lesson.lessonId) ? 'learn.again' : 'learn.start')
 const openChallenge = useOpenChallenge()
 </script>

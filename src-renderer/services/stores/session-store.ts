@@ -19,6 +19,8 @@ export const useSessionStore = defineStore('session', () => {
   const isRunning = computed(() => view.value?.phase === 'running')
   /** Whether the screens show a lesson's temporary cluster instead of the user's cluster. */
   const isLesson = computed(() => view.value?.isLesson === true)
+  /** Whether a lesson's cluster is closing. The program then starts the next lesson as soon as it has closed. */
+  const isLessonEnding = computed(() => isLesson.value && view.value?.phase === 'closing')
   /** Whether the screens belong to a test, whose cluster they cannot close or replace. */
   const isOfTest = computed(() => view.value?.test !== undefined)
   const remote = computed(() => view.value?.remote)
@@ -55,6 +57,7 @@ export const useSessionStore = defineStore('session', () => {
     error,
     isRunning,
     isLesson,
+    isLessonEnding,
     isOfTest,
     remote,
     isDisconnected,

@@ -129,6 +129,26 @@ describe('first screen', () => {
     expect(starts()).toBe(2)
   })
 
+  it.each(['li h3', '.hero button'])('starts a lesson with a click on "%s" while the last one ends', async (target) => {
+    api.answers.set('lessons.list', () => [lesson])
+    api.answers.set('lessons.start', () => undefined)
+    const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'closing', isLesson: true })
+    await api.router.push('/learn?lesson=one-write')
+    await flushPromises()
+    await page.get(target).trigger('click')
+    await flushPromises()
+    expect(api.calls.map(({ procedure }) => procedure)).toContain('lessons.start')
+  })
+
+  it('keeps its scroll position when a change of cluster recreates it', () => {
+    const open = () => mount(LearnScreen, { global: { plugins: [api.plugin()] } })
+    const page = open()
+    page.get('.content').element.scrollTop = 700
+    page.unmount()
+    expect(open().get('.content').element.scrollTop).toBe(700)
+  })
+
   it('starts a lesson in the Lab without an open cluster', async () => {
     api.answers.set('lessons.list', () => [{ ...lesson, stores: 0, lab: '1-power-cut', picture: 'lab' }])
     api.answers.set('lessons.start', () => undefined)
