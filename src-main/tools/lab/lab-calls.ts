@@ -79,6 +79,8 @@ export interface LabHostCalls {
   changed(view: LabRunView, text: string | undefined): void
   /** Reports the number of events simulated so far for the current seed. */
   progress(events: number): void
+  /** Reports that shrinking has simulated one more run. */
+  attempted(): void
   /** Reports that shrinking has found a shorter run that breaks the same rule. */
   shorter(text: string, actions: number): void
   /** Simulates a candidate in another thread. `helper` counts from 0. */

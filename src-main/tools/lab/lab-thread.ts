@@ -75,6 +75,7 @@ export class LabThread {
     const calls: LabHostCalls = {
       changed: (view, text) => this.#listener.changed?.(view, text),
       progress: (events) => this.#listener.progress?.(events),
+      attempted: () => this.#listener.attempted?.(),
       shorter: (text, actions) => this.#listener.shorter?.(text, actions),
       attempt: (index, run) => {
         const helper = this.#helpers[index]

@@ -102,8 +102,11 @@ export function serveLab(post: PostMessage, loadEngines?: () => Promise<Simulate
       let lastPostedRun: SimulationRun | undefined
       await shrinkRun(parseRun(text), {
         lanes: helperCount + 1,
-        attempt: (candidate, lane) =>
-          lane === 0 ? calls.attempt(candidate) : host.call('attempt', lane - 1, candidate),
+        async attempt(candidate, lane) {
+          const attempt = await (lane === 0 ? calls.attempt(candidate) : host.call('attempt', lane - 1, candidate))
+          host.notify('attempted')
+          return attempt
+        },
         onProgress(shortestRun) {
           if (shortestRun !== lastPostedRun) host.notify('shorter', formatRun(shortestRun), shortestRun.actions.length)
           lastPostedRun = shortestRun

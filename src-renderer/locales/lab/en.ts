@@ -95,6 +95,7 @@ export const en = {
   planted: 'This run has a planted bug: {bug}.',
   searching:
     'Looking for a run that breaks a rule: {runs} run, {events} events so far | Looking for a run that breaks a rule: {runs} runs, {events} events so far',
+  tried: '{runs} run tried | {runs} runs tried',
   looksFurther: '{what}. Looking for a simpler example …',
   shortening:
     '{what}. Shortened to {count} action so far. Shortening continues while you read. | {what}. Shortened to {count} actions so far. Shortening continues while you read.',

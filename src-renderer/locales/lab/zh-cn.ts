@@ -92,6 +92,7 @@ export const zhCN: Texts<typeof en> = {
   plantedMark: '已植入缺陷',
   planted: '这次运行植入了缺陷：{bug}。',
   searching: '正在查找违反规则的运行：已完成 {runs} 次运行，{events} 个事件',
+  tried: '已尝试 {runs} 次运行',
   looksFurther: '{what}。正在寻找更简单的例子……',
   shortening: '{what}。目前已缩短到 {count} 个操作。你查看时会继续缩短。',
   shortened: '{what}，共需 {count} 个操作。',

@@ -40,6 +40,10 @@ const stopLabel = computed(() => t(search.isDone ? 'action.close' : 'lab.stopSea
 <template>
   <LabNote :text :quiet="search.opened !== undefined">
     <span class="row gap-2">
+      <!-- A shorter run may be minutes away. Screen readers need not announce each attempt. -->
+      <span v-if="search.broken !== undefined && !search.isDone" class="quiet numbers" aria-live="off">{{
+        t('lab.tried', { runs: formatCount(search.runs, locale) }, search.runs)
+      }}</span>
       <ActionButton
         v-if="openLabel"
         :primary="search.opened === undefined || search.isDone"

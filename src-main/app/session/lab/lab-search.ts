@@ -61,6 +61,7 @@ export class RunSearch {
         this.#eventsInFlight[threadIndex] = events
         this.#updateView()
       },
+      attempted: () => this.#updateView({ runs: this.#view.runs + 1 }),
       shorter: (text: string, actions: number) => {
         shrinkResultCount += 1
         if (text === this.#shortestRun && actions === this.#view.actions) return

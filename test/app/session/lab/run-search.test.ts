@@ -78,3 +78,16 @@ it('offers only runs that are shorter than the one the user asked to shorten, ev
   expect(current.search?.shortest).toBe('a run')
   await current.discard()
 })
+
+it('counts the attempts of shrinking, even if none finds a shorter run', async () => {
+  const startThread: StartLabThread = ({ received }) => {
+    const shrink = (): Promise<unknown> => Promise.all([host.call('attempted'), host.call('attempted')])
+    const host = fakeLab(received, { shrink })
+    return { post: host.receive, end: () => Promise.resolve() }
+  }
+  const given = { text: 'a run', check: 'linearizability', actions: 9 } as const
+  const options = { startThread, threads: 1, firstSeed: 1, bug: undefined, given, onProgress: () => undefined }
+  const search = new RunSearch(options)
+  await search.run()
+  expect(search.view).toMatchObject({ runs: 2, actions: 9 })
+})

@@ -65,6 +65,7 @@ export const noteClaims = inLab({
       said['runs'] === runs.toLocaleString('en') &&
       said['events'] === events.toLocaleString('en'),
   ),
+  'lab.tried': search(({ isDone, runs }, said) => !isDone && said['runs'] === runs.toLocaleString('en')),
   'lab.looksFurther': search(({ isDone, actions }) => !isDone && actions === undefined),
   'lab.notShortened': search(({ isDone, actions }) => isDone && actions === undefined),
   'lab.shortening': shortest(false, undefined),

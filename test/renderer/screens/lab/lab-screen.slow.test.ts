@@ -825,6 +825,7 @@ describe('lab screen', () => {
     view = { ...view, search: { ...search, opened: 'earlier' } }
     const note = (await open()).get('[role=status]')
     expect(note.text()).toContain('Shortened to 7 actions so far')
+    expect(note.text()).toContain('1 run tried')
     expect(note.findAll('button').map((button) => button.text())).toEqual(['Open the shorter run', 'Stop'])
     await note.get('button').trigger('click')
     expect(called('lab.openFinding')).toHaveLength(1)
