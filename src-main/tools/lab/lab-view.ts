@@ -66,6 +66,8 @@ export interface StorySentence {
   readonly isReason?: boolean
   /** Whether this is background, such as a clock setting or an unrelated request. A long story folds these. */
   readonly isMinor?: boolean
+  /** For a repair, such as a start, the number of the action whose fault it ends. */
+  readonly faultStep?: number | undefined
   /** The reason for the violation, in one sentence. Only the verdict has it, and only if `broken` is `explained`. */
   readonly why?: TextValue | undefined
   /** The mark of the verdict, which is the story's last sentence. With `unexplained`, only the check's message gives a reason. */
@@ -113,9 +115,9 @@ export interface LabBranch {
 /** A search for a run that breaks a rule. */
 export interface LabSearch {
   readonly bug: PlantedBugName | undefined
-  /** The number of runs tried so far. */
+  /** The number of runs tried so far: one for each seed, and then the candidates of shrinking. */
   readonly runs: number
-  /** The number of events in all runs, including unfinished ones. */
+  /** The number of events in the runs of all seeds, including unfinished ones. */
   readonly events: number
   /** The check that the found run fails; undefined until one is found. Shrinking keeps it, but not always its message. */
   readonly broken: CheckName | undefined

@@ -129,17 +129,17 @@ it('says when a table is not created or deleted, and when a node is not started'
 @0/40000ms finish`
   const lines = (await told(twice + actions)).replaceAll(', the leader,', '').split('\n')
   expect(
-    lines.filter((line) => /^ +\d+\. .*(table|nosuch|starts)|ends: /.test(line)).map((line) => line.trim()),
+    lines.filter((line) => /^ +\d+\. .*(table|nosuch|start)|ends: /.test(line)).map((line) => line.trim()),
   ).toEqual([
     '1. A client creates the table t.',
     '2. A client creates the table t. That fails.',
     '3. A client deletes the table nosuch. That fails.',
     '4. A client reads nosuch/a as it was 10 ms ago. That fails.',
     '5. A batch deletes nosuch/a and nosuch/b. That fails.',
-    '6. S1 starts again. That is skipped: it is already up.',
+    '6. S1 is already up, so its start is skipped.',
     '8. S2 starts again.',
     '11. S2 starts again. That fails.',
-    '13. S3 starts again. It is killed first, because its disk had a fault.',
+    '13. S3 is killed after a disk fault, and starts again.',
     '15. A client creates the table u.',
     '18. A client deletes the table u.',
     '19. A client creates the table v.',
@@ -163,4 +163,14 @@ it('lists only the last actions of a long branch, also those of its parent, and 
   expect(first).toMatchObject({ step: 31, regionId: 1001, event: main.actions[30]!.event })
   expect(english(first!.text)).toMatch(/^A client reads t\/k\. S\d finds no row\.$/)
   expect([alone.actions.length, alone.violation?.check, alone.branches]).toEqual([43, 'linearizability', []])
+})
+
+it('names the fault that each repair ends, and folds a needless start', async () => {
+  const actions = ['kill leader of t/a', 'kill coordinator-1', 'start store-1', 'start store-2', 'start store-3']
+  const lines = actions.map((action, index) => `@0/${3_000 + 100 * index}ms ${action}\n`)
+  const lab = LabRun.open(`${twice}${lines.join('')}@0/9000ms finish`)
+  const { story = [] } = await recorded(lab)
+  lab.close()
+  const starts = story.filter(({ step = 0 }) => step >= 4 && step <= 6)
+  expect(starts.filter(({ isMinor }) => isMinor !== true).map(({ faultStep }) => faultStep)).toEqual([2])
 })

@@ -12,7 +12,7 @@ import type { Replay } from '#tools/simulation/cluster/replay'
 import type { RunAction } from '#tools/simulation/cluster/run-file'
 import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import { LEADER_OF, valuesOf } from '#tools/simulation/common/statements'
-import type { LeadersAtAction } from './action-sentences'
+import type { LeadersAtAction, StartOfUpNode } from './action-sentences'
 import { describeCallOutcome } from './call-sentences'
 import type { StoryRequest } from './explain-wrong-response'
 import { commaList, formatLiteral } from './story-formatting'
@@ -31,6 +31,8 @@ export interface ActionOutcome {
   readonly event: number
   /** A clause that describes the outcome, or undefined if there is nothing to say. */
   readonly clause: Text | undefined
+  /** How a `start` has ended whose node was up. */
+  readonly startOfUpNode?: StartOfUpNode
 }
 
 type Rows = ReadonlyMap<string, string | readonly string[]>
@@ -80,10 +82,8 @@ export class ActionJournal {
     const { event, cluster } = this.#replay
     this.#responsesByAction.set(action, response)
     if (typeof response !== 'object' || response === null || !('output' in response)) {
-      this.#outcomesByAction.set(action, {
-        event,
-        clause: describeOutcome(action, response) ?? this.#describeUnusualStart(action),
-      })
+      const clause = describeOutcome(action, response)
+      this.#outcomesByAction.set(action, { event, clause, ...(clause === undefined && this.#unusualStartOf(action)) })
       return
     }
     const { output, from } = response as KeyValueResponse
@@ -134,11 +134,12 @@ export class ActionJournal {
    * Describes a `start` that did not simply start a stopped node. A real start takes time; the node's state alone does
    * not show it, because a running node with a faulty disk is restarted.
    */
-  #describeUnusualStart(action: Action): Text | undefined {
+  #unusualStartOf(action: Action): Partial<ActionOutcome> {
     const start = this.#nodeStarts.get(action)
-    if (start === undefined) return undefined
-    if (start.event !== this.#replay.event) return start.wasUp ? text('story.answer.killedFirst') : undefined
-    return text(start.wasUp ? 'story.answer.alreadyUp' : 'story.answer.failed')
+    if (start === undefined) return {}
+    const hasTakenTime = start.event !== this.#replay.event
+    if (start.wasUp) return { startOfUpNode: hasTakenTime ? 'killedFirst' : 'alreadyUp' }
+    return hasTakenTime ? {} : { clause: text('story.answer.failed') }
   }
 }
 

@@ -53,6 +53,13 @@ export function describeAction(action: Action, leaders: LeadersAtAction, respons
   return (builders[action.form] as (...values: ReadonlyArray<string | number>) => Text)(...values)
 }
 
+/** What a `start` does to a node that is up: it restarts one whose disk has had a fault, and otherwise nothing. */
+export type StartOfUpNode = 'killedFirst' | 'alreadyUp'
+
+/** Describes such a `start`. Its usual sentence would tell of a restart before any kill. */
+export const describeStartOfUpNode = (action: Action, leaders: LeadersAtAction, outcome: StartOfUpNode): Text =>
+  text(`story.fault.${outcome}`, { node: describeNode(valuesOf(action, 'NODE')[0] ?? '', leaders, 'first') })
+
 /** Returns whether both ends of an action's link are the same node, as `leader of KEY` can cause. It then does nothing. */
 function linksNodeToItself(action: Action, { named }: LeadersAtAction): boolean {
   const [firstNode, secondNode] = valuesOf(action, 'NODE').map((name) => shortNodeName(named.get(name) || name))

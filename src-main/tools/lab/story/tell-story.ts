@@ -1,13 +1,15 @@
+import { shortNodeName } from '#database/model/node-number'
 import { text } from '#locales/tools/lab-text'
 import type { RunAction } from '#tools/simulation/cluster/run-file'
 import type { RunSettings } from '#tools/simulation/cluster/run-settings'
+import { repairedBy } from '#tools/simulation/cluster/shrink-edits'
 import { ruleOf } from '#tools/simulation/common/rules'
 import { valuesOf } from '#tools/simulation/common/statements'
 import { verdictNameOf } from '../common/lab-verdicts'
 import type { LabViolation, StorySentence } from '../lab-view'
 import type { RecordedCluster, RegionRecording } from '../recording'
 import type { ActionOutcome, ActionJournal } from './action-journal'
-import { describeAction } from './action-sentences'
+import { describeAction, describeStartOfUpNode } from './action-sentences'
 import {
   describeRegionChanges,
   describeDelayedFaults,
@@ -79,18 +81,22 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
     MIN_CLUSTER_EVENTS,
     SENTENCES_ON_SCREEN - actions.length - (reasons.length || SENTENCES_OF_MESSAGE),
   )
-  const steps = actions.map((numberedAction) => ({
-    event: numberedAction.event,
-    step: numberedAction.step,
-    text: describeAction(
-      numberedAction.action,
-      journal.leadersAt(numberedAction.action),
-      journal.responseTo(numberedAction.action),
-    ),
-    regionId: journal.regionAt(numberedAction.action),
-    isReason: reasonSteps.has(numberedAction.step),
-    isMinor: !reasonSteps.has(numberedAction.step) && isMinorAction(numberedAction, run),
-  }))
+  const steps = actions.map((numberedAction) => {
+    const { event, step, action, end } = numberedAction
+    const leaders = journal.leadersAt(action)
+    return {
+      event,
+      step,
+      text:
+        end.startOfUpNode === undefined
+          ? describeAction(action, leaders, journal.responseTo(action))
+          : describeStartOfUpNode(action, leaders, end.startOfUpNode),
+      regionId: journal.regionAt(action),
+      isReason: reasonSteps.has(step),
+      isMinor: !reasonSteps.has(step) && isMinorAction(numberedAction, run),
+      faultStep: faultRepairedBy(numberedAction, actions, journal)?.step,
+    }
+  })
   const clusterEvents = describeClusterEvents(run, wrongRequest?.endedAt)
     .slice(-maxClusterEvents)
     .map((sentence) => ({ ...sentence, isMinor: isOtherRegion(sentence.regionId, violation) }))
@@ -169,11 +175,28 @@ function chooseActions(
   return allActions.filter((numberedAction) => chosen.has(numberedAction) || reasonSteps.has(numberedAction.step))
 }
 
+/** Returns the latest fault that an action repairs, such as the kill before a start, or undefined if there is none. */
+function faultRepairedBy(
+  repair: NumberedAction,
+  actions: readonly NumberedAction[],
+  journal: ActionJournal,
+): NumberedAction | undefined {
+  const isRepairedFault = repairedBy(repair.action)
+  if (isRepairedFault === undefined) return undefined
+  const nodeOf = ({ action }: NumberedAction) =>
+    valuesOf(action, 'NODE').map((name) => shortNodeName(journal.leadersAt(action).named.get(name) || name))[0]
+  const node = nodeOf(repair)
+  return actions.findLast(
+    (each) => each.step < repair.step && isRepairedFault(each.action) && (node === undefined || nodeOf(each) === node),
+  )
+}
+
 const isOtherRegion = (regionId: number | undefined, violation: LabViolation | undefined): boolean =>
   regionId !== undefined && regionId !== (violation?.regionId ?? regionId)
 
-/** Returns whether an action is minor: a setting, a row request, a change of another region, or a needless resume. */
-function isMinorAction({ action, event }: RunAction, { journal, violation, clusters }: RecordedRun): boolean {
+/** Returns whether an action is minor: a setting, a row request, a change of another region, or a needless start or resume. */
+function isMinorAction({ action, event, end }: NumberedAction, { journal, violation, clusters }: RecordedRun): boolean {
+  if (end.startOfUpNode === 'alreadyUp') return true
   if (REGION_CHANGE_FORMS.test(action.form)) return isOtherRegion(journal.regionAt(action), violation)
   // Without a verdict, the answers to requests are the result of the run.
   if (ROW_REQUEST_FORMS.test(action.form)) return violation !== undefined && violation.check !== 'application'

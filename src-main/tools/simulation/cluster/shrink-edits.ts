@@ -96,7 +96,7 @@ const NODE_FAULT_VERBS = new Set([
 ])
 
 /** Returns a predicate for the faults that an action repairs, or undefined if it is not a repair. */
-function repairedBy(subject: Action): ((fault: Action) => boolean) | undefined {
+export function repairedBy(subject: Action): ((fault: Action) => boolean) | undefined {
   const verb = verbOf(subject)
   if (verb === 'start') return (fault) => NODE_FAULT_VERBS.has(verbOf(fault)) && fault.form !== 'disk NODE sound'
   if (verb === 'resume' || verb === 'reconnect')

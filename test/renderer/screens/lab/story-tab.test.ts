@@ -1,5 +1,6 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
+import { foldStory } from '#renderer/screens/lab/tabs/fold-story'
 import StoryTab from '#renderer/screens/lab/tabs/StoryTab.vue'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import type { LabBranch } from '#tools/lab/lab-view'
@@ -45,4 +46,10 @@ it('lists every write of a short run, and shows an answer only once it has arriv
   expect(lines()).toEqual(['Write. Confirmed.', 'Write.'])
   await tab.setProps({ until: 15 })
   expect(lines()).toEqual(['Write. Confirmed.', 'Write. Confirmed.'])
+})
+
+it('keeps the kill before a restart when it folds a story', () => {
+  const story = Array.from({ length: 30 }, (_, place) => ({ event: place, step: place + 1, text: 'A fault.' }))
+  const folded = foldStory([...story, { event: 30, step: 31, text: 'S1 starts again.', faultStep: 2 }])
+  expect([folded.length, folded[0]?.step]).toEqual([14, 2])
 })
