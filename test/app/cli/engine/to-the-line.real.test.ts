@@ -61,7 +61,7 @@ describe('an engine with only some steps', () => {
     const { status, stdout } = await test(mapEngine(`${member}, ${batch}`), '--only differential --declarations')
     expect([status, stdout]).toEqual([
       0,
-      expect.stringMatching(/Tested: puts, gets, deletes, scans\.\nDeclared, but no run .*: atomic batches\./),
+      expect.stringMatching(/Tested: puts, gets, deletes, scans\.\nDeclared, but no test .*: atomic batches\./),
     ])
     expect(stdout).toMatch(/^scans ranges +yes +yes$/m)
     expect(
