@@ -115,10 +115,10 @@ export const requireArchiveLimit: ReadCondition = (request) =>
     : request
 
 /** Allows reading the TSO's current timestamp. Allocating new timestamps needs the permission to make changes. */
-export const restrictTsoRequest: ReadCondition = (request, { mayChange }) =>
+export const restrictTsoRequest: ReadCondition = (request, { mayChange, howToAllowChanges }) =>
   request.opType === TsoOpType.OP_QUERY_TSO_INFO || (mayChange === true && request.opType === TsoOpType.OP_GEN_TSO)
     ? request
-    : 'It would take or change timestamps. Use OP_QUERY_TSO_INFO to read the current one.'
+    : `It would take or change timestamps. ${howToAllowChanges ?? 'Use OP_QUERY_TSO_INFO to read the current one.'}`
 
 const rolesWithRegions: ReadonlyArray<ClusterRole | undefined> = [
   ClusterRole.STORE,
