@@ -1,26 +1,33 @@
 // A command without arguments goes to the cluster at the default address. So a command that a screen offers for copying
 // must name the cluster on that screen, or it could change another one.
 
-import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
-import type { ConnectionSettings, RemoteClusterView } from '../connections/connection'
-
 /** The address of the cluster that commands use if they name none. */
 export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
 
+interface Route {
+  readonly coordinators: readonly string[]
+  readonly sshHost?: string | undefined
+  readonly addressRules?: ReadonlyArray<{ readonly from: string; readonly to: string }>
+}
+
 /** Returns the arguments with which a command reaches a remote cluster in the same way as its connection. */
-export const connectionArguments = ({
-  coordinators,
-  sshHost,
-  addressRules = [],
-}: Pick<ConnectionSettings, 'coordinators' | 'sshHost' | 'addressRules'>): readonly string[] => [
-  ...['--coordinators', coordinators.join()],
+export const connectionArguments = ({ coordinators, sshHost, addressRules = [] }: Route): readonly string[] => [
+  '--coordinators',
+  coordinators.join(),
   ...(sshHost === undefined ? [] : ['--ssh', sshHost]),
   ...addressRules.flatMap(({ from, to }) => ['--address', `${from}=${to}`]),
 ]
 
+/** The parts of the session's view that say how to reach its cluster. */
 interface ShownCluster {
-  readonly remote: Pick<RemoteClusterView, 'kind' | 'folders' | 'commandOptions'> | undefined
-  readonly nodes: ReadonlyArray<Pick<ClusterNodeInfo, 'role' | 'serverAddress'>>
+  readonly remote:
+    | {
+        readonly kind: string
+        readonly folders?: readonly string[] | undefined
+        readonly commandOptions?: readonly string[]
+      }
+    | undefined
+  readonly nodes: ReadonlyArray<{ readonly role: 'coordinator' | 'store'; readonly serverAddress: string }>
 }
 
 /** Returns the arguments that send a command to the cluster on the screens. They are empty if it needs none. */
