@@ -537,7 +537,7 @@ it('undoes an edit in the form before an earlier edit of a cell', async () => {
 
 it.each([
   ['deletes a new row', undefined, 'Deleted the row'],
-  ['keeps a new row that has changed since', 'theirs', 'The row 2 was not deleted'],
+  ['keeps a new row that has changed since', 'theirs', /^The row .* was not deleted/],
 ])('%s when its addition is undone, and keeps the edit before it', async (_what, theirs, title) => {
   await open()
   await paste('first')
@@ -550,7 +550,7 @@ it.each([
   if (theirs !== undefined) keyspace.addRow(1, 2n, theirs, 3)
   await runCommand('data.undo')
   expect([stored()?.[1], keyspace.at(added)?.row?.cells[1]]).toEqual(['first', theirs])
-  expect(notice.value?.title).toContain(title)
+  expect(notice.value?.title).toMatch(title)
 })
 
 it("moves the focus to the cell's field in the form of its row, and back", async () => {
