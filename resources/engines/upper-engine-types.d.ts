@@ -522,7 +522,7 @@ export interface Region {
   readonly revision: number
 }
 
-/** The state of a replica (`StoreRegionState` in DingoDB's common.proto), as docs/reference/regions.md explains. */
+/** The state of a replica (`StoreRegionState` in DingoDB's common.proto), as docs/guide/07-regions.md explains. */
 export type ReplicaStateName =
   | 'NEW'
   | 'NORMAL'
