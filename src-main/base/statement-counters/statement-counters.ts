@@ -1,4 +1,3 @@
-import type { Clock } from '#base/env/time/clock'
 import type { SourceLine, SourceStatement, StatementCoverage } from '#base/user-source'
 import { COUNTERS_GLOBAL, type CountedPlace } from './add-counters'
 
@@ -13,6 +12,11 @@ export interface OriginalSource {
   readonly originalPosition?: (line: number, column: number) => { line: number; column: number } | undefined
 }
 
+/** The part of `Clock` that the counters need. Code that a browser shares may not import `env/`. */
+interface MonotonicClock {
+  monotonicMs(): number
+}
+
 interface CountedFile {
   readonly counts: Uint32Array
   readonly places: ReadonlyArray<{ readonly statement: SourceStatement; readonly loopOf: number | undefined }>
@@ -21,7 +25,7 @@ interface CountedFile {
 /** Counts how often each statement runs in the code that `addCounters` has rewritten. Create it before that code is imported. */
 export class StatementCounters implements StatementCoverage {
   readonly #files: CountedFile[] = []
-  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #clock: MonotonicClock
   readonly #sourceOf: (url: string) => OriginalSource
   readonly #onLongLoops: (loops: readonly SourceLine[]) => void
   #lastLook = { atMs: -Infinity, counts: this.#copyCounts() }
@@ -31,7 +35,7 @@ export class StatementCounters implements StatementCoverage {
    * @param onLongLoops is called from inside a loop, each second for as long as it runs
    */
   constructor(
-    clock: Pick<Clock, 'monotonicMs'>,
+    clock: MonotonicClock,
     sourceOf: (url: string) => OriginalSource,
     onLongLoops: (loops: readonly SourceLine[]) => void,
   ) {
