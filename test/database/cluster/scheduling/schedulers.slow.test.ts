@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { storeIdsOf } from '#database/model/region'
+import type { TableDescription } from '#database/model/rows/table-description'
 import { schedulingSettings } from '#database/model/scheduling'
 import { newBreakpoint } from '#test/database/tracing/tracing-harness'
 import { keyOf } from '#test/support/raft-region'
@@ -40,10 +41,10 @@ async function start(stores: number, regionCount: number, replicas = 3) {
 it('by default splits the example table at 1 MiB, and leaves a table of the user whole', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 3 }, { schedulers: 'on' })
   const { client } = cluster
-  const fill = async (description) => {
+  const fill = async (description: TableDescription) => {
     const table = await cluster.run(client.tables.create(description))
     const keys = client.tables.keys(table)
-    const bytes = (text) => new TextEncoder().encode(text)
+    const bytes = (text: string) => new TextEncoder().encode(text)
     for (let row = 100; row < 250; row += 1)
       await cluster.run(client.kv.put(keys.encode(bytes(`${row}`)), bytes(value)))
     return async () => (await client.regions.list()).filter(({ entry }) => entry.tableId === table.tableId).length
