@@ -55,7 +55,11 @@ export interface CreateRegionOptions extends OperationOptions {
 }
 
 const CREATE_TIMEOUT_MS = 30_000
-const CONSISTENCY_CHECK_TIMEOUT_MS = 60_000
+/**
+ * A region of 256 MiB with short rows takes minutes, and twice as long if it has a difference. A check that gets stuck ends
+ * much sooner, because the leader limits the time for each page.
+ */
+const CONSISTENCY_CHECK_TIMEOUT_MS = 30 * 60_000
 /** DingoDB's default number of replicas. */
 export const DEFAULT_REPLICAS = 3
 
@@ -308,7 +312,7 @@ export class RegionClient {
   /**
    * Compares the rows of the replicas of the region that has the key. DingoDB has no such call.
    *
-   * @param options `timeoutMs` defaults to 60,000
+   * @param options `timeoutMs` defaults to 30 minutes
    * @throws SandboxError CLIENT_READ_ONLY, because the check adds an entry to the Raft log; CLIENT_TIMED_OUT, CLIENT_NO_REGION,
    * RPC_FAILED
    */

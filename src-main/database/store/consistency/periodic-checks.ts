@@ -12,7 +12,9 @@ import { callPeer } from './call-peer'
 import { mayHaveOnlyCopy } from './compare-snapshots'
 import type { KnownDifferences } from './known-differences'
 
-const CHECK_TIMEOUT_MS = 120_000
+/** The first time limit of a check. It is short, so that a lost call does not hold up the other regions for long. */
+const MIN_TIMEOUT_MS = 120_000
+const MAX_TIMEOUT_MS = 30 * 60_000
 /** The pause after a check as a multiple of its duration, which leaves most of the time to requests. */
 const PAUSE_FACTOR = 9
 const MAX_PAUSE_MS = 30_000
@@ -32,6 +34,8 @@ export class PeriodicChecks {
   readonly #recheckRegionIds = new Set<number>()
   /** The keys that are still to be compared since the start, even if periodic checks are off. Region ids would miss a split. */
   #uncheckedRanges: readonly KeyRange[] = []
+  /** The time limit of a check. It doubles whenever it was too short, because a large region can take many minutes. */
+  #timeoutMs = MIN_TIMEOUT_MS
   #periodicTimer: Timer | undefined
   #recheckTimer: Timer | undefined
   #isRoundRunning = false
@@ -105,7 +109,9 @@ export class PeriodicChecks {
       try {
         await this.#requestCheck(region, leader)
         await env.clock.sleep(Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (env.clock.monotonicMs() - startedAtMs)), signal)
-      } catch {
+      } catch (thrown) {
+        if (SandboxError.is(thrown, 'RPC_DEADLINE_EXCEEDED'))
+          this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_TIMEOUT_MS)
         // The region has changed or has lost its leader, or the store is stopping. The next round tries again.
         this.markChanged(region.id)
       }
@@ -115,7 +121,7 @@ export class PeriodicChecks {
   async #requestCheck({ id: regionId, range }: Replica, leader: Peer): Promise<void> {
     const { storeId, onWarning } = this.#context
     const { checkConsistency } = ConsistencyService.method
-    const options = { timeoutMs: CHECK_TIMEOUT_MS, signal: this.#stopController.signal }
+    const options = { timeoutMs: this.#timeoutMs, signal: this.#stopController.signal }
     const { result } = await callPeer(this.#context, leader, checkConsistency, { regionId, key: range.start }, options)
     const { comparedStoreIds = [], skipped, difference } = result ?? {}
     if (skipped?.length === 0) this.#recheckRegionIds.delete(regionId)

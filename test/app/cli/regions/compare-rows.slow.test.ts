@@ -349,6 +349,28 @@ describe('a known difference', () => {
   })
 })
 
+describe('a region whose check takes minutes', () => {
+  /** Each row fills a page, which takes 9 s to read. S3 loses the last row. */
+  async function writeSlowPages(): Promise<void> {
+    for (let row = 10; row < 25; row++) await cluster.put(`row${row}`, 'v'.repeat(512 * 1024))
+    beforePages(S3, () => cluster.env.clock.sleep(9_000))
+    await withDefect(lose, () => cluster.put('zoe', 'new'))
+  }
+
+  it('is compared to its end by the command', async () => {
+    await start()
+    await writeSlowPages()
+    expect((await compare()).stdout).toContain('the replicas have different rows')
+  })
+
+  it('is compared to its end by the regular checks', async () => {
+    await start({ consistencyCheckMs: 1_000 })
+    await writeSlowPages()
+    await pass(800_000)
+    expect(await isReported()).toBe(true)
+  })
+})
+
 describe('regular checks', () => {
   it('find a lost write by themselves, and leave a region alone while it does not change', async () => {
     await start({ consistencyCheckMs: 1_000 })
