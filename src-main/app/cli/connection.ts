@@ -13,7 +13,6 @@ import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { usageError } from '../options/parse-options'
-import { DEFAULT_COORDINATORS } from '../session/common/cluster-arguments'
 import { differentClusterError } from '../session/connections/explain-no-contact'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
@@ -25,6 +24,7 @@ import { explainMissingRegion } from './rows/byte-arguments'
 import { readNamedTable } from './tables/named-table'
 
 const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
+export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
 /** The time after which a command says what it is waiting for. */
 const WAIT_NOTICE_AFTER_MS = 1_000
 /** The time after which a command reads the list of coordinators. Shorter commands save that call. */

@@ -6,10 +6,11 @@ import { clusterArgumentsOf, connectionArguments, needsClusterArguments } from '
 const nodesAt = (serverAddress: string) => [{ role: 'coordinator', serverAddress }] as const
 
 it.each([
-  ['a local cluster at the default address', { nodes: nodesAt('127.0.0.1:22001') }, ''],
+  ['a local cluster at the default address', { nodes: nodesAt('127.0.0.1:22001') }, '--coordinators 127.0.0.1:22001'],
   ['a local cluster at another address', { nodes: nodesAt('127.0.0.1:4001') }, '--coordinators 127.0.0.1:4001'],
   ['folders', { remote: { kind: 'folders', folders: ['/a', '/b'] } }, '--folder /a --folder /b'],
   ['a saved cluster', { remote: { kind: 'saved' } }, '--coordinators HOST:PORT'],
+  ['a cluster of the Lab', { remote: { kind: 'lab' } }, '--coordinators HOST:PORT'],
 ] as const)('names %s in commands to copy', (_cluster, view, words) => {
   expect(clusterArgumentsOf({ nodes: [], remote: undefined, ...view }).join(' ')).toBe(words)
 })

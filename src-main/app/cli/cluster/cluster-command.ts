@@ -28,7 +28,6 @@ import { text } from '#locales/app/text'
 import { serveFaults } from '#tools/faults/fault-service'
 import { offersFolders } from '#tools/inspection/folder-source'
 import { configureSchedulers } from '#tools/operations/schedulers'
-import { DEFAULT_COORDINATORS } from '../../session/common/cluster-arguments'
 import {
   defineCommand,
   exitStatus,
@@ -38,6 +37,7 @@ import {
   type Command,
   type CommandContext,
 } from '../command'
+import { DEFAULT_COORDINATORS } from '../connection'
 import { parseEngineSettings, parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
 import { UserCodeConsole } from './user-code-console'
 import { watchParent } from './watch-parent'

@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { DEFAULT_COORDINATORS } from '../../session/common/cluster-arguments'
 import { exitStatus, type CommandContext, type Output } from '../command'
+import { DEFAULT_COORDINATORS } from '../connection'
 import type { ReachOptions } from '../options'
 import { jsonOutput } from '../output/json-output'
 import type { ShellTerminal, ShellContext } from './shell-context'

@@ -1,8 +1,5 @@
-// A command without arguments goes to the cluster at the default address. So a command that a screen offers for copying
-// must name the cluster on that screen, or it could change another one.
-
-/** The address of the cluster that commands use if they name none. */
-export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
+// A command without arguments goes to the default address, or to the one in DINGO_SANDBOX_COORDINATORS. So a command that a
+// screen offers for copying must name the cluster on that screen, or it could change another one.
 
 interface Route {
   readonly coordinators: readonly string[]
@@ -30,13 +27,14 @@ interface ShownCluster {
   readonly nodes: ReadonlyArray<{ readonly role: 'coordinator' | 'store'; readonly serverAddress: string }>
 }
 
-/** Returns the arguments that send a command to the cluster on the screens. They are empty if it needs none. */
+/** Returns the arguments that send a command to the cluster on the screens. */
 export function clusterArgumentsOf({ remote, nodes }: ShownCluster): readonly string[] {
-  // The advice is for the running cluster, and the file may come from another network.
-  if (remote?.kind === 'saved') return ['--coordinators', 'HOST:PORT']
-  if (remote !== undefined) return remote.commandOptions ?? remote.folders?.flatMap((path) => ['--folder', path]) ?? []
+  // No command reaches the Lab's cluster, and a saved one may come from another network.
+  const unknown = ['--coordinators', 'HOST:PORT']
+  if (remote !== undefined)
+    return remote.commandOptions ?? remote.folders?.flatMap((path) => ['--folder', path]) ?? unknown
   const addresses = nodes.flatMap(({ role, serverAddress }) => (role === 'coordinator' ? serverAddress : []))
-  return addresses.length === 0 || addresses.includes(DEFAULT_COORDINATORS) ? [] : ['--coordinators', addresses.join()]
+  return addresses.length === 0 ? [] : ['--coordinators', addresses.join()]
 }
 
 const WITHOUT_CLUSTER =
