@@ -522,7 +522,7 @@ export interface Region {
   readonly revision: number
 }
 
-/** The state of a replica (`StoreRegionState` in DingoDB's common.proto), as docs/guide/07-regions.md explains. */
+/** The state of a replica (`StoreRegionState` in DingoDB). An ORPHAN has left its group. Only DingoDB uses STANDBY and SPLITTING. */
 export type ReplicaStateName =
   | 'NEW'
   | 'NORMAL'

@@ -355,7 +355,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'JOB',
     summary: 'cancel a job of the coordinators',
-    page: 'docs/guide/09-split-merge-move.md',
+    page: 'docs/guide/09-split-merge-move.md#cancelling-a-job',
     load: async () => (await import('./regions/jobs-command')).jobCommands.cancel,
   },
   {

@@ -169,7 +169,7 @@ function unknownOptionError(typed: string, options: readonly Option[], syntax: S
       return usageError(problem, typed === '--folder' ? text('folders.readOnly') : advice)
     }
     if (typed === '--connection')
-      return usageError('This command can change the cluster, but --connection only reads.', advice)
+      return usageError('This command needs more than the reading access that --connection gives.', advice)
   }
   const suggestion = nearestName(typed.replace(/^-+/, ''), names)
   const advice = [

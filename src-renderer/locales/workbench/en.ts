@@ -86,7 +86,7 @@ export const en = {
     passed: 'passed',
     incomplete: 'incomplete',
     inapplicable: 'n/a',
-    bugs: '{count} bug | {count} failures',
+    bugs: '{count} failure | {count} failures',
     sameBug: 'same bug',
   },
   passed: '{name} passed this test',

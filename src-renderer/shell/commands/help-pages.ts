@@ -7,7 +7,7 @@ const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
   overview: 'docs/reference/problems.md',
   data: 'docs/use/work-with-tables.md',
   regions: 'docs/guide/07-regions.md',
-  stores: 'docs/use/inspect-a-cluster.md#look-closer',
+  stores: 'docs/guide/02-raw-engines.md#how-rocksdb-keeps-keys-sorted',
   metrics: 'docs/use/inspect-a-cluster.md#slow-requests',
   workbench: 'docs/use/test-an-engine.md',
   lab: 'docs/use/learn.md#go-back-in-time-in-the-lab',

@@ -136,7 +136,7 @@ describe('invalid command lines', () => {
     [['status', '--jsn'], 'Did you mean --json?'],
     [['status', '-x'], 'Unknown option -x'],
     [['get', '-5'], 'Unknown option -5. See --help. If it is not an option but an argument'],
-    [['put', 'a', '1', '--connection', 'prod'], 'can change the cluster, but --connection only reads'],
+    [['put', 'a', '1', '--connection', 'prod'], 'needs more than the reading access that --connection gives'],
     [['table', 'drop', 't', '--saved', 'a.dingo-cluster'], 'needs a running cluster, so it has no --saved'],
     [['status', 'now'], '"now" is one argument too many'],
     [['status', '--json=yes'], '--json takes no value'],

@@ -215,14 +215,16 @@ export const problemConditions: Conditions = {
   },
   'regions-left-out': {
     check: regionsCheck,
-    when: `The cluster has more than ${MAX_REGIONS.toLocaleString('en')} regions.`,
+    when: `The cluster has more than ${MAX_REGIONS.toLocaleString('en')} regions. Lists, totals and checks leave out the others.`,
+    effect: [],
   },
   'unknown-region': { check: replicasCheck, when: 'A store has a region that the coordinators do not have.' },
   hole: { check: tablesCheck, when: "A part of a table's keys belongs to no region." },
   overlap: { check: replicasCheck, when: "Two regions in the coordinators' map have the same keys." },
   'missing-replica': {
     check: replicasCheck,
-    when: 'The coordinators list a replica on a store that answers, but does not have it.',
+    when: 'The coordinators list a replica on a store, but the store says that it has none. Another failure can stop the region.',
+    effect: [],
   },
   'other-range': { check: replicasCheck, when: "A replica has the coordinators' epoch, but another range of keys." },
   'rows-missing': {
@@ -253,7 +255,8 @@ export const problemConditions: Conditions = {
   'other-leader': { check: replicasCheck, when: 'A replica follows another leader than the coordinators name.' },
   'extra-replica': {
     check: replicasCheck,
-    when: 'A store has one more replica of a region.',
+    when: 'A store has a replica that the coordinators do not list for its region. It does no harm, but takes up space.',
+    effect: [],
   },
   'orphan-region': { check: replicasCheck, when: 'A split has prepared a region, and no job finishes it.' },
   degraded: {
@@ -266,7 +269,8 @@ export const problemConditions: Conditions = {
   },
   deadlock: {
     check: deadlocksCheck,
-    when: "Transactions wait for each other's locks. DingoDB's stores cannot report this.",
+    when: "Transactions wait for each other's locks, until one of them reaches its time limit. DingoDB's stores cannot report this.",
+    effect: [],
     more: LOCKS,
   },
   'locks-hold-gc': {

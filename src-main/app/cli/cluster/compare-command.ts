@@ -28,7 +28,7 @@ and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
 do about them. The exit status is 5 if there are differences, or if a store does not answer, and 6 if anything else was left out.
 With --rows, it compares the stored rows of all replicas instead, and names the first key that differs in each region. Writes continue
-meanwhile. The exit status is then 0 only if all replicas were compared, and are equal. In DingoDB, each store reads
+meanwhile. The exit status is then 0 only if all replicas were compared and are equal, and otherwise 5. In DingoDB, each store reads
 its whole replica, and only the numbers of stored versions and bytes are compared.`,
   options: {
     rows: {

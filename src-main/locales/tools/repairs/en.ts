@@ -76,7 +76,8 @@ export const en = {
     routeOfSaved: '--address or --ssh, before you save the cluster again',
     locks: '"{command}"',
     drop: '"{command}"',
-    restart: 'Then restart the store, which a running "cluster" offers when the file changes.',
+    restart:
+      'Then restart the store. If you have started it with "cluster", that terminal offers the restart when you save the file.',
     cancel: 'If the job cannot succeed, run "{command}".',
   },
   line: {

@@ -68,7 +68,7 @@ export const zhCN: Texts<typeof en> = {
     routeOfSaved: '使用 --address 或 --ssh 后重新保存集群',
     locks: '“{command}”',
     drop: '“{command}”',
-    restart: '然后重启该 Store：文件改变时，正在运行的“cluster”会提示重启。',
+    restart: '然后重启该 Store。如果它是用“cluster”启动的，保存文件时，那个终端会提示重启。',
     cancel: '如果任务无法完成，请运行“{command}”。',
   },
   line: {

@@ -198,7 +198,7 @@ describe('workbench screen', () => {
   it('names the run that has found the same bug with a simpler example', async () => {
     const screen = await open(withFindings({ ...lostRow, sameAs: 'power-loss' }))
     expect(screen.text()).toContain('Probably the same bug that “Power loss” has found')
-    expect(screen.get('.runs').text()).not.toContain('1 bug')
+    expect(screen.get('.runs').text()).not.toContain('1 failure')
   })
 
   it('goes through the steps with F10, and shows what each does to the files', async () => {
