@@ -198,7 +198,8 @@ export const en = {
       'Changes made while the file is being saved may be missing. Transactions are saved whole or not at all.',
     exact: 'Exact texts',
     exactSaveHint: 'For other programs. A spreadsheet may run a text such as =1+1, and Excel may garble accents.',
-    exactImportHint: "Keeps the apostrophe of '=1+1, which exports add for spreadsheets.",
+    exactImportHint:
+      'Exports put an apostrophe before texts such as =1+1, so that spreadsheets do not run them. An import removes it, unless you check this.',
     saveDo: 'Save',
     read: '{count} row read | {count} rows read',
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',

@@ -196,7 +196,8 @@ export const zhCN: Texts<typeof en> = {
     saveAllHint: '保存期间的更改不一定包含在内。事务要么完整保存，要么完全不保存。',
     exact: '文本保持原样',
     exactSaveHint: '供其他程序使用。电子表格可能把 =1+1 这样的文本当作公式执行，Excel 中还可能出现乱码。',
-    exactImportHint: "保留 '=1+1 中的撇号，它是导出时为电子表格添加的。",
+    exactImportHint:
+      '导出时会在 =1+1 这类文本前加一个单引号，以免电子表格执行它。导入时默认去掉这个单引号，勾选此项则保留。',
     saveDo: '保存',
     read: '已读取 {count} 行',
     skipped: '已跳过 {count} 个不是行的键值对。',
