@@ -18,6 +18,7 @@ import { RegionState, type RegionDefinition } from '#proto/dingodb/common_pb'
 import type { RegionCmd } from '#proto/dingodb/coordinator_pb'
 import { Op, type LockInfo } from '#proto/dingodb/store_pb'
 import { EntryKind } from '#proto/sandbox/inspection_pb'
+import { adviceForUnreadable } from '../inspection/comparison/check-folder-read'
 import type { FolderDamage, FolderSource, FolderView, MissingRows } from '../inspection/folder-source'
 import {
   addPart,
@@ -368,7 +369,7 @@ const otherClusterError = (one: NodeFolder, other: NodeFolder, fact: string): Sa
 
 const rowMissingError = (reason: Text): SandboxError =>
   new SandboxError('FOLDER_ROWS_MISSING', text('folders.rowMissing', { reason }), {
-    advice: text('folders.otherStore'),
+    advice: adviceForUnreadable(reason) ?? text('folders.otherStore'),
   })
 
 /** No record of DingoDB is about the store itself. But its commands are addressed to it, and it is a peer of all its regions. */

@@ -85,8 +85,13 @@ export const problemConditions: Conditions = {
   },
   'rows-not-in-folders': {
     check: foldersCheck,
-    when: 'None of the folders that you have opened has readable rows for a range of keys.',
-    advice: ['folders.absent.advice'],
+    when: 'None of the folders that you have opened has readable rows for a range of keys. The advice depends on the reason.',
+    advice: [
+      'folders.absent.advice',
+      'folders.absent.addedEngine',
+      'folders.absent.inMemory',
+      'folders.absent.onlyDingoDb',
+    ],
   },
   'only-folders': {
     check: foldersCheck,

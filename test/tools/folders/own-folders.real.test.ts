@@ -178,6 +178,9 @@ describe('a workspace', () => {
     expect((await run('get a --table pairs --versions --folder ws')).stdout).toBe(versions.stdout)
     expect((await run('table list --folder ws')).stdout).not.toContain('old')
     expect((await run('table export cache --folder ws')).stderr).toMatch(/FOLDER_ROWS_MISSING.*only in memory/s)
+    const { stdout: report } = await run('doctor --folder ws')
+    expect(report).toMatch(/No folder has the rows of MemEngine.*table export people/s)
+    expect(report).not.toMatch(/folders of the other stores|table export cache/)
 
     const ownerPath = `${directory}/ws/coordinator-1/owner.json`
     await cp(`${directory}/ws/coordinator-1`, `${directory}/other`, { recursive: true })

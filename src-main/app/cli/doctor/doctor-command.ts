@@ -5,6 +5,7 @@ import { english, render } from '#locales/text'
 import type { Problem } from '#tools/inspection/diagnosis/common/problem'
 import { diagnoseCluster, diagnoseOutage, type Diagnosis } from '#tools/inspection/diagnosis/diagnose'
 import { formatProblem, verdictJson } from '#tools/inspection/diagnosis/findings'
+import type { FolderSource } from '#tools/inspection/folder-source'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { fullName, shortName } from '#tools/operations/find-table'
 import { withComparisonProgress } from '../cluster/compare-command'
@@ -64,7 +65,7 @@ export const connectAndDiagnose = (
         },
       }),
     ),
-    ...(reader.folders && { tablesInFolders: tableNamesOf(await reader.catalogue()) }),
+    ...(reader.folders && { tablesInFolders: readableTableNames(await reader.catalogue(), reader.folders) }),
   })).catch((thrown: unknown) => ({ diagnosis: diagnoseOutage(thrown, context.env.clock.wallTimeMs()) }))
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
@@ -80,9 +81,11 @@ export function connectionHint(problems: readonly Problem[], options: ReachOptio
 
 const MAX_EXPORT_HINTS = 20
 
-const tableNamesOf = ({ tables, vectorTables }: Catalogue) =>
-  // A name must not look like an option.
-  [...tables, ...vectorTables].map((table) => (table.name.startsWith('-') ? fullName(table) : shortName(table)))
+const readableTableNames = ({ tables, vectorTables }: Catalogue, folders: FolderSource) =>
+  [...tables, ...vectorTables]
+    .filter(({ partitions }) => folders.storesOf(partitions.map(({ range }) => range)).length > 0)
+    // A name must not look like an option.
+    .map((table) => (table.name.startsWith('-') ? fullName(table) : shortName(table)))
 
 /** Returns the commands that save the rows of folders. */
 function exportHint(tables: readonly string[], options: ReachOptions, program: string): readonly string[] {

@@ -60,5 +60,9 @@ export const en = {
   addCoordinator: "For the tables' columns and for jobs, also open the folder of a coordinator.",
   absent: {
     advice: 'Open the folders of the other stores, too.',
+    addedEngine:
+      'To save the rows of an added Engine, start the cluster with --add-engine and the file of that Engine, and export the table from the running cluster.',
+    inMemory: 'No folder has the rows of MemEngine. They were lost when their store stopped.',
+    onlyDingoDb: 'To read what only DingoDB can decode, start its nodes, and connect to the running cluster.',
   },
 } as const

@@ -58,5 +58,9 @@ export const zhCN: Texts<typeof en> = {
   addCoordinator: '要查看表的列和任务，请同时打开一个 Coordinator 的文件夹。',
   absent: {
     advice: '请同时打开其他 Store 的文件夹。',
+    addedEngine:
+      '要保存自行添加的 Engine 中的行，请用 --add-engine 指定该 Engine 的文件来启动集群，再从运行中的集群导出该表。',
+    inMemory: '任何文件夹中都没有 MemEngine 的行。这些行在其 Store 停止时就已丢失。',
+    onlyDingoDb: '要读取只有 DingoDB 才能解码的数据，请启动它的节点，再连接运行中的集群。',
   },
 }

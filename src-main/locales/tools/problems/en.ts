@@ -303,8 +303,8 @@ export const en = {
     'rows-missing': {
       label: 'Rows missing',
       title: '{count} region lacks rows | {count} regions lack rows',
-      effect: 'Their files are damaged, or they are in no open folder.',
-      advice: 'Open the folder of another store that has them.',
+      effect: 'Their files are damaged, or no open folder has their rows in a form that can be read.',
+      advice: 'Overview says why the rows are missing, and what to do.',
     },
     'engine-failed': {
       label: 'Engine failed',

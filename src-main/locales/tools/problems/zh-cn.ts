@@ -273,8 +273,8 @@ export const zhCN: Texts<typeof en> = {
     'rows-missing': {
       label: '缺少数据行',
       title: '{count} 个 Region 缺少数据行',
-      effect: '它们的文件已损坏，或不在任何已打开的文件夹中。',
-      advice: '请打开另一个拥有它们的 Store 的文件夹。',
+      effect: '它们的文件已损坏，或已打开的文件夹中都没有可以读取的数据行。',
+      advice: '概览会说明缺少这些行的原因，以及该怎么做。',
     },
     'engine-failed': {
       label: 'Engine 故障',

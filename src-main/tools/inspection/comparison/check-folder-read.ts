@@ -22,6 +22,20 @@ export function describeMissingRows(missing: MissingRows, names: Catalogue): Tex
   return text('folders.missingInRegion', { region: String(regionId), keys, reason })
 }
 
+/** Returns what to do about rows that no folder can give, whichever is opened. It is undefined if another folder may have them. */
+export function adviceForUnreadable(reason: Text): Text | undefined {
+  if (reason.id === 'folders.why.addedEngine') return text('folders.absent.addedEngine')
+  if (reason.id === 'folders.why.inMemory') return text('folders.absent.inMemory')
+  const needsDingoDb = reason.id === 'folders.why.otherRawEngine' || reason.id === 'folders.why.indexNode'
+  return needsDingoDb ? text('folders.absent.onlyDingoDb') : undefined
+}
+
+/** Returns the advice for missing rows, with each sentence once. `otherwise` is for rows that another folder may have. */
+export function adviceForMissingRows(missing: readonly MissingRows[], otherwise?: Text): readonly Text[] {
+  const sentences = missing.flatMap(({ reason }) => adviceForUnreadable(reason) ?? otherwise ?? [])
+  return [...new Map(sentences.map((each) => [each.id, each])).values()]
+}
+
 /** Returns the damage after which any row may be missing or old. */
 export const lostWritesOf = ({ damage }: FolderSource): readonly Text[] =>
   damage.flatMap(({ loses, reason }) => (loses === 'writes' ? text('folders.lostWrites', { reason }) : []))
@@ -52,6 +66,7 @@ export async function checkFolderRead(source: FolderSource, ranges: readonly Key
       text(losses.length > 0 ? 'folders.hasMissingRows' : 'folders.mayBeOld'),
       ...(stores.length > 0 ? [text('folders.rowsFrom', { stores: text.node(stores), count: stores.length })] : []),
       ...losses,
+      ...adviceForMissingRows(missingRows),
       ...(hasAllPartitions ? [] : [text('folders.otherPartitions')]),
       ...(behindIds.length > 0
         ? [text('folders.behindLog', { ids: behindIds.join(', '), count: behindIds.length })]

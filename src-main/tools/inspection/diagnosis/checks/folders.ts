@@ -1,6 +1,6 @@
 import { partitionIdOf } from '#database/model/keys/store-key'
 import { text } from '#locales/tools/problem-text'
-import { describeMissingRows } from '../../comparison/check-folder-read'
+import { adviceForMissingRows, describeMissingRows } from '../../comparison/check-folder-read'
 import type { FolderSource, MissingRows } from '../../folder-source'
 import type { Catalogue } from '../../tables/catalogue'
 import type { Check } from '../check'
@@ -60,7 +60,7 @@ const absentRows = ({ absentRows: missing }: FolderSource, names: Catalogue, atM
     severity: 'warning',
     isMissingEvidence: true,
     parameters: { count: missing.length },
-    advice: [text('folders.absent.advice')],
+    advice: adviceForMissingRows(missing, text('folders.absent.advice')),
     details: missing.map((each) => describeMissingRows(each, names)),
     regionIds: missing.flatMap(({ regionId }) => regionId ?? []),
     impacts: [impactOf(missing, names)],
