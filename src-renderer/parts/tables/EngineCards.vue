@@ -83,8 +83,10 @@ function hintOf(isReplicated: boolean, hasTransactions: boolean): string {
 </script>
 
 <template>
-  <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices hides-label />
-  <p v-if="rawEngines.length > 1" class="small quiet">
-    {{ t('newTable.engineHint.mixed', { engines: formatList(rawEngines.map(engineName), locale) }) }}
-  </p>
+  <div class="stack gap-2 one-column">
+    <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices hides-label />
+    <p v-if="rawEngines.length > 1" class="small quiet">
+      {{ t('newTable.engineHint.mixed', { engines: formatList(rawEngines.map(engineName), locale) }) }}
+    </p>
+  </div>
 </template>

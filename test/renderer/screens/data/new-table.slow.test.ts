@@ -230,6 +230,8 @@ describe('new SQL table', () => {
     session.receive({ ...closedSession, ...session.view, engine: 'rocksdb', nodes })
     await flushPromises()
     expect(screen.get('form').text()).toMatch(/lost when it is killed.*different raw engines: RocksDB and /s)
+    // The section is a grid of a label and its content.
+    expect(screen.get('[data-place=engines]').element.children).toHaveLength(2)
   })
 
   it('reports invalid split keys and replicas next to their fields, and opens More for that', async () => {
