@@ -35,6 +35,8 @@ export const en = {
     stopped: '{nodes} is stopped | {nodes} are stopped',
     paused: '{nodes} is paused | {nodes} are paused',
     majority: 'A region needs a majority of its replicas, and the cluster a majority of its coordinators.',
+    expected: 'This is expected: {faults}.',
+    undo: 'To end the fault, choose “{button}” on Overview.',
     cut: '{count} link is cut | {count} links are cut',
     delayed: '{count} link is slow | {count} links are slow',
     slowDisk: 'The disk of {node} is slow',

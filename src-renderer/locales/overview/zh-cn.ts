@@ -36,6 +36,8 @@ export const zhCN: Texts<typeof en> = {
     stopped: '{nodes} 已停止',
     paused: '{nodes} 已暂停',
     majority: 'Region 需要多数副本在运行，集群需要多数 Coordinator 在运行。',
+    expected: '这是预料之中的：{faults}。',
+    undo: '要结束这个故障，请在概览中选择“{button}”。',
     cut: '{count} 条连接已断开',
     delayed: '{count} 条连接很慢',
     slowDisk: '{node} 的磁盘很慢',

@@ -1,14 +1,16 @@
 // The program sends finished problems. This file only translates them, and turns their links into addresses.
 
 import { computed, type ComputedRef } from 'vue'
+import { groupBy } from '#base/collections'
 import { mapParameters, type TextValue } from '#locales/text'
 import { formatEntityParam } from '#renderer/services/entity'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
+import { nodeLabel } from '#renderer/services/messages/node-label'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
-import { formatCount, formatDateTime, formatTime } from '#renderer/ui/format'
+import { formatCount, formatDateTime, formatList, formatTime } from '#renderer/ui/format'
 import { problemAt, type Problem, type ProblemLink } from '#tools/inspection/diagnosis/common/problem'
 
 /** A problem of the cluster, or a fault that the user has caused, in the user's language. */
@@ -33,6 +35,16 @@ export interface ShownProblem {
 const SAME_DAY_MS = 12 * 3_600_000
 /** The number of details beside a link, which leads to all of them. */
 const MAX_DETAILS_WITH_LINK = 3
+/** The states into which only a fault puts a node. */
+const faultStates: ReadonlySet<string> = new Set(['killed', 'stopped', 'paused'])
+const silenceKinds: ReadonlySet<Problem['kind']> = new Set([
+  'store-offline',
+  'store-stopped',
+  'store-silent',
+  'store-not-reached',
+  'coordinator-offline',
+  'coordinator-not-reached',
+])
 
 /** Returns a function that spells out a small number for the beginning of a title, as in "Two stores do not answer". */
 export function useSpelledCount(): (count: number) => string {
@@ -93,6 +105,26 @@ export function useShowProblem(): (problem: Problem) => ShownProblem & { readonl
     }
   }
 
+  /** Names the user's faults if they explain why all nodes of a problem are silent. The verdict cannot know them. */
+  function faultsBehind({ kind, storeIds, addresses }: Problem): string | undefined {
+    // A store that is leaving has its own advice.
+    const isLeaving = overview.overview?.stores.some((store) => store.isLeaving && storeIds.includes(store.storeId))
+    if (!silenceKinds.has(kind) || isLeaving === true) return undefined
+    const nodes = (session.view?.nodes ?? []).filter(
+      ({ nodeId, serverAddress, state }) =>
+        faultStates.has(state) && (storeIds.includes(nodeId) || addresses.includes(serverAddress)),
+    )
+    if (nodes.length === 0 || nodes.length < storeIds.length + addresses.length) return undefined
+    const faults = Array.from(
+      groupBy(nodes, ({ state }) => state),
+      ([state, group]) => {
+        const names = group.map(({ nodeId }) => nodeLabel(nodeId, overview.overview) ?? '')
+        return t(`overview.fault.${state}`, { nodes: formatList(names, locale.value) }, names.length)
+      },
+    )
+    return formatList(faults, locale.value)
+  }
+
   return (received) => {
     // The program judges the age of evidence with each verdict. If none arrives, the last one ages here.
     const problem = overview.isVerdictOld
@@ -111,6 +143,12 @@ export function useShowProblem(): (problem: Problem) => ShownProblem & { readonl
         : [t('overview.seenSince', { time: formatTime(seenSinceMs, locale.value) })]
     const awaitsElection =
       kind === 'no-leader' && steps[0]?.action === 'repair-network' && tracing.state?.isFrozen === true
+    const faults = faultsBehind(problem)
+    const ofFault = faults !== undefined && {
+      // The effects of the other kinds wonder whether the node is down.
+      effect: translate([t('overview.fault.expected', { faults }), ...(kind.endsWith('-offline') ? effect : [])]),
+      advice: t('overview.fault.undo', { button: t('live.tool.repairAll') }),
+    }
     return {
       id: `${severity} ${kind}`,
       kind,
@@ -124,6 +162,7 @@ export function useShowProblem(): (problem: Problem) => ShownProblem & { readonl
       ],
       advice: awaitsElection ? t('frame.noElection') : withDates(advice),
       link: link && linkOf(link, kind),
+      ...ofFault,
     }
   }
 }

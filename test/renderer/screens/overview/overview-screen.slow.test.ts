@@ -238,6 +238,17 @@ describe('screen Overview', () => {
     expect(page.get('h2').text()).toBe('S3 was killed.')
   })
 
+  it.each([
+    ['killed', /This is expected: (S3|20003) was killed\..*Repair everything/s],
+    ['paused', /This is expected: (S3|20003) is paused\..*Repair everything/s],
+    ['failed', /check the log for the reason/],
+  ] as const)('fits the advice for a silent store to its state %s', async (state, expected) => {
+    const { page } = await open(healthy, 20_003, () => agreed, someSession({ 20_003: state }))
+    const text = page.get('[data-problem="error store-offline"]').text()
+    expect(text).toMatch(expected)
+    expect(text.includes('check the log')).toBe(state === 'failed')
+  })
+
   it('forgets the regions when another cluster opens, also while another screen is visible', async () => {
     const { api, page } = await open(healthy)
     page.unmount()
