@@ -33,11 +33,12 @@ export const en = {
   moreCommands: 'That is for the first region. "doctor --json" lists the commands for the others, too.',
   left: {
     empty: '{Store store} is leaving the cluster, and has no replicas. Finish its removal with "{command}".',
-    moving: '{Store store} was drained or removed. No command is needed: its replicas are replaced on other stores.',
+    moving:
+      '{Store stores} was drained or removed. No command is needed: its replicas are replaced on other stores. | {Stores stores} were drained or removed. No command is needed: their replicas are replaced on other stores.',
     noRoom:
-      '{Store store} was drained or removed, and no other store can take its replicas. Add a store with "{command}".',
+      '{Store stores} was drained or removed, and no other store can take its replicas. Add a store with "{command}". | {Stores stores} were drained or removed, and no other store can take their replicas. Add a store with "{command}".',
     noLeader:
-      '{Store store} was drained or removed. Its replicas cannot be replaced in regions without a leader: see the advice for these.',
+      '{Store stores} was drained or removed. Its replicas cannot be replaced in regions without a leader: see the advice for these. | {Stores stores} were drained or removed. Their replicas cannot be replaced in regions without a leader: see the advice for these.',
   },
   election: {
     connect:
@@ -50,7 +51,7 @@ export const en = {
       'The replica on {stores} lacks its data, which only a leader can send. | The replicas on {stores} lack their data, which only a leader can send.',
     left: 'The data of {stores} is lost after a removal. Only a store that was merely drained can run again.',
     rescue:
-      'The region cannot recover by itself. If a node was started with the wrong folder, start it with its own. Otherwise stop writing to {table}, and save its rows:\n  1. Copy the folders that are left, while their nodes are stopped.{copy}\n  2. Export from the copies. The command says which rows may be missing.{export}\n  3. Import the rows under a new name.{import}\n  4. Check the new table, and only then drop the old one.{drop}',
+      'The region cannot recover by itself. If a node was started with the wrong folder, start it with its own. Otherwise stop writing to {table}, and save its rows:\n  1. Copy the folders that are left, while their nodes are stopped.{copy}\n  2. Export from the copies. The command says which rows may be missing.{export}\n  3. Import the rows under a new name.{import}\n  4. Check the new table, and only then drop the old one.{drop}\n  5. These commands save only {table}. If other tables are affected, run "`dingo-sandbox doctor`" again for the next one.',
     stopped: 'The region has stopped on {stores}. Look for the cause in the log, and then restart {stores}.',
   },
   irremovable:

@@ -30,9 +30,9 @@ export const zhCN: Texts<typeof en> = {
   moreCommands: '以上针对第一个 Region。“doctor --json”还会列出其余 Region 的命令。',
   left: {
     empty: '{Store store} 正在退出集群，且已没有副本。请用“{command}”完成移除。',
-    moving: '{Store store} 已被排空或移除。无需执行命令：它的副本会在其他 Store 上重建。',
-    noRoom: '{Store store} 已被排空或移除，且没有其他 Store 能接收它的副本。请用“{command}”添加一个 Store。',
-    noLeader: '{Store store} 已被排空或移除。没有 leader 的 Region 无法替换它的副本，请参见这些 Region 的建议。',
+    moving: '{Store stores} 已被排空或移除。无需执行命令：其副本会在其他 Store 上重建。',
+    noRoom: '{Store stores} 已被排空或移除，且没有其他 Store 能接收其副本。请用“{command}”添加一个 Store。',
+    noLeader: '{Store stores} 已被排空或移除。没有 leader 的 Region 无法替换其副本，请参见这些 Region 的建议。',
   },
   election: {
     connect:
@@ -42,7 +42,7 @@ export const zhCN: Texts<typeof en> = {
     empty: '{stores} 上的副本缺少数据，而只有 leader 才能发送这些数据。',
     left: '{stores} 被移除后，其数据即已丢失。只有仅被排空的 Store 才能再次运行。',
     rescue:
-      '该 Region 无法自行恢复。如果某个节点是用错误的文件夹启动的，请改用它自己的文件夹。否则请停止向 {table} 写入，并保存它的行：\n  1. 停止节点，复制剩下的文件夹。{copy}\n  2. 从复制出的文件夹导出。命令会说明可能缺少哪些行。{export}\n  3. 用新名称导入这些行。{import}\n  4. 检查新表，确认无误后再删除旧表。{drop}',
+      '该 Region 无法自行恢复。如果某个节点是用错误的文件夹启动的，请改用它自己的文件夹。否则请停止向 {table} 写入，并保存它的行：\n  1. 停止节点，复制剩下的文件夹。{copy}\n  2. 从复制出的文件夹导出。命令会说明可能缺少哪些行。{export}\n  3. 用新名称导入这些行。{import}\n  4. 检查新表，确认无误后再删除旧表。{drop}\n  5. 这些命令只保存 {table}。如果还有其他表受影响，请再次运行“`dingo-sandbox doctor`”处理下一张表。',
     stopped: '该 Region 在 {stores} 上已停止。请在日志中查找原因，然后重启 {stores}。',
   },
   irremovable:

@@ -6,7 +6,14 @@ import type { Coverage } from '../../coverage'
 import type { ClusterOverview, StoreStatus } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
 import { createProblem, MAX_NAMED_NODES, standardText, type Problem } from '../common/problem'
-import { hasLeft, joinAdvice, adviceForLeftStore, routeOf, storesWithFault, type Advice } from '../common/region-advice'
+import {
+  hasLeft,
+  joinAdvice,
+  adviceForLeftStores,
+  routeOf,
+  storesWithFault,
+  type Advice,
+} from '../common/region-advice'
 import { adviceContextOf } from './regions'
 
 /** The kinds of problems with a store that answers, but not to everything. */
@@ -63,7 +70,10 @@ function storeProblem(kind: StoreKind, stores: readonly StoreStatus[], evidence:
     const standard = [standardText(kind, 'advice', parameters)]
     if (unreadKinds.some((each) => each === kind)) return { advice: standard, steps: [] }
     if (kind !== 'store-silent' && kind !== 'other-node' && hasLeft(storeId, context))
-      return adviceForLeftStore(storeId, context)
+      return adviceForLeftStores(
+        storeIds.filter((id) => hasLeft(id, context)),
+        context,
+      )
     const { recorded } = evidence.capabilities
     if (mayBeDown(kind, evidence) && !recorded)
       return {

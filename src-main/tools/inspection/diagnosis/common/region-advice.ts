@@ -1,6 +1,7 @@
 // Decides what to do about a problem of a region. Many are effects of a store's problem, and then get the advice for that.
 // The checks of regions share these rules with the screens that show one region.
 
+import { groupBy } from '#base/collections'
 import {
   commandOf,
   replicaReplacement,
@@ -157,19 +158,38 @@ function findFreeStore({ regionId, storeIds }: AdvisedRegion, context: AdviceCon
 
 const ADD_STORE: CommandStep = { action: 'add-store' }
 
-/** Returns the advice for a store that does not answer, and {@link hasLeft}. */
-export function adviceForLeftStore(storeId: number, context: AdviceContext): Advice {
-  const store = text.node(storeId)
-  if (storeOf(storeId, context)?.regionCount === 0) {
-    const step: CommandStep = { action: 'remove-store', storeId }
-    return say(text('repairs.left.empty', { store, command: commandOf(step) }), [step])
-  }
+/** Returns the advice for stores that do not answer, and {@link hasLeft}. Stores with the same advice share a sentence. */
+export function adviceForLeftStores(storeIds: readonly number[], context: AdviceContext): Advice {
+  const groups = groupBy(storeIds, (storeId) => progressOfLeaving(storeId, context))
+  return joinAdvice(
+    [...groups].flatMap(([progress, ids]) => {
+      const about = { stores: text.node(ids), count: ids.length }
+      switch (progress) {
+        case 'empty':
+          return ids.map((storeId) => {
+            const step: CommandStep = { action: 'remove-store', storeId }
+            return say(text('repairs.left.empty', { store: text.node(storeId), command: commandOf(step) }), [step])
+          })
+        case 'noRoom':
+          return say(text('repairs.left.noRoom', { ...about, command: commandOf(ADD_STORE) }), [ADD_STORE])
+        case 'noLeader':
+          return say(text('repairs.left.noLeader', about))
+        case 'moving':
+          return say(
+            text('repairs.left.moving', about),
+            ids.flatMap((id) => stepsFor('wait', [id])),
+          )
+      }
+    }),
+  )
+}
+
+function progressOfLeaving(storeId: number, context: AdviceContext): 'empty' | 'noRoom' | 'noLeader' | 'moving' {
+  if (storeOf(storeId, context)?.regionCount === 0) return 'empty'
   const regions = context.regionsOn(storeId)
   const movable = regions.filter(({ concerns }) => !concerns.includes('no-leader'))
-  if (movable.some((region) => findFreeStore(region, context) === undefined))
-    return say(text('repairs.left.noRoom', { store, command: commandOf(ADD_STORE) }), [ADD_STORE])
-  if (movable.length < regions.length) return say(text('repairs.left.noLeader', { store }))
-  return say(text('repairs.left.moving', { store }), stepsFor('wait', [storeId]))
+  if (movable.some((region) => findFreeStore(region, context) === undefined)) return 'noRoom'
+  return movable.length < regions.length ? 'noLeader' : 'moving'
 }
 
 /** Points to the problem of a store whose own fault explains that of its replicas. */
@@ -214,7 +234,7 @@ function storesFirst(place: ProblemPlace, context: AdviceContext): Advice | unde
     (id) => storeOf(id, context)?.answers !== true,
   )
   const leftId = silentIds.find((id) => hasLeft(id, context))
-  if (leftId !== undefined) return adviceForLeftStore(leftId, context)
+  if (leftId !== undefined) return adviceForLeftStores([leftId], context)
   if (silentIds.length > 0)
     return say(text('repairs.start', { stores: storeList(silentIds) }), stepsFor('start-node', silentIds))
   const cutOffIds = storesWithFault(context.faults, 'node-cut-off')
