@@ -57,9 +57,11 @@ function follow({ from }: GridRange): void {
   offset.value = Math.max(0, Math.floor(from / PAGE_ROWS) - 1) * PAGE_ROWS
 }
 
-function rangeText({ tableName, range, keys, bounds }: StoreRecord): string {
+function rangeText({ name, tableName, range, keys, bounds }: StoreRecord): string {
   // Without the table's definition, as after a drop, the stored bounds would only be partition ids.
   const partitionId = range && keys === undefined ? partitionIdOf(range.start) : undefined
+  // Partition 0 has the regions that belong to no table.
+  if (partitionId === 0 && name) return tableName ?? name
   if (partitionId !== undefined) return tableName ?? t('stores.unknownTable', { partition: partitionId })
   const part = range === undefined ? t('storeView.noKeys') : keys ? keysText(keys, 'short') : bounds.join(' – ')
   return tableName === undefined ? part : t('regions.title', { table: tableName, keys: part })

@@ -21,6 +21,7 @@ import { contactSource, readRecordIds, type StoreSource } from './store-source'
 /** A store's record of one region (an entry of StoreRegionMeta), with the state of its log. */
 export interface StoreRecord {
   readonly regionId: number
+  readonly name: string
   readonly tableName: string | undefined
   /** The key range, or undefined if it is empty, as after a merge or before a split. */
   readonly range: KeyRange | undefined
@@ -120,6 +121,7 @@ async function readPage(source: StoreSource, node: NodeInspection, ids: readonly
       index !== undefined && usesRaft(region) ? Number(index) : undefined
     return {
       regionId: region.id,
+      name: region.name,
       tableName: labelOfTable(names, ownTableIdOf(region)) ?? tableNameFromRegionName(region.name),
       range: lacksKeys(region) ? undefined : region.range,
       keys: lacksKeys(region) ? undefined : keysOfRegion(region, names),

@@ -52,6 +52,14 @@ it('Stores opens on the regions, and names their tables instead of stored bounds
   expect(text).not.toContain('r/1012')
 })
 
+it('Stores shows the name of a region that belongs to no table, as Regions does', async () => {
+  const range = { start: keyBytes(0, ''), end: keyBytes(1, '') }
+  const record = { regionId: 1001, name: 'meta[1001]', range, state: 'NORMAL', earlierStates: [], role: 'none' }
+  const records = [{ ...record, epoch: { confVersion: 1, version: 1 }, listing: 'listed' }]
+  api.answers.set('inspection.storeRecords', () => ({ ...noRecords, recordCount: 1, matchCount: 1, records }))
+  expect((await open('/stores')).get('[role=grid]').text()).toContain('meta[1001]')
+})
+
 it('Stores does not call a store a leader once it no longer answers', async () => {
   const epoch = { confVersion: 1, version: 1 }
   const records = [{ regionId: 1, epoch, state: 'NORMAL', earlierStates: [], role: 'leader', listing: 'listed' }]
