@@ -10,6 +10,7 @@ export const en = {
   documentsNotListed: 'documents, not listed here',
   allKeysHint: 'All keys of the cluster, including those outside of tables',
   readOnly: 'This cluster is read-only.',
+  readOnlyUntilAllowed: 'This cluster is read-only. To change it, choose “Allow changes” in the menu at the top left.',
   noTables: 'No tables yet',
   noTablesText: 'A table only needs a name.',
   noTablesRemote: 'This cluster has no tables',

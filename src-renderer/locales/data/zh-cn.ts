@@ -13,6 +13,7 @@ export const zhCN: Texts<typeof en> = {
   documentsNotListed: '文档，此处不列出',
   allKeysHint: '集群中的全部 key，包括不属于任何表的 key',
   readOnly: '该集群为只读。',
+  readOnlyUntilAllowed: '该集群为只读。要修改它，请在左上角的菜单中选择“允许修改”。',
   noTables: '还没有表',
   noTablesText: '只需要一个名称就能建表。',
   noTablesRemote: '此集群没有表',

@@ -50,6 +50,7 @@ import TableDropdown from './TableDropdown.vue'
 import TableHeading from './TableHeading.vue'
 import TableMenu from './TableMenu.vue'
 import { useDataViews } from './use-data-views'
+import { useReadOnlyReason } from './use-read-only-reason'
 import { useTableRedirect } from './use-table-redirect'
 import { useVectorTable, VectorAside, VectorTableViews } from './use-vector-table'
 
@@ -96,6 +97,7 @@ const { changes, keysToDelete, isConfirmingDelete, countToDelete, remove, remove
 })
 
 const canWrite = computed(() => session.capabilities.write)
+const readOnlyReason = useReadOnlyReason()
 const whyReadOnly = computed(() => {
   const { source = 'coordinator', tenant } = node.value ?? {}
   if (hasDocuments.value) return t('data.ofDocuments')
@@ -336,7 +338,7 @@ provideDataCommands({
           :selected-region-id="regionOfKey"
           :whole-keys="table === 'all'"
           :is-empty
-          :why-read-only="canWrite ? whyReadOnly : t('data.readOnly')"
+          :why-read-only="readOnlyReason ?? whyReadOnly"
           :is-form-open="isAdding || isEditing"
           :changes
           @select="selectRows"

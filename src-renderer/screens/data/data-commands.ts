@@ -5,6 +5,7 @@ import { provideCommands } from '#renderer/services/commands/command-registry'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import type { RowSelection } from './rows/use-row-selection'
+import { useReadOnlyReason } from './use-read-only-reason'
 
 interface DataActions {
   readonly canWrite: Readonly<Ref<boolean>>
@@ -27,7 +28,8 @@ export function provideDataCommands(actions: DataActions): void {
   const session = useSessionStore()
   const { canWrite, whyReadOnly, selection } = actions
   const selectedCount = () => selection.rows.value.length
-  const writeRefusal = () => (canWrite.value ? undefined : t('data.readOnly'))
+  const readOnlyReason = useReadOnlyReason()
+  const writeRefusal = () => readOnlyReason.value
   const refusalOfTable = () => writeRefusal() ?? whyReadOnly.value
   function refusalOfSelection(): string | undefined {
     if (selectedCount() === 0) return t(selection.marked.value.size > 0 ? 'data.notListed' : 'data.selectFirst')

@@ -24,6 +24,7 @@ import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useInView } from '#renderer/ui/in-view'
 import { useDataRoute } from '../data-route'
+import { useReadOnlyReason } from '../use-read-only-reason'
 import ColumnsEditor from './ColumnsEditor.vue'
 import JobProgress from './JobProgress.vue'
 import VectorFields from './VectorFields.vue'
@@ -57,7 +58,7 @@ const kindChoices = computed(() =>
     text: t(`newTable.kindHint.${value}`),
   })),
 )
-const readOnlyReason = computed(() => (session.capabilities.write ? undefined : t('data.readOnly')))
+const readOnlyReason = useReadOnlyReason()
 const problemLookup = computed(() => problemsByPath(t, store.problems))
 /** Returns the error message of a field. An empty name is not reported before the user has typed. */
 const problemOf = (path: string) => (path === 'name' && !store.isTouched ? undefined : problemLookup.value(path))
