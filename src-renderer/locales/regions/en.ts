@@ -26,9 +26,9 @@ export const en = {
     noLeader: 'No leader',
     noLeaderFor: 'No leader for {age}',
     replaced:
-      '{store} has {count} entry that never got a majority | {store} has {count} entries that never got a majority',
-    silent: '{stores} does not answer | {stores} do not answer',
-    behind: '{store} is {count} entry behind | {store} is {count} entries behind',
+      '{Store store} has {count} entry that never got a majority | {Store store} has {count} entries that never got a majority',
+    silent: '{Store stores} does not answer | {Stores stores} do not answer',
+    behind: '{Store store} is {count} entry behind | {Store store} is {count} entries behind',
     upToDate: 'The logs of all replicas are up to date',
   },
   rowCheck: {
@@ -265,7 +265,7 @@ export const en = {
     allVote: 'all are voters',
     rowsAndSize: 'Rows: {rows} · Size: {bytes}',
     size: 'Size: {bytes}',
-    outdated: '{figures} (old count)',
+    outdated: '{figures} (the size was measured before the latest log entries)',
     lastReport: 'Last report',
     showAll: 'All fields, with DingoDB’s names',
     epochs: 'The epoch counts changes of peers, then of the range; the record epoch counts changes of state.',

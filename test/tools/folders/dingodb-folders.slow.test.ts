@@ -115,7 +115,7 @@ describe.each(['store-stopped', 'store-killed'] as const)('the folder %s of Ding
 describe('folders of DingoDB', () => {
   it('give the rows of the replica with the longer log if the saved applied indexes are the same', async () => {
     const run = commandsOn('store-killed store-stopped')
-    expect((await run('region show 80001')).stdout).toMatch(/The log of 30703 ends earlier.*1 to 9 +1 to 7 \*/s)
+    expect((await run('region show 80001')).stdout).toMatch(/The log of store 30703 ends earlier.*1 to 9 +1 to 7 \*/s)
     expect((await run('table export ORDERS')).stderr).toContain('The rows come from the folder of store 30701.')
     const swap = (path: string) =>
       path.replace(/^store-(killed|stopped)(?=\/data\/raft)/, (_, end) =>
@@ -270,7 +270,7 @@ describe('damaged folders of DingoDB', () => {
     const path = 'store-killed/data/raft/log/000004.log'
     const log = Buffer.from(fixtures.get(path)!)
     const run = commandsOn('store-killed', new Map(fixtures).set(path, log.fill('x', log.length >> 1)))
-    expect((await run('region show 80001')).stdout).toContain('The log of 30703 is missing or damaged')
+    expect((await run('region show 80001')).stdout).toContain('The log of store 30703 is missing or damaged')
     expect(jsonLines((await run('region show 80001 --json')).stdout)).toMatchObject([
       { replicas: [{ savedIndex: null }] },
     ])

@@ -40,9 +40,9 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames, width: 
       : [],
   )
   return [
-    `${printableLine(english(headline))}.`,
+    `${printableLine(nodeNames.english(headline))}.`,
     // The command has already said what folders cannot know.
-    ...('id' in reason && reason.id === 'folders.limits' ? [] : [printableLine(english(reason))]),
+    ...('id' in reason && reason.id === 'folders.limits' ? [] : [printableLine(nodeNames.english(reason))]),
     '',
     fieldsTable(metadata, nodeNames, width),
     ...keysLines(metadata, nodeNames),

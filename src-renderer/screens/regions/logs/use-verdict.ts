@@ -1,12 +1,13 @@
 import { computed, type ComputedRef } from 'vue'
-import { useI18n } from 'vue-i18n'
+import { text } from '#locales/tools/text'
 import { useHostNowMs } from '#renderer/services/host-age'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { formatCount, formatPeriod } from '#renderer/ui/format'
 import type { RegionLogs } from './use-region-logs'
 
 /** Provides one sentence about the worst problem in a region's logs, or says that all are up to date. */
 export function useVerdict(region: RegionLogs): ComputedRef<string> {
-  const { t, locale } = useI18n()
+  const { t, locale } = useClusterI18n()
   const nowMs = useHostNowMs()
 
   function describeMissingLeader(): string {
@@ -30,15 +31,16 @@ export function useVerdict(region: RegionLogs): ComputedRef<string> {
     for (const replica of replicas) {
       const count = replacedIndexesOf(replica).length
       if (count === 0) continue
-      return t('regions.verdict.replaced', { store: replica.name, count: spellCount(count) }, count)
+      return t('regions.verdict.replaced', { store: text.node(replica.storeId), count: spellCount(count) }, count)
     }
     const silent = replicas.filter(({ silentSinceMs }) => silentSinceMs !== undefined)
     if (silent.length > 0) {
-      return t('regions.verdict.silent', { stores: silent.map(({ name }) => name).join(', ') }, silent.length)
+      return t('regions.verdict.silent', { stores: text.node(silent.map(({ storeId }) => storeId)) }, silent.length)
     }
     for (const replica of replicas) {
       const count = region.settledIndex.value - matchingIndexOf(replica)
-      if (count > 0) return t('regions.verdict.behind', { store: replica.name, count: spellCount(count) }, count)
+      if (count > 0)
+        return t('regions.verdict.behind', { store: text.node(replica.storeId), count: spellCount(count) }, count)
     }
     return t('regions.verdict.upToDate')
   })

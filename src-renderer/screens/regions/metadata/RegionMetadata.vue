@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute, useRouter } from 'vue-router'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { regionProblems } from '#renderer/parts/regions/region-problems'
 import RegionProblems from '#renderer/parts/regions/RegionProblems.vue'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { rawJson } from '#renderer/services/raw-json'
 import { useReportedStats } from '#renderer/services/reported-stats'
@@ -36,7 +36,7 @@ const {
   isOutdated?: boolean
 }>()
 
-const { t, locale } = useI18n()
+const { t, locale } = useClusterI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const comparison = useComparisonStore()

@@ -84,7 +84,7 @@ describe('the tabs of a region', () => {
     const marked = screen.findAll('td.differs').map((cell) => cell.text())
     expect(marked).toHaveLength(1)
     expect(marked[0]).toMatch(/Differs:.*2/s)
-    expect(screen.get('h2').text()).toBe('20002 has not applied the new range yet')
+    expect(screen.get('h2').text()).toBe('Store 20002 has not applied the new range yet')
     expect(screen.get('.silent').text()).toMatch(/Not answering.*RPC_UNAVAILABLE/s)
   })
 
@@ -140,7 +140,7 @@ describe('the tabs of a region', () => {
   })
 
   it.each([
-    [2, 'Rows: about 0 · Size: 0 B (old count)'],
+    [2, 'Rows: about 0 · Size: 0 B (the size was measured before the latest log entries)'],
     [7, 'Rows: about 0 · Size: 0 B'],
   ])('says whether a count at entry %d of 7 is old', async (metricsIndex, expected) => {
     const { row, replicas } = someDetail()

@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { english } from '#locales/tools/text'
+import { render, type TextValue } from '#locales/text'
 import {
   compareRegionMetadata,
   type ComparedRegion,
   type ReplicaFields,
 } from '#tools/inspection/regions/common/region-metadata'
+
+const english = (content: TextValue) =>
+  render(content, { nodes: { short: (id) => `S${id}`, nounFor: () => undefined } })
 
 type Report = ComparedRegion['replicas'][number]
 
@@ -90,7 +93,7 @@ describe('the metadata of a region', () => {
       },
       { store: String, keys: () => '' },
     )
-    expect(english(headline)).toBe('1, 2 do not answer')
+    expect(english(headline)).toBe('S1 and S2 do not answer')
     expect(english(reason)).not.toContain('agree')
   })
 

@@ -349,20 +349,20 @@ function isBehind(replica: ReplicaReport, comparison: Comparison): boolean {
 
 /** Says whether the leader reaches a store, and how far each of the two has applied the log. */
 function describeLogPosition(replica: ReplicaReport, comparison: Comparison): readonly Text[] {
-  const { leader, names } = comparison
+  const { leader } = comparison
   if (leader?.raft === undefined || replica.raft === undefined || leader.storeId === replica.storeId) return []
-  const store = names.store(replica.storeId)
+  const store = text.node(replica.storeId)
   const positions = text('regionMetadata.reason.positions', {
     store,
     applied: String(replica.raft.appliedIndex),
     leaderApplied: String(leader.raft.appliedIndex),
   })
   if (!isUnreachableFromLeader(replica, comparison)) return [positions]
-  return [text('regionMetadata.reason.cutOff', { leader: names.store(leader.storeId), store }), positions]
+  return [text('regionMetadata.reason.cutOff', { leader: text.node(leader.storeId), store }), positions]
 }
 
 interface NamedStores {
-  readonly stores: string
+  readonly stores: ReturnType<typeof text.node>
   readonly count: number
 }
 
@@ -380,37 +380,34 @@ const disagreement = (
 /** Builds a verdict that names the given stores and explains the first. Returns undefined if there are none. */
 function verdictForStores<Replica extends ReplicaReport>(
   affectedReplicas: readonly Replica[],
-  { names }: Comparison,
   headline: (namedStores: NamedStores, firstReplica: Replica) => Text,
   reason: (firstReplica: Replica) => Sentences,
 ): MetadataVerdict | undefined {
   const [firstReplica] = affectedReplicas
   if (firstReplica === undefined) return undefined
   const storeIds = affectedReplicas.map(({ storeId }) => storeId)
-  const stores = storeIds.map((storeId) => names.store(storeId)).join(', ')
+  const stores = text.node(storeIds)
   return disagreement(headline({ stores, count: storeIds.length }, firstReplica), reason(firstReplica), storeIds)
 }
 
 /** Picks the most important finding: a missing replica, then no leader, a mismatch, and a store that does not respond. */
 function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): MetadataVerdict {
-  const { reports, names } = comparison
+  const { reports } = comparison
   const { replicas } = reports
   const mismatchVerdict =
     findDefinitionMismatch(comparison, rows) ?? findStateMismatch(comparison) ?? findRaftMismatch(comparison)
   const missingVerdict = verdictForStores(
     replicas.filter(isReplicaMissing),
-    comparison,
     (namedStores) => text('regionMetadata.headline.missing', namedStores),
-    ({ storeId }) => text('regionMetadata.reason.missing', { store: names.store(storeId) }),
+    ({ storeId }) => text('regionMetadata.reason.missing', { store: text.node(storeId) }),
   )
   const silentVerdict = verdictForStores(
     replicas.filter((replica) => answerOf(replica) === 'silent'),
-    comparison,
     (namedStores) => text('regionMetadata.headline.silent', namedStores),
     ({ storeId }) =>
       comparison.answered.length > 0
         ? text('regionMetadata.reason.othersAgree')
-        : text('regionMetadata.reason.silent', { store: names.store(storeId) }),
+        : text('regionMetadata.reason.silent', { store: text.node(storeId) }),
   )
   const agreement = {
     agrees: true,
@@ -435,13 +432,11 @@ function verdictOnFolders(comparison: Comparison, rows: readonly MetadataRow[]):
   return (
     verdictForStores(
       replicas.filter(({ raft }) => raft === undefined && comparison.reports.row.hasRaft),
-      comparison,
       (namedStores) => text('regionMetadata.headline.noLog', namedStores),
       () => text('folders.runDoctor'),
     ) ??
     verdictForStores(
       replicas.filter((_, replicaIndex) => entries[replicaIndex]?.differs),
-      comparison,
       (namedStores) => text('regionMetadata.headline.shorterLog', namedStores),
       () => text('folders.shorterLog'),
     ) ?? { agrees: true, headline, reason, concernedStoreIds: [] }
@@ -466,14 +461,12 @@ function findDefinitionMismatch(comparison: Comparison, rows: readonly MetadataR
   ]
   const olderRange = verdictForStores(
     answered.filter(({ fields }) => fields.version < newest.version),
-    comparison,
     (named, { hasMoreKeys = false }) =>
       text(hasMoreKeys ? 'regionMetadata.headline.splitNotApplied' : 'regionMetadata.headline.rangeNotApplied', named),
     explainNotApplied,
   )
   const olderPeers = verdictForStores(
     answered.filter(({ fields }) => fields.confVersion < newest.confVersion),
-    comparison,
     (namedStores) => text('regionMetadata.headline.peersNotApplied', namedStores),
     explainNotApplied,
   )
@@ -487,7 +480,6 @@ function findDefinitionMismatch(comparison: Comparison, rows: readonly MetadataR
   const differingRow = rows.find(({ field, stores }) => field in comparedFields && stores.some((cell) => cell?.differs))
   const otherValue = verdictForStores(
     reports.replicas.filter((_, replicaIndex) => differingRow?.stores[replicaIndex]?.differs),
-    comparison,
     (namedStores) =>
       text(`regionMetadata.headline.${reports.isFromStores === true ? 'otherRecord' : 'otherValue'}`, namedStores),
     () => text('regionMetadata.reason.otherValue', { field: differingRow?.label ?? '' }),
@@ -500,7 +492,6 @@ function findStateMismatch(comparison: Comparison): MetadataVerdict | undefined 
   const abnormalState = answered.find(({ fields }) => fields.state !== 'NORMAL')?.fields.state
   const storesVerdict = verdictForStores(
     answered.filter(({ fields }) => fields.state === abnormalState),
-    comparison,
     (namedStores, { fields }) => text('regionMetadata.headline.otherState', { ...namedStores, state: fields.state }),
     () => text('regionMetadata.reason.otherState'),
   )
@@ -513,26 +504,23 @@ function findStateMismatch(comparison: Comparison): MetadataVerdict | undefined 
 }
 
 function findRaftMismatch(comparison: Comparison): MetadataVerdict | undefined {
-  const { reports, names, answered, leader } = comparison
+  const { reports, answered, leader } = comparison
   if (leader?.raft === undefined) return undefined
   const { term } = leader.raft
-  const leaderName = names.store(leader.storeId)
+  const leaderName = text.node(leader.storeId)
   const namesOtherLeader = ({ leaderStoreId = leader.storeId }: ReplicaFields) => leaderStoreId !== leader.storeId
   const unreachableVerdict = verdictForStores(
     answered.filter((replica) => isUnreachableFromLeader(replica, comparison)),
-    comparison,
     (namedStores) => text('regionMetadata.headline.cutOff', namedStores),
     (firstReplica) => describeLogPosition(firstReplica, comparison),
   )
   const laggingVerdict = verdictForStores(
     answered.filter((replica) => isBehind(replica, comparison)),
-    comparison,
     (namedStores) => text('regionMetadata.headline.behind', namedStores),
     (firstReplica) => describeLogPosition(firstReplica, comparison),
   )
   const otherLeader = verdictForStores(
     answered.filter(({ fields, raft }) => namesOtherLeader(fields) || (raft?.term ?? term) !== term),
-    comparison,
     (namedStores) => text('regionMetadata.headline.otherLeader', namedStores),
     () => text('regionMetadata.reason.otherLeader', { leader: leaderName, term: String(term) }),
   )
