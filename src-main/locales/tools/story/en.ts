@@ -84,7 +84,7 @@ export const en = {
       during: 'during “{call}” number {number}, whose answer is lost',
       after: 'before it handles the answer to “{call}” number {number}',
     },
-    eager: 'An extra client will write and read after each election or split.',
+    eager: 'After each election or split, an extra client will read, and write e1, e2 and so on.',
   },
   shape: {
     optimistic: 'An optimistic transaction',
@@ -211,6 +211,7 @@ export const en = {
   },
   wrong: {
     step: 'The answer in step {step} is wrong.',
+    answer: 'This answer is wrong.',
     stages: {
       wrong: 'On {node}, the request passed through {stages}.',
       missed: 'On {node}, the write passed through {stages}.',

@@ -82,7 +82,7 @@ export const zhCN: Texts<typeof en> = {
       during: '在第 {number} 次“{call}”期间（其应答丢失）',
       after: '在处理第 {number} 次“{call}”的应答之前',
     },
-    eager: '此后每次选举或分裂后，一个额外的客户端都会立即读写。',
+    eager: '此后每次选举或分裂后，一个额外的客户端都会立即读取，并依次写入 e1、e2 等值。',
   },
   shape: {
     optimistic: '乐观事务',
@@ -209,6 +209,7 @@ export const zhCN: Texts<typeof en> = {
   },
   wrong: {
     step: '第 {step} 步的应答是错误的。',
+    answer: '这个应答是错误的。',
     stages: {
       wrong: '在 {node} 上，这个请求经过了 {stages}。',
       missed: '在 {node} 上，这次写入经过了 {stages}。',

@@ -54,7 +54,8 @@ export function explainWrongResponse(
     const parameters = { node: storeOf(request), stages: commaList(stages, 'story.items') }
     sentences.push({ event: endedAt, text: text(`story.wrong.stages.${mark}`, parameters) })
   }
-  if (wrong.step !== undefined) sentences.push({ event, text: text('story.wrong.step', { step: wrong.step }) })
+  const { step } = wrong
+  sentences.push({ event, text: step === undefined ? text('story.wrong.answer') : text('story.wrong.step', { step }) })
   return { requests: relevantRequests, sentences, why: describeInconsistency(wrong, missedWrite) }
 }
 

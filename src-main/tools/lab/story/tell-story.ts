@@ -18,7 +18,7 @@ import {
   describeLongWaits,
 } from './cluster-event-sentences'
 import { explainViolation, involvedTransactions } from './explain-violation'
-import { explainWrongResponse, describeRequest } from './explain-wrong-response'
+import { explainWrongResponse, describeRequest, type Explanation, type StoryRequest } from './explain-wrong-response'
 import { describeSetup } from './setting-sentences'
 
 /** The number of actions up to which a story lists them all. */
@@ -66,10 +66,10 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
   const mistakeAt = wrongRequest?.endedAt ?? violation?.event ?? Infinity
   const isTest = run.actions[0]?.action.form === 'connect MS'
   const reasonSteps = new Set(isTest ? stepsAroundFaults(run) : involvedRequests.map(({ step }) => step))
-  const withoutAction = (explanation?.requests ?? [])
-    .filter(({ step }) => step === undefined)
-    .map((each) => ({ event: Math.min(each.endedAt ?? each.askedAt, mistakeAt), text: describeRequest(each) }))
-  const reasons = [...withoutAction, ...(explanation?.sentences ?? [])].map((each) => ({ ...each, isReason: true }))
+  const reasons = withRegionOf(
+    violation ?? {},
+    explanation === undefined ? [] : describeReasons(explanation, mistakeAt),
+  )
 
   const all = run.actions.map((each, index) => ({ ...each, step: index + 1, end: journal.outcomeOf(each.action) }))
   // Only its author knows which calls of a test matter, so the story has all that fit.
@@ -100,7 +100,6 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
   const clusterEvents = describeClusterEvents(run, wrongRequest?.endedAt)
     .slice(-maxClusterEvents)
     .map((sentence) => ({ ...sentence, isMinor: isOtherRegion(sentence.regionId, violation) }))
-  // Within one event, the order is: cluster events, the action, then the resumptions and losses that it may cause.
   const resumeSentences = describeResumedNodes(run.clusters, finalChecksEventOf(run)).filter(
     ({ event }) => event <= (wrongRequest?.endedAt ?? 0),
   )
@@ -110,7 +109,7 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
       return { event: firstEvent, text: content, isReason, isMinor: !isReason }
     }),
     ...withAnswers(
-      sortByEvent([...clusterEvents, ...steps, ...resumeSentences, ...withRegionOf(violation ?? {}, reasons)]),
+      mergeSentences(clusterEvents, [...steps, ...resumeSentences], reasons, wrongRequest !== undefined),
       all,
     ),
   ]
@@ -125,6 +124,35 @@ export function tellStory(run: RecordedRun): readonly StorySentence[] {
       why: explanation?.why,
     },
   ]
+}
+
+/** Returns the sentences of an explanation, and one for each of its requests that no action has made. */
+function describeReasons({ requests, sentences }: Explanation, mistakeAt: number): readonly StorySentence[] {
+  const withoutAction = requests.filter(({ step }) => step === undefined)
+  const ended = withoutAction.filter(({ endedAt }) => endedAt !== undefined && endedAt <= mistakeAt)
+  const open = withoutAction.filter((request) => !ended.includes(request))
+  const describe = (request: StoryRequest) => ({
+    event: Math.min(request.endedAt ?? request.askedAt, mistakeAt),
+    text: describeRequest(request),
+  })
+  // A request that is still open must not come between another one and the sentences about that one.
+  return [...ended.map(describe), ...sentences, ...open.map(describe)].map((each) => ({ ...each, isReason: true }))
+}
+
+/**
+ * Sorts sentences by their events. Within one event, the order is: cluster events, the actions, then the reasons, which
+ * an action may cause.
+ * @param areAboutAnswers whether the reasons are about answers, which they then follow at once
+ */
+function mergeSentences(
+  clusterEvents: readonly StorySentence[],
+  actions: readonly StorySentence[],
+  reasons: readonly StorySentence[],
+  areAboutAnswers: boolean,
+): readonly StorySentence[] {
+  return sortByEvent(
+    areAboutAnswers ? [...reasons, ...clusterEvents, ...actions] : [...clusterEvents, ...actions, ...reasons],
+  )
 }
 
 /** Finds the reasons for the violation of a run. Returns undefined if the run breaks no rule. */
