@@ -132,7 +132,7 @@ export const withoutClaim = [
     inside: `
       rawNote.library rawNote.own calls did.readsUnproved did.appended rowsAtLeast silent noReport operation.removed
       operation.rangeRemoved`,
-    lab: 'result.otherKeys result.refused result.locked result.conflict story.applied isLong',
+    lab: 'result.otherKeys result.refused result.locked result.conflict story.applied story.committedAlone isLong',
   }),
   // No claim was written for these.
   ...idsOf({

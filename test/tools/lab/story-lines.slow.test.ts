@@ -174,3 +174,19 @@ it('names the fault that each repair ends, and folds a needless start', async ()
   const starts = story.filter(({ step = 0 }) => step >= 4 && step <= 6)
   expect(starts.filter(({ isMinor }) => isMinor !== true).map(({ faultStep }) => faultStep)).toEqual([2])
 })
+
+it('tells the commit of a single store before the power loss that ends the same event', async () => {
+  const actions = `@0/3000ms table t
+@0/12000ms power-loss store-1 in 1 writes
+@0/12000ms put t/a 1
+@0/14000ms start store-1
+@0/19000ms finish`
+  const story = await told(`dingo-lab 1\nseed 1\ncluster 1+1\nbug early-answers\n${actions}`)
+  expect(story.replaceAll(/\n +/g, '\n')).toContain(
+    [
+      'S1 commits entry 3 (write a): as the only replica, it needs no other store.',
+      'S1 goes down now.',
+      'Entry 3 is not on the disk of S1.',
+    ].join('\n'),
+  )
+})

@@ -79,6 +79,7 @@ export const en = {
     appliedTwice: '{node} applies {entries} twice. Second result of entry {index} ({entry}): {result}.',
     entries: 'entries {from}–{to}',
     committed: '{node} commits entry {index} ({entry}): most stores report it saved.',
+    committedAlone: '{node} commits entry {index} ({entry}): as the only replica, it needs no other store.',
     lost: 'Entry {index} is not on the disk of {node}.',
     leads: '{node} leads without entry {index}.',
     told: '{node} learns that entry {index} is committed, but does not have it, so it stops.',

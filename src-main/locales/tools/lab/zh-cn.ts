@@ -81,6 +81,7 @@ export const zhCN: Texts<typeof en> = {
     appliedTwice: '{node} 把{entries} 应用了两次。条目 {index}（{entry}）第二次的结果：{result}。',
     entries: '条目 {from}–{to}',
     committed: '{node} 提交条目 {index}（{entry}）：多数 Store 称它已落盘。',
+    committedAlone: '{node} 提交条目 {index}（{entry}）：它是唯一的副本，无需其他 Store 确认。',
     lost: '{node} 的磁盘上没有条目 {index}。',
     leads: '{node} 是 leader，却没有条目 {index}。',
     told: '{node} 得知条目 {index} 已提交，自己却没有这个条目，于是停止运行。',

@@ -142,7 +142,8 @@ function explainLostEntry(violation: LabViolation, replicasByStore: ReplicasBySt
   const steps: StorySentence[] = []
   if (stateAtCommit !== undefined) {
     const textParameters = { node: shortNodeName(stateAtCommit.storeId), index, entry: nameOfEntry(entry) }
-    steps.push({ event: stateAtCommit.at, text: text('lab.story.committed', textParameters) })
+    const id = stateAtCommit.voterIds?.length === 1 ? 'lab.story.committedAlone' : 'lab.story.committed'
+    steps.push({ event: stateAtCommit.at, text: text(id, textParameters) })
   }
   for (const states of replicasByStore.values()) {
     const lost = states.find((state, stateIndex) => {

@@ -1,4 +1,5 @@
 import { shortNodeName } from '#database/model/node-number'
+import { isText, type TextId } from '#locales/text'
 import { text } from '#locales/tools/lab-text'
 import type { RunAction } from '#tools/simulation/cluster/run-file'
 import type { RunSettings } from '#tools/simulation/cluster/run-settings'
@@ -150,10 +151,22 @@ function mergeSentences(
   reasons: readonly StorySentence[],
   areAboutAnswers: boolean,
 ): readonly StorySentence[] {
-  return sortByEvent(
-    areAboutAnswers ? [...reasons, ...clusterEvents, ...actions] : [...clusterEvents, ...actions, ...reasons],
+  if (areAboutAnswers) return sortByEvent([...reasons, ...clusterEvents, ...actions])
+  // A fault that has waited for a write or a message ends the node's work in that event. Only its losses follow it.
+  const faults = clusterEvents.filter((each) => hasId(each, 'story.news.down') || hasId(each, 'story.news.paused'))
+  const beforeFaults = reasons.filter(
+    (reason) => !hasId(reason, 'lab.story.lost') && faults.some(({ event }) => event === reason.event),
   )
+  return sortByEvent([
+    ...clusterEvents.filter((each) => !faults.includes(each)),
+    ...beforeFaults,
+    ...faults,
+    ...actions,
+    ...reasons.filter((each) => !beforeFaults.includes(each)),
+  ])
 }
+
+const hasId = (sentence: StorySentence, id: TextId): boolean => isText(sentence.text) && sentence.text.id === id
 
 /** Finds the reasons for the violation of a run. Returns undefined if the run breaks no rule. */
 function explainMistake({ settings, actions, journal, violation, regions }: RecordedRun) {
