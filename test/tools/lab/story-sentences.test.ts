@@ -34,6 +34,15 @@ it('has a whole sentence for each action, which names all its keys, values and n
   }
 })
 
+it('tells the length of a long value in each action that has one', () => {
+  for (const form of actionForms.filter((each) => each.includes('VALUE'))) {
+    const values = argumentNames(form).map((name) =>
+      name === 'VALUE' ? '2 of 300 bytes' : (actionRules[name]?.possible.split(/,? /)[0] ?? 'word'),
+    )
+    expect(english(describeAction({ form, values }, noLeaders)), form).toContain('2 (300 bytes long)')
+  }
+})
+
 it('names the store that leads at that moment', () => {
   const leaders = { named: new Map([['leader of people/ada', 20_002]]), only: 20_002 }
   expect(said('power-loss leader of people/ada', leaders)).toBe('S2, the leader of people/ada, loses power.')
@@ -44,6 +53,10 @@ it('names the store that leads at that moment', () => {
 it.each([
   ['put t/k "" if ""', 'A client writes "" to t/k if it is new.'],
   ['put t/k 2 if 1', 'A client writes 2 to t/k if it is 1.'],
+  [
+    'put t/k "2 of 300 bytes" if "v1 of 5000 bytes"',
+    'A client writes 2 (300 bytes long) to t/k if it is v1 (5000 bytes long).',
+  ],
   // The request may end before that call.
   [
     'append 1 to t/a and t/b for 12 calls',

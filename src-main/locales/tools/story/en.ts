@@ -2,6 +2,8 @@
 export const en = {
   list: '{first}, {second}',
   items: '{first}, {second}',
+  words: '{first} {second}',
+  longValue: '{value} ({count} byte long) | {value} ({count} bytes long)',
   broken: '{rule}.',
   leftOut: '{count} action is not listed. | {count} actions are not listed.',
   answered: '{action} {answer}.',
@@ -179,6 +181,7 @@ export const en = {
     no: 'no',
     committed: 'It commits',
     sees: 'It sees {rows}',
+    list: '{key} = [{values}]',
     seesNothing: 'It sees no rows',
     more: '{count} more',
     none: 'No answer',

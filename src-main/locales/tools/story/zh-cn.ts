@@ -4,6 +4,8 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   list: '{first}，{second}',
   items: '{first}、{second}',
+  words: '{first} {second}',
+  longValue: '{value}（长 {count} 字节）',
   broken: '{rule}。',
   leftOut: '另有 {count} 个操作未列出。',
   answered: '{action}{answer}。',
@@ -177,6 +179,7 @@ export const zhCN: Texts<typeof en> = {
     no: '拒绝',
     committed: '事务提交',
     sees: '读到 {rows}',
+    list: '{key} = [{values}]',
     seesNothing: '没有读到任何行',
     more: '另外 {count} 行',
     none: '没有应答',

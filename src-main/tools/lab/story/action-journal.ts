@@ -15,7 +15,7 @@ import { LEADER_OF, valuesOf } from '#tools/simulation/common/statements'
 import type { LeadersAtAction, StartOfUpNode } from './action-sentences'
 import { describeCallOutcome } from './call-sentences'
 import type { StoryRequest } from './explain-wrong-response'
-import { commaList, formatLiteral } from './story-formatting'
+import { commaList, formatLiteral, formatValue } from './story-formatting'
 
 const MAX_SHOWN_ROWS = 3
 /** The number of values shown from the end of a list, where transactions append. */
@@ -92,7 +92,7 @@ export class ActionJournal {
     const kind = output === null ? 'nothing' : output === false ? 'refused' : 'done'
     const clause =
       typeof output === 'string'
-        ? text('story.answer.value', { node, value: formatLiteral(output) })
+        ? text('story.answer.value', { node, value: formatValue(output) })
         : text(`story.answer.${kind}`, { node })
     this.#outcomesByAction.set(action, { event, clause })
   }
@@ -172,12 +172,13 @@ function describeFailure({ code }: SandboxError, form: string, values: readonly 
 function describeRows(rows: Rows): Text {
   if (rows.size === 0) return text('story.answer.seesNothing')
   const rowTexts = [...rows].slice(0, MAX_SHOWN_ROWS).map(([key, value]) => {
-    if (typeof value === 'string') return `${formatLiteral(key)} = ${formatLiteral(value)}`
+    if (typeof value === 'string') return text('logEntry.row', { key: formatLiteral(key), value: formatValue(value) })
     const lastValues = [
       ...(value.length > MAX_SHOWN_VALUES ? ['…'] : []),
-      ...value.slice(-MAX_SHOWN_VALUES).map(formatLiteral),
+      ...value.slice(-MAX_SHOWN_VALUES).map(formatValue),
     ]
-    return `${formatLiteral(key.slice(key.indexOf('/') + 1))} = [${lastValues.join(' ')}]`
+    const values = commaList(lastValues, 'story.words')
+    return text('story.answer.list', { key: formatLiteral(key.slice(key.indexOf('/') + 1)), values })
   })
   const more = rows.size > MAX_SHOWN_ROWS ? [text('story.answer.more', { count: rows.size - MAX_SHOWN_ROWS })] : []
   return text('story.answer.sees', { rows: commaList([...rowTexts, ...more], 'story.items') })

@@ -16,7 +16,7 @@ import { changeSettings, type NetworkSettings } from '#tools/simulation/cluster/
 import { argumentNames, LEADER_OF, valuesOf } from '#tools/simulation/common/statements'
 import { callSentences } from './call-sentences'
 import { describeNetworkChanges } from './setting-sentences'
-import { commaList, formatDuration, formatLiteral, formatRounded } from './story-formatting'
+import { commaList, formatDuration, formatLiteral, formatRounded, formatValue } from './story-formatting'
 
 /** The nodes that were leaders when an action began. */
 export interface LeadersAtAction {
@@ -36,9 +36,11 @@ const unknownNetwork: NetworkSettings = { delay: [-1, -1], loss: 0, duplicate: 0
 export function describeAction(action: Action, leaders: LeadersAtAction, response?: unknown): Text {
   if (linksNodeToItself(action, leaders)) return text('story.fault.sameNode')
   const names = argumentNames(action.form)
-  const values = typedValuesOf(action).map((value, index) =>
-    typeof value === 'string' && ['KEY', 'VALUE', 'NAME'].includes(names[index] ?? '') ? formatLiteral(value) : value,
-  )
+  const values = typedValuesOf(action).map((value, index) => {
+    if (typeof value !== 'string') return value
+    if (names[index] === 'VALUE') return formatValue(value)
+    return names[index] === 'KEY' || names[index] === 'NAME' ? formatLiteral(value) : value
+  })
   const builders: SentenceBuilders = {
     ...requestSentences,
     ...changeSentences(leaders),
@@ -50,7 +52,7 @@ export function describeAction(action: Action, leaders: LeadersAtAction, respons
     ),
   }
   // The form determines the types of the arguments, but TypeScript cannot relate the two here.
-  return (builders[action.form] as (...values: ReadonlyArray<string | number>) => Text)(...values)
+  return (builders[action.form] as (...values: readonly TextValue[]) => Text)(...values)
 }
 
 /** What a `start` does to a node that is up: it restarts one whose disk has had a fault, and otherwise nothing. */

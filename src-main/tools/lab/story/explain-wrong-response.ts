@@ -5,7 +5,7 @@ import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-lo
 import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import type { StorySentence } from '../lab-view'
 import type { RecordedReplica } from '../recording'
-import { commaList, formatLiteral } from './story-formatting'
+import { commaList, formatLiteral, formatValue } from './story-formatting'
 
 /** A request with the number of the action that made it. Requests of the extra client and the final check have none. */
 export interface StoryRequest extends LoggedRequest {
@@ -69,7 +69,7 @@ export function describeRequest(request: LoggedRequest): Text {
   }
   if (kind === 'scan' || kind === 'search') return text(`story.other.${kind}`, textParameters)
   const node = storeOf(request)
-  const valueText = formatLiteral(String(value))
+  const valueText = formatValue(String(value))
   const action = isRowWrite(request)
     ? text('story.other.put', { ...textParameters, value: valueText })
     : text('story.other.get', textParameters)
@@ -121,7 +121,7 @@ function describeInconsistency(wrongRequest: LoggedRequest, missedWrite: LoggedR
 
 function describeWrongResponse(wrong: LoggedRequest): Text {
   const { key, value } = wrong.wrongRow ?? wrong
-  const names = { node: storeOf(wrong), key: pathOf(wrong, key), value: formatLiteral(String(value)) }
+  const names = { node: storeOf(wrong), key: pathOf(wrong, key), value: formatValue(String(value)) }
   if (isRowWrite(wrong)) return text(wrong.outcome === 'done' ? 'story.wrong.done' : 'story.wrong.refused', names)
   // In an answer with several rows, the mistake may be the client's own.
   if (wrong.storeId === undefined) return text(value === null ? 'story.wrong.lacks' : 'story.wrong.has', names)
@@ -132,7 +132,7 @@ function describeWrite({ kind, value }: LoggedRequest): Text {
   if (kind.startsWith('delete')) return text('story.wrong.deletion')
   return value === null
     ? text('story.wrong.itsWrite')
-    : text('story.wrong.write', { value: formatLiteral(String(value)) })
+    : text('story.wrong.write', { value: formatValue(String(value)) })
 }
 
 const pathOf = ({ table }: LoggedRequest, key: string): string => formatLiteral(`${table ?? ''}/${key}`)

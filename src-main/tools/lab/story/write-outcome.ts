@@ -1,7 +1,7 @@
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/lab-text'
 import type { StoryRequest } from './explain-wrong-response'
-import { formatLiteral } from './story-formatting'
+import { formatLiteral, formatValue } from './story-formatting'
 
 const WRITE_KINDS: ReadonlyArray<StoryRequest['kind']> = ['put', 'put-if', 'put-vector']
 const ROW_CHANGE_KINDS: ReadonlyArray<StoryRequest['kind']> = ['put', 'put-if', 'delete']
@@ -22,13 +22,13 @@ export function describeWriteOutcome(
     writes.findLast(({ askedAt, endedAt = Infinity }) => askedAt <= forkEvent && forkEvent <= endedAt) ??
     writes.at(-1)
   if (write === undefined) return undefined
-  const row = { key: formatLiteral(write.key), value: formatLiteral(String(write.value)) }
+  const row = { key: formatLiteral(write.key), value: formatValue(String(write.value)) }
   if (write === lostWrite) return text('lab.outcome.lost', row)
   const answer = text(`lab.outcome.${write.outcome ?? 'unknown'}`, row)
   const read = readAfter(write, requests)
   if (read === undefined) return text('lab.outcome.unread', { answer })
   if (read.value === null) return text('lab.outcome.missing', { answer })
-  return text('lab.outcome.read', { answer, value: formatLiteral(String(read.value)) })
+  return text('lab.outcome.read', { answer, value: formatValue(String(read.value)) })
 }
 
 /** Finds a read of the row that began between this write and its next change: a wrong one, or else the last. */
