@@ -225,6 +225,7 @@ export const en = {
     'This run was recorded by another version, or edited later. It now behaves differently, and may no longer show the same result.',
   without: 'without: {action}',
   leaveOut: 'Leave out',
+  leaveOutHint: 'First click an action under “What happened”. Actions at the very start cannot be left out.',
   branchesText:
     'The toolbar and the menus in the picture act at the cursor, in a new branch. The branch repeats all later actions.',
   repairLinks: 'Repair all links',

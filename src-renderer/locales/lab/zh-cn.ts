@@ -210,6 +210,7 @@ export const zhCN: Texts<typeof en> = {
   isDifferent: '这次运行由其他版本记录，或在记录后被修改过。现在的过程与记录不同，结果也可能不同。',
   without: '不执行：{action}',
   leaveOut: '不执行',
+  leaveOutHint: '请先在“事情经过”中点击一个操作。运行最开始的操作不能去掉。',
   branchesText: '工具栏和图中菜单的操作会在光标处执行，并创建新分支。新分支会重复之后的所有操作。',
   repairLinks: '恢复所有连接',
   sound: '未发现被违反的规则',

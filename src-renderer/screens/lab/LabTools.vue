@@ -75,8 +75,12 @@ const omissions = computed((): readonly MenuItem[] => {
     @isolate="fork(t('live.tool.split'), `disconnect ${nodeNameOf($event)}`)"
     @repair="fork(t('live.tool.repairAll'), ...repairs)"
   >
-    <DropdownMenu :label="t('lab.leaveOut')" :items="omissions" :disabled="omissions.length === 0">{{
-      t('lab.leaveOut')
-    }}</DropdownMenu>
+    <DropdownMenu
+      :label="t('lab.leaveOut')"
+      :items="omissions"
+      :disabled="omissions.length === 0"
+      :title="omissions.length === 0 ? t('lab.leaveOutHint') : undefined"
+      >{{ t('lab.leaveOut') }}</DropdownMenu
+    >
   </FaultToolbar>
 </template>

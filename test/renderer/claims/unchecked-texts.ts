@@ -105,7 +105,7 @@ export const onlyExplain = idsOf({
   lab: `
     tools challenge hint startAgain main branch resume ownRun copyLink save open openText openTextAbout run
     leave look backToLab search searchAsIs stopSearch risk timeBar play pause timeline cutPower
-    delayMessage slowDisk repairDisk goToCause causeText leaveOut branchesText repairLinks
+    delayMessage slowDisk repairDisk goToCause causeText leaveOut leaveOutHint branchesText repairLinks
     compare endCompare removeBranch
     nextDifference whereDifferent finish shorten finding plantedMark step sameIndex unfold fold time timeHint
     searchWithBug searchText twoSentences`,

@@ -601,6 +601,13 @@ describe('lab screen', () => {
     expect([await isOffered(10), await isOffered(20)]).toEqual([false, true])
   })
 
+  it('says what to do while there is no action to leave out', async () => {
+    const screen = await open()
+    useLabStore(api.pinia).goTo({ event: main.firstEvent })
+    await flushPromises()
+    expect(screen.get('button[aria-label="Leave out"]:disabled').attributes('title')).toContain('click an action')
+  })
+
   it('opens at the event in the address', async () => {
     const screen = await open('en', '/lab?run=run1&branch=main&event=30')
     expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('30')
