@@ -222,7 +222,7 @@ export const en = {
     'No broken rule was found. But only the final check reads all rows and verifies the answers that clients got.',
   finish: 'Run the final check',
   isDifferent:
-    'This run was recorded by another version, or edited later. It now behaves differently, and may no longer show the same result.',
+    'This run was recorded by another version of the program or of an engine, or edited later. It now behaves differently, and may no longer show the same result.',
   without: 'without: {action}',
   leaveOut: 'Leave out',
   leaveOutHint: 'First click an action under “What happened”. Actions at the very start cannot be left out.',

@@ -321,10 +321,13 @@ function formatSummary({ events, virtualMs, traceHash }: RunResult): string {
 function divergenceLines(recorded: SimulationRun, { differsBetween, violation }: ReplayReport): readonly string[] {
   const lines: string[] = []
   if (differsBetween !== undefined) {
-    const { program = programVersion } = recorded.settings
+    const { program = programVersion, rawEngine, addedEngines = [] } = recorded.settings
+    const hasOwnEngine = rawEngine !== undefined || addedEngines.length > 0
     lines.push(
-      'Warning: this run was recorded by another version, or edited later. It may no longer show the same result.',
-      `This version begins to behave differently between events ${differsBetween.join(' and ')}.`,
+      hasOwnEngine && program === programVersion
+        ? 'This run differs from its recording. That is expected if you have changed your engine, or edited the run.'
+        : 'Warning: this run was recorded by another version, or edited later. It may no longer show the same result.',
+      `The run begins to behave differently between events ${differsBetween.join(' and ')}.`,
     )
     if (program !== programVersion)
       lines.push(`The file names version ${printableLine(program)}, and this is ${programVersion}.`)

@@ -170,9 +170,10 @@ describe('lab search', () => {
     const found = await search('--engine', path)
     expect([found.status, parseRun(found.stdout).settings.rawEngine]).toEqual([1, 'my-engine'])
     expect(found.stdout).not.toContain(folder)
-    expect((await lab('run', found.stdout, '--engine', engineFile('my-engine'))).stdout).toContain(
-      'but not in this one',
-    )
+    const { stdout } = await lab('run', found.stdout, '--engine', engineFile('my-engine'))
+    expect(stdout).toContain('but not in this one')
+    expect(stdout).toContain('That is expected if you have changed your engine')
+    expect(stdout).not.toContain('version')
   })
 
   it('creates the tables on an added Engine, whose stale read "lab shrink" explains', async () => {
