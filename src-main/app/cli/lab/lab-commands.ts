@@ -7,7 +7,7 @@ import { coveragePoints } from '#base/coverage-points'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { ownNodeNames } from '#database/model/node-names'
-import { mapParameters, plainParameter } from '#locales/text'
+import { isText, mapParameters, plainParameter, type TextValue } from '#locales/text'
 import { isLabLink, parseLinkAddress, parseLabLink, runNotInLinkError } from '#tools/lab/common/links'
 import { storyLines } from '#tools/lab/story-lines'
 import { addCoverage, formatCoverage, noCoverage, type Coverage } from '#tools/simulation/cluster/coverage'
@@ -24,6 +24,7 @@ import {
   type ReplayReport,
 } from '#tools/simulation/cluster/simulate-cluster'
 import { modulesOfRun, type EngineChoice } from '#tools/simulation/cluster/simulated-engines'
+import { describeApplyResult } from '#tools/simulation/common/rules'
 import { parseEngineSettings, parseRawEngine } from '../cluster/engine-option'
 import {
   defineCommand,
@@ -340,7 +341,19 @@ function divergenceLines(recorded: SimulationRun, { differsBetween, violation }:
 function violationText({ violation, events }: RunResult): readonly string[] {
   if (violation === undefined) return []
   const place = violation.regionId === undefined ? '' : ` in region ${violation.regionId}`
-  return [`The check ${violation.check} failed${place} at event ${events}: ${ownNodeNames.english(violation.text)}`]
+  return [
+    `The check ${violation.check} failed${place} at event ${events}: ${ownNodeNames.english(withResultsInWords(violation.text))}`,
+  ]
+}
+
+/** Replaces the JSON of two different results of a log entry with words, unless only the JSON shows the difference. */
+function withResultsInWords(description: TextValue): TextValue {
+  if (!isText(description) || description.id !== 'violations.otherResult') return description
+  const { parameters } = description
+  const [result = '', peerResult = ''] = [parameters['result'], parameters['peerResult']].map((json) =>
+    typeof json === 'string' ? `"${ownNodeNames.english(describeApplyResult(json))}"` : '',
+  )
+  return result === peerResult ? description : { ...description, parameters: { ...parameters, result, peerResult } }
 }
 
 function resultJson({ events, virtualMs, traceHash, violation }: RunResult) {

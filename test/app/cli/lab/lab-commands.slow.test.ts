@@ -57,6 +57,11 @@ describe('lab search', () => {
     })
   })
 
+  it('says in words how the results of two stores differ', async () => {
+    const { stderr } = await new CommandLine().run('lab', 'search', '--bug', 'double-writes')
+    expect(stderr).toMatch(/with the result "[a-z, ]+"; S\d got "[a-z, ]+"\./)
+  })
+
   it('says how many seeds it has tried when it is interrupted, and how to continue', async () => {
     const commands = new CommandLine()
     commands.onProgress = (line) => {
