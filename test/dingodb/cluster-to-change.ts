@@ -23,7 +23,7 @@ export async function clusterToChange(moment: 'end' | 'killed' = 'end', more: Fa
     let hasEnded = false
     const outcome = line.run(...command.split(' ')).finally(() => (hasEnded = true))
     // Node's streams, which read the input, do not run in simulated time.
-    while (!(await clock.runUntil(() => hasEnded, { timeMs: 3_600_000 }))) await setImmediate()
+    while (!(await clock.runUntil(() => hasEnded, { timeMs: 1_000 }))) await setImmediate()
     return outcome
   }
   return { clock, cluster, region, run }

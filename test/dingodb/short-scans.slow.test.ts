@@ -29,7 +29,8 @@ async function setUp(namespace = 'r') {
   async function run(command: string) {
     let hasEnded = false
     const outcome = line.run(...command.split(' ')).finally(() => (hasEnded = true))
-    while (!(await clock.runUntil(() => hasEnded, { timeMs: 3_600_000 }))) await setImmediate()
+    // Saving waits for real gzip, and the cluster's heartbeats are simulated meanwhile. So the steps must be short.
+    while (!(await clock.runUntil(() => hasEnded, { timeMs: 1_000 }))) await setImmediate()
     return outcome
   }
   const client = cluster.client({ readOnly: true })

@@ -20,7 +20,7 @@ async function open(options: FakeDingoDBOptions = {}) {
   async function run(command: string, nodes = FIRST_STORE) {
     let hasEnded = false
     const outcome = line.run(...command.split(' '), '--node', nodes).finally(() => (hasEnded = true))
-    while (!(await clock.runUntil(() => hasEnded, { timeMs: 3_600_000 }))) await setImmediate()
+    while (!(await clock.runUntil(() => hasEnded, { timeMs: 1_000 }))) await setImmediate()
     return outcome
   }
   const problems = async (nodes?: string) =>
