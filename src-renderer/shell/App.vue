@@ -63,7 +63,10 @@ const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
 provide(clusterGenerationKey, () => session.generation)
 watchEffect(() => (programCommand.value = system.info?.runtime.command))
-watchEffect(() => (clusterArguments.value = session.view ? shellJoin(clusterArgumentsOf(session.view)) : ''))
+watchEffect((onCleanup) => {
+  clusterArguments.value = session.view ? shellJoin(clusterArgumentsOf(session.view)) : ''
+  onCleanup(() => (clusterArguments.value = ''))
+})
 // The screens of a test begin with its cluster. Their address cannot name a screen, because TAP output escapes `#`.
 watchEffect(() => {
   if (session.isOfTest && route.redirectedFrom?.path === '/') void router.replace('/overview')
