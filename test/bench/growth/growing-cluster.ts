@@ -63,11 +63,19 @@ export class Rows {
 export class GrowingCluster {
   readonly plain: Rows
   readonly transactional: Rows
+  readonly #start: () => Promise<DingoCluster>
   readonly #directory: string
   #running: DingoCluster
   #earlierPeakMiB = 0
 
-  private constructor(directory: string, running: DingoCluster, plain: Rows, transactional: Rows) {
+  private constructor(
+    restart: () => Promise<DingoCluster>,
+    directory: string,
+    running: DingoCluster,
+    plain: Rows,
+    transactional: Rows,
+  ) {
+    this.#start = restart
     this.#directory = directory
     this.#running = running
     this.plain = plain
@@ -78,16 +86,21 @@ export class GrowingCluster {
   static async open(directory: string, schedulers: string): Promise<GrowingCluster> {
     const countsFile = join(directory, COUNTS_FILE)
     const counts = existsSync(countsFile) ? (JSON.parse(await readFile(countsFile, 'utf8')) as readonly number[]) : []
-    const running = await start(directory)
-    const { tables, scheduling } = running.client
+    const running = await start(directory, schedulers)
+    const { tables } = running.client
     const rowsOf = async (name: string, namespace: 'r' | 'x', count = 0) => {
       const table = (await tables.findInDefaultSchema(name)) ?? (await tables.create({ name, namespace }))
       return new Rows(tables.keys(table), count)
     }
     try {
-      await scheduling.configure(Object.fromEntries(Object.values(schedulerSwitches).map((name) => [name, schedulers])))
       const plain = await rowsOf('PLAIN', 'r', counts[0])
-      return new GrowingCluster(directory, running, plain, await rowsOf('TRANSACTIONAL', 'x', counts[1]))
+      return new GrowingCluster(
+        () => start(directory, schedulers),
+        directory,
+        running,
+        plain,
+        await rowsOf('TRANSACTIONAL', 'x', counts[1]),
+      )
     } catch (thrown) {
       await running.stop()
       throw thrown
@@ -127,7 +140,7 @@ export class GrowingCluster {
     this.#earlierPeakMiB = await this.peakMiB()
     await this.client.close()
     await this.#running.process[how]()
-    this.#running = await start(this.#directory)
+    this.#running = await this.#start()
   }
 
   /** The most resident memory since {@link forgetEarlierPeaks}, or since the start of the process that ran then. */
@@ -146,7 +159,18 @@ export class GrowingCluster {
   }
 }
 
-const start = (directory: string) => startDingo(join(directory, 'cluster'), ['--base-port', '0'])
+/** Starts the cluster. Each start switches the schedulers off, so their mode is set afterwards. */
+async function start(directory: string, schedulers: string): Promise<DingoCluster> {
+  const running = await startDingo(join(directory, 'cluster'), ['--base-port', '0'])
+  try {
+    const modes = Object.fromEntries(Object.values(schedulerSwitches).map((name) => [name, schedulers]))
+    await running.client.scheduling.configure(modes)
+    return running
+  } catch (thrown) {
+    await running.stop()
+    throw thrown
+  }
+}
 
 async function inBatches(rows: Rows, size: number, write: (batch: readonly KeyValue[]) => Promise<void>) {
   const writeAll = async () => {
