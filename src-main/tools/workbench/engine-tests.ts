@@ -3,10 +3,11 @@ import { untilAborted } from '#base/env/until-aborted'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/tools/workbench-text'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
+import { isWrongAnswer } from './common/finding-steps'
 import { placesOf, unreachedInBoth, type CodePlace, type UnreachedStatements } from './common/never-ran'
 import { isCompleteRun, runVerdict } from './common/run-verdict'
 import { conformanceRuleOf, countBulkKeys, fileSystemOf, repeatTask } from './finding-file'
-import { signatureOfFinding } from './finding-signature'
+import { signatureOfFinding, symptomOfFailure } from './finding-signature'
 import { readOriginalList } from './original-list'
 import { ParallelRuns } from './parallel-runs'
 import type { EngineRunner, EngineWork } from './process/engine-runner'
@@ -309,13 +310,16 @@ export class EngineTests<Kept extends Finding> {
     if (finding !== undefined && finding.crash === undefined && last.crash !== undefined) return undefined
     // Keep the old finding if it depends on timing: the new failure may be at another operation, or in the unshrunk list.
     const dependsOnTiming = isIntermittent(last.rate) || readOriginalList(last.operations) !== undefined
-    if (finding !== undefined && dependsOnTiming) return { ...result, findings: [last] }
     if (finding !== undefined) {
+      // The old finding does not describe another error, such as a syntax error. Only its operations stay, for the next retry.
+      const isOtherError = !isWrongAnswer(finding) && symptomOfFailure(finding) !== symptomOfFailure(last)
+      if (dependsOnTiming && !isOtherError) return { ...result, findings: [last] }
       const { output, remains } = finding
       const { operations, savedOperations } = last
       // The lines of the suspects may have moved.
       let again: Kept = {
         ...last,
+        ...(isOtherError && { expected: undefined, actual: undefined, details: undefined }),
         ...finding,
         operations,
         savedOperations,
