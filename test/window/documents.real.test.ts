@@ -72,12 +72,12 @@ describe.each([electron, asWebsite, ...onlyNightly(inChromium)])('the documents 
 
   it('return to the place of the link with Back', async (context) => {
     const page = await pageAt(context, '/docs/README.md')
-    const link = page.getByRole('link', { name: 'what was measured' })
+    const link = page.getByRole('link', { name: 'the measurements' })
     await link.hover()
     const before = await scrollTop(page)
     expect(before).toBeGreaterThan(0)
     await link.click()
-    await page.getByRole('table').first().waitFor()
+    await heading(page, 'Measurements').waitFor()
     expect(await scrollTop(page)).toBe(0)
     await page.getByRole('button', { name: 'Back' }).click()
     await expect.poll(() => scrollTop(page)).toBe(before)
@@ -87,7 +87,7 @@ describe.each([electron, asWebsite, ...onlyNightly(inChromium)])('the documents 
     const page = await pageAt(context, '/docs/guide/04-raft.md')
     await page.getByRole('figure').first().waitFor()
     await page.evaluate(goToAddress, '/docs/missing.md')
-    await expectAtTop(page, 'I want to …')
+    await expectAtTop(page, 'The manual')
   })
 
   it('all open without an error, and link only to pages and sections that exist', async (context) => {

@@ -34,6 +34,7 @@ describe('the recorded scenarios of a real DingoDB', () => {
 describe('the page of differences from DingoDB', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/differences-from-dingodb.md'), 'utf8')
   const rows = page
+    .slice(0, page.indexOf('## Missing features'))
     .split('\n')
     .filter((line) => line.startsWith('| `'))
     .map((line) => line.split('|').map((cell) => cell.trim().replaceAll('`', '')))

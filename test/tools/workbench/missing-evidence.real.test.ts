@@ -95,12 +95,16 @@ it('names the methods of an abstract-level database that no run calls', async ()
 
 it('does not pass a run whose time ends before each workload has had its turn', async () => {
   const work = { engine: 'memory', run: 'differential', timeMs: 20, onEvent: () => undefined } as const
-  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(incomplete('of the 24 lists'))
+  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(
+    incomplete('of the 24 sequences'),
+  )
 })
 
 it('does not pass volume if the time ends before the long values', async () => {
   const work = { engine: 'memory', run: 'volume', timeMs: 0, onEvent: () => undefined } as const
-  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(incomplete('0 of the 5 lists'))
+  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(
+    incomplete('0 of the 5 sequences'),
+  )
 })
 
 it('does not pass resources if a measurement runs out of time', async () => {
