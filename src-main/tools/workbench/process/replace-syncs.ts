@@ -46,38 +46,59 @@ export async function replaceSyncs(areReal: boolean): Promise<void> {
 }
 
 const SYNC_THREAD_CODE = `
-  require('node:worker_threads').parentPort.on('message', ({ call, fd, port, done }) => {
+  const { parentPort, workerData: { blockingPort, done } } = require('node:worker_threads')
+  parentPort.on('message', ({ call, fd, isBlocking }) => {
+    const port = isBlocking ? blockingPort : parentPort
     try {
       port.postMessage(require('node:fs')[call](fd))
     } catch (error) {
       port.postMessage({ ...error, message: error.message })
     }
-    port.close()
+    if (!isBlocking) return
     Atomics.store(done, 0, 1)
     Atomics.notify(done, 0)
   })`
 
-/** Starts a thread that only syncs files. Node does not confine a thread that has options of its own. */
+/**
+ * Starts a thread that only syncs files. Node does not confine a thread that has options of its own.
+ *
+ * A sync is one message in each direction. A channel for each sync would wake the threads several times at once, and a
+ * benchmark could not tell those wakeups from the engine's writes (see `ProcessMeter`).
+ */
 async function startSyncThread(): Promise<Syncer> {
-  const worker = new Worker(SYNC_THREAD_CODE, { eval: true, execArgv: [], env: {} })
+  const { port1: blockingReplies, port2: blockingPort } = new MessageChannel()
+  const done = new Int32Array(new SharedArrayBuffer(4))
+  const worker = new Worker(SYNC_THREAD_CODE, {
+    eval: true,
+    execArgv: [],
+    env: {},
+    workerData: { blockingPort, done },
+    transferList: [blockingPort],
+  })
+  /** The callers in the background. The thread answers in the order of the requests. */
+  const waiting: Array<(errorFields: unknown) => void> = []
+  worker.on('message', (errorFields) => {
+    waiting.shift()?.(errorFields)
+    if (waiting.length === 0) worker.unref()
+  })
   await once(worker, 'online')
   worker.unref()
-  const request = (call: SyncCall, fd: number) => {
-    const { port1, port2 } = new MessageChannel()
-    const done = new Int32Array(new SharedArrayBuffer(4))
-    worker.postMessage({ call, fd, port: port2, done }, [port2])
-    return { port: port1, done }
-  }
   const throwIfFailed = (errorFields: unknown) => {
     // The engine must get the error that Node would throw.
     if (errorFields !== undefined) throw Object.assign(new Error(), errorFields)
   }
   return {
     blocking(call, fd) {
-      const { port, done } = request(call, fd)
-      Atomics.wait(done, 0, 0)
-      throwIfFailed(receiveMessageOnPort(port)?.message)
+      Atomics.store(done, 0, 0)
+      worker.postMessage({ call, fd, isBlocking: true })
+      // The notification of an earlier sync can arrive late.
+      while (Atomics.load(done, 0) === 0) Atomics.wait(done, 0, 0)
+      throwIfFailed(receiveMessageOnPort(blockingReplies)?.message)
     },
-    inBackground: async (call, fd) => throwIfFailed((await once(request(call, fd).port, 'message'))[0]),
+    async inBackground(call, fd) {
+      worker.postMessage({ call, fd, isBlocking: false })
+      worker.ref()
+      throwIfFailed(await new Promise((resolve) => waiting.push(resolve)))
+    },
   }
 }
