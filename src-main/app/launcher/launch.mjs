@@ -12,8 +12,9 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
   --print-runtime  print which Electron would be used, as JSON, and exit
   --help           print this and exit
 
-All other options go to the program, such as --ephemeral, --add-engine and --test-engine.
-"npx . --help" lists them. Put --chromium before each switch of Chromium.
+All other options go to the program, such as --workspace, --ephemeral, --stores, --add-engine
+and --test-engine. "npx . --help" lists them.
+Put --chromium before each switch of Chromium.
 
 More: ${new URL('../../../docs/use/start.md', import.meta.url).href}`
 
