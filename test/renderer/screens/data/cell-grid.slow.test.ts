@@ -1,5 +1,5 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { bytesToHex, hexToBytes } from '#base/bytes/hex'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
@@ -621,10 +621,14 @@ it('starts a new row in its key, which the value follows directly', async () => 
 })
 
 it.each([true, false])('suggests a double click only if the rows can be changed: %s', async (write) => {
+  // The hint is in the right column, which a narrow window hides. Other test files share this window.
+  const { happyDOM } = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
+  const width = window.innerWidth
+  happyDOM.setViewport({ width: 1440 })
+  onTestFinished(() => happyDOM.setViewport({ width }))
   keyspace.add(pair(200, 'ada', 'one'))
   await open(2, write)
   await api.router.push('/data/2')
   await flushPromises()
-  await screen.get('.opener').trigger('click')
   expect(screen.get('aside .hint').text().includes('Double-click')).toBe(write)
 })
