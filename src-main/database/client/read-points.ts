@@ -13,8 +13,9 @@
 //
 // Writes never wait for a reader, and only pay for a lease during those two rounds. A reader waits for no write.
 //
-// Deleting a range removes all its versions at once. That changes the region's `historyStartTs`, so the reader asks for it
-// again after it has read a region.
+// Deleting a range removes all its versions at once. That raises the region's `historyStartTs`, so the reader asks for it
+// again after it has read a region. A split keeps that value. A merge raises it for one of its two regions, and could so hide
+// a deletion there. The store therefore reports the old and the new value, and any other change counts as a deletion.
 
 import { compareBytes, smallerKey } from '#base/bytes/bytes'
 import { lowerBound, minBigInt } from '#base/collections'
@@ -22,7 +23,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import { text } from '#locales/database/text'
 import { ReadPointService, type GetReadPointResponse } from '#proto/sandbox/read_point_pb'
-import { isEmptyRange, rangeContains, type KeyRange } from '../model/key-range'
+import { isEmptyRange, rangeContains, rangeCovers, type KeyRange } from '../model/key-range'
 import { isTransactionalKey } from '../model/keys/store-key'
 import { RetryBackOff } from './calls/back-off'
 import type { OperationOptions } from './calls/deadline'
@@ -36,11 +37,9 @@ export interface ReadPoint {
   /** The wall time in ms at which values count as expired. */
   readonly atMs: number
   readonly historyStartTs: bigint
-  /** The version in the region's epoch. */
-  readonly version: number
 }
 
-type Answer = ReadPoint & Pick<GetReadPointResponse, 'leaseId' | 'hadLease'>
+type Answer = ReadPoint & Pick<GetReadPointResponse, 'leaseId' | 'hadLease' | 'historyRaises'>
 
 interface Question {
   readonly range: KeyRange
@@ -52,7 +51,7 @@ const MAX_CONCURRENT_CALLS = 64
 const LATE_CALL_TIMEOUT_MS = 2_000
 /** The wait for all regions before a read with a limit, which may never reach those that do not answer. */
 const LIMITED_WAIT_MS = 1_000
-/** Stores whose times differ by less judge expiry at the same time, so that rows that expire together do so in all regions. */
+/** If the clocks of two stores differ by less than this, both judge expiry at one time, so that rows expire together. */
 const SAME_CLOCK_MS = 1_000
 const MIN_LEASE_MS = 1_000
 /** A lease must outlast two rounds, also on a machine that has become busier. */
@@ -163,10 +162,8 @@ export class ReadPoints {
     const { range, timestamp } = point
     const wasEmpty = timestamp === 0n && !isTransactionalKey(range.start)
     for (const now of await this.#ask({ range }, { signal, timeoutMs })) {
-      // A merged region continues with the later start of its two parts.
-      const candidates = now.version === point.version ? [point] : this.#points
-      const hasSameHistory = candidates.some(({ historyStartTs }) => historyStartTs === now.historyStartTs)
-      if (!wasEmpty && (now.timestamp < timestamp || !hasSameHistory)) throw changedError('rangeDeleted', range)
+      if (!wasEmpty && (now.timestamp < timestamp || !hasSameHistory(point, now)))
+        throw changedError('rangeDeleted', range)
       if (mustBeUnchanged && now.timestamp !== timestamp) throw changedError('changedDuringRead', range)
     }
     this.#uncheckedPoints.delete(point)
@@ -244,7 +241,7 @@ export class ReadPoints {
       })
     const end = smallerKey(range.end, route.range.end)
     const atMs = Number(response.wallTimeMs)
-    return { ...response, range: { start: range.start, end }, atMs, version: route.epoch.version }
+    return { ...response, range: { start: range.start, end }, atMs }
   }
 }
 
@@ -254,11 +251,19 @@ function pointAt(points: readonly ReadPoint[], key: Uint8Array): ReadPoint | und
   return point !== undefined && rangeContains(point.range, key) ? point : undefined
 }
 
+/** Whether only merges have changed `historyStartTs` for the keys of `now` since the point was taken. */
+function hasSameHistory(point: ReadPoint, now: Answer): boolean {
+  let expectedTs = point.historyStartTs
+  for (const raise of now.historyRaises)
+    if (raise.fromTs === expectedTs && rangeCovers(raise, now.range)) expectedTs = raise.toTs
+  return expectedTs === now.historyStartTs
+}
+
 /** Returns the point of an answer, with the time of the first point if their stores have the same clock. */
 function pointOf(answer: Answer, first: ReadPoint = answer, limitTs = answer.timestamp): ReadPoint {
-  const { range, timestamp, historyStartTs, version } = answer
+  const { range, timestamp, historyStartTs } = answer
   const atMs = Math.abs(answer.atMs - first.atMs) < SAME_CLOCK_MS ? first.atMs : answer.atMs
-  return { range, timestamp: minBigInt(timestamp, limitTs), atMs, historyStartTs, version }
+  return { range, timestamp: minBigInt(timestamp, limitTs), atMs, historyStartTs }
 }
 
 /** Returns the time limit of a call after `waitedMs` of `timeoutMs` were spent on regions that do not answer. */

@@ -1,6 +1,6 @@
 import type { Epoch } from '../model/epoch'
 import type { KeyRange } from '../model/key-range'
-import type { Freeze } from '../model/replica'
+import type { Freeze, HistoryRaise } from '../model/replica'
 
 interface RegionChangeBase {
   /** The id of the coordinators' job that ordered the change. Later jobs have greater ids. */
@@ -49,4 +49,5 @@ export type RegionEvent =
       readonly regionId: number
       readonly sourceIds: readonly number[]
       readonly isRestored?: true
+      readonly historyRaise?: HistoryRaise | undefined
     }

@@ -1,3 +1,4 @@
+import type { KeyRange } from './key-range'
 import { membersOf, type Members } from './peer'
 import type { Region } from './region'
 
@@ -78,6 +79,13 @@ export interface VersionBounds {
    * it may miss rows that its keys had then. With transactions, it counts the range deletions, which have no timestamp there.
    */
   readonly historyStartTs?: bigint | undefined
+}
+
+/** The change of `historyStartTs` for the keys of one region, when it merges with a region that has a greater one. */
+export interface HistoryRaise {
+  readonly range: KeyRange
+  readonly fromTs: bigint
+  readonly toTs: bigint
 }
 
 /** The point at which a region stopped so that its neighbour can merge it. It is the same on every replica. */

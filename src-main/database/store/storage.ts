@@ -14,8 +14,9 @@ import type {
   TransactionKind,
 } from '../engine/transactions/transaction-request'
 import type { WriteDatum, WriteResult } from '../engine/write-data'
+import { rangesOverlap, type KeyRange } from '../model/key-range'
 import { engineNameOf, usesRaft, type Region } from '../model/region'
-import type { Replica } from '../model/replica'
+import type { HistoryRaise, Replica } from '../model/replica'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import { dingoError } from '../rpc/errors/dingo-error'
@@ -27,6 +28,9 @@ type CreateStandIn = (name: string, hasRaft: boolean) => RegisteredEngine
 export interface StorageContext extends EngineContext {
   readonly region: Replica
 }
+
+/** A scan that outlasts more merges than this may fail, and must be repeated. */
+const MAX_HISTORY_RAISES = 256
 
 /** Creates the context for a call at a region's current epoch. Without `readMode`, the engine's setting applies. */
 export function storageContext(region: Replica, readMode?: ReadMode): StorageContext {
@@ -41,6 +45,7 @@ export class Storage {
   readonly #changed = new Set<number>()
   /** The number of range deletions by region of an added engine. It resolves when they have ended. */
   readonly #rangeDeletions = new Map<number, Promise<number>>()
+  #historyRaises: readonly HistoryRaise[] = []
 
   /**
    * Creates the storage over a store's engines, whose names must differ.
@@ -169,6 +174,16 @@ export class Storage {
       regionId,
       Promise.allSettled([write]).then(async () => (await count) + 1),
     )
+  }
+
+  /** Remembers what a merge has done to `historyStartTs`, so that open scans do not take it for a range deletion. */
+  noteHistoryRaise(raise: HistoryRaise): void {
+    this.#historyRaises = [...this.#historyRaises, raise].slice(-MAX_HISTORY_RAISES)
+  }
+
+  /** Returns the remembered raises of keys in a range, the oldest first. A restart forgets them. */
+  historyRaisesIn(range: KeyRange): readonly HistoryRaise[] {
+    return this.#historyRaises.filter((raise) => rangesOverlap(raise.range, range))
   }
 
   /** Marks a region as changed, for {@link takeChanged}. Call it after a split or merge. */

@@ -91,7 +91,7 @@ const value = bytesUpTo(MAX_VALUE_BYTES)
 const storedValue = bytesUpTo(8 * MAX_VALUE_BYTES)
 const timestamp = z.int64().min(0n)
 const range = z.strictObject({ start: keyBytes, end: keyBytes })
-const readPoint = z.strictObject({ range, timestamp, atMs: z.int(), historyStartTs: timestamp, version: z.int() })
+const readPoint = z.strictObject({ range, timestamp, atMs: z.int(), historyStartTs: timestamp })
 const exportPosition = z.strictObject({
   key: keyBytes,
   timestamp: timestamp.optional(),

@@ -186,9 +186,14 @@ function decideMerge(
     sourceId,
   })
   const target: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: union } // @stage region.merge
+  const [targetTs, sourceTs] = [bounds.historyStartTs ?? 0n, source.historyStartTs ?? 0n]
+  const historyRaise =
+    targetTs < sourceTs
+      ? { range, fromTs: targetTs, toTs: sourceTs }
+      : { range: sourceRange, fromTs: sourceTs, toTs: targetTs }
   return {
     changes: [target, tombstoneChange(sourceId, jobId)],
-    event: { kind: 'merged', regionId, sourceIds: [sourceId] },
+    event: { kind: 'merged', regionId, sourceIds: [sourceId], ...(targetTs !== sourceTs && { historyRaise }) },
     bounds: maxBounds(bounds, source),
   }
 }

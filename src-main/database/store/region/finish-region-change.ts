@@ -44,6 +44,7 @@ export class RegionChangeFinisher {
         this.#runInBackground(event.childId, () => this.#startChild(event.childId, isLeader, trace))
       })
     } else if (event.kind === 'merged') {
+      if (event.historyRaise !== undefined) storage.noteHistoryRaise(event.historyRaise)
       this.#onceStarted(() => {
         for (const sourceId of event.sourceIds) this.#removeMerged(sourceId, trace)
       })

@@ -48,6 +48,7 @@ export function createReadPointService({
         const holder = [region.id, region.epoch.version, storage.statusOf(region)?.term].join()
         return {
           ...point,
+          historyRaises: storage.historyRaisesIn(region.range).map(({ range, ...raise }) => ({ ...range, ...raise })),
           wallTimeMs: BigInt(Math.floor(clock.wallTimeMs())),
           hadLease: timestamps.endLease(leaseId, holder),
           leaseId: leaseMs === 0 ? 0 : timestamps.beginLease(holder, Math.min(leaseMs, MAX_LEASE_MS)),

@@ -64,7 +64,7 @@ export const zhCN: Texts<typeof en> = {
   missingRegion: '结果不完整，因为从 {key} 起的 key 没有 Region。请检查该表或它的某个 Region 是否已被删除。',
   undecidedRow: '行 {key} 被一个既未提交也未回滚的事务锁定。请重试，或用“lock resolve”结束该事务。',
   committedDuringRead: '结果缺少对 {key} 的更改，其事务在读取期间提交。请重新读取。',
-  rangeDeleted: '结果可能缺少从 {key} 开始的行：读取期间那里有范围被删除，或有 Region 被删除或清空。请重新读取。',
+  rangeDeleted: '结果可能缺少从 {key} 开始的行：读取期间那里可能有范围被删除，或有 Region 被删除或清空。请重新读取。',
   regionDropped: '可能缺少行：读取期间，含有 Region {region} 的键的 Region 被删除。请重试。',
   noSnapshot: '不使用事务时，这些 Store 没有快照，因此读取期间变化的行可能缺失，或比其他行更新。',
   collecting: 'DingoDB 正在进行垃圾回收，因此读取期间被删除的行可能缺失。',

@@ -6,6 +6,7 @@ import { ActionGenerator } from './draw/draw-actions'
 import { RunWeights, type Focus } from './draw/draw-focus'
 import { drawHandovers } from './draw/draw-handovers'
 import { drawLastingFaults } from './draw/draw-lasting-faults'
+import { drawScanRounds } from './draw/draw-scan-rounds'
 import { drawSettings } from './draw/draw-settings'
 import { plantedBugs, type PlantedBug, type PlantedBugName } from './planted-bugs'
 import { Replay, type ReplayOptions } from './replay'
@@ -77,6 +78,12 @@ export async function simulateCluster(seed: string, events: number, options: Run
         options.onProgress?.(replay.event)
         // The final checks will report this answer, and a short run shrinks faster.
         if (replay.workload.keyValues.findViolation()?.blocked !== undefined) return yield { event: 0, action: FINISH }
+      }
+    }
+    if (options.focus === 'scans') {
+      for (const round of drawScanRounds(random.fork('scans'), replay.atMs)) {
+        for (const drawn of round) yield { event: 0, ...drawn }
+        options.onProgress?.(replay.event)
       }
     }
     const generator = new ActionGenerator(settings, random, replay.atMs, weights)

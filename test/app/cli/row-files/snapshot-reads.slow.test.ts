@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { keyAfter, noBytes } from '#base/bytes/bytes'
+import { SeededRandom } from '#base/env'
 import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
 import { wrapChannels } from '#database/rpc/rpc-channel'
@@ -150,15 +151,6 @@ describe.each(Object.entries(streamingReaders))('%s, of a table without transact
     await expect(read()).rejects.toThrow(/deleted/)
   })
 
-  it('still fails if the region splits after the deletion', async () => {
-    await createTable()
-    afterFirstRead(async () => {
-      await deleteSecondRegion()
-      await cluster.client.regions.split(keyOf('x'), { wait: true })
-    })
-    await expect(read()).rejects.toThrow(/deleted/)
-  })
-
   it('fails if a region is dropped, created again, split and written meanwhile', async () => {
     await createTable()
     afterFirstRead(async () => {
@@ -170,16 +162,6 @@ describe.each(Object.entries(streamingReaders))('%s, of a table without transact
       await cluster.client.regions.split(keyOf('x'), { wait: true })
     })
     await expect(read()).rejects.toThrow(/deleted|dropped/)
-  })
-
-  it('succeeds if regions with different earlier range deletions merge meanwhile', async () => {
-    await createTable()
-    const { regions, kv } = cluster.client
-    await cluster.run(put('nia', '1'))
-    await cluster.run(regions.split(keyOf('x'), { wait: true }))
-    await cluster.run(kv.deleteRange({ start: keyOf('x'), end: keyOf('y') }))
-    afterFirstRead(async () => regions.merge((await regionOf('zoe')).id, (await regionOf('nia')).id, { wait: true }))
-    expect(await read()).toEqual(['ada=1', 'nia=1', 'zoe=1'])
   })
 
   it('succeeds if a store that was down at first returns', async () => {
@@ -362,14 +344,39 @@ it('keeps a vector that another client adds while an import checks its ids', asy
   expect(status).not.toBe(0)
 })
 
-it('fails the export of a table with transactions if a range is deleted meanwhile', async () => {
-  await createTable('--namespace x --replicas 1')
-  afterFirstRead(() => {
-    const range = { startKey: keyOf('n'), endKey: keyOf('zz') }
-    return sendToStore(cluster, StoreService.method.txnDeleteRange, keyOf('n'), range)
-  })
-  await expect(streamingReaders['table export']()).rejects.toThrow(/deleted/)
-})
+it.each(['r', 'x'])(
+  'fails a read exactly if a range is deleted before its rows, however regions split and merge (namespace %s)',
+  async (namespace) => {
+    await createTable(`--namespace ${namespace} --replicas 1`)
+    const { regions, kv } = cluster.client
+    const random = new SeededRandom(namespace)
+    const deleteRow = (name: string) => {
+      const [start, end] = [keyOf(name), keyAfter(keyOf(name))]
+      if (namespace === 'r') return kv.deleteRange({ start, end })
+      return sendToStore(cluster, StoreService.method.txnDeleteRange, start, { startKey: start, endKey: end })
+    }
+    const splitOrMerge = async () => {
+      const [left, right] = [await regionOf('nia'), await regionOf('zoe')]
+      if (left.id === right.id) await regions.split(keyOf('x'), { wait: true })
+      else await regions.merge(left.id, right.id, { wait: true })
+    }
+    for (let round = 0; round < 24; round += 1) {
+      // This deletion precedes the read, and gives the regions different histories.
+      await cluster.run(deleteRow(random.pick(['nia', 'zoe'])))
+      for (const name of ['nia', 'zoe']) await run(`put ${name} 1 --table jobs`)
+      const deleted = random.pick(['nia', 'zoe', undefined])
+      const changes = Array.from({ length: random.integer(1, 2) }, () => splitOrMerge)
+      if (deleted) changes.splice(random.integer(0, changes.length), 0, () => deleteRow(deleted))
+      afterFirstRead(async () => {
+        for (const change of changes) await change()
+      })
+      const outcome = await streamingReaders['table export']().catch((error) => error.message)
+      expect(outcome, `round ${round}`).toEqual(
+        deleted ? expect.stringMatching(/deleted/) : ['ada=1', 'nia=1', 'zoe=1'],
+      )
+    }
+  },
+)
 
 describe('a table with transactions, while a coordinator whose clock is behind takes over', () => {
   async function takeOver(): Promise<void> {

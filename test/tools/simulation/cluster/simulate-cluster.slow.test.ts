@@ -36,6 +36,12 @@ test('searches for vectors find what is committed, also while the vectors are ov
   expect(formatRun(run)).toMatch(/search vectors for \d+ odd /)
 })
 
+test('a scan never returns part of a range that is deleted while its region splits or merges', async () => {
+  const { run, violation } = await simulateCluster('1', 1, { focus: 'scans' })
+  expect(violation).toBeUndefined()
+  expect(formatRun(run)).toMatch(/ scan wide.*\n.* delete-range wide.*\n.* merge wide/)
+})
+
 test('a replay says between which events its course begins to differ from the recorded one', async () => {
   const { run } = await replayRun(runOf('@0/3000ms table t\n@0/5000ms put t/k 1\n@0/6000ms get t/k'))
   const [first, second, ...others] = run.actions

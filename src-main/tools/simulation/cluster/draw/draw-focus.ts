@@ -52,13 +52,20 @@ const FOCUS_PROFILES = {
     isDurable: false,
     stores: DEFAULT_STORE_COUNTS,
   },
+  scans: {
+    faults: ['split', 'merge', 'transfer', 'slow-reads'],
+    loadInterval: 0.6,
+    transactionInterval: 6,
+    isDurable: false,
+    stores: [3, 4],
+  },
 } as const satisfies Readonly<Record<string, RunFocus>>
 
 /** The name of the area that a run mainly tests. */
 export type Focus = keyof typeof FOCUS_PROFILES
 export const focuses = Object.keys(FOCUS_PROFILES) as readonly Focus[]
-/** The focuses that seeds choose from. `vectors` came later and must be requested, so that each seed keeps its run. */
-const rotatingFocuses = focuses.filter((focus) => focus !== 'vectors')
+/** The focuses that seeds choose from. The others came later and must be requested, so that each seed keeps its run. */
+const rotatingFocuses = focuses.filter((focus) => focus !== 'vectors' && focus !== 'scans')
 
 const FOCUS_FAULT_CHANCE = 0.9
 const OTHER_FAULT_CHANCE = 0.3
@@ -74,7 +81,7 @@ export class RunWeights {
   readonly storeCountChoices: readonly number[]
   readonly #focusFaults: readonly string[] | undefined
 
-  /** Creates the weights of a focus. By default, the seed picks any focus but `vectors`, or none. */
+  /** Creates the weights of a focus. By default, the seed picks one of the rotating focuses, or none. */
   constructor(random: Random, focus: Focus | undefined = random.fork('focus').pick([undefined, ...rotatingFocuses])) {
     const profile: RunFocus | undefined = focus && FOCUS_PROFILES[focus]
     this.loadIntervalFactor = profile?.loadInterval ?? 1
