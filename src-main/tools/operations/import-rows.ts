@@ -9,12 +9,13 @@ import { storageEngineName } from '#database/client/table-description'
 import { stillLockedError } from '#database/client/transactions/transaction-errors'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import { cellText, type Cell } from '#database/model/rows/cells'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '#database/rpc/errors/call-errors'
 import { text } from '#locales/tools/text'
 import type { CatalogueTable } from '../inspection/tables/catalogue'
 import type { DuplicateKeyDetector } from '../row-files/common/duplicate-key-detector'
 import type { FileRow } from '../row-files/common/read-rows'
-import { pairOfRow } from '../row-files/row-files'
+import { pairOfRow, rowOfPair } from '../row-files/row-files'
 import { checkExpiry } from './check-expiry'
 import { ImportRecovery, isNodeOutage } from './import-recovery'
 
@@ -87,7 +88,8 @@ export async function importRows(
   const tableKeys = client.tables.keys(table)
   const refusedRows: RefusedRow[] = []
   const encodedRows: EncodedRow[] = []
-  for (const { line, cells, isShort, error } of rows) {
+  const context = { client, replaces, recovery, options }
+  for (const { line, cells, isShort, openColumn, error } of rows) {
     if (error !== undefined) {
       refusedRows.push({ line, error })
       continue
@@ -98,20 +100,20 @@ export async function importRows(
       const key = keys[0] as Uint8Array
       checkValue(key, value)
       checkExpiry(client, { key, value, expiresAtMs })
-      encodedRows.push({
-        line,
-        key,
-        keys,
-        value,
-        expiresAtMs,
-        replaces: mayReplace({ isShort }, { replaces, replacesWithShortRows }),
-      })
+      const row = { line, key, keys, value, expiresAtMs, replaces }
+      let isCut = isShort
+      if (replaces && openColumn !== undefined) {
+        const earlierRow = encodedRows.findLast((other) => compareBytes(other.key, key) === 0)
+        const replaced = earlierRow ?? (await readWithoutTransaction([row], context)).get(line)
+        isCut = replaced !== undefined && cutsValueShort(table, replaced, row, openColumn, cells[openColumn] ?? null)
+      }
+      row.replaces = mayReplace({ isShort: isCut }, { replaces, replacesWithShortRows })
+      encodedRows.push(row)
     } catch (thrown) {
       if (!isInvalidPairError(thrown)) throw thrown
       refusedRows.push({ line, error: thrown })
     }
   }
-  const context = { client, replaces, recovery, options }
   if (checkedKeys !== undefined) pushAll(refusedRows, await rowsWithTakenKeys(encodedRows, checkedKeys, context))
   for (const part of isDry ? [] : splitByWriteMode(encodedRows)) {
     const engine = storageEngineName(table.definition.storeEngine)
@@ -124,6 +126,21 @@ export async function importRows(
   }
   refusedRows.sort((left, right) => left.line - right.line)
   return replaces ? explainShortRows(refusedRows) : refusedRows
+}
+
+/** Whether a row would replace the value of a column by its beginning, as 67890 by 67. `given` is the text in the file. */
+function cutsValueShort(table: CatalogueTable, stored: KeyValue, row: KeyValue, column: number, given: Cell): boolean {
+  const [before = '', after] = [stored, row].map((pair) => {
+    const cell = rowOfPair(table, pair)?.[column] ?? null
+    return cell === null ? undefined : cellText(cell)
+  })
+  // A file may spell a value in another way than an export does, as in 2019/3/25T12:00.
+  const isTime = /^(?:date|time)/.test(table.rows?.types[column]?.kind ?? '')
+  const spell = (value: string) => (isTime ? value.replace(/\D+0*(?=\d)/g, ' ') : value)
+  return (
+    before !== after &&
+    [cellText(given), after].some((start) => start !== undefined && spell(before).startsWith(spell(start)))
+  )
 }
 
 function checkValue(key: Uint8Array, value: Uint8Array): void {
@@ -142,10 +159,7 @@ async function rowsWithTakenKeys(
   context: WriteContext,
 ): Promise<RefusedRow[]> {
   const rowsToInsert = rows.filter(({ replaces }) => !replaces)
-  // A dry run is read-only, so it cannot begin a transaction.
-  const existingPairs = await (areTransactional(rows)
-    ? lookUpPairs(rowsToInsert, (keys) => context.client.transactionalReads.get(keys, context.options))
-    : readStored(rowsToInsert, context))
+  const existingPairs = await readWithoutTransaction(rowsToInsert, context)
   const existsError = alreadyExists()
   return rows.flatMap(({ line, key, replaces }) => {
     const error = existingPairs.has(line) ? existsError : duplicateKeys.add(bytesToHex(key), line)
@@ -341,6 +355,12 @@ function readStored(rows: readonly RowKeys[], { client, recovery, options }: Wri
       : client.kv.batchGet(keys, { ...options, budget: undefined })
   return recovery.retry(client, () => lookUpPairs(rows, read))
 }
+
+/** Works like {@link readStored}, but also in a dry run, which is read-only and so cannot begin a transaction. */
+const readWithoutTransaction = (rows: readonly RowKeys[], context: WriteContext): Promise<StoredPairs> =>
+  areTransactional(rows)
+    ? lookUpPairs(rows, (keys) => context.client.transactionalReads.get(keys, context.options))
+    : readStored(rows, context)
 
 /** Returns the stored pair of each row that exists, under the first of its possible keys that has a value. */
 async function lookUpPairs(

@@ -227,6 +227,7 @@ export const en = {
     firstRow: 'Data',
     hasQuotes: { label: 'Quotes', detect: 'Detect', yes: 'Enclose fields', no: 'Are ordinary text' },
     skipsComments: { label: 'Lines with #', detect: 'Detect', yes: 'Are comments', no: 'Are rows' },
+    isDayFirst: { label: 'Dates like 01/02/2019', detect: 'Detect', yes: 'Day first', no: 'Month first' },
     replace: 'Replace rows with the same key',
     firstRowNumber: 'First row number',
     numbered: 'The key of this table is the row number.',

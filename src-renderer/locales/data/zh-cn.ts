@@ -223,6 +223,7 @@ export const zhCN: Texts<typeof en> = {
     firstRow: '数据',
     hasQuotes: { label: '引号', detect: '自动识别', yes: '包围字段', no: '是普通字符' },
     skipsComments: { label: '以 # 开头的行', detect: '自动识别', yes: '是注释', no: '是数据' },
+    isDayFirst: { label: '01/02/2019 这类日期', detect: '自动识别', yes: '日在前', no: '月在前' },
     replace: '替换 key 相同的行',
     firstRowNumber: '起始行号',
     numbered: '此表的主键是行号。',

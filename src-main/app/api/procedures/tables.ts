@@ -209,7 +209,14 @@ export const keyspaceRouter = router({
       z.strictObject({
         tableId: id,
         rows: z
-          .array(z.strictObject({ line: z.int().min(1), cells: rowValues, isShort: z.boolean().optional() }))
+          .array(
+            z.strictObject({
+              line: z.int().min(1),
+              cells: rowValues,
+              isShort: z.boolean().optional(),
+              openColumn: z.int().min(0).optional(),
+            }),
+          )
           .max(MAX_BATCH_ROWS),
         /** The id of the import. The page chooses it, and sends it with every batch of the file. */
         importId: z.string().max(64),

@@ -39,6 +39,10 @@ export const dialectOptions = {
   'no-quotes': { help: 'quotes are ordinary characters, as in many TSV files' },
   comments: { help: 'skip all lines of CSV that begin with #' },
   'no-comments': { help: 'lines below the header that begin with # are rows' },
+  dates: {
+    choices: ['day-first', 'month-first'],
+    help: 'how to read dates such as 01/02/2019 (default: as other dates show)',
+  },
   exact: { help: "keep the apostrophe of CSV fields such as '=1+1, which exports add for spreadsheets" },
 } as const satisfies OptionTable
 
@@ -68,6 +72,7 @@ export function readDialectOptions(path: string, options: DialectOptions): Diale
     hasHeader: readYesOrNo(options, 'header'),
     hasQuotes: readYesOrNo(options, 'quotes'),
     skipsComments: readYesOrNo(options, 'comments'),
+    isDayFirst: options.dates && options.dates === 'day-first',
     isExact: options.exact,
     isWorkbook,
   }
@@ -89,10 +94,11 @@ function readDelimiter(options: DialectOptions): string | undefined {
 /** Returns the options for what `--create` has detected, and a later import would not detect. */
 export function detectedDialectArguments(dialect: Dialect | undefined, options: DialectOptions): readonly string[] {
   if (dialect === undefined) return []
-  const { hasHeader, hasQuotes, skippedLines } = dialect
+  const { hasHeader, hasQuotes, skippedLines, isDayFirst } = dialect
   return [
     ...(hasHeader || options['no-header'] ? [] : ['--no-header']),
     ...(hasQuotes !== false || options['no-quotes'] ? [] : ['--no-quotes']),
+    ...(isDayFirst === undefined || options.has('dates') ? [] : ['--dates', isDayFirst ? 'day-first' : 'month-first']),
     // With --no-header, no titles are detected.
     ...(hasHeader || skippedLines === 0 || options.has('skip') ? [] : ['--skip', String(skippedLines)]),
   ]

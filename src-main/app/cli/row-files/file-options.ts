@@ -14,7 +14,7 @@ export const rowOptions = {
   ...schemaOption,
   replace: { help: 'replace existing rows with the same key (default: refuse the new ones)' },
   'replace-with-short-rows': {
-    help: 'with --replace: let CSV rows that lack their last fields overwrite stored values with NULL',
+    help: 'with --replace: let CSV rows that may be cut off replace stored rows; missing fields become NULL',
   },
   'first-id': {
     placeholder: 'ID',

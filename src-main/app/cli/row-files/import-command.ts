@@ -13,7 +13,7 @@ import { importRows, type RefusedRow } from '#tools/operations/import-rows'
 import { importVectors } from '#tools/operations/import-vectors'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { rowNumberColumn } from '#tools/row-files/common/column-names'
-import { expectUnambiguous } from '#tools/row-files/common/csv-records'
+import { completeDialect } from '#tools/row-files/common/csv-records'
 import { detectDialect } from '#tools/row-files/common/detect-dialect'
 import type { Dialect, DialectOverrides } from '#tools/row-files/common/dialect'
 import { DuplicateKeyDetector } from '#tools/row-files/common/duplicate-key-detector'
@@ -152,8 +152,7 @@ async function dialectFor(
     'indexId' in table ? ['id', 'vector'] : fileTableOf(table).rows.columns.map(({ name }) => name),
   )
   // A pipe may not fit into memory. Its import stops when it reaches such lines.
-  if (size !== undefined) await expectUnambiguous(file.peek(), dialect)
-  return dialect
+  return size === undefined ? dialect : completeDialect(file.peek(), dialect)
 }
 
 /** Writes the rows of a file, lists those that are refused, and shows the progress. */

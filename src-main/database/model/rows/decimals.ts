@@ -60,6 +60,16 @@ const DECIMAL_PATTERN = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,4}))?$/i
 /** Whether a text is a decimal number, with an optional sign and exponent. */
 export const isDecimal = (text: string): boolean => DECIMAL_PATTERN.test(text) && /^[+-]?\.?\d/.test(text)
 
+/** Whether a text is a decimal number without a plus sign, leading zeros or an exponent, such as `-12.50`. */
+export const isPlainDecimal = (text: string): boolean => /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(text)
+
+/** Returns a number in the form of {@link isPlainDecimal}, with as many digits after the point as it was given. */
+export function withGivenDigits(text: string): string | undefined {
+  if (isPlainDecimal(text)) return text
+  const [, , , fraction = '', exponent = '0'] = DECIMAL_PATTERN.exec(text) ?? []
+  return normalizeDecimal(text, Infinity, Math.max(0, fraction.length - Number(exponent)))
+}
+
 /**
  * Returns the canonical text of a number: without an exponent, and with `scale` digits after the point or as few as it
  * needs. Returns undefined if the number does not fit `precision` and `scale` without rounding.

@@ -6,7 +6,7 @@ import type { Text } from '#locales/text'
 import { encodeKey } from '../keys/memcomparable'
 import { isUnreadable, type Cell, type ScalarValue } from './cells'
 import { localTimeProblem, type LocalTimeProblem } from './date-time'
-import { encodeDecimal, normalizeDecimal } from './decimals'
+import { encodeDecimal, normalizeDecimal, withGivenDigits } from './decimals'
 import {
   hasLengthInKey,
   fixedWidths,
@@ -147,7 +147,7 @@ function cellToWrite(format: RowFormat, index: number, cells: readonly Cell[]): 
   return isOrdinaryText && typeof cell === 'string' && isWellFormed(cell) ? cell : toStoredCell(format, index, cells)
 }
 
-/** Returns a cell in the form in which it is stored. Equal values have the same form, so that their keys are equal. */
+/** Returns a cell in the form in which it is stored. Equal values of a key have the same form, so that the keys are equal. */
 export function toStoredCell(
   format: RowFormat,
   index: number,
@@ -183,7 +183,10 @@ function storedScalar(format: RowFormat, index: number, type: ColumnType, value:
 
 function normalizeValue(value: StoredValue, index: number, column: RowColumn, kind: ValueKind): StoredValue {
   if (kind === 'decimal') {
-    const digits = normalizeDecimal(String(value), column.precision, column.scale)
+    const digits =
+      column.precision === undefined && column.keyPosition === undefined
+        ? withGivenDigits(String(value))
+        : normalizeDecimal(String(value), column.precision, column.scale)
     if (digits === undefined) throw invalidValueError(index, column, text('tableErrors.needs.decimal'))
     return digits
   }

@@ -69,7 +69,7 @@ export const en = {
   committedDuringRead:
     'The result is missing a change to {key}, whose transaction committed during the read. Read again.',
   rangeDeleted:
-    'The result may lack rows from {key} on: during the read, a range may have been deleted there, or a region dropped or emptied. Read again.',
+    'The result may lack rows from {key} on: during the read, a range may have been deleted there, or a region was dropped or emptied. Read again.',
   regionDropped: 'Rows may be missing: a region with keys of region {region} was dropped during the read. Try again.',
   noSnapshot:
     'These stores have no snapshots without transactions, so a row that changed during the read may be missing, or newer than the others.',

@@ -8,6 +8,8 @@ export const en = {
   tooLong: 'A filter can have at most {most} characters.',
   comparesNull: 'The condition on {column} compares with NULL.',
   wrongValue: 'The column {column} cannot be compared with "{value}".',
+  textOrder:
+    'The column {column} has texts, so {operator} {value} would compare characters, and not numbers or dates: 9 would come after 50.',
   listOperator: 'The column {column} has lists, which cannot be compared with {operator}.',
   unknownType: 'The values of the column {column} cannot be compared, because the type {type} is unknown.',
   tooManyRows: 'The result is incomplete: the filter would read more than a million rows of a remote cluster.',
@@ -21,6 +23,8 @@ export const en = {
     or: 'Run one filter for each part. If "or" belongs to a text, put that text in double quotes.',
     noNot: 'A filter has no parentheses and no "not", except in "is not null".',
     isNull: 'Use "is null" or "is not null". For the text NULL, put it in double quotes.',
+    textOrder:
+      'To compare texts, put the value in double quotes: "{value}". To compare numbers or dates, import the rows into a table where this column has such a type, as with --column NAME:DECIMAL.',
     narrow: 'A condition on the key narrows the range.',
     columns: 'Its columns are {names}.',
     lists: 'Use "contains" with one element, "is null" or "is not null".',

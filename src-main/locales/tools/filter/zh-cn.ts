@@ -11,6 +11,7 @@ export const zhCN: Texts<typeof en> = {
   tooLong: '筛选条件最多只能有 {most} 个字符。',
   comparesNull: '{column} 的条件在与 NULL 比较。',
   wrongValue: '列 {column} 不能与“{value}”比较。',
+  textOrder: '列 {column} 的值是文本，因此 {operator} {value} 比较的是字符，而不是数字或日期：9 会排在 50 之后。',
   listOperator: '列 {column} 的值是列表，不能用 {operator} 比较。',
   unknownType: '列 {column} 的类型 {type} 未知，无法比较它的值。',
   tooManyRows: '结果不完整：筛选需要从远程集群读取超过一百万行。',
@@ -22,6 +23,8 @@ export const zhCN: Texts<typeof en> = {
     or: '请对每个部分分别筛选。如果“or”是文本的一部分，请给该文本加上英文双引号。',
     noNot: '筛选条件不支持括号；除“is not null”外也不支持“not”。',
     isNull: '请使用“is null”或“is not null”。如果要找文本 NULL，请给它加上双引号。',
+    textOrder:
+      '要按文本比较，请给值加上英文双引号："{value}"。要按数字或日期比较，请把这些行导入该列为相应类型的表，例如使用 --column NAME:DECIMAL。',
     narrow: '添加针对 key 的条件可以缩小范围。',
     columns: '它的列有 {names}。',
     lists: '请使用“contains”加一个元素，或使用“is null”、“is not null”。',

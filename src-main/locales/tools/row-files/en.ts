@@ -66,6 +66,8 @@ export const en = {
     'This row lacks its last fields or its line break, so it does not replace the row with the same key. Check whether the file is cut off.',
   noLineBreak:
     'Warning: the last line, line {line}, does not end with a line break. If the file was cut off, its last value may be incomplete.',
+  dateOrder:
+    'It is unknown whether the day or the month comes first in this date. Add --dates day-first or --dates month-first, or choose the order in the window.',
   noQuotes: 'Quotes are read as ordinary characters, so they stay in the values.',
   lines: {
     one: 'Line {lines}:',
@@ -87,6 +89,10 @@ export const en = {
     both: '{first}; {second}',
     blank: 'empty texts become NULL',
     thousands: 'stays text, because {word} in line {line} may be a whole number with a separator of thousands',
+    dateOrder:
+      'stays text, because the file does not show whether the day or the month comes first; choose with --dates, or in the window',
+    digitsInKey: 'stays text, because a key cannot keep the digits of each number',
+    longNumbers: 'stays text, because its whole numbers need more than 64 bits',
     spelling: '{word} is exported as {exported}',
   },
 } as const

@@ -59,6 +59,7 @@ export const zhCN: Texts<typeof en> = {
   shortRows: '有 {count} 行的字段数少于列数，最早的是第 {line} 行。如果写入，末尾缺少的列将为 NULL。',
   shortRowRefused: '此行缺少末尾的字段或换行符，因此不会替换键相同的行。请检查文件是否被截断。',
   noLineBreak: '警告：最后一行（第 {line} 行）末尾没有换行符。如果文件被截断，最后一个值可能不完整。',
+  dateOrder: '无法确定此日期是日在前还是月在前。请加上 --dates day-first 或 --dates month-first，或在窗口中选择顺序。',
   noQuotes: '引号按普通字符读取，因此会保留在值中。',
   lines: {
     one: '第 {lines} 行：',
@@ -80,6 +81,9 @@ export const zhCN: Texts<typeof en> = {
     both: '{first}；{second}',
     blank: '空文本会存为 NULL',
     thousands: '保留为文本，因为第 {line} 行 的 {word} 可能是带千位分隔符的整数',
+    dateOrder: '保留为文本，因为从文件中看不出是日在前还是月在前；请用 --dates 或在窗口中选择',
+    digitsInKey: '保留为文本，因为键无法保留每个数字原有的位数',
+    longNumbers: '保留为文本，因为其中的整数超过 64 位',
     spelling: '{word} 导出为 {exported}',
   },
 }

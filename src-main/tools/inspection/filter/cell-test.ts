@@ -10,7 +10,7 @@ import { isDecimal, normalizeDecimal } from '#database/model/rows/decimals'
 import type { ColumnType, RowFormat, ValueKind } from '#database/model/rows/row-columns'
 import { toDisplayValue, toStoredValue, type StoredValue } from '#database/model/rows/stored-value'
 import { text } from '#locales/tools/text'
-import { invalidFilter, takesValue, type Condition, type Operator } from './common/conditions'
+import { invalidFilter, ordersByNumber, takesValue, type Condition, type Operator } from './common/conditions'
 
 /** Returns whether a stored cell meets a condition, or undefined if the cell cannot be decoded. */
 export type CellTest = (cell: Cell) => boolean | undefined
@@ -52,6 +52,11 @@ function valueTestOf(condition: Condition, column: TestedColumn): (stored: Store
   const fits = fitsOrder[operator]
   if (fits !== undefined && isList)
     throw invalidFilter(text('filter.listOperator', { column: name, operator }), text('filter.advice.lists'))
+  if (kind === 'text' && condition.isQuoted !== true && ordersByNumber(condition))
+    throw invalidFilter(
+      text('filter.textOrder', { column: name, operator, value }),
+      text('filter.advice.textOrder', { value }),
+    )
   if (fits !== undefined || isList) {
     const compare = comparisonOf(condition, kind, column)
     if (fits !== undefined) return (stored) => fits(compare(stored))

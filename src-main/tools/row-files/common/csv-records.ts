@@ -7,6 +7,7 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { ambiguityError, isComment, usedWidth } from './ambiguity'
 import { createCsvScanner, type ScannedRecord } from './csv-scanner'
+import { DateOrderInference } from './day-and-month'
 import type { Dialect } from './dialect'
 import { decodeChunks, encodingError } from './file-text'
 import { truncateForQuote } from './truncate-for-quote'
@@ -93,11 +94,15 @@ function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: 
 
 /**
  * Reads a whole CSV file, so that an import writes no row of a file that raises a question further down.
+ * @returns the dialect, with the order of day and month that the file shows
  * @throws SandboxError the errors of {@link csvPages}
  */
-export async function expectUnambiguous(file: AsyncIterable<Uint8Array>, dialect: Dialect): Promise<void> {
-  if (dialect.format !== 'csv') return
-  for await (const page of csvPages(file, dialect)) for (const record of page) void record
+export async function completeDialect(file: AsyncIterable<Uint8Array>, dialect: Dialect): Promise<Dialect> {
+  if (dialect.format !== 'csv') return dialect
+  const dateOrder = new DateOrderInference()
+  for await (const page of csvPages(file, dialect))
+    for (const { fields } of page) for (const field of fields) if (field !== null) dateOrder.add(field)
+  return { ...dialect, isDayFirst: dialect.isDayFirst ?? dateOrder.isDayFirst }
 }
 
 /** Counts the lines about which an import has made one assumption, to report them in a single note. */
@@ -151,13 +156,13 @@ export const valuesOf = ({ fields, quotedPositions }: CsvRecord, dialect: Dialec
 /**
  * Returns whether a record may lack its end. A NULL at the very end of a file may be a field that was cut off, and a key there
  * may have become that of another row.
- * @param endsWithKey whether the last expected field belongs to the row's key
+ * @param needsLineBreak whether no last value is trusted without its line break, as when it is part of the key
  */
-export function isShortRecord(record: CsvRecord, expected: number, dialect: Dialect, endsWithKey: boolean): boolean {
+export function isShortRecord(record: CsvRecord, expected: number, dialect: Dialect, needsLineBreak: boolean): boolean {
   if (record.error !== undefined) return false
   if (record.fields.length < expected) return true
   if (record.lineBreak !== '') return false
-  return valuesOf(record, dialect).at(-1) === null || (endsWithKey && !record.quotedPositions.includes(expected - 1))
+  return valuesOf(record, dialect).at(-1) === null || (needsLineBreak && !record.quotedPositions.includes(expected - 1))
 }
 
 /** Returns the error INVALID_ARGUMENT if a record is unreadable or has more values than there are columns. */

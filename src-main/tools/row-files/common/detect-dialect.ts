@@ -69,6 +69,7 @@ async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expe
     hasQuotes,
     skipsComments,
     hasHeader,
+    isDayFirst: overrides.isDayFirst,
     isExact,
     nullWords,
   }

@@ -24,6 +24,8 @@ export interface Dialect extends CsvShape {
   readonly skipsComments: boolean | undefined
   /** Whether the first line of CSV names the columns. */
   readonly hasHeader: boolean
+  /** Whether the day comes first in dates such as `01/02/2019`. If it is undefined, such dates cannot be read. */
+  readonly isDayFirst: boolean | undefined
   /** Whether CSV fields keep the apostrophe with which an export marks texts for spreadsheets. */
   readonly isExact: boolean
   /** Words that mean NULL, such as `NA`. In CSV, a word in quotes is always text. */

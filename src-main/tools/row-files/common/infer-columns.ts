@@ -5,6 +5,7 @@ import { text } from '#locales/tools/text'
 import { ambiguityError, usedWidth } from './ambiguity'
 import { uniqueColumnNames } from './column-names'
 import { csvPages, csvRecords, valuesOf, headingsOf, type CsvRecord } from './csv-records'
+import { DateOrderInference } from './day-and-month'
 import { detectDialect } from './detect-dialect'
 import type { Dialect, DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
@@ -12,7 +13,7 @@ import { pairFormat } from './file-table'
 import { errorInLine, type PeekableFile } from './file-text'
 import { judgeFirstRow } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
-import { TypeInference, valueAsText, type InferredType } from './infer-type'
+import { looksLikeNumberOrDate, TypeInference, valueAsText, type InferredType } from './infer-type'
 import { jsonRecords } from './json-records'
 import { bytesOfJson, invalidNumberError, parseJsonObject } from './row-json'
 
@@ -55,6 +56,9 @@ class SchemaInference {
   headerLine: number | undefined
   /** The forms of the values that are not strings. An export of pairs has only bytes. */
   readonly #forms = new Set<'bytes' | 'other'>()
+  readonly #dateOrder = new DateOrderInference()
+  /** The header, if one of its fields occurs again in its column. */
+  repeatedHeader: CsvRecord | undefined
   /** The error of the first row that cannot be read. The import refuses such rows, so they do not affect the types. */
   firstError: SandboxError | undefined
   readonly dialect: Dialect
@@ -82,6 +86,7 @@ class SchemaInference {
 
   addValue(position: number, value: unknown, line: number, keepsSpaces = false): void {
     if (typeof value !== 'string') this.#forms.add(isBinaryJson(value) ? 'bytes' : 'other')
+    else this.#dateOrder.add(value)
     if (value === null) return
     this.columns[position]?.type.add(value, line, keepsSpaces)
     this.columns[position]?.key?.add(
@@ -102,10 +107,15 @@ class SchemaInference {
       ...this.dialect,
       hasQuotes: this.dialect.hasQuotes ?? true,
       skipsComments: this.dialect.skipsComments ?? false,
+      isDayFirst: this.dialect.isDayFirst ?? this.#dateOrder.isDayFirst,
     }
     const names = uniqueColumnNames(this.columns.map(({ heading }) => heading))
     const namedColumns = this.columns
-      .map((column, position) => ({ ...column, ...column.type.result(), name: names[position] ?? '' }))
+      .map((column, position) => ({
+        ...column,
+        ...column.type.result(dialect.isDayFirst),
+        name: names[position] ?? '',
+      }))
       // In an export, this column says when the rows expire.
       .filter(({ name }) => name !== extraColumnName({ columns: [] }, 'expires_at'))
     const heading = namedColumns.map(({ name }) => name).join()
@@ -117,11 +127,11 @@ class SchemaInference {
     const [keyColumn] = namedColumns
       .filter((column) => column.key?.canBeKey(column.sqlType, rowCount))
       .sort((left, right) => left.rank - right.rank)
-    const columns = namedColumns.map(({ name, heading, sqlType, remark, addedInLine }) => {
+    const columns = namedColumns.map(({ name, heading, sqlType, remark, inKey, addedInLine }) => {
       if (addedInLine !== undefined)
-        return { name, sqlType, remark: text('rowFiles.remark.longRow', { line: addedInLine }) }
+        return { name, sqlType, inKey, remark: text('rowFiles.remark.longRow', { line: addedInLine }) }
       const isRenamed = dialect.hasHeader && name !== heading
-      return { name, sqlType, remark: remark ?? (isRenamed ? text('rowFiles.remark.renamed') : undefined) }
+      return { name, sqlType, inKey, remark: remark ?? (isRenamed ? text('rowFiles.remark.renamed') : undefined) }
     })
     return { dialect, headerLine, columns, key: keyColumn?.name, isPairs: false }
   }
@@ -138,6 +148,8 @@ export async function inferColumns(file: PeekableFile, overrides: DialectOverrid
   const inference = await (detectedDialect.format === 'csv'
     ? scanCsvWithBestDialect(file, detectedDialect, overrides)
     : scanJson(file, detectedDialect))
+  if (inference.repeatedHeader !== undefined && overrides.hasHeader === undefined)
+    throw ambiguityError('header', detectedDialect.delimiter, inference.repeatedHeader)
   if (inference.columns.length > 0) return inference.result
   throw inference.firstError ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.noRows'))
 }
@@ -172,6 +184,9 @@ async function scanCsvWithBestDialect(
 
 async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInference> {
   const inference = new SchemaInference(dialect)
+  let header: CsvRecord | undefined
+  /** The headings that are words. `judgeFirstRow` has already judged numbers, which often occur in their column by chance. */
+  let headingWords: ReadonlyArray<string | undefined> = []
   for await (const page of csvPages(file.peek(), dialect))
     for (const record of page) {
       if (record.error !== undefined) {
@@ -183,13 +198,19 @@ async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInfe
         for (const heading of headingsOf(record, dialect)) inference.addColumn(dialect.hasHeader ? heading : null)
         if (dialect.hasHeader) {
           inference.headerLine = record.line
+          header = record
+          headingWords = valuesOf(record, dialect).map((field) =>
+            field?.trim() && !looksLikeNumberOrDate(field) ? field : undefined,
+          )
           continue
         }
       }
       while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
       inference.rowCount += 1
-      for (const [at, field] of valuesOf(record, dialect).entries())
+      for (const [at, field] of valuesOf(record, dialect).entries()) {
+        if (field === headingWords[at]) inference.repeatedHeader = header
         inference.addValue(at, field, record.line, field !== record.fields[at] || record.quotedPositions.includes(at))
+      }
     }
   return inference
 }

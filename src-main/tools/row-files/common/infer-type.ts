@@ -2,8 +2,8 @@
 //
 // A column starts with every notation of every type as a candidate, and each value eliminates those that could not have
 // produced it. The first remaining notation gives the type. Within one notation, different texts are different values,
-// so the type loses nothing. No notation of a number produces `007`, and none produces both `1` and `1.0`:
-// such columns stay text.
+// so the type loses nothing. No notation of a number produces `007`, so such a column stays text. Only a DECIMAL
+// without a precision has both `1` and `1.0`, because it keeps the digits of each value.
 import { getOrInsert } from '#base/collections'
 import { ExactNumber, exactJsonText } from '#base/strings/exact-json'
 import { decodeText } from '#base/strings/visible-text'
@@ -16,11 +16,12 @@ import {
   formatSqlTimestamp,
   formatSqlTime,
 } from '#database/model/rows/date-time'
-import { normalizeDecimal, isDecimal } from '#database/model/rows/decimals'
+import { normalizeDecimal, isDecimal, isPlainDecimal } from '#database/model/rows/decimals'
 import { TimeZone } from '#database/model/rows/time-zone'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { BytesJson } from './cell-json'
+import { withIsoDate } from './day-and-month'
 import type { Dialect } from './dialect'
 import { bytesOfJson } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
@@ -32,6 +33,8 @@ interface Notation {
   readonly fits: (value: unknown) => boolean
   /** Returns a field as an export would write it. It is set only if exports use another notation. */
   readonly exported?: (field: string) => string
+  /** The order of day and month, if the file must show it. */
+  readonly isDayFirst?: boolean
 }
 
 const UTC = new TimeZone('UTC')
@@ -40,14 +43,6 @@ const patternNotation = (sqlType: string, pattern: RegExp, isValid = (_field: st
   sqlType,
   fits: (value) => typeof value === 'string' && pattern.test(value) && isValid(value),
 })
-
-/** Rewrites a date such as `31.01.2024` as `2024-01-31`. With points, the day comes first. Other texts stay as they are. */
-export const withIsoDate = (field: string): string =>
-  !field.includes('.')
-    ? field
-    : field.replace(/^\s*(\d\d?)\.(\d\d?)\.(\d{4})\b/, (_, day: string, month: string, year: string) =>
-        [year, month.padStart(2, '0'), day.padStart(2, '0')].join('-'),
-      )
 
 /** Rewrites a number such as `2,5` as `2.5` if the file has semicolons, as spreadsheets write them where the comma is decimal. */
 export const withDecimalPoint = (field: string, { delimiter }: Pick<Dialect, 'delimiter'>): string =>
@@ -91,17 +86,36 @@ const decimalNotation = (scale: number): Notation =>
     new RegExp(String.raw`^(?!-0\.0+$)-?(?:0|[1-9]\d{0,${17 - scale}})\.\d{${scale}}$`),
   )
 
+/** The type that keeps the digits of each value, as PostgreSQL's NUMERIC does. */
+const EXACT_DIGITS: Notation = {
+  sqlType: 'DECIMAL',
+  fits: (value) => typeof value === 'string' && isPlainDecimal(value),
+}
+
+function dateNotation(pattern: string, isDayFirst?: boolean): Notation {
+  const parse = (field: string) => parseSqlDate(withIsoDate(field, { isDayFirst }))
+  return {
+    ...patternNotation('DATE', new RegExp(`^${pattern}$`), (field) => parse(field) !== undefined),
+    exported: (field) => formatSqlDate(parse(field) ?? 0) ?? field,
+    ...(isDayFirst !== undefined && { isDayFirst }),
+  }
+}
+
+const [YEAR, PADDED, UNPADDED] = [String.raw`\d{4}`, String.raw`\d\d`, String.raw`[1-9]\d?`]
+const DAYS_AND_MONTHS = [
+  [PADDED, PADDED],
+  [UNPADDED, UNPADDED],
+  [UNPADDED, PADDED],
+]
+
 const DATE_TIME_NOTATIONS: readonly Notation[] = [
-  ...[
-    /^\d{4}-\d\d-\d\d$/,
-    /^\d{4}\/\d\d\/\d\d$/,
-    /^\d{4}\/[1-9]\d?\/[1-9]\d?$/,
-    /^\d\d\.\d\d\.\d{4}$/,
-    /^[1-9]\d?\.[1-9]\d?\.\d{4}$/,
-  ].map((pattern) => ({
-    ...patternNotation('DATE', pattern, (field) => parseSqlDate(withIsoDate(field)) !== undefined),
-    exported: (field: string) => formatSqlDate(parseSqlDate(withIsoDate(field)) ?? 0) ?? field,
-  })),
+  ...[`${YEAR}-${PADDED}-${PADDED}`, `${YEAR}/${PADDED}/${PADDED}`, `${YEAR}/${UNPADDED}/${UNPADDED}`].map((pattern) =>
+    dateNotation(pattern),
+  ),
+  ...DAYS_AND_MONTHS.flatMap((parts) => [
+    dateNotation([...parts, YEAR].join('[.]')),
+    ...['/', '-'].flatMap((mark) => [true, false].map((order) => dateNotation([...parts, YEAR].join(mark), order))),
+  ]),
   patternNotation(
     'TIME',
     /^(?:[01]\d|2[0-3]):\d\d:\d\d(?:\.\d+)?$/,
@@ -114,18 +128,21 @@ const DATE_TIME_NOTATIONS: readonly Notation[] = [
   },
 ]
 
+const SHORTEST_DOUBLE = doubleNotation('')
+
 const CSV_NOTATIONS: readonly Notation[] = [
   ...INTEGER_NOTATIONS,
-  // Spreadsheets and R write a whole number among others as 2, and Python writes it as 2.0.
-  doubleNotation(''),
-  decimalNotation(1),
+  { sqlType: 'DOUBLE', fits: (value) => SHORTEST_DOUBLE.fits(value) && cellText(Number(value)) === value },
+  ...[1, 2, 3, 4, 5, 6, 7, 8].map(decimalNotation),
+  EXACT_DIGITS,
+  // Beside exponents, spreadsheets and R write a whole number as 2, and Python writes it as 2.0.
+  SHORTEST_DOUBLE,
   doubleNotation(String.raw`\.0`),
   ...[/^(?:true|false)$/, /^(?:True|False)$/, /^(?:TRUE|FALSE)$/].map((pattern) => ({
     ...patternNotation('BOOLEAN', pattern),
     exported: (field: string) => field.toLowerCase(),
   })),
   ...DATE_TIME_NOTATIONS,
-  ...[2, 3, 4, 5, 6, 7, 8].map(decimalNotation),
 ]
 
 /** The notations of JSON scalars. JSON has a number type, so `"7"` is text, and `7.0` is the same as `7`. */
@@ -156,6 +173,7 @@ const JSON_NOTATIONS: readonly Notation[] = [
     sqlType: `${sqlType} ARRAY`,
     fits: (value: unknown) => Array.isArray(value) && value.every(fits),
   })),
+  { sqlType: 'DECIMAL', fits: (value) => value instanceof ExactNumber && isPlainDecimal(value.text) },
   { sqlType: 'VARBINARY', fits: isExportedBytes },
 ]
 
@@ -164,7 +182,7 @@ export const mayMeanNull = (field: string): boolean => /^(?:#?n\/?a|nan|null|non
 
 /** Returns whether a CSV field is a number, a date or a time in any notation. */
 export const looksLikeNumberOrDate = (field: string): boolean =>
-  isDecimal(field.trim()) || parseSqlTimestamp(withIsoDate(field.trim()), UTC) !== undefined
+  isDecimal(field.trim()) || parseSqlTimestamp(withIsoDate(field.trim(), { isDayFirst: undefined }), UTC) !== undefined
 
 /** Returns a value as a text column stores it. */
 export const valueAsText = (value: unknown): string => (typeof value === 'string' ? value : exactJsonText(value))
@@ -174,6 +192,8 @@ export interface InferredType {
   /** The type as SQL writes it, such as `DECIMAL(18,1)`. */
   readonly sqlType: string
   readonly remark?: Text | undefined
+  /** The type as part of a key, if that differs. A key has one form for equal numbers, so it cannot keep their digits. */
+  readonly inKey?: InferredType | undefined
 }
 
 /** Collects the values of one column, and infers its type. It keeps only a few of them. */
@@ -184,6 +204,7 @@ export class TypeInference {
   #valueCount = 0
   #nullWord: string | undefined
   #hasBlank = false
+  #hasFraction = false
   /** The first number such as `1.234` or `1,234`, whose mark may separate thousands, by that mark. */
   readonly #groupedNumbers = new Map<string, { readonly word: string; readonly line: number }>()
   /** The marks that another number shows to be decimal in this column. */
@@ -222,6 +243,7 @@ export class TypeInference {
       else this.#decimalMarks.add(mark)
     }
     this.#valueCount += 1
+    this.#hasFraction ||= mark !== undefined || (given instanceof ExactNumber && given.text.includes('.'))
     this.#candidates = this.#candidates.filter(({ fits }) => fits(value))
     if (this.#candidates.length === 0)
       this.#disqualifyingValue = { word: truncateForQuote(valueAsText(given)), line, isFirst: this.#valueCount === 1 }
@@ -233,9 +255,20 @@ export class TypeInference {
     }
   }
 
-  /** Returns the type. In a file with semicolons, `1.234` and `1,234` may be whole numbers, so their column stays text. */
-  result(): InferredType {
-    const [notation] = this.#candidates
+  /**
+   * Returns the type. In a file with semicolons, `1.234` and `1,234` may be whole numbers, so their column stays text.
+   * @param isDayFirst the order of day and month in the file's dates, if it is known
+   */
+  result(isDayFirst: boolean | undefined): InferredType {
+    const possible = this.#candidates.filter((notation) => (notation.isDayFirst ?? isDayFirst) === isDayFirst)
+    const inKey = this.#typeOf(possible.find(({ sqlType }) => sqlType !== EXACT_DIGITS.sqlType))
+    // Whole numbers that no BIGINT can hold are usually codes.
+    return possible[0]?.sqlType === EXACT_DIGITS.sqlType && this.#hasFraction
+      ? { ...this.#typeOf(possible[0]), inKey }
+      : inKey
+  }
+
+  #typeOf(notation: Notation | undefined): InferredType {
     if (notation === undefined || this.#valueCount === 0 || this.#nullWord !== undefined)
       return { sqlType: 'VARCHAR', remark: this.#explainTextFallback() }
     const [, grouped] = [...this.#groupedNumbers].find(([mark]) => !this.#decimalMarks.has(mark)) ?? []
@@ -256,10 +289,13 @@ export class TypeInference {
   /** Explains why the column stays text. Returns undefined if its values are plainly text. */
   #explainTextFallback(): Text | undefined {
     if (this.#valueCount === 0) return this.#nullWord === undefined ? text('rowFiles.remark.empty') : undefined
-    if (this.#disqualifyingValue === undefined) {
-      return text('rowFiles.remark.nullWord', { type: this.#candidates[0]?.sqlType ?? '', word: this.#nullWord ?? '' })
-    }
+    if (this.#disqualifyingValue === undefined && this.#nullWord !== undefined)
+      return text('rowFiles.remark.nullWord', { type: this.#candidates[0]?.sqlType ?? '', word: this.#nullWord })
+    if (this.#disqualifyingValue === undefined && this.#candidates[0]?.isDayFirst !== undefined)
+      return text('rowFiles.remark.dateOrder')
     if (this.#isJson) return text('rowFiles.remark.json')
+    if (this.#disqualifyingValue === undefined)
+      return text(this.#hasFraction ? 'rowFiles.remark.digitsInKey' : 'rowFiles.remark.longNumbers')
     const { word, line, isFirst } = this.#disqualifyingValue
     if (word.includes(':') && looksLikeNumberOrDate(word)) return text('rowFiles.remark.localTime')
     if (isFirst && !looksLikeNumberOrDate(word.replace(/(?<=\d)[.,\s](?=\d{3})/g, '').replace(',', '.')))

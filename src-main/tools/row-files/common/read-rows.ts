@@ -6,10 +6,11 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, rowNumberColumn } from './column-names'
 import { csvPages, valuesOf, headingsOf, isShortRecord, LineTally, recordError, type CsvRecord } from './csv-records'
+import { needsDateOrder, withIsoDate } from './day-and-month'
 import type { Dialect } from './dialect'
 import { pairFormat, type FileTable } from './file-table'
 import { errorInLine } from './file-text'
-import { withDecimalPoint, withIsoDate } from './infer-type'
+import { withDecimalPoint } from './infer-type'
 import { jsonRecords } from './json-records'
 import { LossyValueReporter } from './lossy-value-reporter'
 import { cellsOfJson, listOfJson, findCellIndex } from './row-json'
@@ -21,9 +22,17 @@ export type FileRow =
       readonly line: number
       readonly cells: readonly Cell[]
       readonly isShort?: boolean | undefined
+      /** The column within whose value the file ends, so that the value may be cut off. */
+      readonly openColumn?: number | undefined
       readonly error?: undefined
     }
-  | { readonly line: number; readonly cells?: undefined; readonly isShort?: undefined; readonly error: SandboxError }
+  | {
+      readonly line: number
+      readonly cells?: undefined
+      readonly isShort?: undefined
+      readonly openColumn?: undefined
+      readonly error: SandboxError
+    }
 
 export interface ReadRowsOptions {
   /** The number of the first row, if the table has a row number and the file has none. Default 1. */
@@ -78,7 +87,14 @@ async function* csvRows(
         : defaultColumnIndexes(table)
       if (isHeader) continue
       if (record.error === undefined && record.fields.length < columnIndexes.length) shortRows.add(record.line)
-      yield finish(rowOfRecord(record, dialect, columnIndexes, table))
+      let row: FileRow
+      try {
+        row = rowOfRecord(record, dialect, columnIndexes, table)
+      } catch (thrown) {
+        if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
+        row = { line: record.line, error: thrown }
+      }
+      yield finish(row)
     }
   shortRows.report(onNote)
 }
@@ -147,20 +163,27 @@ function rowOfRecord(
     cells[columnIndex] =
       (isList ? listOfJson(field, rows.columns[columnIndex]?.name ?? '', type.kind) : undefined) ?? field
   }
-  // A row that consists of its key has no values to lose.
-  const endsWithKey = rows.valueColumns.length > 0 && rows.keyColumns.includes(columnIndexes.at(-1) ?? -1)
-  return isShortRecord(record, columnIndexes.length, dialect, endsWithKey)
-    ? { line, cells, isShort: true }
-    : { line, cells }
+  const lastColumn = columnIndexes.at(-1) ?? -1
+  // A row that consists of its key has no values to lose. Only exports have extra columns, and they end with a line break.
+  const needsLineBreak = rows.valueColumns.length > 0 && !rows.valueColumns.includes(lastColumn)
+  if (isShortRecord(record, columnIndexes.length, dialect, needsLineBreak)) return { line, cells, isShort: true }
+  // A closing quote proves nothing, because it may be the first of a doubled pair.
+  return record.lineBreak === '' ? { line, cells, openColumn: lastColumn } : { line, cells }
 }
 
-/** Rewrites a text as its column's type reads it. A blank one is NULL, unless the column can store it. */
+/**
+ * Rewrites a text as its column's type reads it. A blank one is NULL, unless the column can store it.
+ * @throws SandboxError INVALID_ARGUMENT for a date whose order of day and month is unknown
+ */
 function standardSpelling(field: string | null, type: RowFormat['types'][number], dialect: Dialect): string | null {
   if (field === null || type === undefined) return field
   const { kind, isList } = type
   if (!isList && (kind === 'text' || kind === 'bytes')) return field
   if (field.trim() === '') return null
-  if (kind === 'date' || kind === 'timestamp') return withIsoDate(field)
+  if (kind === 'date' || kind === 'timestamp') {
+    if (dialect.isDayFirst === undefined && needsDateOrder(field)) throw invalidArgument(text('rowFiles.dateOrder'))
+    return withIsoDate(field, dialect)
+  }
   return kind === 'float' || kind === 'double' || kind === 'decimal' ? withDecimalPoint(field, dialect) : field
 }
 

@@ -118,7 +118,7 @@ async function* csvVectors(
     if (record.error === undefined && record.fields.length < fieldCount) shortRows.add(record.line)
     yield {
       line: record.line,
-      isShort: isShortRecord(record, fieldCount, dialect, layout?.header.id === fieldCount - 1),
+      isShort: isShortRecord(record, fieldCount, dialect, true),
       parse: (id, lossReporter) =>
         vectorOfRecord(index, layout, { ...record, fields: valuesOf(record, dialect) }, id, lossReporter),
     }

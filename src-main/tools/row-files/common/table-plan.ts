@@ -48,13 +48,15 @@ export function planTable({ columns: inferred, key, ...file }: InferredColumns, 
     throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.unknownColumn', { column, columns: names.join(', ') }))
   }
   const overriddenTypes = new Map(overrides.columns?.map(({ name, sqlType }) => [nameInFile(name), sqlType]))
-  const columns = inferred.map((column) => {
-    const sqlType = overriddenTypes.get(column.name) ?? column.sqlType
-    return sqlType === column.sqlType ? column : { name: column.name, sqlType }
-  })
   const rowNumber = uniqueColumnNames([...names, ROW_NUMBER_COLUMN]).at(-1) ?? ROW_NUMBER_COLUMN
   const keyColumns = overrides.keyColumns ?? [key ?? rowNumber]
-  if (keyColumns.some((name) => name !== rowNumber)) return { ...file, columns, keyColumns: keyColumns.map(nameInFile) }
+  const keysInFile = keyColumns.some((name) => name !== rowNumber) ? keyColumns.map(nameInFile) : []
+  const columns = inferred.map(({ name, inKey, ...outsideKey }) => {
+    const type = (keysInFile.includes(name) ? inKey : undefined) ?? outsideKey
+    const sqlType = overriddenTypes.get(name) ?? type.sqlType
+    return sqlType === type.sqlType ? { name, ...type } : { name, sqlType }
+  })
+  if (keysInFile.length > 0) return { ...file, columns, keyColumns: keysInFile }
   const addedColumn = { name: rowNumber, sqlType: 'BIGINT', remark: text('rowFiles.remark.rowNumber') }
   return { ...file, columns: [addedColumn, ...columns], keyColumns: [rowNumber] }
 }

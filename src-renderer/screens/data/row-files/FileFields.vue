@@ -35,7 +35,10 @@ const firstLineOptions = computed(() =>
   (['headings', 'firstRow'] as const).map((value) => ({ value, label: t(`data.files.${value}`) })),
 )
 /** The questions that most files answer themselves. An error asks the user for the others. */
-const choices = ['hasQuotes', 'skipsComments'] as const
+const choices = computed(() => [
+  ...(isCsv.value ? (['hasQuotes', 'skipsComments'] as const) : []),
+  'isDayFirst' as const,
+])
 const answers = { detect: undefined, yes: true, no: false }
 const answerNames = ['detect', 'yes', 'no'] as const
 const encodingOptions = [
@@ -108,15 +111,15 @@ function selectFile(files: FileList | null | undefined): void {
         :options="firstLineOptions"
         @update:model-value="updateDialect({ hasHeader: $event === 'headings' })"
       />
-      <SelectField
-        v-for="choice in choices"
-        :key="choice"
-        :model-value="answerNames.find((name) => answers[name] === dialect[choice])"
-        :label="t(`data.files.${choice}.label`)"
-        :options="answerNames.map((value) => ({ value, label: t(`data.files.${choice}.${value}`) }))"
-        @update:model-value="updateDialect({ [choice]: answers[$event ?? 'detect'] })"
-      />
     </template>
+    <SelectField
+      v-for="choice in choices"
+      :key="choice"
+      :model-value="answerNames.find((name) => answers[name] === dialect[choice])"
+      :label="t(`data.files.${choice}.label`)"
+      :options="answerNames.map((value) => ({ value, label: t(`data.files.${choice}.${value}`) }))"
+      @update:model-value="updateDialect({ [choice]: answers[$event ?? 'detect'] })"
+    />
     <TextField
       :model-value="dialect.nullWords?.[0] ?? ''"
       :label="t('data.files.nullWord')"

@@ -5,7 +5,7 @@ import type { Text } from '#locales/text'
 import { rawKey } from '#renderer/parts/tables/row-store'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { rowNumberColumn } from '#tools/row-files/common/column-names'
-import { expectUnambiguous } from '#tools/row-files/common/csv-records'
+import { completeDialect } from '#tools/row-files/common/csv-records'
 import { detectDialect, dialectFromFileName } from '#tools/row-files/common/detect-dialect'
 import type { DialectOverrides } from '#tools/row-files/common/dialect'
 import type { FileTable } from '#tools/row-files/common/file-table'
@@ -74,9 +74,10 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     const chosen = toPeekableFile(source)
     const chunks = counter.countBytes(chosen.read())
     const names = fileTable.rows.columns.map(({ name }) => name)
-    const dialect = await detectDialect(chosen, { ...dialectFromFileName(source.name), ...dialectOverrides }, names)
+    let dialect = await detectDialect(chosen, { ...dialectFromFileName(source.name), ...dialectOverrides }, names)
     // The preview checks the whole file, and only a file that has passed can be imported.
-    if (isDry) await expectUnambiguous(toPeekableFile(source, signal).peek(), dialect)
+    if (isDry) dialect = await completeDialect(toPeekableFile(source, signal).peek(), dialect)
+    if (!signal.aborted) dialectOverrides = { ...dialectOverrides, isDayFirst: dialect.isDayFirst }
     yield* readRows(chunks, dialect, fileTable, {
       firstId,
       onNote(note) {
@@ -88,9 +89,9 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   /** Sends a batch of rows to the server, and returns those that were invalid or refused. */
   async function send(rows: readonly FileRow[], options: Options, importId: string): Promise<readonly RefusedLine[]> {
     const invalidLines: RefusedLine[] = []
-    const validRows: Array<{ readonly line: number; readonly cells: readonly RowValue[]; readonly isShort?: boolean }> =
+    const validRows: Array<Pick<FileRow, 'line' | 'isShort' | 'openColumn'> & { readonly cells: readonly RowValue[] }> =
       []
-    for (const { line, cells, isShort, error: reason } of rows) {
+    for (const { line, cells, isShort, openColumn, error: reason } of rows) {
       if (reason !== undefined) invalidLines.push({ line, error: reason.serialize() })
       // Files have no unreadable cells, but there can be a gap before an extra column.
       else
@@ -98,6 +99,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
           line,
           cells: Array.from(cells as readonly RowValue[], (cell) => cell ?? null),
           ...(isShort === true && { isShort }),
+          ...(openColumn !== undefined && { openColumn }),
         })
     }
     if (validRows.length === 0) return invalidLines

@@ -45,8 +45,8 @@ describe.each([
 
 describe('a file that is cut off in its last row', () => {
   it.each([
-    ['CSV', 'id,a,b\r\n1,x,y\r\n', '12,"p\nq","r,s"\r\n'],
-    ['TSV', 'id\ta\tb\n', '12\tp\tq\n'],
+    ['CSV', 'id,a,b\r\n1,x,y\r\n', '12,"p\nq","r,""s"" t"\r\n'],
+    ['TSV', 'id\ta\tb\n', '12\tp\tqrs\n'],
     ['JSON lines', '{"id":1}\n', '{"id":12,"a":"p"}\n'],
     ['a JSON array', '[{"id":1},', '{"id":12,"a":"p"}]'],
   ])('changes no stored value, and is never imported in silence: %s', async (_name, head, lastRow) => {
@@ -58,6 +58,27 @@ describe('a file that is cut off in its last row', () => {
       if (status === 0) expect(stderr).toContain(NO_BREAK)
       expect((await exported()).split('\r\n')).toEqual(expect.arrayContaining(storedRows))
     }
+  })
+
+  it.each([
+    ['INTEGER', '-67890', '12'],
+    ['DECIMAL', '67,890', '1,5'],
+    ['DECIMAL(9,2)', '67.89', '1'],
+    ['DOUBLE', '6.789e+30', '1'],
+    ['VARBINARY', '0xCAFE', '0x01'],
+    ['DATE', '2019/3/25', '2020-01-01'],
+    ['TIMESTAMP --namespace x', '2019-03-25T12:34:56', '2020-01-01 00:00:00'],
+  ])('cuts no stored %s short, and still replaces it by another value', async (type, value, other) => {
+    const { replace, exported } = await withTable(`--column id:BIGINT --column v:${type}`)
+    const fileWith = (end: string) => `id;v\n1;${end}`
+    await replace(fileWith(`${value}\n`))
+    const stored = await exported()
+    for (let length = 1; length <= value.length; length += 1) {
+      await replace(fileWith(value.slice(0, length)))
+      expect(await exported(), value.slice(0, length)).toBe(stored)
+    }
+    expect((await replace(fileWith(other))).status).toBe(0)
+    expect(await exported()).not.toBe(stored)
   })
 
   it.each([

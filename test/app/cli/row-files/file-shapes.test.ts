@@ -139,7 +139,7 @@ describe('a file with two plausible readings', () => {
     ['1001\nid,name,score\n1003,cy,3\n1004,di,4\n', /1001.*id,name/s, { '--skip 1': 2 }],
     ['7,station\nid,a,b,c\n1,2,3,4\n5,6,7,8\n', /7,station.*id,a,b,c/s, { '--skip 1': 2 }],
     [
-      'name,town\nann,Bern\ncy,Rome,x,y\ndi,Bonn,x,z\nem,Kiel,y,z\n',
+      'name,town\nann,Bern\ncy,Rome,x,y\ndi,Bonn,v,z\nem,Kiel,w,z\n',
       /line 1.*line 3/s,
       { '--skip 2': 2, '--skip 0': 4 },
     ],
@@ -155,6 +155,8 @@ describe('a file with two plausible readings', () => {
     ['ann,unknown,5\nbob,7,6\n', /Line 1 .*ann,unknown,5/, { '--header': 1, '--no-header': 2 }],
     ['Sales\nMade on May 5, by Ann\n\nname,n\nann,1\nbob,2\n', /Made on.*name,n/s, { '--skip 3': 2 }],
     ['ann,1500,2000\nbob,1200,900\n', /Line 1 .*ann,1500/, { '--header': 1, '--no-header': 2 }],
+    ['fruit\tpears\nveg\tleeks\nfruit\tfigs\n', /Line 1 .*fruit/, { '--header': 2, '--no-header': 3 }],
+    [`ham,hi\n${'spam,buy\n'.repeat(200)}ham,bye\n`, /Line 1 .*ham/, { '--header': 201, '--no-header': 202 }],
     ['pen,1999\nink,499\n', /Line 1 .*pen,1999/, { '--header': 1, '--no-header': 2 }],
     ['ann,1999\nbob,2500\n', /Line 1 .*ann,1999/, { '--header': 1, '--no-header': 2 }],
   ])('is refused with its lines and the options that settle it: %j', async (file, lines, rowsByOption) => {

@@ -67,23 +67,22 @@ describe('table import --create', () => {
     ['DECIMAL(18,1)', '0.0 12.8 -5.0'],
     ['DECIMAL(18,2)', '12.50 9.99 0.00 -100.00 9999999999999999.90'],
     ['DECIMAL(18,8)', '0.00000010 0.00000000'],
+    ['DECIMAL', '9.5 120.250 31 1.1 1.10 1 1.0 -0.00'],
+    ['DECIMAL', '0.5 9007199254740993 0.10000000000000001 0.0000001'],
     ['TIME', '00:00:00 23:59:59.5'],
     ...[
       '1 007',
-      '1.1 1.10',
-      '1.10 -0.00',
-      '1 1.0',
       '+1 2',
       '2e5 1',
       '.5',
       '9223372036854775808',
-      '0.5 9007199254740993',
-      '0.10000000000000001',
       '1e+999',
       '0x31',
       'true True',
       '2023-02-30',
       '01/02/2012',
+      '25/03/2019 03/25/2019',
+      '1.50 007',
       '2012/01/01 2012-01-01',
       '12:30',
       '2012-01-01T10:00:00',
@@ -102,7 +101,10 @@ describe('table import --create', () => {
   it.each([
     ['DATE', '2012/01/31', '2012-01-31'],
     ['DATE', '2012/1/3', '2012-01-03'],
-    ['DOUBLE', '5.0 0.25', '5'],
+    ['DATE', '01/02/2019 25/03/2019', '2019-02-01'],
+    ['DATE', '1/2/2019 3/25/2019', '2019-01-02'],
+    ['DATE', '01-02-2019 25-03-2019', '2019-02-01'],
+    ['DOUBLE', '5.0 1e-07', '5'],
     ['BOOLEAN', 'TRUE', 'true'],
     ['TIMESTAMP', '2012-01-01T10:00:00.000Z', '2012-01-01 10:00:00+00:00'],
   ])('infers %s for %s, and says how an export spells it', async (type, words, spelt) => {
@@ -111,6 +113,58 @@ describe('table import --create', () => {
     expect((await plan())[1]).toMatchObject({ type, remark: `${first} is exported as ${spelt}` })
     await run('--create')
     expect(await exported()).toContain(`\n0,${spelt}\n`)
+  })
+
+  it('keeps numbers with different digits as text in a key, where 1.1 and 1.10 would be one row', async () => {
+    const file = withColumn(['1.1', '1.10'])
+    const { run, exported } = withFile(file)
+    expect((await run('--create', '--key', 'v')).stdout).toMatch(/v +VARCHAR/)
+    expect(await exported()).toBe(file)
+  })
+
+  it('reads the dates of a later file in the order that it shows, and else only in the given one', async () => {
+    const { line, run, exported } = withFile('id,v\n1,2019-01-01\n')
+    await run('--create')
+    line.files.set('rows.txt', Buffer.from('id,v\n2,01/02/2019\n3,01/25/2019\n'))
+    expect((await run()).status).toBe(0)
+    line.files.set('rows.txt', Buffer.from('id,v\n4,01/02/2019\n'))
+    expect(await run()).toMatchObject({ status: 1, stderr: expect.stringContaining('--dates day-first') })
+    await run('--dates', 'day-first')
+    expect(await exported()).toBe('id,v\n1,2019-01-01\n2,2019-01-02\n3,2019-01-25\n4,2019-02-01\n')
+  })
+
+  it('filters an imported column as numbers or dates, or refuses, but never as texts unless asked', async () => {
+    const number = fc.stringMatching(/^[+-]?\d{1,3}(\.\d{1,3})?$/)
+    const day = fc.date({ min: new Date('2018-01-01'), max: new Date('2020-01-01'), noInvalidDate: true })
+    const columns = fc.oneof(
+      fc.array(
+        number.map((word) => ({ word, literal: word, order: Number(word) })),
+        { minLength: 2, maxLength: 4 },
+      ),
+      fc.array(
+        day.map((date) => {
+          const literal = date.toISOString().slice(0, 10)
+          return { word: literal.split('-').reverse().join('/'), literal, order: Date.parse(literal) }
+        }),
+        { minLength: 2, maxLength: 3 },
+      ),
+    )
+    const statuses = new Set()
+    const property = fc.asyncProperty(columns, async (values) => {
+      const { line, run } = withFile(withColumn(values.map(({ word }) => word)))
+      await run('--create')
+      const count = (literal: string) =>
+        line.run('scan', '--table', 'T', '--count', '--no-compare', '--where', `v > ${literal}`)
+      const [{ word, literal, order }] = values
+      const { status, stdout, stderr } = await count(literal)
+      statuses.add(status)
+      if (status === 0) return void expect(parseInt(stdout)).toBe(values.filter((each) => each.order > order).length)
+      expect([status, stderr]).toEqual([2, expect.stringContaining(`"${literal}"`)])
+      expect((await count(word)).status).toBe(2)
+      expect(parseInt((await count(`"${word}"`)).stdout)).toBe(values.filter((each) => each.word > word).length)
+    })
+    await fc.assert(property, { seed: 1, numRuns: 60 })
+    expect([...statuses].sort()).toEqual([0, 2])
   })
 
   it('exports any column as it was, unless the plan names another spelling', async () => {

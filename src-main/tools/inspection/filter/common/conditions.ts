@@ -17,7 +17,7 @@ export interface Condition {
   readonly operator: Operator
   /** It is empty if the operator takes no value. */
   readonly value: string
-  /** Whether the value had quotes. Where a column has no type, that makes it a text. */
+  /** Whether the value had quotes. That makes it a text where a column has no type, or where its order is in doubt. */
   readonly isQuoted?: boolean
 }
 
@@ -32,6 +32,14 @@ export const REMOTE_ROWS_PER_REQUEST = 2_000
 
 /** Whether an operator compares with a value. */
 export const takesValue = (operator: Operator): boolean => !operator.startsWith('is ')
+
+/** Matches numbers, dates and times in the usual notations. */
+const NUMBER_OR_DATE =
+  /^(?:[+-]?[.,]?\d+(?:[.,]\d*)*(?:e[+-]?\d+)?|(?:\d+(?:[/.-]\d+){1,2}[ T]?)?(?:\d+:\d[\d:. Z+-]*)?(?<=.))$/i
+
+/** Whether a condition asks for the order of a number or a date. Texts have another order: "9" is greater than "50". */
+export const ordersByNumber = ({ operator, value }: Condition): boolean =>
+  /^[<>]/.test(operator) && NUMBER_OR_DATE.test(value)
 
 const OPERATOR = String.raw`<=|>=|<>|!=|==|[=<>]|\scontains(?![^\s"'])|\sis\s+(?:not\s+)?null(?!\S)`
 /** Matches the name of a column, in quotes or plain, and an operator. */
@@ -98,9 +106,12 @@ function readValue(
 /** Reverses {@link parseConditions}. */
 export const formatConditions = (conditions: readonly Condition[]): string =>
   conditions
-    .map(
-      ({ column, operator, value }) => `${quote(column)} ${operator}${takesValue(operator) ? ` ${quote(value)}` : ''}`,
-    )
+    .map((condition) => {
+      const { column, operator, value, isQuoted } = condition
+      if (!takesValue(operator)) return `${quote(column)} ${operator}`
+      const literal = !ordersByNumber(condition) ? quote(value) : isQuoted === true ? `"${value}"` : value
+      return `${quote(column)} ${operator} ${literal}`
+    })
     .join(' and ')
 
 const quote = (word: string): string =>
