@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process'
 import { cp, mkdir, readFile, readdir, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { RawLevelEngine } from '#database/raw-engines/level/raw-level-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
@@ -180,6 +180,23 @@ describe('RawLevelEngine', () => {
       await engine.close()
     }
     expect(new Set(synced).size).toBe(2)
+    await rm(directory, { recursive: true })
+  })
+
+  it("completes each sync on macOS with one of Node's, which empties the drive's cache", async () => {
+    const directory = await temporaryDirectory()
+    const disk = new RealDisk()
+    const engine = await RawLevelEngine.open({ directory, disk })
+    const syncDirectory = vi.spyOn(disk, 'syncDirectory')
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin')
+    onTestFinished(() => platform.mockRestore())
+    const batch = new RawWriteBatch().put(bytes('a'), bytes('1'))
+    await engine.write(batch)
+    expect(syncDirectory).toHaveBeenCalledTimes(0)
+    await engine.write(batch, { sync: true })
+    await engine.sync()
+    expect(syncDirectory).toHaveBeenCalledTimes(2)
+    await engine.close()
     await rm(directory, { recursive: true })
   })
 

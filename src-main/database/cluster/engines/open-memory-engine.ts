@@ -16,6 +16,6 @@ export const openLoggedMemoryEngine: typeof openRawEngine = (_engine, { columnFa
     storage: { disk, directory, writeAheadLog: true },
   })
 
-/** Opens the memory engine with a WAL that it syncs on request, as LevelDB does. */
+/** Opens the memory engine with a WAL that it syncs on request, as RocksDB and LevelDB do. */
 export const openSyncedMemoryEngine: typeof openRawEngine = (_engine, { columnFamilies, disk, directory }) =>
   RawMemEngine.open({ columnFamilies, storage: { disk, directory, writeAheadLog: true, syncWrites: true } })

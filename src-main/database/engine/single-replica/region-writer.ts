@@ -1,6 +1,7 @@
 import { assert } from '#base/errors/assert'
 import type { Replica, VersionBounds } from '#database/model/replica'
 import type { CallCause } from '#database/raw-engines/raw-engine'
+import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { stage, stageOfRawWrite, type Tracer } from '#database/tracing/stage'
 import type { TraceProbe, OpenStage, RequestTrace } from '#database/tracing/trace-probe'
 import { applyCommands, type ApplyResult } from '../apply/apply-commands'
@@ -59,6 +60,7 @@ export class RegionWriter {
   #safePoint: bigint
   #queue: QueuedWrite[] = []
   #drainPromise: Promise<void> | undefined
+  #lastRawWrite: Promise<void> | undefined
   #isClosed = false
 
   private constructor(options: RegionWriterOptions, record: RaftRecord) {
@@ -204,14 +206,13 @@ export class RegionWriter {
   /** Applies the commands, writes their changes and the region's record in one batch, and settles each write. */
   async #writeBatch(writes: readonly TimestampedWrite[]): Promise<void> {
     if (writes.length === 0) return
-    const { rawEngine } = this.#store
     const commands = writes.map(({ command }) => command)
     const { batch, results, bounds } = await applyCommands(commands, this.region, this.#store, this.#record)
     if (batch.length > 0) {
       const record = recordAfterBatch(this.#record, bounds)
       this.#safePoint = bounds.safePoint
       batch.put(raftRecordKey(this.region.id), encodeRaftRecord(this.region.id, record), META_FAMILY)
-      const write = (cause: CallCause) => this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
+      const write = (cause: CallCause) => (this.#lastRawWrite = this.#writeDurably(batch, cause))
       const traces = writes.flatMap(({ context: { trace } }) =>
         trace === undefined ? [] : [this.#traceUntilClosed(trace)],
       )
@@ -225,6 +226,25 @@ export class RegionWriter {
       if (result.kind === 'refused') reject(result.error)
       else resolve(result) // @stage closure.run:rocks closure.run:memory
     }
+  }
+
+  async #writeDurably(batch: RawWriteBatch, cause: CallCause): Promise<void> {
+    const { rawEngine } = this.#store
+    const { syncWrites, survivesProcessDeath } = rawEngine.supports
+    await this.#store.write(batch, { sync: syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
+    // An engine that does not even survive its process has no log, and would write all its data for each sync.
+    if (survivesProcessDeath && !syncWrites) await rawEngine.sync()
+  }
+
+  /**
+   * Returns the result of a read once all that it may have seen is durable. A raw engine can show a write before its
+   * sync has ended, and a power loss would then take back a value that a client has read.
+   */
+  async onceDurable<Result>(read: Promise<Result>): Promise<Result> {
+    const result = await read
+    // The clients of a failed write learn of its error.
+    await this.#lastRawWrite?.catch(() => undefined)
+    return result
   }
 
   /** Returns a tracer that skips stages after {@link close}, so that no breakpoint pauses the batch for which it waits. */

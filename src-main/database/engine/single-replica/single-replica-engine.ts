@@ -10,7 +10,7 @@ import type { EngineTransactions, RegisteredEngine, TimestampProvider } from '..
 import type { EngineContext } from '../engine-context'
 import { engineClosed, regionExists, replicaNotFound } from '../engine-errors'
 import type { EngineListener } from '../engine-listener'
-import type { EngineReader } from '../engine-reader'
+import { plainReader, type EngineReader } from '../engine-reader'
 import { MvccReader } from '../mvcc/mvcc-reader'
 import { MvccStore } from '../mvcc/mvcc-store'
 import type { Collector } from '../mvcc/region-collector'
@@ -38,10 +38,7 @@ export interface SingleReplicaEngineOptions {
 /** The term that a region without Raft reports. */
 export const ONLY_TERM = 1
 
-/**
- * Writes directly to a raw engine (MonoStoreEngine in dingo-store). Writes survive a power loss only if the
- * raw engine can sync them; RocksDB's binding cannot.
- */
+/** Writes directly to a raw engine (MonoStoreEngine in dingo-store). It has no log of its own, so it syncs each batch of writes. */
 export abstract class SingleReplicaEngine implements RegisteredEngine, EngineTransactions {
   abstract readonly name: string
   readonly transactions: EngineTransactions = this
@@ -116,19 +113,28 @@ export abstract class SingleReplicaEngine implements RegisteredEngine, EngineTra
   ): Promise<Result> {
     const writer = this.#requireWriter(regionId)
     writer.transactions.locks.checkReadable(scope)
-    return readSnapshot(this.#store.rawEngine, scope, () => writer.bounds.safePoint, read, trace)
+    return writer.onceDurable(readSnapshot(this.#store.rawEngine, scope, () => writer.bounds.safePoint, read, trace))
   }
 
   async newReader({ regionId, trace }: EngineContext): Promise<EngineReader> {
     // The only replica has every acknowledged write, so it needs no proof for any read mode.
     const writer = await stage(trace, 'engine.newReader:only-replica', {}, () => this.#requireWriter(regionId)) // @stage engine.newReader:only-replica
     const { clock } = this.#options.env
-    return new MvccReader(
+    const reader = new MvccReader(
       this.#store,
       () => clock.wallTimeMs(),
       () => writer.bounds.safePoint,
       trace,
     )
+    return {
+      ...plainReader(reader),
+      kvGet: (key, ts) => writer.onceDurable(reader.kvGet(key, ts)),
+      kvBatchGet: (keys, ts) => writer.onceDurable(reader.kvBatchGet(keys, ts)),
+      scan(options) {
+        const scan = reader.scan(options)
+        return { next: (...limits) => writer.onceDurable(scan.next(...limits)), close: () => scan.close() }
+      },
+    }
   }
 
   collector(regionId: number): Collector | undefined {

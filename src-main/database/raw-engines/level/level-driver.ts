@@ -3,6 +3,7 @@ import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { Disk } from '#base/env'
 import { assert } from '#base/errors/assert'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { BatchingQueue } from '#base/queues'
 import { rangeContains, rangesOverlap, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import {
   directoryBytes,
@@ -35,6 +36,8 @@ export class LevelDriver implements RawDriver<Snapshot> {
   readonly #scratchKeys: Array<Uint8Array | undefined> = []
   /** The lock that keeps other writes out while a delete range reads the keys that it deletes. */
   readonly #writeLock = new SharedExclusiveLock()
+  /** Lets concurrent writes share {@link #emptyDriveCache}, which takes milliseconds. */
+  readonly #cacheFlushQueue = new BatchingQueue<undefined>(() => this.#disk.syncDirectory(this.directory))
   readonly #lostRanges: readonly KeyRange[]
   /** The damage that the library has reported. It does not say which keys are affected, and scans silently skip them. */
   unlocatedDamage: SandboxError | undefined
@@ -109,6 +112,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
       await writeWithoutRanges(operations, this.#writeLock, this.#keysIn.bind(this), (resolvedOperations) =>
         this.#writeChainedBatch(resolvedOperations, sync),
       )
+      if (sync) await this.#emptyDriveCache()
     } catch (thrown) {
       throw fromLevelError(thrown, 'writeBatch', this.directory)
     }
@@ -122,6 +126,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
     try {
       await this.#database.compactRange(keyAfterAllData, keyAfterAllData)
       await writeMarker(this.#database)
+      await this.#emptyDriveCache()
     } catch (thrown) {
       throw fromLevelError(thrown, 'flush', this.directory)
     }
@@ -165,6 +170,14 @@ export class LevelDriver implements RawDriver<Snapshot> {
     } catch (thrown) {
       throw fromLevelError(thrown, 'close', this.directory)
     }
+  }
+
+  /**
+   * Completes a sync on macOS. LevelDB 1.20 calls `fsync` (port/port_posix.h), which there leaves the data in the drive's
+   * cache. Node syncs with F_FULLFSYNC, which writes that whole cache to permanent storage.
+   */
+  async #emptyDriveCache(): Promise<void> {
+    if (process.platform === 'darwin') await this.#cacheFlushQueue.add(undefined)
   }
 
   /** Refuses a read that may need damaged data, because it would miss keys or find their older values. */

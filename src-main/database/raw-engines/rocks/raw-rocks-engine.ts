@@ -22,17 +22,14 @@ export interface RawRocksEngineOptions extends RawEngineOptions {
 const support: RawEngineSupport = {
   persistent: true,
   survivesProcessDeath: true,
-  syncWrites: false,
+  syncWrites: true,
   nativeColumnFamilies: true,
   nativeDeleteRange: true,
   inspection: true,
   limits: rawEngineLimits,
 }
 
-/**
- * The raw engine on RocksDB, through rocksdb-native. The binding cannot sync single writes, so data is durable only
- * after `sync` or `flush`.
- */
+/** The raw engine on RocksDB, through rocksdb-native. Reads can see a write with `sync` before it is durable. */
 export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
   private constructor(driver: RocksDriver) {
     super('RocksDB', support, driver)

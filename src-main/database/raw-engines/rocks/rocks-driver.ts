@@ -70,8 +70,8 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     for (const batch of batches) pushAll(operations, batch)
     return this.#writeCombinedBatch(operations)
   })
-  /** Runs one sync at a time, because the system reports a failure only once. */
-  readonly #syncQueue = new SerialQueue()
+  /** Lets concurrent writes share a sync, and runs one at a time, because the system reports a failure only once. */
+  readonly #syncQueue = new BatchingQueue<undefined>(() => this.#syncWal())
   /** Combines concurrent flushes: hundreds of regions compact their logs at once, and each flush creates new files. */
   readonly #flushQueue = new BatchingQueue<undefined>(() => this.#flushAllFamilies())
   /** The last snapshot, as long as no write has begun since. Later readers share it, which saves a tenth of a seek's time. */
@@ -79,6 +79,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   #isWriting = false
   #backgroundErrorCount = 0
   #walBytes = 0
+  #syncedWalNames: readonly string[] = []
   #walFlush: Promise<void> | undefined
   readonly #searchQueue = new SerialQueue()
 
@@ -144,12 +145,13 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
 
   /**
    * Queues a batch for `#writeCombinedBatch`. WAIT: the batches that arrive during one call to RocksDB share the next. The
-   * binding cannot sync a write, so the engine declares `syncWrites: false`.
+   * binding cannot sync a write, so a sync of the WAL follows, for which other writes do not wait.
    */
-  write(operations: readonly RawWriteOperation[]): Promise<void> {
+  write(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
     const indexUpdates = this.#largeValues.updatesFor(operations)
     const allOperations = indexUpdates.length === 0 ? operations : [...operations, ...indexUpdates]
-    return this.#writeQueue.add(allOperations)
+    const written = this.#writeQueue.add(allOperations)
+    return sync ? written.then(() => this.sync()) : written
   }
 
   async #writeCombinedBatch(operations: readonly RawWriteOperation[]): Promise<void> {
@@ -190,16 +192,18 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     })
   }
 
-  /** Syncs the WAL files directly, because the binding cannot sync and a flush takes several times as long. */
   sync(): Promise<void> {
-    return this.#syncQueue.run(async () => {
-      try {
-        await syncWalFiles(this.#disk, this.directory)
-      } catch {
-        // After a failed sync, the system may have dropped the WAL's data, so write it again as table files.
-        await this.flush()
-      }
-    })
+    return this.#syncQueue.add(undefined)
+  }
+
+  /** Syncs the WAL files directly, because the binding cannot sync and a flush takes several times as long. */
+  async #syncWal(): Promise<void> {
+    try {
+      this.#syncedWalNames = await syncWalFiles(this.#disk, this.directory, this.#syncedWalNames)
+    } catch {
+      // After a failed sync, the system may have dropped the WAL's data, so write it again as table files.
+      await this.flush()
+    }
   }
 
   flush(): Promise<void> {

@@ -45,8 +45,8 @@ export interface RunSettings extends EngineNames {
 /**
  * The raw engines of simulated nodes.
  * - `memory` loses unflushed writes when the node's process ends.
- * - `durable` survives that, like RocksDB, but a power loss can take its last writes.
- * - `synced` can also make a single write durable, like LevelDB.
+ * - `durable` survives that, but a power loss can take the writes since its last sync.
+ * - `synced` can also make a single write durable, like RocksDB and LevelDB.
  */
 export const runEngines = ['memory', 'durable', 'synced'] as const
 export type RunEngine = (typeof runEngines)[number]

@@ -91,7 +91,7 @@ export class TestStore implements JournalHooks {
   #running: { readonly engine: Engine; readonly driver: JournalDriver }
   #time = 0
 
-  /** Creates a store without regions. @param syncWrites whether its raw engine can sync a write; RocksDB cannot */
+  /** Creates a store without regions. @param syncWrites whether its raw engine can sync a write, which a user's raw engine may not */
   constructor(subject: UpperSubject, clock: Clock, syncWrites: boolean) {
     this.#subject = subject
     this.#syncWrites = syncWrites

@@ -296,7 +296,10 @@ export const plantedEngines: readonly PlantedEngine[] = [
     'rawEngine.supports.syncWrites',
     "$& && 'entries' in datum",
   ]),
-  planted(5, 'asks RocksDB for a sync', 'differential', 'fails', 1, ['rawEngine.supports.syncWrites', 'true']),
+  planted(5, 'asks for a sync that the raw engine lacks', 'differential', 'fails', 1, [
+    'rawEngine.supports.syncWrites',
+    'true',
+  ]),
   planted(5, 'hides an error of the disk', 'disk-faults', 'full disk', 2, [WRITE, '$&.catch(() => {})']),
   planted(6, 'keeps a key outside its regions', 'differential', 'fails', 1, [
     PUT_RECORD,
