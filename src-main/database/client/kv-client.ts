@@ -12,7 +12,7 @@ import type { ExpiringPair } from '../model/expiring-pair'
 import { rangeContains, type KeyRange } from '../model/key-range'
 import { errnoOf } from '../rpc/errors/dingo-error'
 import { takeBatch, isInvalidPairError, isResponseTooLarge, MAX_KEYS_PER_CALL } from './calls/call-sizes'
-import type { OperationOptions, Deadline } from './calls/deadline'
+import { isUnanswered, type OperationOptions, type Deadline } from './calls/deadline'
 import { checkClientRange, type ClientCore } from './client-core'
 import { outcomeUnknown } from './regions/region-caller'
 import type { RegionRoute } from './regions/region-route'
@@ -180,6 +180,7 @@ export class KvClient {
     const { kvBatchPut, kvBatchPutIfAbsent } = StoreService.method
     const { caller } = this.#core
     const unwrittenPairs: Array<UnwrittenPair<Pair>> = []
+    let writtenKey: Uint8Array | undefined
     const putInRegion =
       (expiresAtMs: number | undefined): BatchSender<Pair> =>
       async (take, key, deadline) => {
@@ -192,10 +193,12 @@ export class KvClient {
         try {
           if (!ifAbsent) {
             await caller.call({ method: kvBatchPut, key, effect: 'write', expiresAtMs, request }, deadline)
+            writtenKey = key
             return
           }
           const call = { method: kvBatchPutIfAbsent, key, effect: 'conditional', expiresAtMs, request } as const
           const { keyStates } = (await caller.call(call, deadline)).response
+          writtenKey = key
           if (keyStates.length !== sentPairs.length) throw outcomeUnknown(kvBatchPutIfAbsent.name, key, undefined)
           for (const [index, pair] of sentPairs.entries()) if (keyStates[index] === false) unwrittenPairs.push({ pair })
         } catch (thrown) {
@@ -222,7 +225,12 @@ export class KvClient {
         bytesOf,
       )
     for (const { key } of pairs) checkKey(key)
-    await forEachExpiry(pairs, putAll)
+    await forEachExpiry(pairs, putAll).catch((thrown: unknown) => {
+      // A timeout would say that nothing was written.
+      throw writtenKey !== undefined && isUnanswered(thrown)
+        ? outcomeUnknown(kvBatchPut.name, writtenKey, thrown)
+        : thrown
+    })
     return unwrittenPairs
   }
 

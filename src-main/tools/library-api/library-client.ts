@@ -20,6 +20,7 @@ import { shortName, findTable } from '#tools/operations/find-table'
 import { expectTransactional, findKeyInTransaction } from '#tools/operations/rows'
 import { listTraceableNodes, openRemoteStepping, type RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
 import { type TracedRowRequest, waitForCompleteTrace } from '#tools/stepping/traced-rows'
+import { throwUnchanged, whileChanging } from './call-outcome'
 import { type TableParts, LibraryTable, ownBytes } from './library-table'
 import type { Client, Table, Transaction, Bytes, RowKey, RowScanOptions, ScanOptions, TypedRow } from './library-types'
 import { readOptions, readBytes } from './read-options'
@@ -51,14 +52,15 @@ export function openLibraryClient(connection: LibraryConnection): Client {
     new LibraryTable(parts, table, await reader.catalogue()) as Table<unknown> as Table<Columns>
   const close = () => client.close()
   return {
-    tables: async () => (await reader.catalogue(0)).tables.map(shortName).toSorted(),
+    tables: async () => (await reader.catalogue(0).catch(throwUnchanged)).tables.map(shortName).toSorted(),
     async table(name) {
       reader.invalidateTables()
-      return open(await findTable(reader, String(name), undefined))
+      return open(await findTable(reader, String(name), undefined).catch(throwUnchanged))
     },
     async createTable(name, options = {}) {
-      const plan = await planCreation(reader, readTableDescription(name, options))
-      return open(await findTableById(reader, (await plan.run()).tableId))
+      const plan = await planCreation(reader, readTableDescription(name, options)).catch(throwUnchanged)
+      const created = plan.run().then(({ tableId }) => findTableById(reader, tableId))
+      return open(await whileChanging('createTable', created))
     },
     async transaction(work) {
       if (typeof work !== 'function')
@@ -69,7 +71,9 @@ export function openLibraryClient(connection: LibraryConnection): Client {
           'A transaction takes a new timestamp even if it only reads, so connect with allowChanges.',
         )
       let last: ClientTransaction | undefined
-      const result = await client.transactions.run((transaction) => work(transactionOf(parts, (last = transaction))))
+      const result = await client.transactions
+        .run((transaction) => work(transactionOf(parts, (last = transaction))))
+        .catch(throwUnchanged)
       // The caller may close the client next, which would leave the other rows locked.
       await last?.finished
       return result

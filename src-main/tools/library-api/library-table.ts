@@ -26,6 +26,7 @@ import { readRows, replacePairAtomically, writePairs } from '#tools/operations/m
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { putRow, readRow, deleteRow, findKeyToChange } from '#tools/operations/rows'
 import { type TracedRowRequest, planTracedPut, planTracedGet, tracedValue } from '#tools/stepping/traced-rows'
+import { throwUnchanged, whileChanging } from './call-outcome'
 import type {
   Bytes,
   NodeName,
@@ -228,7 +229,7 @@ export class LibraryTable implements Table {
   async regions(): Promise<readonly Region[]> {
     const client = this.#reader.client
     const { short } = this.#reader.nodeNames
-    const regions = await readTableRegions(client, await this.#current())
+    const regions = await readTableRegions(client, await this.#current()).catch(throwUnchanged)
     const leaderOf = await confirmLeaders(client, regions)
     const keys = client.tables.keys(this.#definition)
     const rangeOf = ({ entry }: MappedRegion) => {
@@ -271,7 +272,8 @@ export class LibraryTable implements Table {
         ? splitKeyOf(client, table, key)
         : client.tables.keys(table).encode(isRowKey(table, key) ? boundaryOf(table, key) : readBytes(key as Bytes))
     const change = checkedChange()
-    const { newRegionId, ...outcome } = await (await planSplit(this.#reader, storeKey, change)).run()
+    const plan = await planSplit(this.#reader, storeKey, change).catch(throwUnchanged)
+    const { newRegionId, ...outcome } = await whileChanging('split', plan.run())
     change.expectAllRows(outcome)
     return newRegionId
   }
@@ -282,20 +284,20 @@ export class LibraryTable implements Table {
   ): Promise<void> {
     readOptions(stores, 'move', { from: z.unknown(), to: z.unknown() })
     const [from, to] = [stores.from, stores.to].map((node) => (node === undefined ? undefined : readNode(node)))
-    const regions = await readTableRegions(this.#reader.client, await this.#current())
+    const regions = await readTableRegions(this.#reader.client, await this.#current()).catch(throwUnchanged)
     if (!regions.some(({ entry }) => entry.id === regionId))
       throw new SandboxError(
         'CLIENT_NOT_FOUND',
         `The table ${this.name} has no region ${regionId}. See regions() for its ids.`,
       )
     const change = checkedChange()
-    change.expectAllRows(await (await planMove(this.#reader, { regionId, from, to }, change)).run())
+    const plan = await planMove(this.#reader, { regionId, from, to }, change).catch(throwUnchanged)
+    change.expectAllRows(await whileChanging('move', plan.run()))
   }
 
   async tracePut(key: Bytes, value: Bytes): Promise<Trace> {
-    return traceOf(
-      await this.#parts.trace(await planTracedPut(this.#reader, writeOfPair(this.#definition, key, value))),
-    )
+    const request = await planTracedPut(this.#reader, writeOfPair(this.#definition, key, value)).catch(throwUnchanged)
+    return traceOf(await whileChanging('tracePut', this.#parts.trace(request)))
   }
 
   async traceGet(key: Bytes): Promise<Trace & { readonly value: Uint8Array | undefined }> {
@@ -306,7 +308,8 @@ export class LibraryTable implements Table {
 
   async drop(): Promise<void> {
     // DingoDB looks for the regions of dropped tables only once a minute.
-    await planDrop(this.#reader, await this.#current()).run({ wait: this.#reader.capabilities.ownNodes })
+    const plan = planDrop(this.#reader, await this.#current())
+    await whileChanging('drop', plan.run({ wait: this.#reader.capabilities.ownNodes }))
     this.#parts.droppedIds.add(this.#found.tableId)
   }
 
@@ -349,7 +352,7 @@ export class LibraryTable implements Table {
 
   /** Reads the table again. @throws SandboxError CLIENT_NOT_FOUND if it was dropped */
   async #current(): Promise<CatalogueTable> {
-    const table = (await this.#reader.catalogue(0)).table(this.#definition.tableId)
+    const table = (await this.#reader.catalogue(0).catch(throwUnchanged)).table(this.#definition.tableId)
     if (table !== undefined) return table
     throw this.#droppedError()
   }
@@ -381,7 +384,7 @@ export class LibraryTable implements Table {
   async #explainMissingRegion(thrown: unknown): Promise<never> {
     if (SandboxError.is(thrown, 'CLIENT_NO_REGION') || SandboxError.is(thrown, 'CLIENT_INCOMPLETE_READ'))
       await this.#current()
-    throw thrown
+    return throwUnchanged(thrown)
   }
 }
 

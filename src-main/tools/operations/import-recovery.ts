@@ -3,6 +3,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { describeLastError } from '#database/client/calls/deadline'
+import { isUnanswered } from '#database/client/calls/deadline'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
@@ -16,15 +17,10 @@ const MAX_BACK_OFF_MS = 1_000
 const PROBE_TIMEOUT_MS = 1_000
 
 const MAYBE_WRITTEN_CODES: ReadonlySet<ErrorCode> = new Set(['CLIENT_OUTCOME_UNKNOWN', 'CLIENT_STILL_LOCKED'])
-const UNAVAILABLE_CODES: ReadonlySet<ErrorCode> = new Set([
-  'CLIENT_TIMED_OUT',
-  'RPC_UNAVAILABLE',
-  'RPC_DEADLINE_EXCEEDED',
-])
 
 /** Returns whether the loss of a node may have caused an error. */
 export const isNodeOutage = (thrown: unknown): thrown is SandboxError =>
-  SandboxError.is(thrown) && (MAYBE_WRITTEN_CODES.has(thrown.code) || UNAVAILABLE_CODES.has(thrown.code))
+  isUnanswered(thrown) || (SandboxError.is(thrown) && MAYBE_WRITTEN_CODES.has(thrown.code))
 
 /** Lets an import continue after the loss of a node. All batches of the import share one instance. */
 export class ImportRecovery {

@@ -82,3 +82,7 @@ export class Deadline {
 /** Returns a sentence about the last error for the end of a message, or none if there was no error. */
 export const describeLastError = (failure: unknown): readonly Text[] =>
   failure instanceof Error ? [text('requestErrors.lastError', { reason: SandboxError.from(failure).fullText })] : []
+
+/** Whether an operation has failed because a node could not be reached, or did not answer in time. */
+export const isUnanswered = (thrown: unknown): thrown is SandboxError =>
+  SandboxError.is(thrown) && ['CLIENT_TIMED_OUT', 'RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED'].includes(thrown.code)

@@ -45,6 +45,7 @@ export const en = {
   startTs: 'The transaction has the START_TS {startTs} in "get KEY --versions".',
   mayBeWritten: '{what} failed, but may have been written.',
   mayBeDone: '{what} failed, but the change may have been made.',
+  nothingChanged: 'The cluster did not answer in time, and nothing was changed.',
   lastError: 'Last error: {reason}',
   forKey: '{method} for key {key}',
   waitingForChange: 'Waiting for the change of region {region}',

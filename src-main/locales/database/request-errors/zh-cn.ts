@@ -45,6 +45,7 @@ export const zhCN: Texts<typeof en> = {
   startTs: '该事务在“get KEY --versions”中的 START_TS 是 {startTs}。',
   mayBeWritten: '操作失败，但可能已写入：{what}。',
   mayBeDone: '操作失败，但更改可能已生效：{what}。',
+  nothingChanged: '集群未能及时响应，没有任何更改。',
   lastError: '最后的错误：{reason}',
   forKey: '对 key {key} 的 {method}',
   waitingForChange: '等待 Region {region} 的更改',
