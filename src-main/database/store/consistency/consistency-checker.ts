@@ -59,7 +59,9 @@ export class ConsistencyChecker {
   /** The results that this store, as a leader, is announcing to the replicas, by region id. */
   readonly #announcedResults = new Map<bigint, CheckResult>()
   readonly #checkQueue = new KeyedQueue<bigint>()
-  readonly #stopController = new AbortController()
+  /** One for each call or wait in flight. A shared signal would collect the listeners of any number of checks. */
+  readonly #inFlight = new Set<AbortController>()
+  #isStopped = false
 
   readonly service: ServiceHandlers<typeof ConsistencyService> = {
     checkConsistency: async ({ regionId, key }, { signal }) => ({
@@ -82,7 +84,7 @@ export class ConsistencyChecker {
   takeSnapshot(regionId: number, logIndex: number): void {
     const { env, meta, rawEngine } = this.#context
     const region = meta.find(regionId)
-    if (region === undefined || this.#stopController.signal.aborted) return
+    if (region === undefined || this.#isStopped) return
     const release = () => {
       this.#releaseSnapshot(regionId)
     }
@@ -92,7 +94,8 @@ export class ConsistencyChecker {
 
   /** Closes all snapshots, and takes no more. */
   stop(): void {
-    this.#stopController.abort()
+    this.#isStopped = true
+    for (const controller of this.#inFlight) controller.abort()
     for (const regionId of this.#snapshots.keys()) this.#releaseSnapshot(regionId)
   }
 
@@ -112,8 +115,11 @@ export class ConsistencyChecker {
     this.#announcedResults.set(regionId, result)
     // If a replica misses the result, the others still report it, and its snapshot closes by itself.
     const request = { regionId, leaderStoreId: this.#context.storeId }
-    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopController.signal }
-    await Promise.allSettled(comparedPeers.map((peer) => callPeer(this.#context, peer, finishCheck, request, options)))
+    const announce = (peer: Peer) =>
+      this.#untilStopped((stopSignal) =>
+        callPeer(this.#context, peer, finishCheck, request, { timeoutMs: CALL_TIMEOUT_MS, signal: stopSignal }),
+      )
+    await Promise.allSettled(comparedPeers.map(announce))
     this.#announcedResults.delete(regionId)
     return result
   }
@@ -189,7 +195,7 @@ export class ConsistencyChecker {
         const message = text('rowComparison.noSnapshot', { region: String(regionId), index: logIndex })
         throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, message, { advice: text('advice.soon') })
       }
-      await env.clock.sleep(backoffMs, this.#stopController.signal)
+      await this.#untilStopped((signal) => env.clock.sleep(backoffMs, signal))
     }
   }
 
@@ -197,8 +203,9 @@ export class ConsistencyChecker {
   async #finishCheck(regionId: number, leaderStoreId: number): Promise<void> {
     const leader = this.#snapshots.get(regionId)?.peers.find(({ storeId }) => storeId === leaderStoreId)
     if (leader === undefined) return
-    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopController.signal }
-    const { result } = await callPeer(this.#context, leader, getCheckResult, { regionId }, options)
+    const { result } = await this.#untilStopped((signal) =>
+      callPeer(this.#context, leader, getCheckResult, { regionId }, { timeoutMs: CALL_TIMEOUT_MS, signal }),
+    )
     const snapshot = this.#snapshots.get(regionId)
     // A late result must not replace that of a newer check.
     if (result === undefined || snapshot?.logIndex !== Number(result.logIndex)) return
@@ -212,6 +219,18 @@ export class ConsistencyChecker {
       for (const { id } of affected) diverged?.add(id)
     }
     await this.differences.record(snapshot.range, result)
+  }
+
+  /** Runs some work with a signal that {@link stop} aborts. */
+  async #untilStopped<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const controller = new AbortController()
+    if (this.#isStopped) controller.abort()
+    this.#inFlight.add(controller)
+    try {
+      return await work(controller.signal)
+    } finally {
+      this.#inFlight.delete(controller)
+    }
   }
 
   #releaseSnapshot(regionId: number): void {

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { problemLines } from '#app/cli/mcp/doctor-tool'
 import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
@@ -403,4 +403,17 @@ describe('regular checks', () => {
     await pass(10_000)
     expect(await isReported()).toBe(true)
   })
+})
+
+it('causes no warning about listeners when one store leads the checks of many regions at once', async () => {
+  await start()
+  const { regions } = cluster.client
+  const starts = [...'bcdefghijklm'].map(keyOf)
+  for (const key of starts)
+    await cluster.run(regions.split(key, { wait: true }).then((id) => regions.transferLeadership(id, S1)))
+  const warn = vi.spyOn(process, 'emitWarning')
+  onTestFinished(() => warn.mockRestore())
+  const results = await cluster.run(Promise.all(starts.map((key) => regions.checkConsistency(key))))
+  expect(results.map(({ comparedStoreIds }) => comparedStoreIds.length)).toEqual(starts.map(() => 3))
+  expect(warn.mock.calls.map(String)).toEqual([])
 })
