@@ -66,3 +66,10 @@ export interface ReplicaCheck extends RegionCondition {
 
 /** Returns the commands of all steps of a job, in order. */
 export const commandsOf = (job: Job): readonly RegionCommand[] => job.steps.flat().flatMap(({ commands }) => commands)
+
+/** Returns the last error that the operations of a job have recorded, if any. */
+export const lastRecordedError = ({ steps }: Job): CommandError | undefined =>
+  steps
+    .flat()
+    .flatMap(({ errors }) => errors)
+    .findLast(({ errno }) => errno !== 0)

@@ -1,7 +1,9 @@
 import { afterEach, expect, it } from 'vitest'
+import { jobOf } from '#database/rpc/messages/job'
 import { StorageEngine, StoreInState } from '#proto/dingodb/common_pb'
 import { CoordinatorService, RegionCmdType } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { jobDetail } from '#tools/inspection/regions/region-jobs'
 import type { FakeStore } from './support/fake-store'
 import { keyIn, MovingRegions } from './support/moving-regions'
 import { partitionRange } from './support/requests'
@@ -306,7 +308,10 @@ it('transfers the leadership, and lets a new transfer replace an earlier one', a
   expect(await transfer(stores[3].id)).toBe('ESTORE_NOT_FOUND')
 })
 
-it('gives up a transfer that the leader accepts, but cannot make', async () => {
+it.each([
+  [Errno.EREGION_BUSY, 'refused'],
+  [Errno.OK, 'did not report within 10 s'],
+])('gives up a transfer that the leader accepts, but cannot make, and says why (errno %d)', async (errno, reason) => {
   const regionId = await start()
   const leader = world.store((await world.region(regionId)).leaderStoreId)
   const target = stores.slice(0, 3).find((store) => store !== leader)
@@ -314,9 +319,10 @@ it('gives up a transfer that the leader accepts, but cannot make', async () => {
   const request = { regionId: BigInt(regionId), leaderStoreId: BigInt(target?.id ?? 0) }
   await world.cluster.call(coordinator.transferLeaderRegion, request)
   await world.until('the command is accepted', async () => (await world.openJobs())[0]?.nextStep === 1n)
-  leader.refusesWith = Errno.EREGION_BUSY
+  leader.refusesWith = errno
   await world.untilNoJob()
-  expect((await world.endedJob('TransferLeader')).status).toBe('FAILED')
+  const job = jobDetail(jobOf(await world.endedJob('TransferLeader')))
+  expect(job).toMatchObject({ status: 'FAILED', lastError: expect.stringContaining(reason) })
 })
 
 it('plans a repair again if the region has changed since', async () => {

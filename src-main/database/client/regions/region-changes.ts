@@ -1,5 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { commandsOf, type Job } from '#database/model/job'
+import { commandsOf, lastRecordedError, type Job } from '#database/model/job'
 import { regionIdsOfCommand, type CommandType } from '#database/model/region-command'
 import { dingoError, errnoOf, fromErrorMessage } from '#database/rpc/errors/dingo-error'
 import { commandErrorMessage } from '#database/rpc/messages/region-command'
@@ -170,9 +170,8 @@ export async function explainJobConflict(
   }
 }
 
-export function lastErrorOf({ steps }: Job): ErrorMessage | undefined {
-  const errors = steps.flat().flatMap((operation) => operation.errors)
-  const lastError = errors.findLast(({ errno }) => errno !== 0)
+export function lastErrorOf(job: Job): ErrorMessage | undefined {
+  const lastError = lastRecordedError(job)
   return lastError && commandErrorMessage(lastError)
 }
 

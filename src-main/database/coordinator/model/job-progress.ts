@@ -18,7 +18,7 @@ import {
 } from './jobs'
 import { abortMerge, isFreezeOverdue, withFrozenSource, withLateStores } from './plan-merge'
 import { findJoinFailure } from './plan-peer-change'
-import { isTransferOverdue } from './plan-transfer'
+import { findTransferFailure } from './plan-transfer'
 import { isOnline } from './region-checks'
 
 /** Advances all jobs as far as stores have accepted their commands and reported the effects, and ends finished jobs. */
@@ -35,9 +35,9 @@ function advanceJob(draft: MetaDraft, context: ControlContext, job: Job): void {
       const hasFailedForGood = isChecking(updatedJob)
         ? activeOperations(updatedJob).some(hasExhaustedRetries)
         : open.every((operation) => hasExhaustedRetries(operation))
-      const obstacle = findJoinFailure(draft, updatedJob)
+      const obstacle = findJoinFailure(draft, updatedJob) ?? findTransferFailure(context, updatedJob)
       if (obstacle !== undefined) failJob(draft, context, withReason(updatedJob, obstacle))
-      else if (hasFailedForGood || isTransferOverdue(context, updatedJob)) failJob(draft, context, updatedJob)
+      else if (hasFailedForGood) failJob(draft, context, updatedJob)
       else if (isOutdatedRepair(draft, updatedJob)) archiveJob(draft, context, updatedJob, 'CANCELLED')
       else if (isMerged(draft, updatedJob) && open.every((operation) => waitsForOfflineStore(draft, operation)))
         archiveJob(draft, context, updatedJob, 'DONE')

@@ -1,3 +1,4 @@
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { commandsOf, type Job } from '#database/model/job'
 import type { Peer } from '#database/model/peer'
 import type { RegionEntry } from '#database/model/region'
@@ -8,7 +9,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { jobs } from '../meta/meta-table'
-import { archiveJob, planJob } from './jobs'
+import { archiveJob, currentOperations, planJob } from './jobs'
 import { requireReplicated } from './plan-peer-change'
 import { requireRegion } from './regions'
 import { followerStatus, requireStore, withCurrentLocations } from './stores'
@@ -50,10 +51,13 @@ export function planTransfer(
   ])
 }
 
-/** Whether a leadership transfer has missed its deadline. Another election may have deposed the target before it reported. */
-export function isTransferOverdue(context: ControlContext, job: Job): boolean {
+/** Returns an error if a leadership transfer has missed its deadline. Another election may have deposed the target before it reported. */
+export function findTransferFailure(context: ControlContext, job: Job): SandboxError | undefined {
   const isWaiting = job.name === 'TransferLeader' && job.nextStep > 0
-  return isWaiting && context.jobWaits.elapsedMs(job.id) > TRANSFER_DEADLINE_MS
+  if (!isWaiting || context.jobWaits.elapsedMs(job.id) <= TRANSFER_DEADLINE_MS) return undefined
+  const store = text.node(currentOperations(job)[0]?.storeId ?? 0)
+  const message = text('regionErrors.notLeadingInTime', { store, seconds: TRANSFER_DEADLINE_MS / 1_000 })
+  return dingoError(Errno.ERETRY_LATER, message, { advice: text('advice.again') })
 }
 
 function requireTransferableState({ id, state }: RegionEntry, isForced: boolean): void {

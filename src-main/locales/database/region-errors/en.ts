@@ -39,6 +39,7 @@ export const en = {
   otherPartition: 'they belong to different partitions',
   otherStores: 'their replicas are on different stores',
   notNeighbours: 'they are not neighbours',
+  notLeadingInTime: '{Store store} did not report within {seconds} s that it leads the region.',
   notFrozen: '{Store store} did not freeze region {region} within {seconds} s.',
 
   notTaken: '{Store store} cannot take a replica of region {region}: {reason}.',

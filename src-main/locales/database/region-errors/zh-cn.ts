@@ -40,6 +40,7 @@ export const zhCN: Texts<typeof en> = {
   otherPartition: '它们属于不同的分区',
   otherStores: '它们的副本在不同的 Store 上',
   notNeighbours: '它们不相邻',
+  notLeadingInTime: '{Store store} 未能在 {seconds} 秒内报告它已成为该 Region 的 Leader。',
   notFrozen: '{Store store} 未能在 {seconds} 秒内冻结 Region {region}。',
 
   notTaken: '{Store store} 不能接收 Region {region} 的副本：{reason}。',

@@ -1,4 +1,4 @@
-import type { Job, JobCheck, JobOperation } from '#database/model/job'
+import { lastRecordedError, type Job, type JobCheck, type JobOperation } from '#database/model/job'
 import { parseWallTime } from '#database/model/keys/timestamp'
 import type { NodeNames } from '#database/model/node-names'
 import { storeIdsOf } from '#database/model/region'
@@ -26,7 +26,7 @@ export interface JobDetail {
   readonly tasks: Array<{ readonly commands: JobCommandView[]; readonly checks: JobCheckView[] }>
   /** The regions that the job's commands change, in ascending order. */
   readonly regionIds: number[]
-  /** The error of the first command that has failed. */
+  /** The reason why the job has failed or is being undone, or else the error of the first command that has failed. */
   readonly lastError: string | undefined
 }
 
@@ -72,6 +72,9 @@ export function jobDetail(job: Job, names?: NodeNames): JobDetail {
   }))
   const commands = tasks.flatMap((task) => task.commands)
   const isFinished = job.finishedAtMs !== undefined
+  // The coordinators also give up jobs of which no command has failed, and record why in the current step.
+  const isGivenUp = ['FAILED', 'CANCELLING', 'CANCELLED'].includes(job.status)
+  const reason = isGivenUp ? lastRecordedError(job) : undefined
   return {
     jobId: job.id,
     name: job.name,
@@ -83,7 +86,7 @@ export function jobDetail(job: Job, names?: NodeNames): JobDetail {
     currentTask: isFinished ? undefined : job.nextStep,
     tasks,
     regionIds: [...new Set(commands.map(({ regionId }) => regionId))].sort((left, right) => left - right),
-    lastError: commands.find(({ error }) => error !== undefined)?.error,
+    lastError: (reason && messageOf(reason, names)) || commands.find(({ error }) => error !== undefined)?.error,
   }
 }
 
