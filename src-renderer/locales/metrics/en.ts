@@ -64,7 +64,7 @@ export const en = {
     append: 'Each new key comes after the last one',
   },
   onAverage: 'per second on average',
-  median: 'median over time',
+  highest: 'at its highest',
   /** Why the steady load makes fewer writes. */
   fewer: {
     now: 'Fewer than {wanted} writes per second get through: each writer waits for its answer before it writes again. {cause}',
@@ -128,7 +128,7 @@ export const en = {
   phaseRow: {
     writes: 'Rows written per second, all regions',
     errors: 'Errors from stores',
-    slowest: 'Response time (median of p99)',
+    slowest: 'Response time (highest p99)',
   },
   onlyAnswers:
     'Only answers from stores count. A request that waits for a new leader shows in the response time once it is served.',

@@ -60,7 +60,7 @@ export const zhCN: Texts<typeof en> = {
     append: '每个新 key 都排在最后',
   },
   onAverage: '每秒（平均）',
-  median: '时段内的中位数',
+  highest: '时段内的最高值',
   fewer: {
     now: '每秒完成的写入不到 {wanted} 次：每个写入方都要等到应答才会再次写入。{cause}',
     before: '平均值包含了写入较少的一段时间。现在是每秒 {writes} 次。',
@@ -118,7 +118,7 @@ export const zhCN: Texts<typeof en> = {
     'disk-slowed': '磁盘变慢时',
     afterRepair: '恢复后',
   },
-  phaseRow: { writes: '每秒写入的行数，所有 Region', errors: 'Store 返回的错误', slowest: '响应时间（p99 的中位数）' },
+  phaseRow: { writes: '每秒写入的行数，所有 Region', errors: 'Store 返回的错误', slowest: '响应时间（最高的 p99）' },
   onlyAnswers: '只统计 Store 的应答。等待新 leader 的请求，要等处理完才会计入响应时间。',
   slowest: 'p99，最慢的 1%',
   mark: {

@@ -8,9 +8,19 @@ export const en = {
   loading: 'Asking the stores …',
   filter: { label: 'Requests', all: 'Slowest', failed: 'Failed' },
   headline: {
-    all: 'The slowest request took {total}',
-    failed: 'The slowest failed request took {total}',
+    all: 'The slowest request that is kept took {total}',
+    failed: 'Some requests have failed',
+    cause: 'A request took {total} on {store store}',
+    unknown: 'Why a request took about {total} on {store store} is unknown',
+    errors: '{Store store} answered with {count} error | {Store store} answered with {count} errors',
+    errorsOfStores: 'The stores answered with {count} errors, {there} of them on {store store}',
   },
+  notKept: {
+    slow: 'This list has no such request from {store store}. A store forgets its requests when it restarts, and keeps only the slowest.',
+    failed:
+      'The cause is unknown, because this list has none of the errors of {store store}. A store forgets them when it restarts, or when a later attempt succeeds.',
+  },
+  failure: 'The most frequent failure ({count} of {kept} in this list): {failure}',
   ownPeriod: 'Only this program’s own calls, {period}',
   last: { '1': 'last minute', '5': 'last 5 minutes', '60': 'last hour' },
   reason: '{wait} took {time} of that. {meaning}',

@@ -10,7 +10,20 @@ export const zhCN: Texts<typeof en> = {
   refresh: '刷新',
   loading: '正在询问各个 Store…',
   filter: { label: '请求', all: '最慢', failed: '失败' },
-  headline: { all: '最慢的请求用了 {total}', failed: '最慢的失败请求用了 {total}' },
+  headline: {
+    all: '保留的请求中，最慢的用了 {total}',
+    failed: '有请求失败了',
+    cause: '{Store store} 上的一个请求用了 {total}',
+    unknown: '{Store store} 上的一个请求用了约 {total}，原因未知',
+    errors: '{Store store} 返回了 {count} 个错误',
+    errorsOfStores: '各 Store 共返回了 {count} 个错误，其中 {there} 个来自 {Store store}',
+  },
+  notKept: {
+    slow: '此列表中没有 {Store store} 的这类请求。Store 重启后会丢失请求记录，而且只保留最慢的请求。',
+    failed:
+      '原因未知，因为此列表中没有 {Store store} 的这些错误。Store 重启后，或之后的重试成功后，这些记录就不再保留。',
+  },
+  failure: '最常见的失败（此列表的 {kept} 个中有 {count} 个）：{failure}',
   ownPeriod: '仅本程序自己的调用，{period}',
   last: { '1': '最近 1 分钟', '5': '最近 5 分钟', '60': '最近 1 小时' },
   reason: '其中“{wait}”用了 {time}。{meaning}',

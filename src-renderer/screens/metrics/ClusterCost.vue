@@ -71,7 +71,7 @@ function summaryOf(chartId: string) {
   // An average over the time before and after a fault would describe neither.
   if (phase === undefined || cost.value !== undefined || cursorAtMs.value !== undefined) return undefined
   if (chartId === 'writes') return { value: phase.writes, note: t('metrics.onAverage') }
-  return chartId === 'response' ? { value: phase.slowest, note: t('metrics.median') } : undefined
+  return chartId === 'response' ? { value: phase.slowest, note: t('metrics.highest') } : undefined
 }
 const periodText = computed(() => {
   if (cursorAtMs.value !== undefined) {

@@ -173,7 +173,7 @@ function showRequests({ clientX }: MouseEvent): void {
   const leftPx = clientX - plot.over.getBoundingClientRect().left
   const [first, last] = [leftPx - CLICK_PX, leftPx + CLICK_PX].map((px) => plot && samples.value[plot.posToIdx(px)])
   if (first === undefined || last === undefined || leftPx < 0) return
-  slowRequests.show({ fromMs: first.atMs - first.intervalMs, toMs: last.atMs }, /errors$/i.test(chart.id))
+  slowRequests.show({ fromMs: first.atMs - first.intervalMs, toMs: last.atMs }, /errors$/i.test(chart.id), chart.method)
 }
 
 onMounted(createPlot)

@@ -10,6 +10,9 @@ export interface ClusterTotals {
   readonly slowestMs: number | undefined
 }
 
+/** Whether the totals count a method. Collectors and this program's screens look for locks all the time, which would hide the clients' requests. */
+export const isClientMethod = (method: string): boolean => !/^txnScanLock$/i.test(method)
+
 /** Adds up the request metrics of all stores in a sample. */
 export function totalsOf({ stores }: MetricsSample): ClusterTotals {
   const measuredStores = stores.filter(({ raft }) => raft.committedPerSecond !== undefined)
@@ -21,8 +24,7 @@ export function totalsOf({ stores }: MetricsSample): ClusterTotals {
   let errors = 0
   let slowestMs: number | undefined
   for (const { method, perSecond, errorsPerSecond, p99Ms } of measuredStores.flatMap(({ methods }) => methods)) {
-    // Collectors and this program's screens look for locks all the time, which would hide the clients' requests.
-    if (/^txnScanLock$/i.test(method)) continue
+    if (!isClientMethod(method)) continue
     calls += perSecond
     errors += errorsPerSecond
     if (p99Ms !== undefined) slowestMs = Math.max(slowestMs ?? 0, p99Ms)

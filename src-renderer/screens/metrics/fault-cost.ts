@@ -19,8 +19,10 @@ export interface Period {
 export interface PeriodMetrics {
   readonly writesPerSecond: number | undefined
   readonly errors: number | undefined
-  /** The median of the samples' p99, in ms, so that one slow sample does not distort the period. */
+  /** The highest p99 of any sample, in ms. It is the top of the chart. */
   readonly slowestMs: number | undefined
+  /** The p99 that lasted for half of the time, in ms. One slow sample does not change it, so it can show a slowdown. */
+  readonly lastingMs: number | undefined
   /** The number of stores at the end of the period. */
   readonly storeCount: number
 }
@@ -218,14 +220,30 @@ export function metricsOfPeriod(samples: readonly MetricsSample[], { fromMs, toM
   const totals = periodSamples.map((sample) => ({ ...totalsOf(sample), seconds: sample.intervalMs / 1000 }))
   const known = totals.filter(({ writesPerSecond }) => writesPerSecond !== undefined)
   const seconds = sum(known.map((sampleTotals) => sampleTotals.seconds))
-  const sortedLatenciesMs = totals.flatMap(({ slowestMs }) => slowestMs ?? []).sort((left, right) => left - right)
+  const latenciesMs = latenciesInFlight(totals).sort((left, right) => left - right)
   return {
     writesPerSecond:
       seconds === 0 ? undefined : sum(known.map((each) => (each.writesPerSecond ?? 0) * each.seconds)) / seconds,
     errors: seconds === 0 ? undefined : sum(known.map((each) => (each.errorsPerSecond ?? 0) * each.seconds)),
-    slowestMs: sortedLatenciesMs[Math.floor(sortedLatenciesMs.length / 2)],
+    slowestMs: latenciesMs.at(-1),
+    lastingMs: latenciesMs[Math.floor(latenciesMs.length / 2)],
     storeCount: periodSamples.at(-1)?.stores.length ?? 0,
   }
+}
+
+/**
+ * Returns the latency of each sample that has one. A slow request counts in all samples through which it has waited. It ends in
+ * only one of them, and the others have just the quick reads, so that a slow disk would seem to lower the latency.
+ */
+function latenciesInFlight(totals: ReadonlyArray<{ slowestMs: number | undefined; seconds: number }>): number[] {
+  let waiting: Array<{ latencyMs: number; remainingMs: number }> = []
+  return totals.toReversed().flatMap(({ slowestMs, seconds }) => {
+    if (slowestMs !== undefined) waiting.push({ latencyMs: slowestMs, remainingMs: slowestMs })
+    const latenciesMs = waiting.map(({ latencyMs }) => latencyMs)
+    for (const request of waiting) request.remainingMs -= seconds * 1000
+    waiting = waiting.filter(({ remainingMs }) => remainingMs > 0)
+    return latenciesMs.length === 0 ? [] : maxOf(latenciesMs)
+  })
 }
 
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0)

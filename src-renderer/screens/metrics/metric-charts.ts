@@ -47,6 +47,8 @@ export interface MetricChart {
   readonly id: MetricId
   readonly unit: MetricUnit
   readonly lines: readonly ChartSeries[]
+  /** The RPC method, if the chart shows the latency of only one. */
+  readonly method?: string
 }
 
 /** A store with the name and number that label and colour its series. */
@@ -209,6 +211,7 @@ export function methodCharts(
     ),
     {
       id: 'methodLatency',
+      method,
       unit: 'ms',
       lines: [
         measureSeries(

@@ -76,8 +76,8 @@ export function useCostMessages() {
       return t(isOver ? 'metrics.cost.stoppedSome' : 'metrics.cost.stoppedSomeStill', parameters)
     }
     const writesDuring = phaseOf('disturbed')?.writesPerSecond
-    const before = phaseOf('before')?.slowestMs ?? 0
-    const latencyAfterMs = phaseOf('disturbed')?.slowestMs ?? 0
+    const before = phaseOf('before')?.lastingMs ?? 0
+    const latencyAfterMs = phaseOf('disturbed')?.lastingMs ?? 0
     if (before > 0 && latencyAfterMs > before * MIN_SLOWDOWN_FACTOR && latencyAfterMs > before + MIN_SLOWDOWN_MS) {
       const [from, to] = [before, latencyAfterMs].map((ms) => formatDurationMs(ms, locale.value))
       return t('metrics.cost.slower', { cause, from, to })

@@ -9,7 +9,7 @@ import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
-import { formatCount, formatDurationMs, formatPeriod, formatTime } from '#renderer/ui/format'
+import { formatCount, formatDurationMs, formatTime } from '#renderer/ui/format'
 import type { GridColumn } from '#renderer/ui/grid/data-grid'
 import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 import { numericColumn } from '#renderer/ui/grid/short-grid'
@@ -19,6 +19,7 @@ import type { WindowMinutes } from '../sample-window'
 import GarbageProgress from './GarbageProgress.vue'
 import RequestWaits from './RequestWaits.vue'
 import { useSlowRequestsRoute } from './slow-requests-route'
+import { useExplanation } from './use-explanation'
 
 const { minutes } = defineProps<{ minutes: WindowMinutes }>()
 
@@ -41,8 +42,9 @@ const filterOptions = computed(() =>
 )
 const chosen = shallowRef<SlowRequest>()
 watch(list, () => (chosen.value = undefined))
-const slowest = computed(() => list.value?.requests[0])
-const shown = computed(() => chosen.value ?? slowest.value)
+const explanation = useExplanation(() => list.value?.requests ?? [])
+// Without a cause, no request is selected: its waits would look like one.
+const shown = computed(() => chosen.value ?? explanation.value.request)
 const positionOf = (request: SlowRequest) => list.value?.requests.indexOf(request) ?? -1
 
 const timeText = (atMs: number) => formatTime(atMs, locale.value)
@@ -51,20 +53,6 @@ const periodText = computed(() => {
     period.value && t('metrics.range', { from: timeText(period.value.fromMs), to: timeText(period.value.toMs) })
   if (list.value?.source !== 'own-calls') return range ?? t(`metrics.last.${minutes}`)
   return t('slowRequests.ownPeriod', { period: range ?? t(`slowRequests.last.${minutes}`) })
-})
-const headline = computed(() =>
-  slowest.value === undefined
-    ? t(`slowRequests.none.${filter.value}`)
-    : t(`slowRequests.headline.${filter.value}`, { total: formatPeriod(slowest.value.durationMs, locale.value) }),
-)
-const reason = computed(() => {
-  const wait = slowest.value && longestWaitOf(slowest.value)
-  if (wait === undefined) return ''
-  return t('slowRequests.reason', {
-    wait: t(`slowRequests.wait.${wait.kind}`),
-    time: formatPeriod(wait.ms, locale.value),
-    meaning: t(`slowRequests.meaning.${wait.kind}`),
-  })
 })
 
 function waitText(request: SlowRequest): string {
@@ -102,12 +90,12 @@ const columns = computed(() => [
             {{ t('slowRequests.wholePeriod') }}
           </button>
         </p>
-        <h2 class="headline">{{ headline }}</h2>
+        <h2 class="headline">{{ explanation.headline }}</h2>
       </div>
       <SegmentedControl v-model="filter" :label="t('slowRequests.filter.label')" :options="filterOptions" />
       <ActionButton :disabled="query.isLoading.value" @click="query.load">{{ t('slowRequests.refresh') }}</ActionButton>
     </header>
-    <p v-if="reason" class="reason">{{ reason }}</p>
+    <p v-if="explanation.reason" class="reason">{{ explanation.reason }}</p>
     <p v-for="{ storeId, error } in list.unreadStores" :key="storeId" class="alarm" role="status">
       {{
         t(isSilence(error) ? 'slowRequests.silent' : 'slowRequests.unread', {
@@ -116,13 +104,13 @@ const columns = computed(() => [
         })
       }}
     </p>
-    <div v-if="shown" class="requests stack gap-4">
+    <div v-if="list.requests.length > 0" class="requests stack gap-4">
       <div class="grid framed clipped">
         <DataGrid
           :rows="list.requests"
           :columns
           :row-key="positionOf"
-          :selected-key="positionOf(shown)"
+          :selected-key="shown && positionOf(shown)"
           :label="t('slowRequests.title')"
           @select="chosen = $event"
           @open="chosen = $event"
@@ -134,7 +122,7 @@ const columns = computed(() => [
           </template>
         </DataGrid>
       </div>
-      <RequestWaits :request="shown" />
+      <RequestWaits v-if="shown" :request="shown" />
     </div>
     <p class="about small quiet">
       <template v-if="list.omittedCount > 0">

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { groupMarks, labelSides } from '#renderer/screens/metrics/chart-marks'
-import { costOfLastFault } from '#renderer/screens/metrics/fault-cost'
+import { costOfLastFault, metricsOfPeriod } from '#renderer/screens/metrics/fault-cost'
 import { someMethod, someSample, someStoreSample } from '#test/renderer/support/metrics-samples'
 import type { TimelineEvent } from '#tools/inspection/timeline/common/timeline-event'
 
@@ -30,6 +30,17 @@ const samples = (stoppedFrom: number, stoppedTo: number) =>
     const methods = [someMethod('KvPut', isStopped ? 8 : 100, isStopped ? { errorsPerSecond: 8 } : { p99Ms: 4 })]
     return { ...someSample(START_MS + seconds * 1000, [someStoreSample(20002, methods)]), intervalMs: 250 }
   })
+
+it('does not lower the latency of a period when writes get so slow that most samples have only reads', () => {
+  const slowDisk = Array.from({ length: 240 }, (_none, at) => {
+    const methods = [
+      someMethod('KvGet', 4, { p99Ms: 0.2 }),
+      ...(at % 4 === 3 ? [someMethod('KvPut', 4, { p99Ms: 1_000 })] : []),
+    ]
+    return { ...someSample(START_MS + (at + 1) * 250, [someStoreSample(20002, methods)]), intervalMs: 250 }
+  })
+  expect(metricsOfPeriod(slowDisk, minute)).toMatchObject({ slowestMs: 1_000, lastingMs: 1_000 })
+})
 
 describe('the cost of a disturbance', () => {
   it('compares writes before a store was killed, without a leader, with fewer stores, and after its return', () => {

@@ -93,7 +93,7 @@ describe('metrics screen', () => {
     expect(screen.get('h2').text()).toBe('100 rows written per second, no errors')
     expect(screen.get('header p').text()).toBe('Since the write load started, whole cluster')
     expect(screen.findAll('.phases tbody td').map((cell) => cell.text())).toEqual(['100', '0', '1.50 ms'])
-    expect(screen.findAll('.charts strong')[1]?.text()).toBe('1.50 msmedian over time')
+    expect(screen.findAll('.charts strong')[1]?.text()).toBe('1.50 msat its highest')
   })
 
   it('says why the steady load makes fewer writes, and later why the average is low', async () => {
@@ -303,7 +303,7 @@ describe('metrics screen', () => {
     const screen = await open()
     await screen.get('input[type=range]').trigger('keydown.enter')
     await vi.dynamicImportSettled()
-    await vi.waitFor(() => expect(screen.get('.slow h2').text()).toBe('The slowest request took 523 ms'))
+    await vi.waitFor(() => expect(screen.get('.slow h2').text()).toBe('A request took 523 ms on S1'))
     expect(door.calls.findLast(({ procedure }) => procedure === 'inspection.slowRequests')?.input).toMatchObject({
       fromMs: START_MS + 2_000,
       toMs: START_MS + 4_000,
@@ -312,6 +312,64 @@ describe('metrics screen', () => {
       'Syncing the Raft log took 469 ms of that. The leader waited for its own disk.',
     )
     expect(screen.get('.slow [role=status]').text()).toBe('S2 does not answer, so its requests are missing.')
+  })
+
+  describe('with a spike on S1', () => {
+    const slow = {
+      storeId: 20001,
+      endedAtMs: START_MS,
+      durationMs: 950,
+      method: 'KvPut',
+      regionId: 80_001,
+      keyCount: 1,
+    }
+    const served = { ...slow, attempts: 1, outcome: 'served', waits: [{ kind: 'log', ms: 950 }] }
+    const failed = { ...served, outcome: 'failed', error: { code: 'DINGODB_ERROR', message: 'Busy.', details: {} } }
+
+    async function explain(requests: readonly object[], filter = 'all') {
+      door.answers.set('inspection.slowRequests', () => ({
+        source: 'stores',
+        requests,
+        omittedCount: 0,
+        unreadStores: [],
+      }))
+      const screen = await open()
+      const spike = someStoreSample(20001, [someMethod('kvPut', 10, { p99Ms: 1_000, errorsPerSecond: 6 })])
+      useMetricsStore().receive(
+        someSample(START_MS + 6_000, [spike, someStoreSample(20002, [someMethod('kvPut', 10)])]),
+      )
+      await flushPromises()
+      expect(screen.findAll('.charts strong')[1]?.text()).toMatch(/^(1,000 ms|1.00 s)at its highest/)
+      await screen.get('input[type=range]').trigger('keydown.enter')
+      await vi.dynamicImportSettled()
+      await vi.waitFor(() => screen.get('.slow h2'))
+      await screen.get(`.slow input[value=${filter}]`).setValue()
+      await flushPromises()
+      return `${screen.get('.slow h2').text()} | ${screen.get('.reason').text()}`
+    }
+
+    it.each([
+      ['on another store', { storeId: 20002 }],
+      ['that was much quicker', { durationMs: 127 }],
+      ['with another method', { method: 'KvScanBegin' }],
+    ])('does not explain it by a request %s', async (_, change) => {
+      expect(await explain([{ ...served, ...change }])).toMatch(/^Why a request took about 1\.00 s on S1 is unknown/)
+    })
+
+    it('explains it by its own request, although another store has a slower one', async () => {
+      const other = { ...served, storeId: 20002, durationMs: 3_000, waits: [{ kind: 'lock', ms: 3_000 }] }
+      expect(await explain([other, served])).toMatch(/^A request took 950 ms on S1 \| Syncing the Raft log took 950 ms/)
+    })
+
+    it('explains its errors by an error, and not by a duration', async () => {
+      expect(await explain([failed], 'failed')).toBe(
+        'S1 answered with 12 errors | The most frequent failure (1 of 1 in this list): Busy.',
+      )
+    })
+
+    it('does not explain its errors by those of another store', async () => {
+      expect(await explain([{ ...failed, storeId: 20002 }], 'failed')).toContain('| The cause is unknown')
+    })
   })
 
   it('says that the requests of a DingoDB are only its own calls, and how far garbage collection has got', async () => {
