@@ -5,17 +5,29 @@ import type { NodeHealth } from './cluster-picture'
 /** A badge with a node's condition. It is violet if the user caused the condition, and red if the user must act. */
 defineProps<{ condition: NodeHealth }>()
 
+const troubles: readonly NodeHealth[] = [
+  'failed',
+  'damaged',
+  'diskHangs',
+  'diskFull',
+  'diskSlow',
+  'linksSlow',
+  'cutOff',
+  'engineFailed',
+  'troubled',
+]
+
 const { t } = useI18n()
 </script>
 
 <template>
-  <span class="condition inline-row quiet nowrap" :class="condition">
+  <span class="condition inline-row quiet nowrap" :class="[condition, { trouble: troubles.includes(condition) }]">
     <svg class="state-sign rigid" viewBox="0 0 12 12" aria-hidden="true">
       <circle v-if="condition === 'running'" class="filled" cx="6" cy="6" r="2.5" />
       <path v-else-if="condition === 'paused'" d="M4 2.5v7M8 2.5v7" />
       <path v-else-if="condition === 'killed'" d="M2.5 2.5 9.5 9.5M9.5 2.5 2.5 9.5" />
       <path v-else-if="condition === 'stopped'" class="filled" d="M3 3h6v6H3Z" />
-      <path v-else-if="['failed', 'damaged', 'diskHangs'].includes(condition)" d="M6 1.5v5.5M6 9.5v1" />
+      <path v-else-if="troubles.includes(condition)" d="M6 1.5v5.5M6 9.5v1" />
       <path v-else-if="condition === 'silent'" d="M2.5 6h7" />
       <circle v-else cx="6" cy="6" r="3.5" />
     </svg>
@@ -46,9 +58,7 @@ const { t } = useI18n()
   color: var(--color-done-by-person);
 }
 
-.failed,
-.damaged,
-.diskHangs,
+.trouble,
 .silent {
   color: var(--color-alarm);
 }

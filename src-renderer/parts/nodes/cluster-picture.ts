@@ -6,6 +6,7 @@ import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluste
 import type { NodeFaultKind } from '#database/model/node-fault'
 import { ownNodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
+import type { Verdict } from '#tools/inspection/diagnosis/verdict'
 import type { CoordinatorStatus, ClusterOverview, StoreStatus } from '#tools/inspection/overview/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { sortTilesByKey } from '../regions/use-region-names'
@@ -14,7 +15,40 @@ import { sortTilesByKey } from '../regions/use-region-names'
 export type NodeCondition = ClusterNodeState | 'silent'
 
 /** The state that a node's badge shows. A node that runs can still be of no use, or out of sight. */
-export type NodeHealth = NodeCondition | 'unknown' | 'diskHangs' | 'damaged'
+export type NodeHealth = NodeCondition | 'unknown' | NodeTrouble
+
+type NodeTrouble =
+  | 'damaged'
+  | 'failed'
+  | 'diskHangs'
+  | 'cutOff'
+  | 'engineFailed'
+  | 'diskFull'
+  | 'diskSlow'
+  | 'linksSlow'
+  | 'troubled'
+
+/** The state that each fault gives to a running node, or undefined if the fault does not affect its requests. */
+const troubleByFault: Readonly<Record<NodeFaultKind, NodeTrouble | undefined>> = {
+  'node-diverged': 'troubled',
+  'node-damaged': 'damaged',
+  'node-failed': 'failed',
+  'node-disk-hangs': 'diskHangs',
+  'node-cut-off': 'cutOff',
+  'node-outdated': 'troubled',
+  'node-lost-writes': 'troubled',
+  'node-engine-failed': 'engineFailed',
+  'node-refuses-version': 'troubled',
+  'node-refuses-cluster': undefined,
+  'node-disk-slow': 'diskSlow',
+  'node-links-slow': 'linksSlow',
+  'node-errors': 'troubled',
+  'node-internal-error': 'troubled',
+  'node-restored': undefined,
+  'node-was-outdated': undefined,
+  'node-recovered': undefined,
+  'node-unchecked': undefined,
+}
 
 interface PictureNodeBase {
   readonly nodeId: number
@@ -62,6 +96,10 @@ export interface ClusterPicture {
   /** The regions, grouped by table and in key order within each. */
   readonly regions: readonly PictureRegion[]
   readonly faults: ClusterOverview['faults']
+  /** The ids of the nodes whose disks the user has slowed. A node itself reports only waits of seconds. */
+  readonly slowDiskIds: readonly number[]
+  /** The ids of the stores whose disks the verdict calls full. */
+  readonly fullDiskIds: readonly number[]
   /** The roles of the nodes whose present state is unknown, because a remote cluster is disconnected. */
   readonly unknownRoles: ReadonlyArray<PictureNode['role']>
 }
@@ -72,8 +110,8 @@ export interface ClusterPicture {
  * @param connectionError why a remote cluster is disconnected. Its overview is then no longer updated.
  */
 export function buildClusterPicture(
-  session: Pick<SessionView, 'nodes'>,
-  overview: ClusterOverview | undefined,
+  session: Pick<SessionView, 'nodes'> & Partial<Pick<SessionView, 'slowDisks'>>,
+  overview: (ClusterOverview & { readonly verdict?: Verdict }) | undefined,
   connectionError?: SerializedSandboxError,
 ): ClusterPicture {
   const outage = connectionError && outageOf(connectionError)
@@ -92,6 +130,12 @@ export function buildClusterPicture(
       .flatMap(sortTilesByKey)
       .map((tile) => ({ tile, roles: rolesOf(tile) })),
     faults: overview?.faults ?? [],
+    slowDiskIds: (session.slowDisks ?? []).map(({ nodeId }) => nodeId),
+    fullDiskIds: (overview?.verdict?.problems ?? []).flatMap(({ kind, storeIds, steps }) =>
+      (kind === 'disk-full' || kind === 'read-only') && steps.some(({ action }) => action === 'repair-disk')
+        ? storeIds
+        : [],
+    ),
     unknownRoles: connectionError === undefined ? [] : outage ? ['store'] : ['store', 'coordinator'],
   }
 }
@@ -171,19 +215,18 @@ function rolesOf(tile: RegionTile): ReadonlyMap<number, PictureRole> {
   return roles
 }
 
-/** Returns the state to show for a node. It is `running` only if the node answers and reports no grave fault. */
+/** Returns the state to show for a node. It is `running` only if the node answers and nothing is known to affect its requests. */
 export function healthOf(
-  { role, condition, isStale, serverAddress }: PictureNode,
-  { faults, unknownRoles }: ClusterPicture,
+  { nodeId, role, condition, isStale, serverAddress }: PictureNode,
+  { faults, slowDiskIds, fullDiskIds, unknownRoles }: ClusterPicture,
 ): NodeHealth {
   if (unknownRoles.includes(role)) return 'unknown'
   if (condition !== 'running') return condition
   if (isStale) return 'silent'
-  const reports = (kind: NodeFaultKind) =>
-    faults.some((fault) => fault.kind === kind && fault.address === serverAddress)
-  if (reports('node-damaged')) return 'damaged'
-  if (reports('node-failed')) return 'failed'
-  return reports('node-disk-hangs') ? 'diskHangs' : condition
+  const troubles = faults.flatMap(({ kind, address }) => (address === serverAddress && troubleByFault[kind]) || [])
+  if (role === 'store' && fullDiskIds.includes(nodeId)) troubles.push('diskFull')
+  if (slowDiskIds.includes(nodeId)) troubles.push('diskSlow')
+  return troubles.find((trouble) => trouble !== 'troubled') ?? troubles[0] ?? condition
 }
 
 /** Returns the stores that report a damaged file. A raw engine cannot say which of their regions it affects. */

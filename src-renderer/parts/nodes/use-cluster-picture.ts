@@ -8,6 +8,6 @@ export function useClusterPicture(): ComputedRef<ClusterPicture> {
   const session = useSessionStore()
   const overviewStore = useOverviewStore()
   return computed(() =>
-    buildClusterPicture({ nodes: session.view?.nodes ?? [] }, overviewStore.overview, session.remote?.error),
+    buildClusterPicture(session.view ?? { nodes: [] }, overviewStore.overview, session.remote?.error),
   )
 }

@@ -5,8 +5,11 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
+import { allNodes, healthOf } from '#renderer/parts/nodes/cluster-picture'
 import { useEngineNodes } from '#renderer/parts/nodes/engine-nodes'
+import NodeConditionBadge from '#renderer/parts/nodes/NodeConditionBadge.vue'
 import NodePicker from '#renderer/parts/nodes/NodePicker.vue'
+import { useClusterPicture } from '#renderer/parts/nodes/use-cluster-picture'
 import { useQueryChange } from '#renderer/services/change-query'
 import { openForLesson } from '#renderer/services/lessons'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
@@ -48,6 +51,12 @@ const node = computed(() => {
   // In a run of the Lab, default to a running store, because a stopped one cannot be started there.
   return (session.remote?.lab && stores.value.find(({ isDown }) => !isDown)) ?? stores.value[0]
 })
+const picture = useClusterPicture()
+/** The state of the shown node, for a window that has no room for the list. */
+const health = computed(() => {
+  const pictured = allNodes(picture.value).findLast(({ nodeId }) => nodeId === node.value?.nodeId)
+  return pictured && healthOf(pictured, picture.value)
+})
 const tabs = computed(() =>
   storeTabs
     .filter((each) => (each === 'files' ? hasFiles.value : node.value?.role !== 'coordinator'))
@@ -82,6 +91,7 @@ watch(
   >
     <template v-if="!hasList" #about>
       <NodePicker :model-value="node?.nodeId" @update:model-value="router.replace(sameViewOn($event, route.query))" />
+      <NodeConditionBadge v-if="health && health !== 'running'" class="small" :condition="health" />
     </template>
     <template #commands>
       <ActionButton

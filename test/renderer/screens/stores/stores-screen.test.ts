@@ -94,6 +94,31 @@ it('Stores lists each store with its state and its number of regions', async () 
   expect(screen.get('nav a').text()).toMatch(/^S1\s*Running\s*0 regions$/)
 })
 
+it.each([
+  ['node-disk-slow', 'Slow disk'],
+  ['node-links-slow', 'Slow links'],
+  ['node-cut-off', 'Cut off'],
+  ['node-engine-failed', 'Engine failed'],
+  ['node-lost-writes', 'Has a fault'],
+] as const)('Stores does not call a store healthy that reports %s', async (kind, state) => {
+  const screen = await open('/stores')
+  const { storeId, serverAddress: address } = overview.stores[0]!
+  useOverviewStore(api.pinia).receive({ ...overview, faults: [{ kind, reason: '', storeId, address }] })
+  await flushPromises()
+  expect(
+    screen
+      .findAll('nav a .condition')
+      .slice(0, 2)
+      .map((badge) => badge.text()),
+  ).toEqual([state, 'Running'])
+})
+
+it.each([1440, 1000])('Stores shows a disk that the user has slowed, in a window of %d px', async (width) => {
+  ;(window as unknown as HappyWindow).happyDOM.setViewport({ width })
+  const screen = await open('/stores', { ...someSession(), slowDisks: [{ nodeId: 20_001, delayMs: 500 }] })
+  expect(screen.get('.condition').text()).toBe('Slow disk')
+})
+
 it('Stores shows no other store in place of an unknown one', async () => {
   expect((await open('/stores?store=7')).text()).toContain('The store was not found')
 })
