@@ -28,4 +28,9 @@ export interface NodeFault {
   readonly kind: NodeFaultKind
   /** The error, in English. */
   readonly reason: string
+  /** For `node-engine-failed`: the regions whose requests fail on this store, at most {@link MAX_FAULT_REGIONS}. */
+  readonly regionIds?: readonly number[]
 }
+
+/** The number of regions that a fault names. The Overview screen asks for faults every few seconds. */
+export const MAX_FAULT_REGIONS = 1_000

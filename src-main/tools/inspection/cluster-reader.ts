@@ -16,10 +16,12 @@ import { withLoadPause } from './load-pause'
 import { ReportReducer, type StoreReport } from './metrics/report-reducer'
 import { coordinatorListOf, type CoordinatorList } from './nodes/coordinator-list'
 import { readStores } from './nodes/read-stores'
+import { readFailedEngines, type FailedEngines } from './regions/failed-engines'
 import { probeLeaders, haveSameProblems, withElectedLeaders, type LeaderProbeResult } from './regions/probe-leaders'
 import { refreshFollowerStatus } from './regions/refresh-follower-status'
 import { readRegionMap } from './regions/region-map'
 import { storeIdLookup } from './regions/replica-raft'
+import { withUnreadRegions } from './regions/unread-regions'
 import {
   buildCatalogue,
   rangesOfTables,
@@ -86,6 +88,8 @@ export interface ClusterMaps {
   readonly leaders?: LeaderProbeResult | undefined
   /** The index states that the leaders of some vector regions last returned. */
   readonly askedIndexes?: IndexSummaries
+  /** The regions whose added Engines have failed, according to their stores. */
+  readonly failedEngines?: FailedEngines | undefined
   readonly names: Catalogue
   /** The number of regions after the first 200,000, which are not read. Default 0. */
   readonly regionsLeftOut?: number
@@ -134,6 +138,8 @@ export class ClusterReader {
   #isFromStores = false
   /** The tables that the coordinators listed last. They keep their columns during an outage. */
   #coordinatorTables: TableList = { schemas: [], tables: [] }
+  /** The regions that were read last. During an outage, only these have the regions of stores that are down. */
+  #knownRegions: readonly MappedRegion[] = []
   /** The time at which the stores last confirmed each set of leaders, on the monotonic clock. */
   readonly #confirmedAtMs = new WeakMap<LeaderProbeResult, number>()
 
@@ -373,7 +379,10 @@ export class ClusterReader {
       this.catalogue(TABLES_OF_MAPS_TTL_MS),
     ])
     // Read the region map last: on a slow link, the other calls would wait for its large response and time out.
-    const mapped = await readRegionMap(this.client, { ...options, onLeftOut })
+    const found = await readRegionMap(this.client, { ...options, onLeftOut })
+    const outage = this.client.outage ?? outageAtStart
+    const mapped = outage === undefined ? found : withUnreadRegions(found, this.#knownRegions, stores, outage)
+    this.#knownRegions = mapped
     const { folders } = this
     const needsNoProbe = folders !== undefined || (this.capabilities.hosted && isMapCurrent(stores, mapped))
     const leaders = needsNoProbe ? undefined : await this.askLeaders(stores, mapped)
@@ -384,6 +393,9 @@ export class ClusterReader {
       ? coordinatorReports
       : await refreshFollowerStatus(this.client, stores, coordinatorReports, { timeoutMs: LEADERS_TIMEOUT_MS })
     const askedIndexes = await refreshIndexes(this.client, { stores, regions, reports })
+    const failedEngines = folders
+      ? undefined
+      : await readFailedEngines(this.client, stores, regions, LEADERS_TIMEOUT_MS)
     const previousVectorRegionCount = this.#sqlVectorRegions.length
     this.#sqlVectorRegions = regions.map(({ entry }) => entry).filter(isSqlVectorRegion)
     let current = previousVectorRegionCount === this.#sqlVectorRegions.length ? names : await this.catalogue(0)
@@ -401,10 +413,11 @@ export class ClusterReader {
       reports,
       leaders,
       askedIndexes,
+      failedEngines,
       names: current,
       regionsLeftOut,
       steppedRegionIds: this.steppedRegionIds(),
-      outage: this.client.outage ?? outageAtStart,
+      outage: this.client.outage ?? outage,
       incompleteInFolders: folders && incompleteRegionIds(folders),
     }
   }

@@ -149,6 +149,10 @@ export const en = {
   affected: {
     title: 'Affected tables',
     others: 'other keys',
+    fewer: 'Show fewer tables',
+    tooMany:
+      '{count} more table is affected. The command doctor lists all with --json. | {count} more tables are affected. The command doctor lists all with --json.',
+    mayLack: 'The state of any table that is not listed here is unknown.',
     state: {
       fails: 'fails',
       'rows-missing': 'rows missing',

@@ -145,6 +145,9 @@ export const zhCN: Texts<typeof en> = {
   affected: {
     title: '受影响的表',
     others: '其他 key',
+    fewer: '收起',
+    tooMany: '另有 {count} 个表受到影响。doctor 命令加上 --json 可列出全部。',
+    mayLack: '未在此列出的表，状态均未知。',
     state: {
       fails: '失败',
       'rows-missing': '缺少行',

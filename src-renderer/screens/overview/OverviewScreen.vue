@@ -29,7 +29,7 @@ import IconButton from '#renderer/ui/IconButton.vue'
 import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { createEscapeHandler } from '#renderer/ui/overlays/escape'
-import { useAffectedTables } from './affected-tables'
+import { useAffectedTables, useUnlistedTablesNote } from './affected-tables'
 import ConnectClient from './ConnectClient.vue'
 import FolderTable from './FolderTable.vue'
 import LastHour from './LastHour.vue'
@@ -61,7 +61,7 @@ const isOwn = computed(() => session.remote === undefined)
 const isReady = computed(() => isOwn.value || (regions.value !== undefined && overview.overview !== undefined))
 const picture = computed(() =>
   buildClusterPicture(
-    { nodes: session.view?.nodes ?? [] },
+    session.view ?? { nodes: [] },
     pastMoment.value?.overview ?? overview.overview,
     pastMoment.value ? undefined : session.remote?.error,
   ),
@@ -75,7 +75,10 @@ const hasCards = computed(() => {
 })
 const { repair } = useStoreFaults()
 const tables = useAffectedTables()
-const moreTables = computed(() => (overview.overview?.affectedTableCount ?? 0) - MAX_TABLES)
+const showsAllTables = ref(false)
+const shownTables = computed(() => (showsAllTables.value ? tables.value : tables.value.slice(0, MAX_TABLES)))
+const moreTableCount = computed(() => tables.value.length - MAX_TABLES)
+const tablesNote = useUnlistedTablesNote()
 const clusterName = computed(
   () =>
     session.remote?.name ??
@@ -90,6 +93,7 @@ const report = computed(() =>
     facts: factsText.value,
     problems: problems.value,
     tables: tables.value,
+    tablesNote: tablesNote.value,
   }),
 )
 const error = computed(() => store.error ?? overview.error)
@@ -217,6 +221,7 @@ function refresh(): void {
         v-else-if="regions && regions.regionCount > 0"
         :regions="pastMoment?.regions ?? regions"
         :damaged-ids="damagedStoreIds(picture)"
+        :differences="pastMoment ? undefined : comparison.kindsByRegion"
         :store-id="selectedStoreId"
       />
       <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />
@@ -251,14 +256,10 @@ function refresh(): void {
       <p v-if="problems.length === 0 && uncheckedNames && isSettled" class="quiet small pt-2">
         {{ t('overview.checks.skippedHere', { names: uncheckedNames }) }}
       </p>
-      <template v-if="tables.length > 0">
+      <template v-if="tables.length > 0 || tablesNote">
         <h3>{{ t('overview.affected.title') }}</h3>
         <ul class="tables">
-          <li
-            v-for="({ name: table, state, keys, isAlarming }, at) in tables.slice(0, MAX_TABLES)"
-            :key="at"
-            class="row spread"
-          >
+          <li v-for="({ name: table, state, keys, isAlarming }, at) in shownTables" :key="at" class="row spread">
             <span class="shrinkable">
               <span class="bold breaks">{{ table }}</span>
               <span v-if="keys" class="quiet small breaks">{{ keys }}</span>
@@ -266,9 +267,20 @@ function refresh(): void {
             <span :class="isAlarming ? 'fails' : 'quiet'">{{ state }}</span>
           </li>
         </ul>
-        <p v-if="moreTables > 0" class="quiet small">
-          {{ t('overview.map.others', { count: moreTables }, moreTables) }}
-        </p>
+        <button
+          v-if="moreTableCount > 0"
+          class="more text-button small"
+          type="button"
+          :aria-expanded="showsAllTables"
+          @click="showsAllTables = !showsAllTables"
+        >
+          {{
+            showsAllTables
+              ? t('overview.affected.fewer')
+              : t('overview.map.others', { count: moreTableCount }, moreTableCount)
+          }}
+        </button>
+        <p v-if="tablesNote" class="quiet small">{{ tablesNote }}</p>
       </template>
       <p v-if="!isOwn && !isStoresAlone && !session.isDisconnected && !session.folders" class="compared">
         {{ comparisonText }}

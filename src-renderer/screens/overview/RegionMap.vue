@@ -1,21 +1,22 @@
 <script setup lang="ts">
 import { useElementSize, useMutationObserver } from '@vueuse/core'
 import { computed, ref, useTemplateRef, watch } from 'vue'
-import { useRouter } from 'vue-router'
+import { RouterLink, useRouter } from 'vue-router'
 import { isIndexConcern, regionSquareStates } from '#database/model/region-choices'
-import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
-import { useRowProblems } from '#renderer/parts/regions/region-problems'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatList } from '#renderer/ui/format'
+import type { RegionProblemKind } from '#tools/inspection/diagnosis/common/region-advice'
 import type { RemoteOverview, TableSquares } from '#tools/inspection/overview/remote-overview'
 import { layOutSquares, squarePosition, squareAt, TABLE_NAME_PX } from './region-map-layout'
 
-/** Draws one square per region, on a canvas because there can be thousands. */
-const { regions, damagedIds, storeId } = defineProps<{
+/** Draws one square per region, on a canvas because there can be thousands. Its props describe one moment, which may be past. */
+const { regions, damagedIds, differences, storeId } = defineProps<{
   regions: RemoteOverview
   /** The stores that report a damaged file. */
   damagedIds: readonly number[]
+  /** The problems that a comparison of the replicas has found, by region id. A past moment has none. */
+  differences: ReadonlyMap<number, ReadonlySet<RegionProblemKind>> | undefined
   /** The store whose regions are highlighted. */
   storeId: number | undefined
 }>()
@@ -44,9 +45,7 @@ const CHARACTER_PX = 7.5
 
 const { t, locale } = useClusterI18n()
 const router = useRouter()
-const comparison = useComparisonStore()
 const session = useSessionStore()
-const problemsOf = useRowProblems()
 const host = useTemplateRef<HTMLElement>('host')
 const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
 const { width: measuredWidth } = useElementSize(host)
@@ -76,8 +75,7 @@ const labels = computed(() =>
     return {
       name: nameOf(table),
       count: countText(table.regionCount),
-      // The label of a group of tables already contains a number.
-      showsCount: table.otherTables === 0,
+      isGroup: table.otherTables > 0,
       style: { left: `${x}px`, top: `${y - TABLE_NAME_PX}px`, maxWidth: `${groupWidth - 4}px` },
     }
   }),
@@ -109,7 +107,7 @@ const states = computed<readonly MapState[]>(() =>
     const isWorse = !isIndexConcern(reportedState) && mapStates.indexOf(reportedState) > mapStates.indexOf('damaged')
     if (!isWorse && damagedIds.some((id) => hasReplicaOn(index, id))) return 'damaged'
     if (isIndexConcern(reportedState)) return 'differs'
-    const differs = reportedState !== 'no-leader' && comparison.kindsByRegion.has(regions.regionIds[index] ?? 0)
+    const differs = !isWorse && differences?.has(regions.regionIds[index] ?? 0) === true
     return differs ? 'differs' : reportedState
   }),
 )
@@ -122,7 +120,7 @@ const degradedText = computed(() => {
 })
 /** The legend's text for `differs`. It names index problems separately, because only the leader has a vector index. */
 const differsText = computed(() => {
-  const differenceKinds = [...comparison.kindsByRegion.values()].flatMap((each) => [...each])
+  const differenceKinds = [...(differences?.values() ?? [])].flatMap((each) => [...each])
   const kinds = [...differenceKinds, ...Array.from(new Set(regions.states)).flatMap(indexConcernsOf)]
   const indexProblemCount = kinds.filter((kind) => kind.startsWith('index-')).length
   if (indexProblemCount === 0) return t('overview.map.differs')
@@ -152,9 +150,8 @@ const captionText = computed(() => {
   }
   const state = states.value[index] ?? 'healthy'
   const regionId = regions.regionIds[index] ?? 0
-  const problems = problemsOf({ regionId, concerns: indexConcernsOf(regions.states[index]) }).map((kind) =>
-    t(`problem.${kind}.label`),
-  )
+  const kinds = new Set([...indexConcernsOf(regions.states[index]), ...(differences?.get(regionId) ?? [])])
+  const problems = Array.from(kinds, (kind) => t(`problem.${kind}.label`))
   return t(regionsPerSquare === 1 ? `overview.map.region.${state}` : `overview.map.regions.${state}`, {
     region: regionId,
     table: tableNameAt(index),
@@ -275,15 +272,20 @@ function onKey(event: KeyboardEvent): void {
 <template>
   <figure class="map canvas">
     <div ref="host" class="shrinkable">
-      <div class="labels relative" aria-hidden="true">
+      <div class="labels relative">
         <span
           v-for="(label, index) in labels"
           :key="index"
           class="one-line quiet small"
           :style="label.style"
           :title="`${label.name}: ${label.count}`"
-          ><strong class="medium">{{ label.name }}</strong> {{ label.showsCount ? label.count : '' }}</span
+          :aria-hidden="!label.isGroup"
         >
+          <RouterLink v-if="label.isGroup" class="text-button medium" to="/regions?view=table">{{
+            label.name
+          }}</RouterLink>
+          <template v-else><strong class="medium">{{ label.name }}</strong> {{ label.count }}</template>
+        </span>
       </div>
       <div class="squares relative">
         <canvas

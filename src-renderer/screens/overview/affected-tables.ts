@@ -2,7 +2,7 @@ import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
-import { formatList } from '#renderer/ui/format'
+import { formatCount, formatList } from '#renderer/ui/format'
 import type { AffectedTable } from '#tools/inspection/diagnosis/affected-tables'
 
 /** An affected table in the user's language. The screen and its report show the same. */
@@ -45,4 +45,16 @@ export function useAffectedTables(): ComputedRef<readonly ShownTable[]> {
       return { name: table.name, state: t(`overview.affected.state.${state}`), keys: listKeys(table), isAlarming }
     }),
   )
+}
+
+/** Provides a sentence on the tables that may be affected, but are not listed. It is empty if there are none. */
+export function useUnlistedTablesNote(): ComputedRef<string> {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  return computed(() => {
+    const { verdict, affectedTableCount = 0 } = overview.overview ?? {}
+    const count = affectedTableCount - (verdict?.tables.length ?? 0)
+    if (count > 0) return t('overview.affected.tooMany', { count: formatCount(count, locale.value) }, count)
+    return verdict?.mayLackTables ? t('overview.affected.mayLack') : ''
+  })
 }

@@ -11,6 +11,7 @@ interface ReportContents {
   readonly facts: string
   readonly problems: readonly ShownProblem[]
   readonly tables: readonly ShownTable[]
+  readonly tablesNote: string
 }
 
 /** Returns a function that formats the Overview screen as Markdown, for pasting into a chat or a ticket. */
@@ -18,7 +19,7 @@ export function useReport(): (parts: ReportContents) => string {
   const { t } = useClusterI18n()
   const rows = useHourRows()
 
-  return ({ name, headline, facts, problems, tables }) => {
+  return ({ name, headline, facts, problems, tables, tablesNote }) => {
     const events = rows.value.map(({ event, when, label }) => `${when}: ${isFailure(event) ? `**${label}**` : label}`)
     const section = (title: string, lines: readonly string[]) =>
       lines.length === 0 ? [] : [`## ${title}\n\n${lines.map((line) => `- ${line}`).join('\n')}`]
@@ -38,6 +39,7 @@ export function useReport(): (parts: ReportContents) => string {
           keys === '' ? `${table}: ${state}` : `${table}: ${state} (${keys})`,
         ),
       ),
+      ...(tablesNote === '' ? [] : [tablesNote]),
     ].join('\n\n')
   }
 }

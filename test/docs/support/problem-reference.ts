@@ -25,7 +25,8 @@ const tableStates: Readonly<Record<TableState, string>> = {
   unknown: 'Nothing shows whether it works, as while the coordinators have no majority',
   'read-only': 'The cluster refuses writes',
   'rows-locked': 'A transaction has kept some of its rows locked for long',
-  works: 'Each of its leaders has just confirmed a majority, and the coordinators accept writes',
+  works:
+    'Each of its leaders has just confirmed a majority, no Engine of it has failed, and the coordinators accept writes',
 }
 
 const manualActions: Readonly<Record<ManualAction, string>> = {
@@ -114,7 +115,7 @@ export function problemReference(): string {
     'A warning that only says what could not be read, such as `stores-alone`, makes the verdict `incomplete`. `status` and a saved cluster are never `healthy`, because they lack the locks; `status` also skips the comparison of the stores with the coordinators.',
     `The steps of a split, merge or move that is making progress are no problems. A new region gets ${duration(NEW_REGION_GRACE_MS)} to create its replicas and elect a leader. If the evidence of a problem is more than ${duration(MAX_EVIDENCE_AGE_MS)} old, as in a saved cluster, the program gives no advice that changes the cluster, and asks you to check again.`,
     '### Affected tables',
-    '`affectedTables` has the `name` and the `state` of each table that the problems affect. A table has the state of its worst region.',
+    '`affectedTables` has the `name` and the `state` of each table that the problems affect. A table has the state of its worst region. With `mayLackTables`, as without coordinators, not all tables could be found, and the state of the others is unknown.',
     table('`state`', tableStates),
     '### Steps of the advice',
     '`steps` has the advice as data. A step has an `action`, and either a `command` or the `nodes` on which you must work: ids of stores, or addresses of coordinators. No command has `--force`. A problem has no steps if you must investigate, or repair another problem first. These actions have no command:',

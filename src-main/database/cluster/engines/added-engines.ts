@@ -137,7 +137,8 @@ export class AddedEngines implements AddedEngineSet {
     const reasons = errors
       .slice(0, MAX_REPORTED_FAILURES)
       .map((error) => english(withoutThrownMessage(error.text ?? error.message)))
-    return errors.length === 0 ? undefined : { kind: 'node-engine-failed', reason: reasons.join(' ') }
+    const regionIds = this.#engines.flatMap(({ failedRegionIds }) => failedRegionIds)
+    return errors.length === 0 ? undefined : { kind: 'node-engine-failed', reason: reasons.join(' '), regionIds }
   }
 
   #refuse(path: string, error: SandboxError): void {

@@ -160,6 +160,11 @@ export class GuardedEngine implements RegisteredEngine {
     return this.#options.loaded === undefined && this.#regions.size === 0 ? [] : [this.#engineFailure]
   }
 
+  /** The ids of the regions whose requests get one of the {@link failures}. */
+  get failedRegionIds(): readonly number[] {
+    return [...this.#regions.values()].flatMap((region) => (this.#failureOf(region) === undefined ? [] : region.id))
+  }
+
   async addRegion(replica: Replica, peers: Members | undefined): Promise<void> {
     const { listener, storeId } = this.#options
     if (this.#isClosed) throw engineClosed()

@@ -1,6 +1,6 @@
 import type { NodeLocation } from '#base/strings/host-port'
 import type { DingoEnumName } from '#database/model/dingo-enum-name'
-import { nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
+import { MAX_FAULT_REGIONS, nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
 import type { Store } from '#database/model/store'
 import { ClusterRole } from '#proto/dingodb/common_pb'
 import type { GetNodeInfoResponse } from '#proto/dingodb/node_pb'
@@ -41,10 +41,11 @@ export function nodeIdentityOf(response: Pick<GetNodeInfoResponse, 'nodeInfo' | 
     raftLocation: locationOf(nodeInfo.raftLocation),
   }
   if (sandbox === undefined) return identity
-  const faults = sandbox.faults.slice(0, nodeFaultKinds.length).map(({ kind, errmsg }) => ({
+  const faults = sandbox.faults.slice(0, nodeFaultKinds.length).map(({ kind, errmsg, regionIds }) => ({
     // An unknown kind, which a newer version may send, still counts as a fault.
     kind: nodeFaultKinds.find((knownKind) => knownKind === kind) ?? 'node-errors',
     reason: errmsg.slice(0, MAX_REASON_LENGTH),
+    ...(regionIds.length > 0 && { regionIds: regionIds.slice(0, MAX_FAULT_REGIONS).map(Number) }),
   }))
   const rowDifferences = sandbox.rowDifferences.slice(0, MAX_DIFFERENCES)
   return { ...identity, faults, ...(rowDifferences.length > 0 && { rowDifferences }) }
@@ -54,7 +55,12 @@ export function nodeIdentityOf(response: Pick<GetNodeInfoResponse, 'nodeInfo' | 
 export function nodeFaultsMessage(faults: readonly NodeFault[] = [], differences: readonly RowDifference[] = []) {
   if (faults.length === 0 && differences.length === 0) return {}
   const rowDifferences = differences.slice(0, MAX_DIFFERENCES)
-  return { sandbox: { faults: faults.map(({ kind, reason }) => ({ kind, errmsg: reason })), rowDifferences } }
+  const messages = faults.map(({ kind, reason, regionIds = [] }) => ({
+    kind,
+    errmsg: reason,
+    regionIds: regionIds.slice(0, MAX_FAULT_REGIONS).map(BigInt),
+  }))
+  return { sandbox: { faults: messages, rowDifferences } }
 }
 
 /** The role of each type of store. It is part of a node's identity, because nodes of different roles can have the same id. */

@@ -25,6 +25,9 @@ const MAX_LISTED_REGIONS = 12
 const worse = (left: TableState, right: TableState): TableState =>
   tableStates.indexOf(right) < tableStates.indexOf(left) ? right : left
 
+const concernsAllTables = ({ regionIds, tableIds, storeIds }: Impact): boolean =>
+  (regionIds ?? tableIds ?? storeIds) === undefined
+
 /** Returns the tables that some problems affect, the worst first, and then the largest. */
 export function findAffectedTables(problems: readonly Problem[], evidence: Evidence): AffectedTable[] {
   const impacts = problems.flatMap((problem) => problem.impacts)
@@ -51,6 +54,15 @@ export function findAffectedTables(problems: readonly Problem[], evidence: Evide
       Object.assign(table, { isAffected: true, state: worse(table.state, state) })
     }
   }
+  // A problem of all tables also concerns those of which no region was found.
+  if (impacts.some(concernsAllTables)) {
+    const { tables: listed, vectorTables } = maps.names
+    for (const id of [...listed.map(({ tableId }) => tableId), ...vectorTables.map(({ indexId }) => indexId)]) {
+      const name = labelOfTable(maps.names, id)
+      if (name !== undefined && !tables.has(id))
+        tables.set(id, { name, state: 'unknown', isAffected: true, regions: [] })
+    }
+  }
   return [...tables.values()]
     .filter(({ isAffected }) => isAffected)
     .sort(
@@ -72,9 +84,10 @@ function regionJudge(impacts: readonly Impact[], evidence: Evidence) {
   const isProven = proofOfService(evidence, unreliableIds)
   const stateByRegion = new Map<number, TableState>()
   let stateOfAll: TableState | undefined
-  for (const { state: claimed, regionIds, tableIds, storeIds } of impacts) {
+  for (const impact of impacts) {
+    const { state: claimed, regionIds } = impact
     const state = claimed === 'weakened' ? 'works' : claimed
-    if ((regionIds ?? tableIds ?? storeIds) === undefined) stateOfAll = worse(stateOfAll ?? state, state)
+    if (concernsAllTables(impact)) stateOfAll = worse(stateOfAll ?? state, state)
     for (const id of regionIds ?? []) stateByRegion.set(id, worse(stateByRegion.get(id) ?? state, state))
   }
   return (region: RegionFacts) => {
@@ -88,7 +101,7 @@ function regionJudge(impacts: readonly Impact[], evidence: Evidence) {
 
 /**
  * Returns a function that says whether a region is known to serve requests. Its leader must just have said that it reaches
- * a majority, and that majority must be on stores without a fault. Writes also need the coordinators.
+ * a majority, and that majority must be on stores without a fault. An Engine that has failed has its own impact. Writes also need the coordinators.
  */
 function proofOfService(evidence: Evidence, unreliableIds: ReadonlySet<number>) {
   const { leaders, probed, comparison, overview, known, lastFaultAtMs = -Infinity } = evidence

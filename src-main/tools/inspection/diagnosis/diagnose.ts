@@ -60,7 +60,13 @@ export async function diagnoseCluster(
 export function diagnoseOutage(thrown: unknown, nowMs: number): Diagnosis {
   const error = SandboxError.from(thrown)
   const outage = outageOf(error)
-  const verdict = { outcome: 'problems', checks: [], tables: [], nodes: new NodeNames(false) } as const
+  const verdict = {
+    outcome: 'problems',
+    checks: [],
+    tables: [],
+    mayLackTables: true,
+    nodes: new NodeNames(false),
+  } as const
   // A follower names its leader until its election timeout, so a name does not show that the leader is running.
   if (typeof error.details['leader'] === 'string')
     return { ...verdict, problems: [{ ...noCoordinator(undefined, nowMs), effect: [error.fullText] }] }

@@ -94,14 +94,20 @@ export interface VerdictJson {
   readonly findings: readonly DoctorFinding[]
   /** The tables that the problems affect, the worst first. */
   readonly affectedTables: ReadonlyArray<Pick<Verdict['tables'][number], 'name' | 'state'>>
+  /** Set if not all tables could be found. The state of a table that `affectedTables` lacks is then unknown. */
+  readonly mayLackTables?: true
 }
 
 /** Renders a verdict for `--json`. `program` is the command with which the user has started this program. */
-export const verdictJson = ({ outcome, checks, problems, tables }: Verdict, program?: string): VerdictJson => ({
+export const verdictJson = (
+  { outcome, checks, problems, tables, mayLackTables }: Verdict,
+  program?: string,
+): VerdictJson => ({
   verdict: outcome,
   checks: Object.fromEntries(
     checks.map(({ name, result, reason }) => [name, { result, reason: reason && english(reason) }]),
   ),
   findings: problems.map((problem) => findingOf(problem, { program })),
   affectedTables: tables.map(({ name, state }) => ({ name, state })),
+  ...(mayLackTables && { mayLackTables }),
 })

@@ -26,6 +26,8 @@ export interface Verdict {
   readonly problems: readonly Problem[]
   /** The tables that the problems affect, the worst first. */
   readonly tables: readonly AffectedTable[]
+  /** Set if the cluster may have tables that could not be found, so that a table that `tables` lacks may be affected, too. */
+  readonly mayLackTables?: true
 }
 
 const kindsInOrder = Object.keys(problemTexts.problem)
@@ -58,8 +60,13 @@ export function verdictOf(evidence: Evidence, nowMs: number): Verdict {
     problems: [...listed.map((each) => problemAt(each, nowMs)), ...(warnsOfGaps ? [notChecked(gaps, evidence)] : [])],
     // A hidden problem still has its effect.
     tables: findAffectedTables(found, evidence),
+    ...(mayLackTables(evidence) && { mayLackTables: true }),
   }
 }
+
+/** Only the coordinators know all regions. Without them, a table whose stores are all down is in no answer. */
+const mayLackTables = ({ overview: { outage, regionsLeftOut } }: Evidence): boolean =>
+  outage !== undefined || regionsLeftOut !== undefined
 
 function runCheck(check: Check, evidence: Evidence): Findings {
   const { connectionError, overview, folders, probed } = evidence

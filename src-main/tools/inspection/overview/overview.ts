@@ -187,7 +187,7 @@ export async function checkNodes(
     // One of each kind is enough, however many another machine sends.
     for (const kind of nodeFaultKinds) {
       const fault = faults.find((each) => each.kind === kind)
-      if (fault !== undefined) reported.push({ kind, reason: fault.reason, storeId, address })
+      if (fault !== undefined) reported.push({ ...fault, storeId, address })
     }
   }
   const differences: Array<readonly RowDifference[]> = []

@@ -127,11 +127,12 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   // The steps of a change add only a few entries, so they cannot explain such a lag.
   if (isStepped && isLagging) concerns.push('replication-lag')
   // The store stays the leader of such a region, so that clients get the engine's error.
+  // A region without Raft also shows the failure in its report, which a saved cluster of any version has.
+  const reportsFailure = !usesRaft(entry) && stats?.raft?.state === 'STATE_ERROR'
   if (
     entry.addedEngine !== undefined &&
-    !usesRaft(entry) &&
     leaderStoreId !== undefined &&
-    stats?.raft?.state === 'STATE_ERROR'
+    (reportsFailure || maps.failedEngines?.get(leaderStoreId)?.has(entry.id) === true)
   )
     concerns.push('engine-failed')
   // A dropped region loses its leader and its replicas on purpose.

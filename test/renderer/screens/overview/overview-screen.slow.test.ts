@@ -287,6 +287,16 @@ describe('screen Overview', () => {
     expect(page.find('.past').exists()).toBe(false)
   })
 
+  it("does not paint a past moment with today's differences", async () => {
+    const { api, page } = await open(healthy, undefined, () => differingIn('other-range', [81]))
+    expect(page.find('figcaption .differs').exists()).toBe(true)
+    api.answers.set('inspection.pastCluster', () => ({ overview: someOverview([]), regions: healthy }))
+    await page.get('.hour button').trigger('click')
+    await flushPromises()
+    expect(page.find('.past').exists()).toBe(true)
+    expect(page.find('figcaption .differs').exists()).toBe(false)
+  })
+
   it.each([
     ['all', false, 'all keys'],
     [[0, 2], false, 'keys in hash part 1 or 3 of 3'],

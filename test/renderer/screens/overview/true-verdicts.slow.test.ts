@@ -1,11 +1,15 @@
-import { transferableAbortController } from 'node:util'
+import { isDeepStrictEqual, transferableAbortController } from 'node:util'
 import { flushPromises, mount } from '@vue/test-utils'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { knownStoresOf } from '#app/session/connections/fall-back-to-stores'
+import { RemoteCluster } from '#app/session/connections/remote-cluster'
 import { LocalNodes } from '#app/session/local-nodes'
 import { OpenCluster } from '#app/session/open-cluster'
 import type { SessionView } from '#app/session/session-view'
 import { SeededRandom } from '#base/env'
+import { simulatedEnv } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
+import type { UpperEngineModule } from '#database/engine/added/upper-engine-module'
 import OverviewScreen from '#renderer/screens/overview/OverviewScreen.vue'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -15,6 +19,7 @@ import { FakeApi } from '#test/renderer/support/fake-api'
 import { remoteSession } from '#test/renderer/support/remote-session'
 import { absentPart } from '#test/support/absent-part'
 import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
+import { FATAL_VALUE, stagedEngine } from '#test/support/staged-engine'
 import { TestCluster } from '#test/support/test-cluster'
 import { isThorough } from '#test/support/thorough'
 import { accessTo, dingoFolders } from '#test/tools/folders/support'
@@ -22,99 +27,169 @@ import { openFolders } from '#tools/folders/open-folders'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { diagnoseCluster } from '#tools/inspection/diagnosis/diagnose'
 import { HealthMonitor, type JudgedOverview } from '#tools/inspection/diagnosis/health-monitor'
-import { readRemoteOverview } from '#tools/inspection/overview/remote-overview'
+import { readRemoteOverview, type RemoteOverview } from '#tools/inspection/overview/remote-overview'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
+import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 
 const STORES = [20_001, 20_002, 20_003, 20_004]
 const COORDINATORS = [22_001, 22_002, 22_003]
+const FATAL_BYTES = new TextEncoder().encode(FATAL_VALUE)
+const CONNECTION = {
+  connectionId: 'c1',
+  name: 'Production',
+  colour: 'red',
+  fingerprint: [],
+  addressRules: [],
+  sshHost: undefined,
+  secretFile: undefined,
+  timeoutMs: undefined,
+  timeZone: undefined,
+} as const
+
+/** A replicated Engine that throws at a put of {@link FATAL_VALUE}. */
+const replicatedModule: UpperEngineModule = {
+  name: 'replicated',
+  replicated: true,
+  createEngine({ createRaftKvEngine }) {
+    const raft = createRaftKvEngine()
+    return {
+      ...raft,
+      async asyncWrite(context, datum) {
+        if ('entries' in datum && String(datum.entries[0]?.value) === String(FATAL_BYTES)) throw new Error('planted')
+        return raft.asyncWrite(context, datum)
+      },
+    }
+  },
+}
 
 // The cluster passes its signals to Node, which refuses those of happy-dom.
 beforeAll(() => void vi.stubGlobal('AbortController', transferableAbortController().constructor))
 afterAll(() => void vi.unstubAllGlobals())
 
 /** Opens Overview. Returns a function that shows an overview, and reads the screen and its report. */
-async function openScreen(reader: ClusterReader, session: SessionView) {
+async function openScreen(session: SessionView) {
   const api = new FakeApi()
-  const regions = await readRemoteOverview(await readRegionFacts(reader), reader.clock)
+  let regions: RemoteOverview | undefined
   api.answers.set('inspection.remoteOverview', () => regions)
   api.answers.set('inspection.lastComparison', () => undefined)
   await api.router.push('/overview')
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  onTestFinished(() => page.unmount())
   useSessionStore(api.pinia).receive(session)
-  return async (overview: JudgedOverview) => {
+  return async (overview: JudgedOverview, newRegions: RemoteOverview | undefined) => {
+    regions = newRegions ?? regions
     useOverviewStore(api.pinia).receive(overview)
     await flushPromises()
+    for (const more of page.findAll('aside button[aria-expanded=false].more')) await more.trigger('click')
     const report: string = page.findAllComponents(CopyButton)[0]!.props('text')
     const tables = Object.fromEntries(
       page.findAll('.tables li').map((row) => [row.get('.bold').text(), row.get('li > span:last-child').text()]),
     )
     const titles = page.findAll('aside strong').map((title) => title.text())
-    // The report says what the screen says.
-    for (const [name, state] of Object.entries(tables)) expect(report).toContain(`\n- ${name}: ${state}`)
+    const mapped = page.findAll('.map .labels strong, .regions section > p strong').map((name) => name.text())
+    const reported = Object.fromEntries(
+      Array.from(report.matchAll(/^- (\w+): (works|fails|unknown|rows missing)\b/gm), ([, name, state]) => [
+        name,
+        state,
+      ]),
+    )
     for (const title of titles) expect(report).toContain(`\n- **${title}**`)
-    return { tables, titles, report, aside: page.get('aside').text(), problems: overview.verdict.problems }
+    const { problems } = overview.verdict
+    return { tables, reported, mapped, titles, report, aside: page.get('aside').text(), problems }
   }
 }
 
-/** Starts a cluster with some tables, and opens its Overview. */
-async function watchCluster(stores: number, replicasByTable: Readonly<Record<string, number>>) {
-  const cluster = await TestCluster.start({ coordinators: 3, stores })
+const readMap = async (reader: ClusterReader) => readRemoteOverview(await readRegionFacts(reader), reader.clock)
+
+/** Starts a cluster with some tables, and opens Overview twice: in the program that runs it, and over a connection. */
+async function watchCluster(seed: number, tables: Readonly<Record<string, { replicas: number; engine?: string }>>) {
+  const files = { isEngineMissing: false }
+  const replicated = {
+    ...stagedEngine,
+    get module(): UpperEngineModule {
+      if (files.isEngineMissing) throw new Error('The file is gone.')
+      return replicatedModule
+    },
+  }
+  const simulated = await SimulatedCluster.open(simulatedEnv({ seed }), {
+    topology: { coordinators: 3, stores: 4 },
+    engine: 'durable',
+    engines: { added: [stagedEngine, replicated] },
+  })
+  await simulated.run(simulated.host.start())
+  const cluster = new TestCluster(simulated)
   const { clock } = cluster.env
   const keys = new Map<string, Uint8Array>()
-  for (const [name, replicas] of Object.entries(replicasByTable)) {
-    const { tableId } = await cluster.run(cluster.client.tables.create({ name, replicas }))
+  for (const [name, options] of Object.entries(tables)) {
+    const { tableId } = await cluster.run(cluster.client.tables.create({ name, ...options }))
     const regions = await cluster.run(cluster.client.regions.list())
     keys.set(name, Uint8Array.of(...regions.find(({ entry }) => entry.tableId === tableId)!.entry.range.start, 97))
   }
   await cluster.run(clock.sleep(15_000))
   const { coordinators } = cluster.host.addresses()
-  const newClient = () =>
-    new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), coordinators })
-  const createChannels = () => cluster.simulated.createChannels()
+  const createChannels = () => simulated.createChannels()
   const hostMetrics = () => ({ cpuMs: 0, residentBytes: 0, heapUsedBytes: 0 })
   const options = { ...cluster.env, createChannels, hostMetrics, openEngineCalls: () => absentPart<never>() }
   const local = new LocalNodes(options, cluster.host, [])
-  const { reader, monitor } = new OpenCluster(local.reader, { local })
-  await cluster.run(monitor.read())
-  await cluster.run(readRegionFacts(reader))
-  const show = await openScreen(reader, someSession())
+  const knownStores = knownStoresOf(await cluster.run(cluster.client.inspection.stores()))
+  const connect = () =>
+    RemoteCluster.connect(
+      { ...cluster.env, createChannels, access: undefined },
+      { ...CONNECTION, coordinators, knownStores },
+    )
+  const remote = await cluster.run(connect())
+
+  async function watch({ reader, monitor }: OpenCluster, session: SessionView, check = async () => true) {
+    const show = await openScreen(session)
+    const lookAfter = async (ms: number) => {
+      await cluster.run(clock.sleep(ms).then(check))
+      return show(await cluster.run(monitor.read()), await cluster.run(readMap(reader).catch(() => undefined)))
+    }
+    await lookAfter(0)
+    return { reader, lookAfter, lookAtOnce: () => show(monitor.latest()!, undefined) }
+  }
+
+  async function send<Result>(table: string, request: (kv: ClusterClient['kv'], key: Uint8Array) => Promise<Result>) {
+    const client = new ClusterClient({ ...cluster.env, channels: createChannels(), coordinators })
+    const isServed = await request(client.kv, keys.get(table)!).then(
+      () => true,
+      () => false,
+    )
+    await client.close()
+    return isServed
+  }
+
   return {
     cluster,
-    reader,
-    doctor: () => cluster.run(diagnoseCluster(newClient())),
-    lookAtOnce: () => show(monitor.latest()!),
-    lookAfter: async (ms: number) => show(await cluster.run(clock.sleep(ms).then(() => monitor.read()))),
-    /** Whether a new client can write and read a row. */
-    async canUse(table: string): Promise<boolean> {
-      const { kv } = newClient()
-      const key = keys.get(table)!
-      return cluster.run(
-        kv
-          .put(key, key)
-          .then(() => kv.get(key))
-          .then(Boolean, () => false),
+    files,
+    send,
+    own: await watch(new OpenCluster(local.reader, { local }), someSession()),
+    connected: await watch(new OpenCluster(new ClusterReader(remote), { external: remote }), remoteSession(), () =>
+      remote.check(),
+    ),
+    /** Runs `doctor` with a saved connection, which reads from the stores if it must. */
+    async doctor() {
+      const connection = await connect()
+      const reader = new ClusterReader(connection)
+      return diagnoseCluster(connection.client, { reader }).finally(() => connection.close())
+    },
+    /** Returns the tables to which new clients can send both a get and a put. */
+    async findWorking(): Promise<readonly string[]> {
+      const names = Object.keys(tables)
+      const answers = names.map((name) =>
+        Promise.all([send(name, (kv, key) => kv.get(key)), send(name, (kv, key) => kv.put(key, key))]),
       )
+      const served = await cluster.run(Promise.all(answers))
+      return names.filter((_, index) => served[index]!.every(Boolean))
     },
   }
 }
 
 describe('the affected tables', () => {
-  it('are unknown as soon as a majority of the coordinators is killed, and while all nodes are down', async () => {
-    const { cluster, lookAtOnce, lookAfter, canUse } = await watchCluster(3, { orders: 3 })
-    const kill = (...ids: number[]) => cluster.run(Promise.all(ids.map((id) => cluster.host.killNode(id))))
-    await kill(20_002)
-    expect((await lookAfter(20_000)).tables).toEqual({ orders: 'works' })
-    await kill(22_001, 22_002)
-    expect((await lookAtOnce()).tables).toEqual({ orders: 'unknown' })
-    for (const ms of [0, 1_000, 20_000]) expect((await lookAfter(ms)).tables).toEqual({ orders: 'unknown' })
-    expect(await canUse('orders')).toBe(false)
-    await kill(20_001, 20_003, 22_003)
-    expect((await lookAfter(1_000)).tables).toEqual({ orders: 'unknown' })
-  })
-
   it('fail on the screen as for doctor if their leader is cut off, and a follower is paused', async () => {
-    const { cluster, reader, lookAfter, canUse, doctor } = await watchCluster(4, { orders: 3 })
+    const { cluster, own, findWorking, doctor } = await watchCluster(1, { orders: { replicas: 3 } })
+    const { reader, lookAfter } = own
     const readRegion = async () => (await cluster.run(readRegionFacts(reader))).facts[0]!
     const { leaderStoreId, storeIds } = await readRegion()
     await cluster.run(Promise.resolve(cluster.host.pauseNode(storeIds.find((id) => id !== leaderStoreId)!)))
@@ -123,9 +198,9 @@ describe('the affected tables', () => {
     const { tables, problems, aside } = await lookAfter(30_000)
     expect(tables).toEqual({ orders: 'fails' })
     expect((await readRegion()).leaderStoreId).toBeUndefined()
-    expect(problems.map(({ kind }) => kind)).toEqual((await doctor()).problems.map(({ kind }) => kind))
+    expect(problems.map(({ kind }) => kind)).toEqual((await cluster.run(doctor())).problems.map(({ kind }) => kind))
     expect(aside).toMatch(/has no majority without S\d, which is cut off/)
-    expect(await canUse('orders')).toBe(false)
+    expect(await findWorking()).toEqual([])
   })
 
   it('lack rows on the screen and in its report if folders are damaged, and both name the files', async () => {
@@ -139,7 +214,7 @@ describe('the affected tables', () => {
     const monitor = new HealthMonitor(reader, new AbortController().signal)
     await monitor.compare()
     const session = remoteSession({ savedAtMs: source.savedAtMs, folders: ['store-damaged'] })
-    const { tables, report, aside } = await (await openScreen(reader, session))(monitor.latest()!)
+    const { tables, report, aside } = await (await openScreen(session))(monitor.latest()!, await readMap(reader))
     expect(tables).toMatchObject({ DM: 'rows missing', DX: 'rows missing' })
     expect(report).not.toContain('works')
     for (const words of [aside, report]) expect(words).toMatch(/000026\.sst is damaged.*000028\.sst is damaged/s)
@@ -147,7 +222,11 @@ describe('the affected tables', () => {
 })
 
 it('never counts fewer regions with a replica that is down than a killed store has', async () => {
-  const { cluster, lookAfter } = await watchCluster(3, { a: 3, b: 3, c: 3, d: 3, e: 3, f: 3 })
+  const { cluster, own } = await watchCluster(
+    1,
+    Object.fromEntries([...'abcdefgh'].map((name) => [name, { replicas: 3 }])),
+  )
+  const { lookAfter } = own
   await cluster.run(cluster.host.killNode(20_002))
   const counts = new Set<number>()
   for (let second = 0; second < 20; second++) {
@@ -159,67 +238,128 @@ it('never counts fewer regions with a replica that is down than a killed store h
   expect([...counts]).toEqual([6])
 })
 
-it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2])(
-  'calls working only what works, and down only what is down, in the run with seed %d',
+const TABLES = {
+  orders: { replicas: 3 },
+  users: { replicas: 3 },
+  single: { replicas: 1 },
+  lonely: { replicas: 1 },
+  cached: { replicas: 1, engine: 'cached' },
+  mine: { replicas: 3, engine: replicatedModule.name },
+  yours: { replicas: 3, engine: replicatedModule.name },
+}
+const TABLE_NAMES = Object.keys(TABLES)
+/** The states that are true of a table. A table that a verdict leaves out counts as unaffected. */
+const trueStates = (works: boolean) => (works ? ['works', 'unlisted', 'unknown'] : ['fails', 'unknown'])
+
+it.each(Array.from({ length: isThorough ? 8 : 2 }, (_, index) => index + 1))(
+  'says of each table what a get and a put find, or "unknown", in the run with seed %d',
   async (seed) => {
     const random = new SeededRandom(seed)
     const pick = <Item>(items: readonly Item[]) => items[Math.floor(random.fraction() * items.length)]!
-    const replicasByTable = { orders: 3, users: 3, single: 1 }
-    const { cluster, lookAfter, canUse, doctor } = await watchCluster(4, replicasByTable)
+    const { cluster, files, own, connected, send, findWorking, doctor } = await watchCluster(seed, TABLES)
     const { host } = cluster
     const runningOf = (ids: readonly number[]) =>
       ids.filter((id) => host.nodes().some(({ nodeId, state }) => nodeId === id && state === 'running'))
     const isolate = (id: number, others: readonly number[]) =>
       Promise.all(others.filter((other) => other !== id).map((other) => host.faults.disconnectLink(id, other)))
-    const faults = [
-      () => host.killNode(pick(runningOf(STORES))),
-      () => host.pauseNode(pick(runningOf(STORES))),
-      () => host.killNode(pick(runningOf(COORDINATORS))),
-      () => isolate(pick(STORES), STORES),
-      () => isolate(pick(STORES), COORDINATORS),
-      () => host.isolateNode(pick(STORES)),
-      () => isolate(pick(COORDINATORS), COORDINATORS),
-    ]
+    const restart = (ids: readonly number[]) => Promise.all(ids.map((id) => host.restartNode(id)))
+    const faults: Readonly<Record<string, () => unknown>> = {
+      'kill a store': () => host.killNode(pick(runningOf(STORES))),
+      'pause a store': () => host.pauseNode(pick(runningOf(STORES))),
+      'kill a coordinator': () => Promise.all(runningOf([pick(COORDINATORS)]).map((id) => host.killNode(id))),
+      'cut a store from the stores': () => isolate(pick(STORES), STORES),
+      'cut a store from the coordinators': () => isolate(pick(STORES), COORDINATORS),
+      'isolate a store': () => host.isolateNode(pick(STORES)),
+      'cut a coordinator': () => isolate(pick(COORDINATORS), COORDINATORS),
+      'make an Engine throw': () => send(pick(['cached', 'mine']), (kv, key) => kv.put(key, FATAL_BYTES)),
+      'restart stores without an Engine': async () => {
+        files.isEngineMissing = true
+        await restart(runningOf(STORES).slice(pick([0, 0, 2])))
+        files.isEngineMissing = false
+      },
+    }
+    const loseCoordinators = () =>
+      Promise.all(
+        runningOf(COORDINATORS)
+          .slice(1)
+          .map((id) => host.killNode(id)),
+      )
     const statesSeen = new Set<string>()
-    for (let round = 0; round < 4; round++) {
-      for (let count = 0; count < 3; count++) {
-        await cluster.run(Promise.resolve(pick(faults)()))
-        for (const ms of [0, 3_000, 20_000, 10_000]) {
-          const { tables, problems, report } = await lookAfter(ms)
-          const downStoreIds = problems.flatMap(({ kind, storeIds }) =>
-            /^store-(offline|stopped)$/.test(kind) ? storeIds : [],
-          )
-          expect(runningOf(downStoreIds), report).toEqual([])
-          const downAddresses = problems.flatMap(({ kind, addresses }) =>
-            /^coordinator-(offline|outage)$/.test(kind) ? addresses : [],
-          )
-          expect(
-            host.nodes().filter((node) => node.state === 'running' && downAddresses.includes(node.serverAddress)),
-            report,
-          ).toEqual([])
-          // An election can end while a request waits, and a new leader of the coordinators waits for the stores.
-          // So only the last look must be complete.
-          const isLasting = ms === 10_000
-          const hasCoordinators = problems.every(({ impacts }) => impacts.every(({ state }) => state !== 'unknown'))
-          for (const table of Object.keys(replicasByTable)) {
-            const state = tables[table] ?? 'unlisted'
-            statesSeen.add(state)
-            if (state !== 'works' && !(isLasting && (hasCoordinators || state !== 'unknown'))) continue
-            const truth = (await canUse(table)) ? ['works', 'unlisted', 'unknown'] : ['fails']
-            expect(truth, `${table}\n${report}`).toContain(state)
+    const wrong = new Set<string>()
+    // Each run has each fault once, in rounds of three. Each round ends without a majority of the coordinators.
+    const remaining = Object.keys(faults)
+      .map((name) => ({ name, rank: random.fraction() }))
+      .sort((left, right) => left.rank - right.rank)
+    while (remaining.length > 0) {
+      const story: string[] = []
+      const note = (finding: string) => wrong.add(`${story.join(', ')}: ${finding}`)
+      const compare = (
+        source: string,
+        states: Record<string, string>,
+        working: readonly string[],
+        isLasting = true,
+      ) => {
+        for (const table of TABLE_NAMES) {
+          const state = states[table] ?? 'unlisted'
+          statesSeen.add(state)
+          // An election can end while a request waits, and a fault takes seconds to show. But "works" is always true.
+          if ((isLasting || state === 'works') && !trueStates(working.includes(table)).includes(state))
+            note(`${source} calls ${table} "${state}"`)
+        }
+      }
+      const applyAndLook = async (name: string, fault: () => unknown) => {
+        story.push(name)
+        await cluster.run(Promise.resolve(fault()))
+        // The program that runs the nodes knows of its faults at once. It sees a request only with its next read.
+        const atOnce = name === 'make an Engine throw' ? [] : [await own.lookAtOnce()]
+        for (const [ms, isLasting] of [
+          [0, false],
+          [3_000, false],
+          [20_000, true],
+        ] as const) {
+          const looks = Object.entries({
+            ...(ms === 0 && atOnce[0] && { 'the last verdict': atOnce[0] }),
+            Overview: await own.lookAfter(ms),
+            ...(ms > 0 && { 'the connection': await connected.lookAfter(0) }),
+          })
+          const working = await findWorking()
+          for (const [source, { tables, reported, mapped, problems, report }] of looks) {
+            compare(source, reported, working, isLasting)
+            if (!isDeepStrictEqual(tables, reported)) note(`${source} shows other tables than its report`)
+            for (const table of TABLE_NAMES) if (!mapped.includes(table)) note(`the map of ${source} lacks ${table}`)
+            if (source !== 'Overview') continue
+            const idsOf = (kinds: RegExp) => problems.filter(({ kind }) => kinds.test(kind))
+            expect(runningOf(idsOf(/^store-(offline|stopped)$/).flatMap(({ storeIds }) => storeIds)), report).toEqual(
+              [],
+            )
+            const downAddresses = idsOf(/^coordinator-(offline|outage)$/).flatMap(({ addresses }) => addresses)
+            expect(
+              host.nodes().filter((node) => node.state === 'running' && downAddresses.includes(node.serverAddress)),
+              report,
+            ).toEqual([])
           }
         }
       }
-      // Without any coordinator, doctor fails.
-      const { checks = [], tables: examined = [] } = (await doctor().catch(() => undefined)) ?? {}
-      const { tables, report } = await lookAfter(0)
-      if (checks.length > 0)
-        expect(tables, report).toEqual(Object.fromEntries(examined.map(({ name, state }) => [name, state])))
+      const examine = async () => {
+        const { tables, mayLackTables } = await cluster.run(doctor())
+        const examined = Object.fromEntries(tables.map(({ name, state }) => [name, state]))
+        const unknown = mayLackTables && Object.fromEntries(TABLE_NAMES.map((name) => [name, 'unknown']))
+        compare('doctor', { ...unknown, ...examined }, await findWorking())
+        if (!mayLackTables && !isDeepStrictEqual((await own.lookAfter(0)).reported, examined))
+          note('doctor and Overview disagree')
+      }
+      for (const { name } of remaining.splice(0, 3)) await applyAndLook(name, faults[name]!)
+      await examine()
+      await applyAndLook('leave one coordinator', loseCoordinators)
+      await examine()
       await cluster.run(host.repairAll())
-      await lookAfter(45_000)
-      expect((await lookAfter(15_000)).tables).toEqual({})
+      if (story.some((name) => name.includes('Engine'))) await cluster.run(restart(STORES))
+      await own.lookAfter(45_000)
+      expect((await own.lookAfter(15_000)).reported).toEqual({})
+      expect((await connected.lookAfter(0)).reported).toEqual({})
     }
-    expect([...statesSeen]).toEqual(expect.arrayContaining(['works', 'unknown']))
+    expect([...wrong]).toEqual([])
+    expect([...statesSeen]).toEqual(expect.arrayContaining(['works', 'fails', 'unknown']))
   },
   120_000,
 )

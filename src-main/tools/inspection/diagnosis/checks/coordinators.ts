@@ -66,6 +66,7 @@ function findSilence(evidence: Evidence): Problem[] {
     const fields = {
       severity: 'warning',
       isMissingEvidence: true,
+      impacts: ALL_UNKNOWN,
       steps: [{ action: 'give-address', nodes: [] }],
     } as const
     const outages = namesCoordinators(outage) ? [outageProblem(outage, takenAtMs)] : []

@@ -1,6 +1,6 @@
 import { groupBy } from '#base/collections'
 import { stepsFor, type ManualAction } from '#database/client/common/advice-steps'
-import type { NodeFaultKind } from '#database/model/node-fault'
+import { MAX_FAULT_REGIONS, type NodeFaultKind } from '#database/model/node-fault'
 import { text } from '#locales/tools/problem-text'
 import type { ReportedFault } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
@@ -90,8 +90,21 @@ function faultProblem(kind: NodeFaultKind, faults: readonly ReportedFault[], evi
     impacts: [
       ...(isUnreliable ? [impact] : []),
       ...(kind === 'node-cut-off' ? ledRegionsFail(storeIds, evidence) : []),
+      ...(kind === 'node-engine-failed' ? faults.map((fault) => engineImpact(fault, evidence)) : []),
     ],
   })
+}
+
+/**
+ * Returns the regions whose requests fail whenever this store leads them. Those that it does lead have the concern
+ * `engine-failed`. If the store names no regions, or not all, any region of an added Engine may be among them.
+ */
+function engineImpact({ storeId = 0, regionIds = [] }: ReportedFault, { known }: Evidence): Impact {
+  if (regionIds.length > 0 && regionIds.length < MAX_FAULT_REGIONS) return { state: 'unknown', regionIds }
+  const suspects = known.facts.filter(
+    ({ entry, storeIds }) => entry.addedEngine !== undefined && storeIds.includes(storeId),
+  )
+  return { state: 'unknown', regionIds: suspects.map(({ entry }) => entry.id) }
 }
 
 /** Our stores report themselves that they get no timestamps. For DingoDB's, that is only inferred. */
