@@ -67,11 +67,11 @@ const phases = computed(() => {
   }))
 })
 function summaryOf(chartId: string) {
-  const [phase] = phases.value
+  if (cursorAtMs.value !== undefined) return undefined
+  const { writes, slowest } = messages.formatMetrics(periodMetrics.value)
+  if (chartId === 'response') return { value: slowest, note: t('metrics.highest') }
   // An average over the time before and after a fault would describe neither.
-  if (phase === undefined || cost.value !== undefined || cursorAtMs.value !== undefined) return undefined
-  if (chartId === 'writes') return { value: phase.writes, note: t('metrics.onAverage') }
-  return chartId === 'response' ? { value: phase.slowest, note: t('metrics.highest') } : undefined
+  return chartId === 'writes' && cost.value === undefined ? { value: writes, note: t('metrics.onAverage') } : undefined
 }
 const periodText = computed(() => {
   if (cursorAtMs.value !== undefined) {
