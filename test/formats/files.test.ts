@@ -6,7 +6,9 @@ import { RecentWorkspaces } from '#app/session/recent-workspaces'
 import { TrustedCode } from '#app/session/workbench/trusted-code'
 import { simulatedEnv } from '#base/env/simulated'
 import { CommandLine } from '#test/app/cli/support'
-import { expectAllRows, releases, storedFiles } from './support'
+import { Timeline } from '#tools/inspection/timeline/timeline'
+import { TimelineFile } from '#tools/inspection/timeline/timeline-file'
+import { expectAllRows, releases, storedFiles, textOf } from './support'
 
 const onDamage = (error: Error) => expect.unreachable(error.message)
 
@@ -59,4 +61,15 @@ describe.each(releases)('the files of %s', (release) => {
     const trusted = await TrustedCode.open({ disk, path: '/engines.json', askPermission: () => Promise.resolve(false) })
     expect(trusted.list).toMatchObject([{ module: '/engines/my-engine.ts' }])
   })
+})
+
+it.each(['clean', 'killed'])('keeps each event of the timeline of 16e8c679d: %s', async (state) => {
+  const bytes = (await storedFiles('16e8c679d', state)).get('timeline-411661533.json')!
+  const { env } = simulatedEnv({ seed: 1 }).addNode('host')
+  await env.disk.replaceFile('/timeline.json', bytes)
+  const timeline = new Timeline(new AbortController().signal)
+  ;(await TimelineFile.open({ ...env, path: '/timeline.json', warn: onDamage })).attach(timeline)
+  const { events } = JSON.parse(textOf(bytes))
+  expect(events.length).toBeGreaterThan(10)
+  for (const event of events) expect(timeline.events).toContainEqual(expect.objectContaining(event))
 })

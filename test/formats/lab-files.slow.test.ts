@@ -17,7 +17,8 @@ describe.each(releases)('a run that "lab search" of %s has found', (release) => 
 
   it('loads, and runs its actions until a check fails', async () => {
     const { run, report } = await replayed()
-    expect(run.settings).toMatchObject({ coordinators: 4, stores: 5, bug: 'double-writes', program: '1.0.0' })
+    const program = release === '16e8c679d' ? '2.0.0' : '1.0.0'
+    expect(run.settings).toMatchObject({ coordinators: 4, stores: 5, bug: 'double-writes', program })
     expect(run.actions).toHaveLength(31)
     const performed = report.run.actions.map(({ action }) => action)
     const planned = run.actions.map(({ action }) => action)
@@ -45,4 +46,12 @@ describe.each(releases)('a run that "lab search" of %s has found', (release) => 
     expect(run.view.branches[0]?.isDifferent).toBe(differs)
     expect(report.violation?.check).toBe(run.view.branches[0]?.violation?.check)
   })
+})
+
+it('replays each call of a failure that "simulate" of 16e8c679d has saved', async () => {
+  const run = parseRun(textOf((await storedFiles('16e8c679d', 'files')).get('simulate.lab')))
+  const report = await replayRun(run)
+  expect(run.violation?.check).toBe('application')
+  expect(report.run.actions.map(({ action }) => action)).toEqual(run.actions.map(({ action }) => action))
+  if (report.differsBetween === undefined) expect(report.violation?.check).toBe('application')
 })

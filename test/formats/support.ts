@@ -7,7 +7,7 @@ import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { readArchive, writeFiles } from '#test/tools/folders/support'
 
 /** The commits whose files are in this folder, the oldest first. */
-export const releases = ['99fd6933d', '132e81b40'] as const
+export const releases = ['99fd6933d', '132e81b40', '16e8c679d'] as const
 export type Release = (typeof releases)[number]
 
 /** Returns the files in a folder of a release's archive, with paths relative to that folder. */

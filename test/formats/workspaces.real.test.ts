@@ -26,6 +26,9 @@ const NODES = [1, 2, 3].flatMap((number) => [
 /** Short elections only make the starts quick. */
 const settings = { raft: { tickMs: 50, electionTimeoutMs: 500, heartbeatMs: 100 } }
 
+const FORMATS = { '99fd6933d': 6, '132e81b40': 8, '16e8c679d': 11 }
+const isMigrated = (release: Release) => FORMATS[release] < WORKSPACE_VERSION
+
 const readJson = async (...path: readonly string[]) => JSON.parse(await readFile(join(...path), 'utf8')) as object
 
 /** Unpacks a workspace. The lock of a killed one then names a process of this machine, which is dead or this one. */
@@ -54,7 +57,10 @@ async function expectToOpen(directory: string, release: Release, state: string):
     await host.close()
   }
   for (const file of ['workspace.json', ...NODES.map(({ name }) => `${name}/owner.json`)])
-    expect(await readJson(directory, file)).toMatchObject({ version: WORKSPACE_VERSION, writtenBy: program.build })
+    expect(await readJson(directory, file)).toMatchObject({
+      version: WORKSPACE_VERSION,
+      ...(isMigrated(release) && { writtenBy: program.build }),
+    })
   return warnings
 }
 
@@ -95,22 +101,23 @@ describe.each(releases)('a workspace of %s', (release) => {
     expect(await expectToOpen(await workspaceOf(release, state), release, state)).toEqual([])
   })
 
-  it('opens with all its rows after a kill at each step of its migration', { timeout: 600_000 }, async () => {
-    // All nodes take the same steps. These are the record's and those of the first node; the last kill is before its number rises.
-    const lastStep = isThorough ? Infinity : release === '99fd6933d' ? 4 : 3
-    for (let step = 0, isKilled = true; isKilled && step <= lastStep; step += 1) {
-      const directory = await workspaceOf(release, 'killed')
-      isKilled = await migrate(new KilledDisk(step), directory).then(
-        () => false,
-        (thrown: Error) => {
-          expect(thrown.message).toContain('killed')
-          return true
-        },
-      )
-      if (step <= 3) expect(isKilled, `the migration replaces more than ${step} files`).toBe(true)
-      expect(await expectToOpen(directory, release, 'killed'), `after ${step} files`).toEqual([])
-    }
-  })
+  if (isMigrated(release))
+    it('opens with all its rows after a kill at each step of its migration', { timeout: 600_000 }, async () => {
+      // All nodes take the same steps. These are the record's and those of the first node; the last kill is before its number rises.
+      const lastStep = isThorough ? Infinity : release === '99fd6933d' ? 4 : 3
+      for (let step = 0, isKilled = true; isKilled && step <= lastStep; step += 1) {
+        const directory = await workspaceOf(release, 'killed')
+        isKilled = await migrate(new KilledDisk(step), directory).then(
+          () => false,
+          (thrown: Error) => {
+            expect(thrown.message).toContain('killed')
+            return true
+          },
+        )
+        if (step <= 3) expect(isKilled, `the migration replaces more than ${step} files`).toBe(true)
+        expect(await expectToOpen(directory, release, 'killed'), `after ${step} files`).toEqual([])
+      }
+    })
 
   it.each(['clean', 'killed'])('is read with --folder, which changes nothing: %s', async (state) => {
     const directory = await unpack(release, state)
