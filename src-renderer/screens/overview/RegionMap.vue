@@ -328,6 +328,10 @@ function onKey(event: KeyboardEvent): void {
   word-spacing: normal;
 }
 
+.labels a {
+  word-spacing: normal;
+}
+
 .squares i {
   position: absolute;
   border: 1.5px solid var(--color-text);
