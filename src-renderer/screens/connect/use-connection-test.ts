@@ -1,6 +1,6 @@
 import type { Unsubscribable } from '@trpc/server/observable'
 import { watchDebounced } from '@vueuse/core'
-import { computed, onScopeDispose, ref, shallowRef } from 'vue'
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import type { TestStepName } from '#app/session/common/connection-test-steps'
 import type { ConnectionSettings, ConnectionTestStep } from '#app/session/connections/connection'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -30,10 +30,14 @@ export function useConnectionTest(
     subscription = undefined
   }
 
-  function run(): void {
+  function forget(): void {
     stop()
     steps.value = new Map()
     error.value = undefined
+  }
+
+  function run(): void {
+    forget()
     const testedSettings = settings()
     if (testedSettings === undefined) return
     hasRun.value = true
@@ -50,7 +54,10 @@ export function useConnectionTest(
     )
   }
 
-  watchDebounced(() => JSON.stringify([settings(), connectionId()]), run, { debounce: DEBOUNCE_MS })
+  const subject = () => JSON.stringify([settings(), connectionId()])
+  // A result belongs to the settings that were tested. Otherwise Enter right after a typo would save the typo.
+  watch(subject, forget, { flush: 'sync' })
+  watchDebounced(subject, run, { debounce: DEBOUNCE_MS })
   run()
   onScopeDispose(stop)
 

@@ -135,6 +135,16 @@ describe('screen Connect', () => {
     expect(page.text()).not.toContain('closes first')
   })
 
+  it('does not save an address that was typed after the last test', async () => {
+    const { page, report } = await open('/connect?connection=c1')
+    vi.advanceTimersByTime(1_000)
+    await report(step('coordinator'))
+    await page.get('input[placeholder="10.0.0.5:22001"]').setValue('10.20.0.111:22001')
+    await page.get('form').trigger('submit')
+    await flushPromises()
+    expect(api.calls.map(({ procedure }) => procedure)).not.toContain('connections.save')
+  })
+
   it('connects as soon as one coordinator answers', async () => {
     api.answers.set('connections.save', () => production)
     api.answers.set('connections.open', () => undefined)
