@@ -7,6 +7,7 @@ import type { OperationOptions } from '#database/client/cluster-client'
 import type { KvWriteOptions } from '#database/client/kv-client'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import type { Transaction } from '#database/client/transactions/transaction'
+import type { VectorCondition } from '#database/client/vectors/vector-client'
 import type { VectorTable } from '#database/client/vectors/vector-table'
 import { rangeContains } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
@@ -221,16 +222,18 @@ export async function findKeyInTransaction(
 /**
  * Writes a whole row of a vector table.
  * @throws SandboxError INVALID_ARGUMENT for a row that does not fit or has expired, and as {@link assertTableWritable};
- * CLIENT_KEY_EXISTS with `ifAbsent`
+ * CLIENT_KEY_EXISTS with `ifAbsent`; CLIENT_CONFLICT if the row no longer has its fingerprint
  */
 export async function putVector(
   cluster: OperatedCluster,
   table: VectorTable,
   row: VectorRow,
-  options: OperationOptions & { readonly ifAbsent?: boolean } = {},
+  options: OperationOptions & VectorCondition = {},
 ): Promise<void> {
   await checkVectorPut(cluster, table, row)
   if ((await writerOf(cluster).vectors.put(table, [row], options)).size === 0) return
+  if (options.fingerprints?.has(row.id) === true)
+    throw new SandboxError('CLIENT_CONFLICT', text('vectorTables.changedMeanwhile', { id: String(row.id) }))
   throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
 }
 

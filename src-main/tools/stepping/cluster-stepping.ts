@@ -137,14 +137,25 @@ export class ClusterStepping {
     return this.#stepThrough('Transaction', tracedTransfer(transfer))
   }
 
-  /** Starts a traced write of a vector, which pauses at each stage. @throws as {@link checkVectorPut} */
-  async putVector(cluster: OperatedCluster, table: VectorTable, row: VectorRow): Promise<{ readonly traceId: string }> {
+  /**
+   * Starts a traced write of a vector, which pauses at each stage. It fails if another client writes the row meanwhile.
+   * @param replaces whether it replaces the row as that is now. Otherwise the row must not exist.
+   * @throws as {@link checkVectorPut}
+   */
+  async putVector(
+    cluster: OperatedCluster,
+    table: VectorTable,
+    row: VectorRow,
+    replaces = false,
+  ): Promise<{ readonly traceId: string }> {
     await checkVectorPut(cluster, table, row)
+    const fingerprint = replaces ? await cluster.client.vectors.fingerprint(table, row.id) : undefined
+    const fingerprints = new Map(fingerprint === undefined ? [] : [[row.id, fingerprint]])
     return this.#stepThrough('VectorAdd', {
       firstKey: keyOfVector(table, row.id),
       responseSchema: VectorAddResponseSchema,
       async run(writer, observer) {
-        await putVector(withWriter(cluster, writer), table, row, { observer })
+        await putVector(withWriter(cluster, writer), table, row, { observer, fingerprints })
         return create(VectorAddResponseSchema)
       },
     })

@@ -76,7 +76,7 @@ export const vectorsRouter = router({
   /** Puts a vector like `put`, but traces the request and pauses it at each stage. Returns the trace id at once. */
   watchPut: localProcedure.input(putInput).mutation(async ({ ctx, input: { tableId, replaces, ...newRow } }) => {
     const { cluster, table, row } = await ctx.cluster.vectorTables.preparePut(tableId, newRow, replaces)
-    return ctx.local.stepping.putVector(cluster, table, row)
+    return ctx.local.stepping.putVector(cluster, table, row, replaces)
   }),
   /** Deletes a row and returns it. */
   delete: clusterProcedure

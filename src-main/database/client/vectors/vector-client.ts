@@ -12,6 +12,7 @@ import {
 } from '#database/model/vector-row'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
+import { vectorFingerprint } from '#database/rpc/messages/vector-fingerprint'
 import { scalarDataMessage, vectorRowMessage, vectorRowOf } from '#database/rpc/messages/vector-row'
 import { text } from '#locales/database/text'
 import { VectorWithIdSchema } from '#proto/dingodb/common_pb'
@@ -58,6 +59,14 @@ import {
 } from './vector-table'
 
 type SchemaOptions = OperationOptions & { readonly schema?: string | undefined }
+
+/** The condition of a put. DingoDB ignores it. */
+export interface VectorCondition {
+  /** Whether rows that exist are kept. */
+  readonly ifAbsent?: boolean
+  /** The fingerprint that each row must still have, by id. A row without one must not exist. */
+  readonly fingerprints?: ReadonlyMap<bigint, bigint> | undefined
+}
 
 /**
  * Manages vector tables, and reads, writes and searches their vectors. While DingoDB builds an index, calls
@@ -182,9 +191,10 @@ export class VectorClient {
   async put(
     table: VectorTable,
     rows: readonly VectorRow[],
-    { ifAbsent = false, ...options }: OperationOptions & { readonly ifAbsent?: boolean } = {},
+    { ifAbsent = false, fingerprints, ...options }: OperationOptions & VectorCondition = {},
   ): Promise<ReadonlySet<bigint>> {
     const keptIds = new Set<bigint>()
+    const isConditional = ifAbsent || fingerprints !== undefined
     expectDefaultTenant(table)
     const ids = new Set<bigint>()
     const items = rows.map((row) => {
@@ -194,7 +204,8 @@ export class VectorClient {
       checkVectorSize(table, row)
       if (ids.has(id)) throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.idTwice', { id: String(id) }))
       ids.add(id)
-      return { id, expiresAtMs, bytes: maxVectorRowBytes(row), message: vectorRowMessage(table.index, row) }
+      const message = { ...vectorRowMessage(table.index, row), sandbox: fingerprints?.get(id) ?? 0n }
+      return { id, expiresAtMs, bytes: maxVectorRowBytes(row), message }
     })
     const unsafeRow = rows.find(crashesDingoDb)
     if (unsafeRow !== undefined && !isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) {
@@ -208,7 +219,7 @@ export class VectorClient {
           {
             method: IndexService.method.vectorAdd,
             key,
-            effect: ifAbsent ? 'conditional' : 'write',
+            effect: isConditional ? 'conditional' : 'write',
             stage: 'client.kvPut',
             expiresAtMs,
             request: (context, route) => ({
@@ -216,7 +227,7 @@ export class VectorClient {
               isUpdate: true,
               ttl: requestTtl(this.#core.clock, { expiresAtMs }),
               vectors: (sent = take(route)).map(({ message }) => message),
-              sandbox: ifAbsent,
+              sandbox: isConditional,
             }),
           },
           deadline,
@@ -231,9 +242,26 @@ export class VectorClient {
   async get(
     table: VectorTable,
     ids: readonly bigint[],
-    { idsOnly = false, ...options }: OperationOptions & Pick<VectorListOptions, 'idsOnly'> = {},
+    options: OperationOptions & Pick<VectorListOptions, 'idsOnly'> = {},
   ): Promise<Array<VectorRow | undefined>> {
-    const rowsById = new Map<bigint, VectorRow>()
+    return this.#read(table, ids, options, vectorRowOf)
+  }
+
+  /** Returns the fingerprint with which {@link put} replaces a row only as it is now, or undefined if there is no row. */
+  async fingerprint(table: VectorTable, id: bigint, options: OperationOptions = {}): Promise<bigint | undefined> {
+    const [fingerprint] = await this.#read(table, [id], options, (vector) =>
+      vectorFingerprint(new Uint8Array(vectorRowOf(vector).values.slice().buffer), vector),
+    )
+    return fingerprint
+  }
+
+  async #read<Row>(
+    table: VectorTable,
+    ids: readonly bigint[],
+    { idsOnly = false, ...options }: OperationOptions & Pick<VectorListOptions, 'idsOnly'>,
+    convert: (vector: Parameters<typeof vectorRowOf>[0]) => Row,
+  ): Promise<Array<Row | undefined>> {
+    const rowsById = new Map<bigint, Row>()
     const pageSize = new AdaptivePageSize(Infinity)
     const sendBatch: BatchSender<{ readonly id: bigint }> = async (take, key, deadline) => {
       const { response } = await pageSize.read(Math.min(ids.length, vectorsPerCall(table)), (rows) =>
@@ -251,7 +279,7 @@ export class VectorClient {
           deadline,
         ),
       )
-      for (const vector of response.vectors) rowsById.set(vector.id, vectorRowOf(vector))
+      for (const vector of response.vectors) rowsById.set(vector.id, convert(vector))
     }
     await this.#forEachRegion(table, itemsOf(ids), options, sendBatch)
     return ids.map((id) => rowsById.get(id))

@@ -1,5 +1,7 @@
+import { noBytes } from '#base/bytes/bytes'
 import { vectorKeyIn } from '#database/model/keys/vector-key'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { vectorFingerprint } from '#database/rpc/messages/vector-fingerprint'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
@@ -12,7 +14,8 @@ import {
   checkValue,
   expiresAtMs,
 } from '../service/request-checks'
-import { encodeVector } from './stored-vector'
+import { storageContext } from '../storage'
+import { decodeDetails, encodeVector, valuesLength, type VectorShape } from './stored-vector'
 import {
   checkIdsInRegion,
   checkScalarData,
@@ -60,7 +63,17 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
         if (definition.type.endsWith('flat')) checkNoRepeatedId(ids)
         for (const { vector } of vectors) checkVectorValues(definition, vector)
         noteChecksPassed(context, call)
-        const condition = { kind: 'put-if-absent', isAtomic: false, decidedAtMs: clock.wallTimeMs() } as const
+        const isReplacing = request.sandbox && vectors.some(({ sandbox }) => sandbox !== 0n)
+        // The log entry compares with the bytes that are read here, so no write can come in between.
+        const reader = isReplacing ? await storage.newReader(storageContext(region)) : undefined
+        const storedValues = await reader?.kvBatchGet(entries.map(({ key }) => key))
+        const expectedValues = storedValues?.map((stored, at) =>
+          expectedValueOf(definition, stored, vectors[at]?.sandbox),
+        )
+        const decision = { isAtomic: false, decidedAtMs: clock.wallTimeMs() }
+        const condition = expectedValues
+          ? ({ kind: 'compare-and-set', expectedValues, ...decision } as const)
+          : ({ kind: 'put-if-absent', ...decision } as const)
         const datum = { ...(request.sandbox ? condition : ({ kind: 'put' } as const)), entries, expiresAtMs: expiry }
         const { ts, keyStates } = await storage.write(call, datum)
         return { ts, keyStates: request.sandbox ? [...keyStates] : ids.map(() => true) }
@@ -88,6 +101,15 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
       },
     }),
   }
+}
+
+/** Returns the value that a row must have to be replaced. Without a fingerprint, it must not exist. */
+function expectedValueOf(shape: VectorShape, stored: Uint8Array | undefined, fingerprint = 0n): Uint8Array {
+  if (fingerprint === 0n) return noBytes
+  const isAsRead =
+    stored && vectorFingerprint(stored.subarray(0, valuesLength(shape)), decodeDetails(shape, stored)) === fingerprint
+  // A value that is longer than the vector, and whose rest is no message, matches no row.
+  return isAsRead ? stored : new Uint8Array(valuesLength(shape) + 1).fill(0xff)
 }
 
 function checkNoRepeatedId(ids: readonly bigint[]): void {

@@ -18,6 +18,7 @@ export const en = {
   otherParameters: 'they have different vector indexes',
   id: 'The id of a vector is a whole number from 1 to {most}, not {id}.',
   idTwice: 'The id {id} occurs twice.',
+  changedMeanwhile: 'Another client has changed or deleted the vector {id} meanwhile, so it was not replaced.',
   idTaken: 'There is already a vector with the id {id}.',
   noRowWithId: 'The table {table} has no vector with the id {id}.',
   noRowWithName: 'The table {table} has no vector with the name "{name}".',

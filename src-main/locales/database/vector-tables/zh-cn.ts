@@ -19,6 +19,7 @@ export const zhCN: Texts<typeof en> = {
   otherParameters: '它们的向量索引不同',
   id: '向量的 ID 是 1 到 {most} 的整数，不能是 {id}。',
   idTwice: 'ID {id} 出现了两次。',
+  changedMeanwhile: '另一个客户端在此期间更改或删除了向量 {id}，因此没有替换它。',
   idTaken: '已存在 ID 为 {id} 的向量。',
   noRowWithId: '表 {table} 中没有 ID 为 {id} 的向量。',
   noRowWithName: '表 {table} 中没有名为“{name}”的向量。',
